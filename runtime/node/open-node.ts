@@ -7,6 +7,7 @@ import { InvalidOptionsError } from '../raft/errors.ts';
 import { kindOf } from '../raft/format-value.ts';
 import { guardedCallback } from '../raft/node-problem.ts';
 import { refuseOptions } from '../raft/option-checks.ts';
+import { commonOptions, definedOptions } from '../raft/passed-options.ts';
 import { type RaftNodeOptions, refuseName } from '../raft/raft-node-options.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import { sealedEntryCodec } from '../raft/storage/entry-codec.ts';
@@ -38,18 +39,6 @@ import { zlibChecksum } from './transport/zlib-checksum.ts';
 import { VersionFile } from './version-file.ts';
 import { watchedTransport } from './watched-transport.ts';
 
-/** The options that `openNode` and `openGroup` pass on to RaftNode. */
-export const commonOptions = [
-  'timers',
-  'batchLimits',
-  'flowLimits',
-  'priorities',
-  'requestLimits',
-  'leaseReads',
-  'compactionLimits',
-  'onFailure',
-  'core',
-] as const;
 const passedOptions = [...commonOptions, 'machineVersion'] as const;
 
 export interface OpenNodeOptions
@@ -304,19 +293,6 @@ async function askPeer(
   const address = tcp.addressOf(peer);
   if (address === undefined) throw new TransportFailedError(`Cannot ask ${peer}: it has not answered yet.`);
   return await sendPeerQuery(query, { ...options, address, tls: tcp.credentials, kind: 'transport' });
-}
-
-/** The named options, without those that are undefined or null. */
-export function definedOptions<Options extends object, Name extends keyof Options>(
-  options: Options,
-  names: readonly Name[],
-): { [Each in Name]?: NonNullable<Options[Each]> } {
-  const defined: { [Each in Name]?: NonNullable<Options[Each]> } = {};
-  for (const name of names) {
-    const option = options[name];
-    if (option !== undefined && option !== null) defined[name] = option;
-  }
-  return defined;
 }
 
 export function peersOf({

@@ -16,6 +16,7 @@ it('replaces a part with a damaged copy only when a majority of its hosts answer
   const tables = {
     ...table.directoryOf('h1'),
     isClosed: false,
+    nowMs: () => 0,
     changed: async () => undefined,
     part: async () => ({ store: { read } }),
   } as unknown as Directory;

@@ -1,6 +1,7 @@
 /** A part that this host has no copy of. */
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { systemClock } from '../../runtime/node/system-clock.ts';
 import { type Links, remoteStore } from '../../runtime/node/tables/remote-part.ts';
 import { NoLeaderError, NotLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 
@@ -27,7 +28,7 @@ function partOn(hosts: Readonly<Record<string, Answer>>) {
     return hosts[host]?.();
   };
   const links = { calls: { call }, isReachable: () => true } as unknown as Links;
-  const store = remoteStore(1, Object.keys(hosts), links);
+  const store = remoteStore(1, Object.keys(hosts), { links, clock: systemClock });
   return { asked, ask: () => store.relay('command', new Uint8Array(1)) };
 }
 

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { HostTransport } from '../../runtime/node/hosts/host-transport.ts';
 import { RestingClock } from '../../runtime/node/hosts/resting-clock.ts';
 import { RestingGroups } from '../../runtime/node/hosts/resting-groups.ts';
+import { systemClock } from '../../runtime/node/system-clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { eventually } from '../process/eventually.ts';
@@ -52,7 +53,7 @@ describe('the members of a group', () => {
       },
     };
     const links = { calls, isReachable: () => true } as unknown as HostTransport;
-    const groups = new RestingGroups(new Map([['orders', { node, clock }]]), links);
+    const groups = new RestingGroups(new Map([['orders', { node, clock }]]), links, systemClock);
     onTestFinished(() => groups.stop());
     return { clock, call, answer: (request: object) => answer(Buffer.from(JSON.stringify(request))) };
   }

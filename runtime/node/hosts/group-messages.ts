@@ -3,10 +3,8 @@
  * derive from the name, and with a digest of the voters with which the group began.
  */
 
-import { createHash } from 'node:crypto';
 import { ByteReader } from '../../../generated/messages/byte-reader.ts';
 import type { PeerCodec } from '../../../generated/messages/peer-codec.ts';
-import { initialVotersId } from '../cluster-id.ts';
 
 /** What precedes a message. */
 export interface GroupLabel {
@@ -18,14 +16,6 @@ export interface GroupLabel {
 
 const LOW = 2 ** 32;
 const LABEL_BYTES = 12;
-
-export function labelOf(name: string, initialVoters: readonly string[]): GroupLabel {
-  const digest = createHash('sha256').update(name).digest();
-  const group = (digest.readUInt32LE(0) % 2 ** 21) * LOW + digest.readUInt32LE(4);
-  const voters =
-    initialVoters.length === 0 ? 0 : Number.parseInt(initialVotersId(initialVoters).slice(0, 8), 16);
-  return { group, voters };
-}
 
 /** The group of the message that is being encoded, or was decoded last. */
 export class LabelledCodec {

@@ -1,18 +1,25 @@
 /** One connection for each pair of hosts, which all of their groups share. */
 
 import type { MemberAddress, NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
-import type { Clock } from '../../raft/clock/clock.ts';
+import type { Clock, Random } from '../../raft/clock/clock.ts';
 import type { Transport, TransportEvents } from '../../raft/transport/transport.ts';
-import { TcpTransport } from '../transport/tcp-transport.ts';
-import type { TcpTransportOptions } from '../transport/tcp-transport-options.ts';
-import { type GroupLabel, LabelledCodec, labelOf } from './group-messages.ts';
+import type { GroupLabel, LabelledCodec } from './group-messages.ts';
 import { HostCalls } from './host-calls.ts';
 import type { HostClock } from './host-clock.ts';
 import { SnapshotTurns } from './snapshot-turns.ts';
 
-export interface HostTransportOptions extends Omit<TcpTransportOptions, 'wrapCodec' | 'clock'> {
+export interface HostTransportOptions {
+  readonly id: NodeId;
+  /** The hosts that were named at the start, this one included. */
+  readonly peers: readonly NodeId[];
+  /** Connects the hosts. It encodes and decodes each message with a codec that `codec` has wrapped. */
+  readonly link: Transport;
+  readonly codec: LabelledCodec;
+  readonly labelOf: (name: string, initialVoters: readonly string[]) => GroupLabel;
   readonly clock: HostClock;
+  readonly random: Random;
   readonly onReachable: (peer: NodeId, reachable: boolean) => void;
+  readonly onProblem: (problem: { kind: 'otherFounders'; peer: NodeId; detail: string }) => void;
 }
 
 /** The label of calls between hosts. No name has this number. */
@@ -21,8 +28,8 @@ const CALL_MS = 5000;
 
 export class HostTransport {
   readonly calls: HostCalls;
-  readonly #codec = new LabelledCodec();
-  readonly #tcp: TcpTransport;
+  readonly #codec: LabelledCodec;
+  readonly #link: Transport;
   readonly #options: HostTransportOptions;
   readonly #snapshots: SnapshotTurns;
   /** By the number of the group. */
@@ -32,21 +39,21 @@ export class HostTransport {
   #isFlushing = false;
 
   constructor(options: HostTransportOptions) {
-    const { onReachable: _, ...tcp } = options;
     this.#options = options;
     this.#snapshots = new SnapshotTurns(options.clock);
-    this.#tcp = new TcpTransport({ ...tcp, wrapCodec: (codec) => this.#codec.wrap(codec) });
+    this.#link = options.link;
+    this.#codec = options.codec;
     const send = (to: NodeId, message: PeerMessage) => {
       this.#send(CALLS, to, message);
       this.#flush();
     };
-    const { nodeId: id, clock, random } = options;
+    const { id, clock, random } = options;
     this.calls = new HostCalls({ id, clock, random, timeoutMs: CALL_MS, send });
   }
 
   /** Rejects with TransportFailedError if it cannot listen. */
   async start(): Promise<void> {
-    await this.#tcp.start({
+    await this.#link.start({
       onMessage: (message) => this.#receive(message),
       onReachable: (peer, reachable) => {
         this.#options.onReachable(peer, reachable);
@@ -59,11 +66,11 @@ export class HostTransport {
   /** The transport of a group, which may start when the host has started. */
   transportOf(name: string, initialVoters: readonly string[]): Transport {
     return new GroupTransport({
-      tcp: this.#tcp,
+      link: this.#link,
       clock: this.#options.clock,
-      peers: [...this.#options.peers.keys()],
+      peers: this.#options.peers,
       begin: (transport) => {
-        const label = labelOf(name, initialVoters);
+        const label = this.#options.labelOf(name, initialVoters);
         this.#groups.set(label.group, transport);
         this.#followMembers();
         return label;
@@ -81,18 +88,18 @@ export class HostTransport {
   }
 
   isReachable(host: NodeId): boolean {
-    return this.#tcp.isReachable(host);
+    return this.#link.isReachable(host);
   }
 
   async stop(): Promise<void> {
     this.calls.stop();
-    await this.#tcp.stop();
+    await this.#link.stop();
   }
 
   #send(label: GroupLabel, to: NodeId, message: PeerMessage): void {
     if (message.type === 'InstallSnapshotRequest' && !this.#snapshots.take(label.group, message)) return;
     this.#codec.label = label;
-    this.#tcp.send(to, message);
+    this.#link.send(to, message);
   }
 
   /** Messages of groups that this host has not opened are lost, as those to a server that does not run. */
@@ -109,7 +116,7 @@ export class HostTransport {
     const detail =
       `${peer} has opened a group of the same name with other members, and is ignored there. Open each group with the ` +
       'same members on all hosts.';
-    this.#options.onProblem?.({ kind: 'otherFounders', peer, detail });
+    this.#options.onProblem({ kind: 'otherFounders', peer, detail });
   }
 
   /** All groups that send in one turn of the event loop share one write for each host. */
@@ -118,22 +125,22 @@ export class HostTransport {
     this.#isFlushing = true;
     this.#options.clock.turnEnd.defer(() => {
       this.#isFlushing = false;
-      this.#tcp.flush();
+      this.#link.flush();
     });
   }
 
   /** Keeps a connection to each member of a group, and to the hosts that were named at the start. */
   #followMembers(): void {
-    this.#members = new Map([...this.#options.peers.keys()].map((id) => [id, '']));
+    this.#members = new Map(this.#options.peers.map((id) => [id, '']));
     for (const group of this.#groups.values())
       for (const { id, address } of group.members)
         if (address !== '' || !this.#members.has(id)) this.#members.set(id, address);
-    this.#tcp.setPeers([...this.#members].map(([id, address]) => ({ id, address })));
+    this.#link.setPeers([...this.#members].map(([id, address]) => ({ id, address })));
   }
 }
 
 interface GroupTransportOptions {
-  readonly tcp: TcpTransport;
+  readonly link: Transport;
   readonly clock: Pick<Clock, 'defer'>;
   readonly peers: readonly NodeId[];
   readonly begin: (transport: GroupTransport) => GroupLabel;
@@ -155,14 +162,14 @@ class GroupTransport implements Transport {
   }
 
   async start(events: TransportEvents): Promise<void> {
-    const { tcp, clock, peers, begin } = this.#options;
+    const { link, clock, peers, begin } = this.#options;
     this.label = begin(this);
     this.events = events;
     const reachable = new Set(
-      [...peers, ...this.members.map(({ id }) => id)].filter((id) => tcp.isReachable(id)),
+      [...peers, ...this.members.map(({ id }) => id)].filter((id) => link.isReachable(id)),
     );
     clock.defer(() => {
-      for (const peer of reachable) if (tcp.isReachable(peer)) this.events?.onReachable(peer, true);
+      for (const peer of reachable) if (link.isReachable(peer)) this.events?.onReachable(peer, true);
     });
   }
 
@@ -180,7 +187,7 @@ class GroupTransport implements Transport {
   }
 
   isReachable(peer: NodeId): boolean {
-    return this.#options.tcp.isReachable(peer);
+    return this.#options.link.isReachable(peer);
   }
 
   async stop(): Promise<void> {

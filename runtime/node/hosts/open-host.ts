@@ -13,10 +13,14 @@ import { type OpenNodeOptions, peersOf, refuseEmptyPath } from '../open-node.ts'
 import { timedFileSystem } from '../storage/disk-syncs.ts';
 import { nodeFileSystem } from '../storage/file-system.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
-import { systemClock } from '../system-clock.ts';
+import { backgroundClock, systemClock } from '../system-clock.ts';
 import { tlsOptions } from '../tls/tls-options.ts';
+import { TcpTransport } from '../transport/tcp-transport.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
+import { labelOf } from './group-label.ts';
+import { LabelledCodec } from './group-messages.ts';
 import { HostClock } from './host-clock.ts';
+import { HostFiles } from './host-files.ts';
 import { HostTransport } from './host-transport.ts';
 import { RaftHost } from './raft-host.ts';
 
@@ -68,10 +72,15 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   const clock = new HostClock(systemClock);
   const log = new SharedLog({ ...identity, directory: dataDir, codec, files, clock: clock.turnEnd });
   const register = new DiskRegister({ id: id as NodeId, dataDir, onProblem });
-  const transport = new HostTransport({
-    ...{ clusterId, nodeId: id as NodeId, listen, peers, clock, random: Math.random, onProblem },
+  const labels = new LabelledCodec();
+  const common = { clock, random: Math.random, onProblem };
+  const link = new TcpTransport({
+    ...{ ...common, clusterId, nodeId: id as NodeId, listen, peers, screening: register },
     ...(options.tls === undefined ? {} : { tls: options.tls }),
-    screening: register,
+    wrapCodec: (plain) => labels.wrap(plain),
+  });
+  const transport = new HostTransport({
+    ...{ ...common, id: id as NodeId, peers: [...peers.keys()], link, codec: labels, labelOf },
     onReachable: (peer, reachable) => {
       host.noticeConnection();
       if (!reachable) register.noticeLost(peer);
@@ -79,17 +88,8 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     },
   });
   const host: RaftHost = new RaftHost({
-    id,
-    joinExisting,
-    clock,
-    peers: options.peers,
-    dataDir,
-    files,
-    identity,
-    log,
-    register,
-    transport,
-    onProblem,
+    ...{ ...common, id, joinExisting, peers: options.peers, backgroundClock, transport },
+    storage: new HostFiles({ directory: dataDir, files, identity, log }, register),
   });
   try {
     await log.open();

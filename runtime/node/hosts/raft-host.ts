@@ -1,11 +1,12 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** The groups of a process. */
 
-import { join } from 'node:path';
 import { absentMachine } from '../../raft/absent-machine.ts';
+import type { Clock, Random } from '../../raft/clock/clock.ts';
 import { InvalidOptionsError, NodeStoppedError, type RaftError } from '../../raft/errors.ts';
 import { refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
 import { numericOptions } from '../../raft/option-ranges.ts';
+import { commonOptions, definedOptions } from '../../raft/passed-options.ts';
 import {
   type CloseOptions,
   closeOptions,
@@ -14,13 +15,8 @@ import {
 } from '../../raft/raft-node-options.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
 import { RaftNode } from '../../shared/raft-node.ts';
-import type { DiskRegister } from '../disks/disk-register.ts';
-import { commonOptions, definedOptions } from '../open-node.ts';
-import type { FileSystem } from '../storage/file-system.ts';
-import type { StorageIdentity } from '../storage/log/segment-header.ts';
-import { GroupStorage, snapshotDirectory } from '../storage/shared-log/group-storage.ts';
-import type { SharedLog } from '../storage/shared-log/shared-log.ts';
 import type { HostClock } from './host-clock.ts';
+import type { HostStorage } from './host-storage.ts';
 import type { HostTransport } from './host-transport.ts';
 import { RestingClock } from './resting-clock.ts';
 import { type OpenGroup, RestingGroups } from './resting-groups.ts';
@@ -54,16 +50,16 @@ const openGroupOptions: TypesOf<OpenGroupOptions> = {
   core: 'object',
 };
 
-interface HostParts {
+/** What a host needs of its environment. */
+export interface HostParts {
   readonly id: string;
   readonly peers: Readonly<Record<string, string>>;
   readonly joinExisting: boolean;
   readonly clock: HostClock;
-  readonly dataDir: string;
-  readonly files: FileSystem;
-  readonly identity: StorageIdentity;
-  readonly log: SharedLog;
-  readonly register: DiskRegister;
+  /** Has the time of `clock`. Its timers do not keep the process alive. */
+  readonly backgroundClock: Clock;
+  readonly random: Random;
+  readonly storage: HostStorage;
   readonly transport: HostTransport;
   readonly onProblem: NonNullable<RaftNodeOptions['onProblem']>;
 }
@@ -78,7 +74,7 @@ export class RaftHost {
   /** @internal Use `openHost`. */
   constructor(parts: HostParts) {
     this.#parts = parts;
-    this.#resting = new RestingGroups(this.#groups, parts.transport);
+    this.#resting = new RestingGroups(this.#groups, parts.transport, parts.backgroundClock);
   }
 
   /** The name of this host. */
@@ -89,6 +85,16 @@ export class RaftHost {
   /** @internal Reports a problem to the program. */
   get onProblem(): HostParts['onProblem'] {
     return this.#parts.onProblem;
+  }
+
+  /** @internal The clock that all groups share. */
+  get clock(): Clock {
+    return this.#parts.clock;
+  }
+
+  /** @internal For timers that do not keep the process alive. */
+  get backgroundClock(): Clock {
+    return this.#parts.backgroundClock;
   }
 
   /** @internal The connections to the other hosts. */
@@ -115,7 +121,7 @@ export class RaftHost {
 
   /** The names of all groups that have data on this host, in order. */
   get groupNames(): readonly string[] {
-    return [...this.#parts.log.groups.keys()].sort();
+    return this.#parts.storage.groupNames().toSorted();
   }
 
   /** Whether the group is open here, and was not used for a while. It then costs nothing. */
@@ -163,13 +169,11 @@ export class RaftHost {
    */
   async removeGroup(name: string): Promise<void> {
     this.#refuseClosed();
-    const { log, files, dataDir } = this.#parts;
+    const { storage } = this.#parts;
     await this.#groups.get(name)?.node.stop();
-    const group = log.groups.get(name);
-    if (group === undefined)
+    if (storage.initialVotersOf(name) === undefined)
       throw new InvalidOptionsError(`Cannot remove the group "${name}": this host has no data of it.`);
-    await log.remove(name);
-    removeFiles(files, snapshotDirectory(dataDir, group));
+    await storage.remove(name);
   }
 
   /** Closes all groups as RaftNode.close does, and then the host. */
@@ -177,13 +181,12 @@ export class RaftHost {
     refuseOptions('close', options, closeOptions);
     this.#isClosed = true;
     this.#resting.stop();
-    const { log, register, transport } = this.#parts;
+    const { storage, transport } = this.#parts;
     try {
       await Promise.all([...this.#groups.values()].map(({ node }) => node.close(options)));
     } finally {
       await transport.stop();
-      await register.close();
-      await log.close();
+      await storage.close();
     }
   }
 
@@ -203,34 +206,20 @@ export class RaftHost {
   }
 
   #createNode(name: string, options: OpenGroupOptions, clock: RestingClock): RaftNode {
-    const { id, peers, dataDir, files, identity, log, transport, onProblem } = this.#parts;
+    const { id, peers, storage, transport, random, onProblem } = this.#parts;
     const { members = Object.keys(peers), joinExisting = false, stateMachine = absentMachine } = options;
-    const initialVoters = log.groups.get(name)?.initialVoters ?? (joinExisting ? [] : [...members].sort());
-    const storage = new GroupStorage({
-      name,
-      initialVoters,
-      directory: dataDir,
-      files,
-      identity,
-      log,
-      onClosed: () => this.#groups.delete(name),
-    });
+    const initialVoters = storage.initialVotersOf(name) ?? (joinExisting ? [] : [...members].sort());
     return new RaftNode({
       ...definedOptions(options, passedOptions),
-      ...{ id, storage, stateMachine, onProblem },
+      ...{ id, stateMachine, clock, random, onProblem },
+      storage: storage.storageOf(name, initialVoters, () => this.#groups.delete(name)),
       voters: initialVoters,
       addresses: peers,
       transport: transport.transportOf(name, initialVoters),
-      clock,
-      random: Math.random,
     });
   }
 
   #refuseClosed(): void {
     if (this.#isClosed) throw new NodeStoppedError(`Host ${this.id} was closed. Open it again.`);
   }
-}
-
-function removeFiles(files: FileSystem, directory: string): void {
-  for (const file of files.list(directory)) files.remove(join(directory, file));
 }

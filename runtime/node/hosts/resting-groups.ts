@@ -5,10 +5,10 @@
  */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
-import type { RunningTimer } from '../../raft/clock/clock.ts';
+import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
-import { backgroundClock } from '../system-clock.ts';
+import { bytesOfText, textOfBytes } from '../../shared/store-keys.ts';
 import type { HostTransport } from './host-transport.ts';
 import type { RestingClock } from './resting-clock.ts';
 
@@ -16,6 +16,8 @@ export interface OpenGroup {
   readonly node: RaftNode;
   readonly clock: RestingClock;
 }
+
+type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
 
 /** A group that was not used between two looks rests. */
 const LOOK_EVERY_MS = 1000;
@@ -33,15 +35,17 @@ const NO = Uint8Array.of(0);
 
 export class RestingGroups {
   readonly #groups: ReadonlyMap<string, OpenGroup>;
-  readonly #links: Pick<HostTransport, 'calls' | 'isReachable'>;
+  readonly #links: Links;
+  readonly #clock: Clock;
   /** The last index of each group at the last look. */
   readonly #seen = new Map<string, number>();
   #timer: RunningTimer | null = null;
 
-  constructor(groups: ReadonlyMap<string, OpenGroup>, links: Pick<HostTransport, 'calls' | 'isReachable'>) {
+  constructor(groups: ReadonlyMap<string, OpenGroup>, links: Links, clock: Clock) {
     this.#groups = groups;
     this.#links = links;
-    links.calls.answer('rest', async (request) => this.#answer(JSON.parse(Buffer.from(request).toString())));
+    this.#clock = clock;
+    links.calls.answer('rest', async (request) => this.#answer(JSON.parse(textOfBytes(request))));
     this.#plan();
   }
 
@@ -55,7 +59,7 @@ export class RestingGroups {
   }
 
   #plan(): void {
-    this.#timer = backgroundClock.startTimer(LOOK_EVERY_MS, () => {
+    this.#timer = this.#clock.startTimer(LOOK_EVERY_MS, () => {
       for (const [name, group] of this.#groups) if (!group.clock.isResting) this.#look(name, group);
       this.#plan();
     });
@@ -82,7 +86,7 @@ export class RestingGroups {
     clock.rest();
     const { id: leaderId, currentTerm: term, lastLogIndex: lastIndex } = status;
     const request: RestRequest = { name, leaderId, term, lastIndex };
-    const call = Buffer.from(JSON.stringify(request));
+    const call = bytesOfText(JSON.stringify(request));
     const answers = await Promise.allSettled(others.map((id) => this.#links.calls.call(id, 'rest', call)));
     if (!answers.every((answer) => answer.status === 'fulfilled' && answer.value[0] === YES[0])) clock.wake();
   }

@@ -35,8 +35,8 @@ export class DamagedParts {
   }
 
   async #replaceNow(name: string, id: number): Promise<void> {
-    const endMs = performance.now() + TURN_MS;
-    while (this.#isUsed(name, id) && performance.now() < endMs) {
+    const endMs = this.#tables.nowMs() + TURN_MS;
+    while (this.#isUsed(name, id) && this.#tables.nowMs() < endMs) {
       await this.#begin(name, id).catch(() => undefined);
       await this.#tables.changed(LOOK_EVERY_MS);
     }

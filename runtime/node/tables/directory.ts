@@ -14,6 +14,8 @@ export interface OpenPart {
 export interface Directory {
   /** True when the host is closed. */
   readonly isClosed: boolean;
+  /** The time on the clock of the host. */
+  nowMs(): number;
   /** The latest record that this host knows. */
   record(name: string): TableRecord | undefined;
   /** Replaces the record by the result. Resolves with the new record, which this host then knows. */

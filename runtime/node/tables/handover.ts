@@ -210,10 +210,10 @@ function allRowsOf(places: Places): DeleteRangeRequest {
 
 /** Two numbers of eight bytes, which sort like the numbers: of the handover, and of the attempt. */
 function stampOf(handover: number, attempt: number): Uint8Array {
-  const bytes = Buffer.alloc(16);
-  bytes.writeBigUInt64BE(BigInt(handover), 0);
-  bytes.writeBigUInt64BE(BigInt(attempt), 8);
-  return bytes;
+  const view = new DataView(new ArrayBuffer(16));
+  view.setBigUint64(0, BigInt(handover));
+  view.setBigUint64(8, BigInt(attempt));
+  return new Uint8Array(view.buffer);
 }
 
 /** `part` is at the beginning or at the end of `whole`. */

@@ -10,7 +10,6 @@ import { DamagedStorageError } from '../../raft/storage/storage-errors.ts';
 import { openMap, type SharedMap } from '../../shared/maps/shared-map.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { OWN_GROUPS, type RaftHost } from '../hosts/raft-host.ts';
-import { backgroundClock } from '../system-clock.ts';
 import { DamagedParts, problemOf } from './damaged-parts.ts';
 import type { Directory, OpenPart } from './directory.ts';
 import type { NewPart } from './handover-orders.ts';
@@ -77,6 +76,10 @@ export class HostTables implements Directory {
     return this.#directory.isStopped;
   }
 
+  nowMs(): number {
+    return this.#host.clock.nowMs();
+  }
+
   get hosts(): readonly string[] {
     return membersOf(this.#directory.status().configuration).toSorted();
   }
@@ -104,8 +107,8 @@ export class HostTables implements Directory {
 
   /** Resolves when all hosts answer, or after this time. */
   async allAnswer(ms: number): Promise<void> {
-    const endMs = performance.now() + ms;
-    while (performance.now() < endMs && !this.hosts.every((host) => this.#isReachable(host)))
+    const endMs = this.nowMs() + ms;
+    while (this.nowMs() < endMs && !this.hosts.every((host) => this.#isReachable(host)))
       await this.changed(LOOK_EVERY_MS);
   }
 
@@ -136,7 +139,7 @@ export class HostTables implements Directory {
     const open = this.#remote.get(id);
     if (open !== undefined) return open;
     const { members = [] } = this.#allParts().find((part) => part.id === id) ?? {};
-    const store = remoteStore(id, members, this.#host.links);
+    const store = remoteStore(id, members, this.#host);
     const part = { store, client: new PartClient(store) };
     this.#remote.set(id, part);
     return part;
@@ -150,7 +153,7 @@ export class HostTables implements Directory {
         signal?.removeEventListener('abort', end);
         resolve();
       };
-      const timer = backgroundClock.startTimer(ms, end);
+      const timer = this.#host.backgroundClock.startTimer(ms, end);
       this.#waiting.add(end);
       signal?.addEventListener('abort', end);
       if (signal?.aborted === true) end();
@@ -218,7 +221,7 @@ export class HostTables implements Directory {
   }
 
   #retire(id: number): void {
-    backgroundClock.startTimer(RETIRED_MS, () => void this.#remove(id).catch(() => undefined));
+    this.#host.backgroundClock.startTimer(RETIRED_MS, () => void this.#remove(id).catch(() => undefined));
   }
 
   /** A host that has just started may not know the latest records. */

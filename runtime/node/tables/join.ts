@@ -3,8 +3,8 @@
 import { membersOf, type NodeId } from '../../../generated/vocabulary.ts';
 import { NotLeaderError, RaftError } from '../../raft/errors.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { bytesOfText, textOfBytes } from '../../shared/store-keys.ts';
 import { OWN_GROUPS, type RaftHost } from '../hosts/raft-host.ts';
-import { backgroundClock } from '../system-clock.ts';
 
 const DIRECTORY = `${OWN_GROUPS}tables`;
 const RETRY_MS = 100;
@@ -21,6 +21,7 @@ export async function openDirectory(host: RaftHost): Promise<RaftNode> {
   const { id, joinExisting } = host;
   const directory = await host.openOwnGroup(DIRECTORY, { joinExisting });
   const isMember = () => membersOf(directory.status().configuration).some((member) => member === id);
+  const pause = () => new Promise<void>((resolve) => host.backgroundClock.startTimer(RETRY_MS, resolve));
   let asking: Promise<void> | undefined;
   while (joinExisting && !isMember()) {
     // The answer is lost if the other host has no connection to this one yet.
@@ -32,17 +33,13 @@ export async function openDirectory(host: RaftHost): Promise<RaftNode> {
   return directory;
 }
 
-function pause(): Promise<void> {
-  return new Promise((resolve) => backgroundClock.startTimer(RETRY_MS, resolve));
-}
-
 /** The new host may know only some of the others, and the leader of the directory may not be among them. */
 async function askToJoin({ id, peers, links }: RaftHost): Promise<void> {
   const request: NewHost = { id, address: peers[id] ?? '' };
   for (const peer of Object.keys(peers) as NodeId[]) {
     if (peer === id || !links.isReachable(peer)) continue;
     try {
-      await links.calls.call(peer, 'join', Buffer.from(JSON.stringify(request)));
+      await links.calls.call(peer, 'join', bytesOfText(JSON.stringify(request)));
       return;
     } catch (cause) {
       if (!(cause instanceof RaftError)) throw cause;
@@ -52,13 +49,13 @@ async function askToJoin({ id, peers, links }: RaftHost): Promise<void> {
 
 export function answerJoins({ id: ownId, links }: RaftHost, directory: RaftNode): void {
   links.calls.answer('join', async (request) => {
-    const newHost: NewHost = JSON.parse(Buffer.from(request).toString());
+    const newHost: NewHost = JSON.parse(textOfBytes(request));
     const { id, address, isPassedOn = false } = newHost;
     const { leaderId, configuration } = directory.status();
     if (leaderId !== ownId) {
       if (leaderId === null || isPassedOn) throw new NotLeaderError(`${ownId} does not lead the directory.`);
       const passedOn: NewHost = { ...newHost, isPassedOn: true };
-      return links.calls.call(leaderId, 'join', Buffer.from(JSON.stringify(passedOn)));
+      return links.calls.call(leaderId, 'join', bytesOfText(JSON.stringify(passedOn)));
     }
     if (!membersOf(configuration).some((member) => member === id))
       await directory.reconfigure([{ kind: 'addFutureVoter', id, address }]);

@@ -2,7 +2,6 @@
 
 import { NodeStoppedError } from '../../raft/errors.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
-import { systemClock } from '../system-clock.ts';
 import type { Directory } from './directory.ts';
 import { handOver } from './handover.ts';
 import { PartPlanner } from './part-planner.ts';
@@ -33,7 +32,7 @@ export async function servePart(part: ServedPart): Promise<void> {
       if (isLeading && !hasBegun) await begin(part);
       hasBegun ||= isLeading;
       if (isLeading && orderOf(part) !== undefined) await carryOut(part);
-      else await planPart({ ...part, store: node.sharedStore, planner }, isLeading, systemClock.nowMs());
+      else await planPart({ ...part, store: node.sharedStore, planner }, isLeading, tables.nowMs());
     } catch (cause) {
       if (cause instanceof NodeStoppedError) break;
     }

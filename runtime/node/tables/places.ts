@@ -1,7 +1,7 @@
 /** The place of a key in its table. Parts have ranges of places. */
 
-import { crc32 } from 'node:zlib';
-import { keyOfText, textOfKey } from '../../shared/store-keys.ts';
+import { crc32 } from '../../raft/checksum.ts';
+import { bytesOfText, keyOfText, textOfKey } from '../../shared/store-keys.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { PartRecord, TableRecord } from './table-record.ts';
 
@@ -20,7 +20,8 @@ export function togetherWith({ keepTogether }: Arrangement, key: string): string
 
 export function placeOf(table: Arrangement, key: string): ByteString {
   if (table.splitBy === 'range') return keyOfText(key);
-  const slot = crc32(togetherWith(table, key)) % SLOTS;
+  const together = bytesOfText(togetherWith(table, key));
+  const slot = crc32(together, 0, together.length) % SLOTS;
   return (slotText(slot) + keyOfText(key)) as ByteString;
 }
 

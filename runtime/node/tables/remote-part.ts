@@ -1,26 +1,30 @@
 /** The store of a part that this host has no copy of. Each request goes to a host that has one. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
-import type { RunningTimer } from '../../raft/clock/clock.ts';
+import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import { NoLeaderError, OutcomeUnknownError } from '../../raft/errors.ts';
 import { SharedStore } from '../../shared/shared-store.ts';
 import { KeyValueMachine } from '../../store/key-value-machine.ts';
 import type { HostTransport } from '../hosts/host-transport.ts';
-import { systemClock } from '../system-clock.ts';
 
 export type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
+
+interface CallingHost {
+  readonly links: Links;
+  readonly clock: Clock;
+}
 
 type StoreCall = 'command' | 'query';
 
 /** The number of the part. */
 const HEAD_BYTES = 8;
 
-export function remoteStore(id: number, members: readonly string[], links: Links): SharedStore {
-  const part = new RemotePart(id, members as readonly NodeId[], links);
+export function remoteStore(id: number, members: readonly string[], host: CallingHost): SharedStore {
+  const part = new RemotePart(id, members as readonly NodeId[], host);
   const ask = (kind: StoreCall) => (bytes: Uint8Array) => part.ask(kind, bytes);
   // Only the hosts with a copy follow changes.
   const machine = { localStore: new KeyValueMachine(), watchStore: () => undefined };
-  return new SharedStore({ clock: systemClock, machine, propose: ask('command'), read: ask('query') });
+  return new SharedStore({ clock: host.clock, machine, propose: ask('command'), read: ask('query') });
 }
 
 /** Answers the calls of other hosts. `storeOf` rejects if this host has no copy. */
@@ -41,11 +45,13 @@ class RemotePart {
   /** The one that has answered last is the first. */
   #members: readonly NodeId[];
   readonly #links: Links;
+  readonly #clock: Clock;
 
-  constructor(id: number, members: readonly NodeId[], links: Links) {
+  constructor(id: number, members: readonly NodeId[], { links, clock }: CallingHost) {
     this.#id = id;
     this.#members = members;
     this.#links = links;
+    this.#clock = clock;
   }
 
   /** Several hosts may get the same command. Its session lets it take effect once. */
@@ -61,7 +67,7 @@ class RemotePart {
         const member = waiting.shift();
         if (member === undefined) return open === 0 && reject(unknown ?? this.#noLeader());
         open += 1;
-        timer = systemClock.startTimer(PATIENCE_MS, askNext);
+        timer = this.#clock.startTimer(PATIENCE_MS, askNext);
         return this.#links.calls.call(member, kind, call).then(
           (answer) => {
             timer.cancel();

@@ -308,13 +308,13 @@ export class Table<Value> {
     ask: (part: PartClient) => Promise<PartAnswer | undefined>,
   ): Promise<PartAnswer> {
     const { requestTimeoutMs } = defaultRequestLimits;
-    const deadlineMs = performance.now() + requestTimeoutMs;
+    const deadlineMs = this.#tables.nowMs() + requestTimeoutMs;
     for (;;) {
       for (const part of await this.#partsWith(place)) {
         const answer = await ask(part);
         if (answer !== undefined) return answer;
       }
-      if (performance.now() > deadlineMs) throw noPart(this.name, requestTimeoutMs);
+      if (this.#tables.nowMs() > deadlineMs) throw noPart(this.name, requestTimeoutMs);
       await this.#tables.changed(RETRY_MS);
     }
   }

@@ -1,0 +1,13 @@
+/** Derives the label that precedes the messages of a group. It must be the same in all versions. */
+
+import { createHash } from 'node:crypto';
+import { initialVotersId } from '../cluster-id.ts';
+import type { GroupLabel } from './group-messages.ts';
+
+export function labelOf(name: string, initialVoters: readonly string[]): GroupLabel {
+  const digest = createHash('sha256').update(name).digest();
+  const group = (digest.readUInt32LE(0) % 2 ** 21) * 2 ** 32 + digest.readUInt32LE(4);
+  const voters =
+    initialVoters.length === 0 ? 0 : Number.parseInt(initialVotersId(initialVoters).slice(0, 8), 16);
+  return { group, voters };
+}

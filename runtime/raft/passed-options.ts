@@ -1,0 +1,27 @@
+/** Options that the functions which open a node give to it unchanged. */
+
+/** The options that `openNode` and `openGroup` pass on to RaftNode. */
+export const commonOptions = [
+  'timers',
+  'batchLimits',
+  'flowLimits',
+  'priorities',
+  'requestLimits',
+  'leaseReads',
+  'compactionLimits',
+  'onFailure',
+  'core',
+] as const;
+
+/** The named options, without those that are undefined or null. */
+export function definedOptions<Options extends object, Name extends keyof Options>(
+  options: Options,
+  names: readonly Name[],
+): { [Each in Name]?: NonNullable<Options[Each]> } {
+  const defined: { [Each in Name]?: NonNullable<Options[Each]> } = {};
+  for (const name of names) {
+    const option = options[name];
+    if (option !== undefined && option !== null) defined[name] = option;
+  }
+  return defined;
+}

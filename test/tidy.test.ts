@@ -46,6 +46,8 @@ describe('a planted violation is found:', () => {
     ['runtime/raft/a.ts', "const x = await import('node:fs');"],
     ['runtime/raft/requests/a.ts', "import type { x } from '../../shared/shared-store.ts';"],
     ['runtime/store/a.ts', "import { x } from '../shared/store-prefix.ts';"],
+    ['runtime/groups/a.ts', "import { x } from '../tables/table.ts';"],
+    ['runtime/tables/a.ts', "import { x } from 'node:zlib';"],
     ['runtime/node/a.ts', "import { x } from '../server/raft-backend.ts';"],
     ['tools/trace/a.ts', "import { x } from '../cluster/simulate/plan.ts';"],
     ['tools/cluster/a.ts', "import { x } from '../new-folder/a.ts';"],

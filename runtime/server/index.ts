@@ -4,7 +4,7 @@
 export * from '../index.ts';
 export type { ServedFaults } from '../node/faults.ts';
 export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
-export type { OpenGroupOptions, RaftHost } from '../node/hosts/raft-host.ts';
+export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
 export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';
 export { nodeMetrics } from '../node/metrics/node-metrics.ts';
 export { type OpenNodeOptions, openNode } from '../node/open-node.ts';
@@ -17,7 +17,7 @@ export {
   type Table,
   type TableChange,
   type TableOptions,
-} from '../node/tables/table.ts';
+} from '../tables/table.ts';
 export type { HostedNode } from '../node/thread/hosted-node.ts';
 export { type OpenNodeInThreadOptions, openNodeInThread } from '../node/thread/open-node-in-thread.ts';
 export type { OpenedNode } from '../node/thread/opened-node.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
-import { HostClock } from '../../runtime/node/hosts/host-clock.ts';
+import { HostClock } from '../../runtime/groups/host-clock.ts';
 import type { Clock, RunningTimer } from '../../runtime/raft/clock/clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';

@@ -1,8 +1,8 @@
 /** When a part with a damaged copy is replaced. */
 
 import { expect, it } from 'vitest';
-import { DamagedParts } from '../../runtime/node/tables/damaged-parts.ts';
-import type { Directory } from '../../runtime/node/tables/directory.ts';
+import { DamagedParts } from '../../runtime/tables/damaged-parts.ts';
+import type { Directory } from '../../runtime/tables/directory.ts';
 import { PlannedTable } from './planned-table.ts';
 
 it('replaces a part with a damaged copy only when a majority of its hosts answers', async () => {

@@ -9,8 +9,8 @@ import {
   rowKey,
   rowsOf,
   stateIn,
-} from '../../runtime/node/tables/part-state.ts';
-import { type Handover, includes, type Places } from '../../runtime/node/tables/table-record.ts';
+} from '../../runtime/tables/part-state.ts';
+import { type Handover, includes, type Places } from '../../runtime/tables/table-record.ts';
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { bytesOfText } from '../../runtime/shared/store-keys.ts';
 import { put, range } from '../../runtime/store/build-requests.ts';

@@ -2,10 +2,10 @@
 
 import { EventEmitter, once } from 'node:events';
 import { expect, it } from 'vitest';
-import { handOver } from '../../runtime/node/tables/handover.ts';
-import { PartClient } from '../../runtime/node/tables/part-client.ts';
-import { beginPart, changeIf, followState, rowKey } from '../../runtime/node/tables/part-state.ts';
-import { includes } from '../../runtime/node/tables/table-record.ts';
+import { handOver } from '../../runtime/tables/handover.ts';
+import { PartClient } from '../../runtime/tables/part-client.ts';
+import { beginPart, changeIf, followState, rowKey } from '../../runtime/tables/part-state.ts';
+import { includes } from '../../runtime/tables/table-record.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { textOfBytes } from '../../runtime/shared/store-keys.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { HostClock } from '../../runtime/node/hosts/host-clock.ts';
+import { HostClock } from '../../runtime/groups/host-clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 
 describe('the clock of a host', () => {

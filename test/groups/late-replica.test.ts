@@ -1,9 +1,9 @@
 /** One replica of a part applies the log late while the places of the part are handed over. */
 
 import { expect, it } from 'vitest';
-import { handOver } from '../../runtime/node/tables/handover.ts';
-import { PartClient } from '../../runtime/node/tables/part-client.ts';
-import { beginPart, rowKey } from '../../runtime/node/tables/part-state.ts';
+import { handOver } from '../../runtime/tables/handover.ts';
+import { PartClient } from '../../runtime/tables/part-client.ts';
+import { beginPart, rowKey } from '../../runtime/tables/part-state.ts';
 import type { SlicedWork } from '../../runtime/raft/state-machine.ts';
 import { bytesOfText, textOfBytes } from '../../runtime/shared/store-keys.ts';
 import { deletion, onlyKey, range } from '../../runtime/store/build-requests.ts';

@@ -1,7 +1,7 @@
 /** When parts are split, united and moved by themselves. */
 
 import { expect, it } from 'vitest';
-import { HostLoad } from '../../runtime/node/tables/host-load.ts';
+import { HostLoad } from '../../runtime/tables/host-load.ts';
 import { PlannedTable } from './planned-table.ts';
 
 const letters = 'abcdefghijklmnopqrst';

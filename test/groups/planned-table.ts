@@ -1,10 +1,10 @@
 /** A table without servers, whose planners run at times that the test sets. Handovers are done at once. */
 
-import type { Directory } from '../../runtime/node/tables/directory.ts';
-import { HostLoad } from '../../runtime/node/tables/host-load.ts';
-import { PartPlanner } from '../../runtime/node/tables/part-planner.ts';
-import { rowKey } from '../../runtime/node/tables/part-state.ts';
-import { planPart } from '../../runtime/node/tables/plan-part.ts';
+import type { Directory } from '../../runtime/tables/directory.ts';
+import { HostLoad } from '../../runtime/tables/host-load.ts';
+import { PartPlanner } from '../../runtime/tables/part-planner.ts';
+import { rowKey } from '../../runtime/tables/part-state.ts';
+import { planPart } from '../../runtime/tables/plan-part.ts';
 import {
   handedOver,
   includes,
@@ -12,7 +12,7 @@ import {
   partAt,
   placesOf,
   type TableRecord,
-} from '../../runtime/node/tables/table-record.ts';
+} from '../../runtime/tables/table-record.ts';
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 

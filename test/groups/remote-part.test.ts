@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { systemClock } from '../../runtime/node/system-clock.ts';
-import { type Links, remoteStore } from '../../runtime/node/tables/remote-part.ts';
+import { type Links, remoteStore } from '../../runtime/tables/remote-part.ts';
 import { NoLeaderError, NotLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { HostTransport } from '../../runtime/node/hosts/host-transport.ts';
-import { RestingClock } from '../../runtime/node/hosts/resting-clock.ts';
-import { RestingGroups } from '../../runtime/node/hosts/resting-groups.ts';
+import type { HostTransport } from '../../runtime/groups/host-transport.ts';
+import { RestingClock } from '../../runtime/groups/resting-clock.ts';
+import { RestingGroups } from '../../runtime/groups/resting-groups.ts';
 import { systemClock } from '../../runtime/node/system-clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';

@@ -1,7 +1,7 @@
 /** A host that comes back gets the snapshots of its groups one after the other. */
 
 import { expect, it, vi } from 'vitest';
-import { SnapshotTurns } from '../../runtime/node/hosts/snapshot-turns.ts';
+import { SnapshotTurns } from '../../runtime/groups/snapshot-turns.ts';
 import { absentMachine } from '../../runtime/raft/absent-machine.ts';
 import { put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';

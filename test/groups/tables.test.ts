@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { HostCalls } from '../../runtime/node/hosts/host-calls.ts';
-import type { RaftHost } from '../../runtime/node/hosts/raft-host.ts';
+import { HostCalls } from '../../runtime/groups/host-calls.ts';
+import type { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
-import { openTable, type Table } from '../../runtime/node/tables/table.ts';
+import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { eventually } from '../process/eventually.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 

@@ -8,7 +8,7 @@ import {
   type GroupStorageOptions,
   snapshotDirectory,
 } from '../storage/shared-log/group-storage.ts';
-import type { HostStorage } from './host-storage.ts';
+import type { HostStorage } from '../../groups/host-storage.ts';
 
 type SharedFiles = Pick<GroupStorageOptions, 'directory' | 'files' | 'identity' | 'log'>;
 

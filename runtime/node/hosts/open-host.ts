@@ -18,11 +18,11 @@ import { tlsOptions } from '../tls/tls-options.ts';
 import { TcpTransport } from '../transport/tcp-transport.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { labelOf } from './group-label.ts';
-import { LabelledCodec } from './group-messages.ts';
-import { HostClock } from './host-clock.ts';
+import { LabelledCodec } from '../../groups/group-messages.ts';
+import { HostClock } from '../../groups/host-clock.ts';
 import { HostFiles } from './host-files.ts';
-import { HostTransport } from './host-transport.ts';
-import { RaftHost } from './raft-host.ts';
+import { HostTransport } from '../../groups/host-transport.ts';
+import { RaftHost } from '../../groups/raft-host.ts';
 
 export interface OpenHostOptions
   extends Pick<

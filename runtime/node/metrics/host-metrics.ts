@@ -2,7 +2,7 @@
 
 import { atLeast, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
-import type { RaftHost } from '../hosts/raft-host.ts';
+import type { RaftHost } from '../../groups/raft-host.ts';
 import { type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, metricsOf } from './node-metrics.ts';
 

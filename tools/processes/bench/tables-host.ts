@@ -2,7 +2,7 @@
 
 import { RaftError } from '../../../runtime/index.ts';
 import { openHost } from '../../../runtime/node/hosts/open-host.ts';
-import { openTable } from '../../../runtime/node/tables/table.ts';
+import { openTable } from '../../../runtime/tables/table.ts';
 import type { TablesHostOptions, TablesOrder, TablesReport } from './tables-messages.ts';
 
 const options: TablesHostOptions = JSON.parse(process.argv[2] ?? '');

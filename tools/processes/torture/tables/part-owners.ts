@@ -1,6 +1,6 @@
 /** Finds parts that answer for the same places at the same moment. */
 
-import { readState, stateIn } from '../../../../runtime/node/tables/part-state.ts';
+import { readState, stateIn } from '../../../../runtime/tables/part-state.ts';
 import type { SharedStore } from '../../../../runtime/shared/shared-store.ts';
 
 /**

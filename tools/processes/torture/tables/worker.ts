@@ -2,9 +2,9 @@
 
 import { RaftError } from '../../../../runtime/index.ts';
 import { openHost } from '../../../../runtime/node/hosts/open-host.ts';
-import { HostTables } from '../../../../runtime/node/tables/host-tables.ts';
-import { openTable } from '../../../../runtime/node/tables/table.ts';
-import { runningParts, type TableRecord } from '../../../../runtime/node/tables/table-record.ts';
+import { HostTables } from '../../../../runtime/tables/host-tables.ts';
+import { openTable } from '../../../../runtime/tables/table.ts';
+import { runningParts, type TableRecord } from '../../../../runtime/tables/table-record.ts';
 import { sharedPlace } from './part-owners.ts';
 import type {
   TableCall,

@@ -9,9 +9,9 @@ import type {
   LogIndex,
   NodeId,
   PeerMessage,
-} from '../../../generated/vocabulary.ts';
-import type { Clock, Random, RunningTimer } from '../../raft/clock/clock.ts';
-import { NotLeaderError, OutcomeUnknownError, RaftError } from '../../raft/errors.ts';
+} from '../../generated/vocabulary.ts';
+import type { Clock, Random, RunningTimer } from '../raft/clock/clock.ts';
+import { NotLeaderError, OutcomeUnknownError, RaftError } from '../raft/errors.ts';
 
 export interface HostCallsOptions {
   readonly id: NodeId;

@@ -1,7 +1,7 @@
 /** The work of the leader of a part: it plans changes of the part, and runs handovers. */
 
-import { NodeStoppedError } from '../../raft/errors.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
+import { NodeStoppedError } from '../raft/errors.ts';
+import type { RaftNode } from '../shared/raft-node.ts';
 import type { Directory } from './directory.ts';
 import { handOver } from './handover.ts';
 import { PartPlanner } from './part-planner.ts';

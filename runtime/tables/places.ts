@@ -1,8 +1,8 @@
 /** The place of a key in its table. Parts have ranges of places. */
 
-import { crc32 } from '../../raft/checksum.ts';
-import { bytesOfText, keyOfText, textOfKey } from '../../shared/store-keys.ts';
-import type { ByteString } from '../../store/byte-string.ts';
+import { crc32 } from '../raft/checksum.ts';
+import { bytesOfText, keyOfText, textOfKey } from '../shared/store-keys.ts';
+import type { ByteString } from '../store/byte-string.ts';
 import type { PartRecord, TableRecord } from './table-record.ts';
 
 type Arrangement = Pick<TableRecord, 'splitBy' | 'keepTogether'>;

@@ -3,11 +3,11 @@
  * the next leader continues it. README.md has the steps, and what is true after each.
  */
 
-import { MapChanges } from '../../shared/maps/map-changes.ts';
-import type { SharedStore } from '../../shared/shared-store.ts';
-import { deletion, onlyKey, put, range } from '../../store/build-requests.ts';
-import type { ByteString } from '../../store/byte-string.ts';
-import type { Comparison, DeleteRangeRequest, Operation } from '../../store/requests.ts';
+import { MapChanges } from '../shared/maps/map-changes.ts';
+import type { SharedStore } from '../shared/shared-store.ts';
+import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
+import type { Comparison, DeleteRangeRequest, Operation } from '../store/requests.ts';
 import {
   beginPart,
   changeIf,

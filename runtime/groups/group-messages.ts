@@ -3,8 +3,8 @@
  * derive from the name, and with a digest of the voters with which the group began.
  */
 
-import { ByteReader } from '../../../generated/messages/byte-reader.ts';
-import type { PeerCodec } from '../../../generated/messages/peer-codec.ts';
+import { ByteReader } from '../../generated/messages/byte-reader.ts';
+import type { PeerCodec } from '../../generated/messages/peer-codec.ts';
 
 /** What precedes a message. */
 export interface GroupLabel {

@@ -4,14 +4,14 @@
  * believe.
  */
 
-import type { SharedStore } from '../../shared/shared-store.ts';
-import { revisionOf } from '../../shared/shared-store.ts';
-import { bytesOfText, textOfBytes } from '../../shared/store-keys.ts';
-import type { KeyValue, KvAnswer, TxnAnswer } from '../../store/answers.ts';
-import { onlyKey, put, range } from '../../store/build-requests.ts';
-import type { ByteString } from '../../store/byte-string.ts';
-import type { Comparison, KeyRange, Operation, PutRequest } from '../../store/requests.ts';
-import type { KeyEvent } from '../../store/watch/change-reader.ts';
+import type { SharedStore } from '../shared/shared-store.ts';
+import { revisionOf } from '../shared/shared-store.ts';
+import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
+import type { KeyValue, KvAnswer, TxnAnswer } from '../store/answers.ts';
+import { onlyKey, put, range } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
+import type { Comparison, KeyRange, Operation, PutRequest } from '../store/requests.ts';
+import type { KeyEvent } from '../store/watch/change-reader.ts';
 import type { Places } from './table-record.ts';
 
 export interface PartState {

@@ -1,8 +1,8 @@
 /** Sends the requests of a table to one of its parts. */
 
-import { revisionOf, type SharedStore } from '../../shared/shared-store.ts';
-import type { KvAnswer, OperationAnswer } from '../../store/answers.ts';
-import type { Comparison, Operation, RangeRequest } from '../../store/requests.ts';
+import { revisionOf, type SharedStore } from '../shared/shared-store.ts';
+import type { KvAnswer, OperationAnswer } from '../store/answers.ts';
+import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
 import { isState, type KnownState, readState, stateIn } from './part-state.ts';
 import { includes, type Places } from './table-record.ts';
 

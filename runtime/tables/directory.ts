@@ -1,6 +1,6 @@
 /** What the leaders of parts need of the tables of their host. */
 
-import type { SharedStore } from '../../shared/shared-store.ts';
+import type { SharedStore } from '../shared/shared-store.ts';
 import type { NewPart } from './handover-orders.ts';
 import type { HostLoad } from './host-load.ts';
 import type { PartClient } from './part-client.ts';

@@ -3,8 +3,8 @@
  * hosts, from the leader of the other copies, so it needs a majority of them, and nothing of the damaged one.
  */
 
-import type { NodeProblem } from '../../raft/node-problem.ts';
-import type { DamagedStorageError } from '../../raft/storage/storage-errors.ts';
+import type { NodeProblem } from '../raft/node-problem.ts';
+import type { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import type { Directory } from './directory.ts';
 import { moveOrder, type NewPart } from './handover-orders.ts';
 import { readState } from './part-state.ts';

@@ -3,7 +3,7 @@
  * part gives it the figures of the moment.
  */
 
-import type { ByteString } from '../../store/byte-string.ts';
+import type { ByteString } from '../store/byte-string.ts';
 import type { TableRecord } from './table-record.ts';
 
 export interface PartFigures {

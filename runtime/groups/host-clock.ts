@@ -3,7 +3,7 @@
  * share those of Node.js: a busy group starts and cancels more than a hundred timers a second.
  */
 
-import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
+import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 
 /** Timers fire together, at multiples of this time. */
 const TICK_MS = 5;

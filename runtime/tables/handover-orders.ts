@@ -1,6 +1,6 @@
 /** The handovers that split, unite and move parts. Each is null if there is nothing to do. */
 
-import type { ByteString } from '../../store/byte-string.ts';
+import type { ByteString } from '../store/byte-string.ts';
 import { type HandoverOrder, type PartRecord, partAt, placesOf, type TableRecord } from './table-record.ts';
 
 export type NewPart = Omit<PartRecord, 'start'>;

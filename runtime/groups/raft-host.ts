@@ -1,20 +1,20 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** The groups of a process. */
 
-import { absentMachine } from '../../raft/absent-machine.ts';
-import type { Clock, Random } from '../../raft/clock/clock.ts';
-import { InvalidOptionsError, NodeStoppedError, type RaftError } from '../../raft/errors.ts';
-import { refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
-import { numericOptions } from '../../raft/option-ranges.ts';
-import { commonOptions, definedOptions } from '../../raft/passed-options.ts';
+import { absentMachine } from '../raft/absent-machine.ts';
+import type { Clock, Random } from '../raft/clock/clock.ts';
+import { InvalidOptionsError, NodeStoppedError, type RaftError } from '../raft/errors.ts';
+import { refuseOptions, type TypesOf } from '../raft/option-checks.ts';
+import { numericOptions } from '../raft/option-ranges.ts';
+import { commonOptions, definedOptions } from '../raft/passed-options.ts';
 import {
   type CloseOptions,
   closeOptions,
   type RaftNodeOptions,
   refuseName,
-} from '../../raft/raft-node-options.ts';
-import type { StateMachine } from '../../raft/state-machine.ts';
-import { RaftNode } from '../../shared/raft-node.ts';
+} from '../raft/raft-node-options.ts';
+import type { StateMachine } from '../raft/state-machine.ts';
+import { RaftNode } from '../shared/raft-node.ts';
 import type { HostClock } from './host-clock.ts';
 import type { HostStorage } from './host-storage.ts';
 import type { HostTransport } from './host-transport.ts';

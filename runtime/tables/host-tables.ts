@@ -3,13 +3,13 @@
  * records, and runs the groups of all parts that it has a copy of.
  */
 
-import { membersOf, type NodeId } from '../../../generated/vocabulary.ts';
-import { InvalidOptionsError, type NodeStoppedError, NotLeaderError } from '../../raft/errors.ts';
-import { formatValue } from '../../raft/format-value.ts';
-import { DamagedStorageError } from '../../raft/storage/storage-errors.ts';
-import { openMap, type SharedMap } from '../../shared/maps/shared-map.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
-import { OWN_GROUPS, type RaftHost } from '../hosts/raft-host.ts';
+import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { InvalidOptionsError, type NodeStoppedError, NotLeaderError } from '../raft/errors.ts';
+import { formatValue } from '../raft/format-value.ts';
+import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
+import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
+import type { RaftNode } from '../shared/raft-node.ts';
+import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 import { DamagedParts, problemOf } from './damaged-parts.ts';
 import type { Directory, OpenPart } from './directory.ts';
 import type { NewPart } from './handover-orders.ts';

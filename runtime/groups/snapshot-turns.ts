@@ -3,8 +3,8 @@
  * refused counts as lost, and the leader of its group sends it again.
  */
 
-import type { InstallSnapshotRequest } from '../../../generated/vocabulary.ts';
-import type { Clock } from '../../raft/clock/clock.ts';
+import type { InstallSnapshotRequest } from '../../generated/vocabulary.ts';
+import type { Clock } from '../raft/clock/clock.ts';
 
 const AT_A_TIME = 2;
 /** A group loses its turn if its snapshot makes no progress for so long: the receiver's disk may be full. */

@@ -4,11 +4,11 @@
  * with its heartbeat or its request for votes. So nothing of the protocol depends on the rest.
  */
 
-import type { NodeId } from '../../../generated/vocabulary.ts';
-import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
-import type { NodeStatus } from '../../raft/node-status.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
-import { bytesOfText, textOfBytes } from '../../shared/store-keys.ts';
+import type { NodeId } from '../../generated/vocabulary.ts';
+import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
+import type { NodeStatus } from '../raft/node-status.ts';
+import type { RaftNode } from '../shared/raft-node.ts';
+import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
 import type { HostTransport } from './host-transport.ts';
 import type { RestingClock } from './resting-clock.ts';
 

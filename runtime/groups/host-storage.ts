@@ -1,6 +1,6 @@
 /** The contract of the place where a host keeps the data of all its groups. */
 
-import type { Storage } from '../../raft/storage/storage.ts';
+import type { Storage } from '../raft/storage/storage.ts';
 
 export interface HostStorage {
   /** The groups that have data, in any order. */

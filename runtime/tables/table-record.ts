@@ -1,6 +1,6 @@
 /** What all hosts know about a table: its parts, and the handovers that are under way. */
 
-import type { ByteString } from '../../store/byte-string.ts';
+import type { ByteString } from '../store/byte-string.ts';
 
 export interface TableRecord {
   /** Rises with each change. */

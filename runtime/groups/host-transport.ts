@@ -1,8 +1,8 @@
 /** One connection for each pair of hosts, which all of their groups share. */
 
-import type { MemberAddress, NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
-import type { Clock, Random } from '../../raft/clock/clock.ts';
-import type { Transport, TransportEvents } from '../../raft/transport/transport.ts';
+import type { MemberAddress, NodeId, PeerMessage } from '../../generated/vocabulary.ts';
+import type { Clock, Random } from '../raft/clock/clock.ts';
+import type { Transport, TransportEvents } from '../raft/transport/transport.ts';
 import type { GroupLabel, LabelledCodec } from './group-messages.ts';
 import { HostCalls } from './host-calls.ts';
 import type { HostClock } from './host-clock.ts';

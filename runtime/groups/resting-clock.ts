@@ -3,7 +3,7 @@
  * its clock for everything that it does, and each use ends the rest.
  */
 
-import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
+import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 
 export class RestingClock implements Clock {
   readonly #clock: Clock;

@@ -1,7 +1,7 @@
 /** Begins the changes that the planner of a part wants. */
 
-import type { SharedStore } from '../../shared/shared-store.ts';
-import type { ByteString } from '../../store/byte-string.ts';
+import type { SharedStore } from '../shared/shared-store.ts';
+import type { ByteString } from '../store/byte-string.ts';
 import type { Directory } from './directory.ts';
 import { mergeOrder, moveOrder, type NewPart, splitOrder } from './handover-orders.ts';
 import { canMerge, type PartPlanner } from './part-planner.ts';

@@ -1,8 +1,8 @@
 /** The places at which a part can be split in two. */
 
-import type { SharedStore } from '../../shared/shared-store.ts';
-import { range } from '../../store/build-requests.ts';
-import type { ByteString } from '../../store/byte-string.ts';
+import type { SharedStore } from '../shared/shared-store.ts';
+import { range } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
 import { placeOfRow, rowsOf } from './part-state.ts';
 import type { Places } from './table-record.ts';
 

@@ -51,11 +51,12 @@ export class HostTransport {
     this.calls = new HostCalls({ id, clock, random, timeoutMs: CALL_MS, send });
   }
 
-  /** Rejects with TransportFailedError if it cannot listen. */
-  async start(): Promise<void> {
+  /** Calls `onConnection` when one was made or lost. Rejects with TransportFailedError if it cannot listen. */
+  async start(onConnection: () => void): Promise<void> {
     await this.#link.start({
       onMessage: (message) => this.#receive(message),
       onReachable: (peer, reachable) => {
+        onConnection();
         this.#options.onReachable(peer, reachable);
         if (!reachable) this.calls.onLost(peer);
         for (const group of [...this.#groups.values()]) group.events?.onReachable(peer, reachable);

@@ -200,9 +200,9 @@ export class RaftHost {
     for (const { node } of this.#groups.values()) node.stopWith(cause);
   }
 
-  /** @internal To be called when a connection to another host was made or lost. */
-  noticeConnection(): void {
-    this.#resting.wakeAll();
+  /** @internal Connects to the other hosts. Rejects with TransportFailedError if it cannot listen. */
+  connect(): Promise<void> {
+    return this.#parts.transport.start(() => this.#resting.wakeAll());
   }
 
   #createNode(name: string, options: OpenGroupOptions, clock: RestingClock): RaftNode {

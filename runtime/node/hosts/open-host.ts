@@ -82,7 +82,6 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   const transport = new HostTransport({
     ...{ ...common, id: id as NodeId, peers: [...peers.keys()], link, codec: labels, labelOf },
     onReachable: (peer, reachable) => {
-      host.noticeConnection();
       if (!reachable) register.noticeLost(peer);
       onReachable(peer, reachable);
     },
@@ -96,7 +95,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     settleIdentity(dataDir, { id, initialVoters: [] });
     register.open(0 as Term);
     register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
-    await transport.start();
+    await host.connect();
   } catch (cause) {
     await host.close();
     throw cause;

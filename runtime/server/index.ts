@@ -1,23 +1,15 @@
 /// <reference types="node" preserve="true" />
 /** raftchart/node: durable nodes in a Node process, and etcd's API in front of them. */
 
+export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
 export * from '../index.ts';
 export type { ServedFaults } from '../node/faults.ts';
 export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
-export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
 export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';
 export { nodeMetrics } from '../node/metrics/node-metrics.ts';
 export { type OpenNodeOptions, openNode } from '../node/open-node.ts';
 export { FileStorage, type FileStorageOptions } from '../node/storage/file-storage.ts';
 export { systemClock } from '../node/system-clock.ts';
-export {
-  DifferentPartsError,
-  type EntriesOptions,
-  openTable,
-  type Table,
-  type TableChange,
-  type TableOptions,
-} from '../tables/table.ts';
 export type { HostedNode } from '../node/thread/hosted-node.ts';
 export { type OpenNodeInThreadOptions, openNodeInThread } from '../node/thread/open-node-in-thread.ts';
 export type { OpenedNode } from '../node/thread/opened-node.ts';
@@ -29,6 +21,14 @@ export type { StreamSink } from '../node/trace/trace-stream.ts';
 export { TcpTransport } from '../node/transport/tcp-transport.ts';
 export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
 export type { TransportProblem } from '../node/transport/transport-problem.ts';
+export {
+  DifferentPartsError,
+  type EntriesOptions,
+  openTable,
+  type Table,
+  type TableChange,
+  type TableOptions,
+} from '../tables/table.ts';
 export { ApiServer, type ApiServerOptions } from './api/api-server.ts';
 export type { EtcdBackend, ServedFollower, ServedMember, ServedNodeStatus } from './api/etcd/etcd-backend.ts';
 export type { ServedTrace } from './api/pages/trace-page.ts';

@@ -4,12 +4,12 @@
  */
 
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 import { InvalidOptionsError, type NodeStoppedError, NotLeaderError } from '../raft/errors.ts';
 import { formatValue } from '../raft/format-value.ts';
 import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
-import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 import { DamagedParts, problemOf } from './damaged-parts.ts';
 import type { Directory, OpenPart } from './directory.ts';
 import type { NewPart } from './handover-orders.ts';

@@ -1,10 +1,10 @@
 /** Opens the group with the records of all tables. A host that joins later is added to its members first. */
 
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 import { NotLeaderError, RaftError } from '../raft/errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
-import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 
 const DIRECTORY = `${OWN_GROUPS}tables`;
 const RETRY_MS = 100;

@@ -1,11 +1,11 @@
 /** The store of a part that this host has no copy of. Each request goes to a host that has one. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
+import type { HostTransport } from '../groups/host-transport.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import { NoLeaderError, OutcomeUnknownError } from '../raft/errors.ts';
 import { SharedStore } from '../shared/shared-store.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
-import type { HostTransport } from '../groups/host-transport.ts';
 
 export type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
 

@@ -1,5 +1,6 @@
 /** A table whose parts are on different leaders. Keys are texts, and values are what JSON can express. */
 
+import type { RaftHost } from '../groups/raft-host.ts';
 import { InvalidOptionsError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
 import { formatValue } from '../raft/format-value.ts';
 import { invalidArgument, refuseOptions, type TypesOf } from '../raft/option-checks.ts';
@@ -10,7 +11,6 @@ import type { KeyValue, TxnAnswer } from '../store/answers.ts';
 import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
-import type { RaftHost } from '../groups/raft-host.ts';
 import { mergeOrder, moveOrder, type NewPart, splitOrder } from './handover-orders.ts';
 import { HostTables } from './host-tables.ts';
 import type { PartAnswer, PartClient } from './part-client.ts';

@@ -1,5 +1,9 @@
 /** Parts without a table, for tests of the handover. */
 
+import type { SharedStore } from '../../runtime/shared/shared-store.ts';
+import { bytesOfText } from '../../runtime/shared/store-keys.ts';
+import { put, range } from '../../runtime/store/build-requests.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
 import {
   changeIf,
   isState,
@@ -11,10 +15,6 @@ import {
   stateIn,
 } from '../../runtime/tables/part-state.ts';
 import { type Handover, includes, type Places } from '../../runtime/tables/table-record.ts';
-import type { SharedStore } from '../../runtime/shared/shared-store.ts';
-import { bytesOfText } from '../../runtime/shared/store-keys.ts';
-import { put, range } from '../../runtime/store/build-requests.ts';
-import type { ByteString } from '../../runtime/store/byte-string.ts';
 
 export const places: Places = { start: 'a' as ByteString, end: null };
 export const isOver = () => false;

@@ -2,15 +2,15 @@
 
 import { EventEmitter, once } from 'node:events';
 import { expect, it } from 'vitest';
-import { handOver } from '../../runtime/tables/handover.ts';
-import { PartClient } from '../../runtime/tables/part-client.ts';
-import { beginPart, changeIf, followState, rowKey } from '../../runtime/tables/part-state.ts';
-import { includes } from '../../runtime/tables/table-record.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { textOfBytes } from '../../runtime/shared/store-keys.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
+import { handOver } from '../../runtime/tables/handover.ts';
+import { PartClient } from '../../runtime/tables/part-client.ts';
+import { beginPart, changeIf, followState, rowKey } from '../../runtime/tables/part-state.ts';
+import { includes } from '../../runtime/tables/table-record.ts';
 import { eventually } from '../process/eventually.ts';
 import { isOver, orderOf, pause, places, rowsIn, stateOf, write } from './handed-parts.ts';
 import { OpenedHosts } from './opened-hosts.ts';

@@ -1,13 +1,13 @@
 /** One replica of a part applies the log late while the places of the part are handed over. */
 
 import { expect, it } from 'vitest';
-import { handOver } from '../../runtime/tables/handover.ts';
-import { PartClient } from '../../runtime/tables/part-client.ts';
-import { beginPart, rowKey } from '../../runtime/tables/part-state.ts';
 import type { SlicedWork } from '../../runtime/raft/state-machine.ts';
 import { bytesOfText, textOfBytes } from '../../runtime/shared/store-keys.ts';
 import { deletion, onlyKey, range } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
+import { handOver } from '../../runtime/tables/handover.ts';
+import { PartClient } from '../../runtime/tables/part-client.ts';
+import { beginPart, rowKey } from '../../runtime/tables/part-state.ts';
 import { eventually } from '../process/eventually.ts';
 import { Journal } from '../process/opened-nodes.ts';
 import { isOver, orderOf, pause, places, rowsIn, write } from './handed-parts.ts';

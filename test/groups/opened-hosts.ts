@@ -4,11 +4,11 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, onTestFinished } from 'vitest';
-import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import type { OpenGroupOptions, RaftHost } from '../../runtime/groups/raft-host.ts';
-import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
+import { openHost } from '../../runtime/node/hosts/open-host.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
+import { openTable, type Table, type TableOptions } from '../../runtime/tables/table.ts';
 import { Journal } from '../process/opened-nodes.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;

@@ -1,5 +1,7 @@
 /** A table without servers, whose planners run at times that the test sets. Handovers are done at once. */
 
+import type { SharedStore } from '../../runtime/shared/shared-store.ts';
+import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { Directory } from '../../runtime/tables/directory.ts';
 import { HostLoad } from '../../runtime/tables/host-load.ts';
 import { PartPlanner } from '../../runtime/tables/part-planner.ts';
@@ -13,8 +15,6 @@ import {
   placesOf,
   type TableRecord,
 } from '../../runtime/tables/table-record.ts';
-import type { SharedStore } from '../../runtime/shared/shared-store.ts';
-import type { ByteString } from '../../runtime/store/byte-string.ts';
 
 const LOOK_MS = 1000;
 const MINUTE_MS = 60_000;

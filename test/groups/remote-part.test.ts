@@ -2,8 +2,8 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { systemClock } from '../../runtime/node/system-clock.ts';
-import { type Links, remoteStore } from '../../runtime/tables/remote-part.ts';
 import { NoLeaderError, NotLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
+import { type Links, remoteStore } from '../../runtime/tables/remote-part.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

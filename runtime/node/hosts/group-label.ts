@@ -1,8 +1,8 @@
 /** Derives the label that precedes the messages of a group. It must be the same in all versions. */
 
 import { createHash } from 'node:crypto';
-import { initialVotersId } from '../cluster-id.ts';
 import type { GroupLabel } from '../../groups/group-messages.ts';
+import { initialVotersId } from '../cluster-id.ts';
 
 export function labelOf(name: string, initialVoters: readonly string[]): GroupLabel {
   const digest = createHash('sha256').update(name).digest();

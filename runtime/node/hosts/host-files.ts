@@ -1,6 +1,7 @@
 /** The data of a host in its directory: the shared log, the snapshots of each group, and the known disks. */
 
 import { join } from 'node:path';
+import type { HostStorage } from '../../groups/host-storage.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
 import type { DiskRegister } from '../disks/disk-register.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type GroupStorageOptions,
   snapshotDirectory,
 } from '../storage/shared-log/group-storage.ts';
-import type { HostStorage } from '../../groups/host-storage.ts';
 
 type SharedFiles = Pick<GroupStorageOptions, 'directory' | 'files' | 'identity' | 'log'>;
 

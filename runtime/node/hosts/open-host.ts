@@ -2,6 +2,10 @@
 
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../../../generated/vocabulary.ts';
+import { LabelledCodec } from '../../groups/group-messages.ts';
+import { HostClock } from '../../groups/host-clock.ts';
+import { HostTransport } from '../../groups/host-transport.ts';
+import { RaftHost } from '../../groups/raft-host.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
 import { refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
@@ -18,11 +22,7 @@ import { tlsOptions } from '../tls/tls-options.ts';
 import { TcpTransport } from '../transport/tcp-transport.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { labelOf } from './group-label.ts';
-import { LabelledCodec } from '../../groups/group-messages.ts';
-import { HostClock } from '../../groups/host-clock.ts';
 import { HostFiles } from './host-files.ts';
-import { HostTransport } from '../../groups/host-transport.ts';
-import { RaftHost } from '../../groups/raft-host.ts';
 
 export interface OpenHostOptions
   extends Pick<

@@ -1,8 +1,8 @@
 /** The metrics of all groups of a host, for the page `/metrics` of a program. */
 
+import type { RaftHost } from '../../groups/raft-host.ts';
 import { atLeast, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
-import type { RaftHost } from '../../groups/raft-host.ts';
 import { type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, metricsOf } from './node-metrics.ts';
 

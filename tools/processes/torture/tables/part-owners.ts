@@ -1,7 +1,7 @@
 /** Finds parts that answer for the same places at the same moment. */
 
-import { readState, stateIn } from '../../../../runtime/tables/part-state.ts';
 import type { SharedStore } from '../../../../runtime/shared/shared-store.ts';
+import { readState, stateIn } from '../../../../runtime/tables/part-state.ts';
 
 /**
  * The first place that two of the parts answer for, if there is one. Each part is read twice. A part that has

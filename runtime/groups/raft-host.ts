@@ -151,6 +151,7 @@ export class RaftHost {
       throw new InvalidOptionsError(
         `Cannot open the group "${name}" twice. Use the node from the first call.`,
       );
+    options.core?.setGroup?.(name);
     const clock = new RestingClock(this.#parts.clock);
     const node = this.#createNode(name, options, clock);
     this.#groups.set(name, { node, clock });

@@ -13,6 +13,8 @@ export interface ServerCore {
   start(state: ServerState, effects: StepEffects): Server;
   /** Called once per event. `server` is the object that `start` has returned; `step` changes it in place. */
   step(server: Server, event: ServerEvent | Timeout, effects: StepEffects): void;
+  /** Called before `start` if the server is in a group of a host. A core that wraps another one passes it on. */
+  setGroup?(name: string): void;
 }
 
 export const generatedCore: ServerCore = { start, step };

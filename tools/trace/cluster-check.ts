@@ -3,6 +3,7 @@
 import { crc32 } from 'node:zlib';
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { IllegalTrace } from './malformed.ts';
+import { TracedGroup } from './traced-group.ts';
 
 interface Seen<Value> {
   readonly value: Value;
@@ -11,6 +12,7 @@ interface Seen<Value> {
 }
 
 export class ClusterCheck {
+  readonly group = new TracedGroup();
   readonly #leaders = new Map<number, Seen<string>>();
   readonly #applied = new Map<number, Seen<string>>();
 

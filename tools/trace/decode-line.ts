@@ -44,6 +44,7 @@ const life = z.object({
   chart: z.string(),
   time: z.number(),
   server: name,
+  group: name.optional(),
   configuration,
   batchLimits: z.object({ maxBatchBytes: count, maxBatchEntries: count }),
   flowLimits: z.object({ maxInFlightMessages: count, maxInFlightBytes: count, maxUncommittedBytes: count }),

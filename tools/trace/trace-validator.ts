@@ -12,6 +12,8 @@ export class TraceFigures {
    * life.
    */
   server: string | null = null;
+  /** The group of a host. Null for a single server. */
+  group: string | null = null;
   lives = 0;
   /** The number of judged steps. */
   steps = 0;
@@ -48,6 +50,9 @@ export class TraceValidator {
       return;
     }
     const line = decodeLine(value);
+    const conflict = this.#cluster.group.conflictIn(line, this.#path);
+    if (conflict !== null) throw new MalformedTrace(conflict);
+    if (line.kind === 'life') this.figures.group = line.group ?? null;
     switch (line.kind) {
       case 'life':
       case 'log':

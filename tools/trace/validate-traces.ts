@@ -89,8 +89,9 @@ function figure(count: number, noun: string): string {
 }
 
 function sentence(traced: TraceFigures, seconds: number): string {
-  const { server, lives, steps, early, gaps, dropped, torn, otherChart } = traced;
-  const size = `${server}; ${lives === 1 ? '1 life' : `${lives} lives`}, ${figure(steps, 'step')}`;
+  const { server, group, lives, steps, early, gaps, dropped, torn, otherChart } = traced;
+  const whose = group === null ? server : `${server} in the group "${group}"`;
+  const size = `${whose}; ${lives === 1 ? '1 life' : `${lives} lives`}, ${figure(steps, 'step')}`;
   const cut = torn === 0 ? '' : `, ${figure(torn, 'line')} cut off where a process was killed`;
   const written = otherChart === null ? '' : `, written with the chart ${otherChart}`;
   const figures = `(${size}${cut}${written}, ${seconds.toFixed(2)} s)`;

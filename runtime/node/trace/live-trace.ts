@@ -71,6 +71,7 @@ export class WatchedCore implements ServerCore {
   #active: ServerCore;
   #server: Server | null = null;
   #steps = 0;
+  #group: string | null = null;
 
   constructor(options: WatchedCoreOptions) {
     this.#options = options;
@@ -80,6 +81,11 @@ export class WatchedCore implements ServerCore {
 
   get log(): readonly LogEntry[] {
     return this.#server?.log ?? [];
+  }
+
+  setGroup(name: string): void {
+    this.#core.setGroup?.(name);
+    this.#group = name;
   }
 
   start(state: ServerState, effects: StepEffects): Server {
@@ -99,6 +105,7 @@ export class WatchedCore implements ServerCore {
    */
   watch(output: TracingOptions['output'], joined: Omit<JoinedLife, 'steps'>): () => void {
     const tracing = new TracingCore({ ...this.#options, core: this.#core, output });
+    if (this.#group !== null) tracing.setGroup(this.#group);
     tracing.join(this.#server as Server, { ...joined, steps: this.#steps });
     this.#active = tracing;
     return () => {

@@ -7,7 +7,7 @@ import { packageVersion } from '../package-version.ts';
 import { TraceFile, type TraceFileOptions, traceFileOptions } from './trace-file.ts';
 
 export interface NodeTrace {
-  /** The option `core` for openNode and RaftNode. Use it for one node, and one start. */
+  /** The option `core` for openNode, openGroup and RaftNode. Use it for one node, and one start. */
   readonly core: ServerCore;
   /** Call it after node.stop(). Resolves when the file is complete. */
   close(): Promise<void>;

@@ -34,6 +34,8 @@ export interface LifeLine {
   readonly chart: string;
   readonly time: number;
   readonly server: NodeId;
+  /** The group of a host. Absent for a single server. */
+  readonly group?: string;
   /** In force until the log has a configuration. */
   readonly configuration: Configuration;
   readonly batchLimits: BatchLimits;

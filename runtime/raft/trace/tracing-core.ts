@@ -6,6 +6,7 @@
 import { chartDigests } from '../../../generated/chart-digests.ts';
 import type { Server, StepEffects, Timeout } from '../../../generated/server/role.ts';
 import type { LogEntry, LogPosition, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
+import { InvalidOptionsError } from '../errors.ts';
 import { atLeast, refuseOptions, type TypesOf } from '../option-checks.ts';
 import { generatedCore, type ServerCore } from '../server-core.ts';
 import { EffectRecorder } from './effect-recorder.ts';
@@ -69,11 +70,22 @@ export class TracingCore implements ServerCore {
   private readonly timers = new Set<unknown>();
   private isOpen = false;
   private named: lines.NamedServer = {};
+  #group: string | null = null;
 
   constructor(options: TracingOptions) {
     refuseOptions('TracingCore', options, tracingOptions);
     this.options = options;
     this.core = options.core ?? generatedCore;
+  }
+
+  /** The trace names the group. Throws InvalidOptionsError if it is of another group already. */
+  setGroup(name: string): void {
+    if (this.#group !== null && this.#group !== name)
+      throw new InvalidOptionsError(
+        `Cannot trace the group "${name}" with this core: it traces "${this.#group}". Open a trace for each group.`,
+      );
+    this.core.setGroup?.(name);
+    this.#group = name;
   }
 
   start(state: ServerState, effects: StepEffects): Server {
@@ -145,6 +157,7 @@ export class TracingCore implements ServerCore {
       chart: chartDigests.server,
       time: nowMs(),
       server: state.id,
+      ...(this.#group === null ? {} : { group: this.#group }),
       configuration: configurations[0]?.configuration ?? state.configuration,
       batchLimits: state.batchLimits,
       flowLimits: state.flowLimits,

@@ -4,6 +4,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { readTextLines, type TextLine } from '../../../runtime/node/read-text-lines.ts';
 import { lacksBeginning } from '../../trace/torn-lines.ts';
+import { TracedGroup } from '../../trace/traced-group.ts';
 import { formatOf, type TraceFormat } from '../protocol/trace-format.ts';
 
 /** The first line of a trace is much shorter. A larger file without a line break is not read to its end. */
@@ -11,14 +12,17 @@ const MAX_FIRST_LINE_BYTES = 16 * 1_048_576;
 
 /** Rejects with an Error that says which file cannot be shown, why, and what to do. */
 export async function checkTraceFiles(paths: readonly string[]): Promise<void> {
+  const group = new TracedGroup();
   for (const path of paths) {
-    const { isOfServer } = await formatOfFile(path);
-    if (!isOfServer && paths.length > 1)
+    const { format, first } = await beginningOf(path);
+    if (!format.isOfServer && paths.length > 1)
       throw new Error(`Cannot open ${path} with other files: it describes a whole cluster. Open it alone.`);
+    const conflict = group.conflictIn(first, path);
+    if (conflict !== null) throw new Error(`Cannot open ${path}: ${conflict}`);
   }
 }
 
-async function formatOfFile(path: string): Promise<TraceFormat> {
+async function beginningOf(path: string): Promise<{ readonly format: TraceFormat; readonly first: unknown }> {
   const found = await stat(path).catch((cause: NodeJS.ErrnoException) => {
     const reason = cause.code === 'ENOENT' ? `there is no file ${resolve(path)}` : cause.message;
     throw new Error(`Cannot open ${path}: ${reason}. Check the path.`, { cause });
@@ -33,8 +37,9 @@ async function formatOfFile(path: string): Promise<TraceFormat> {
     throw new Error(`Cannot open ${path}: ${cause.message}.`, { cause });
   });
   try {
-    format.take(JSON.parse(line.text));
-    return format;
+    const first: unknown = JSON.parse(line.text);
+    format.take(first);
+    return { format, first };
   } catch (cause) {
     throw new Error(
       `Cannot open ${path}: its line ${line.number} is not a line of a trace. Name a file that ` +

@@ -1,6 +1,7 @@
 /** Merges the trace files of several servers by time. */
 
 import { isGzip, refusePackedTwice } from '../../../runtime/node/packed-files.ts';
+import { TracedGroup } from '../../trace/traced-group.ts';
 import { clocksAhead, clockWarning } from './clock-differences.ts';
 import { fastestMessages } from './exchanged-messages.ts';
 import { endTimeMs, type OpenedTrace, silentEnd, tracesCopiedEarlier } from './trace-ends.ts';
@@ -16,6 +17,7 @@ export class MergedTraces {
   readonly #gapWarning: string | null;
   readonly #copiedEarlier: readonly TraceReader[];
   readonly #copyWarning: string | null;
+  readonly #group = new TracedGroup();
 
   /** Rejects with an Error that names the wrong file, and says what to do. */
   static async open(files: readonly TraceFile[]): Promise<MergedTraces> {
@@ -33,6 +35,7 @@ export class MergedTraces {
       throw new Error(
         `Cannot open ${whole.name} with other files: it describes a whole cluster. Open it alone.`,
       );
+    for (const reader of this.#readers) this.#refuseOtherGroup(reader);
     refuseCopies(opened);
     this.#clockWarning = opened.length === 1 ? null : correctClocks(opened);
     const ends = opened.map(({ reader, bytes }) => endTimeMs(bytes) - reader.clockAheadMs);
@@ -101,13 +104,20 @@ export class MergedTraces {
       isLast: this.#isOver || failure !== null,
       failure,
       unsaid: this.#readers[0]?.format.unsaid ?? null,
+      group: this.#group.name,
       warning: this.#warning,
     };
+  }
+
+  #refuseOtherGroup({ nextLine, name }: TraceReader): void {
+    const conflict = this.#group.conflictIn(nextLine, name);
+    if (conflict !== null) throw new Error(`Cannot open ${name}: ${conflict}`);
   }
 
   #takeLine(add: Add): void {
     const first = this.#readers.reduce((one, other) => (other.timeMs < one.timeMs ? other : one));
     const { timeMs, number, clockMs } = first;
+    this.#refuseOtherGroup(first);
     for (const item of first.take()) add(item, { timeMs, number, clockMs });
     const isEnd = first.isOver && !this.#copiedEarlier.includes(first);
     const note = isEnd ? silentEnd(first, this.#lastMs) : null;

@@ -16,6 +16,8 @@ export interface TracePart {
   readonly failure: string | null;
   /** A sentence about what an old format contains; null: the format is new. */
   readonly unsaid: string | null;
+  /** The group of a host that the files are of; null: they are of single servers. */
+  readonly group: string | null;
   /** What the user must know about the files; null: nothing. */
   readonly warning: string | null;
 }

@@ -70,6 +70,11 @@ export class TraceReader {
     return this.#next === null;
   }
 
+  /** Null at the end. */
+  get nextLine(): unknown {
+    return this.#next;
+  }
+
   /** The server that the next line names; null: it names none. */
   get firstServer(): string | null {
     return this.#next?.server ?? null;

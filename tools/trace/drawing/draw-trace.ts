@@ -2,6 +2,7 @@
 
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
+import { TracedGroup } from '../traced-group.ts';
 import { Diagram } from './diagram.ts';
 import { MessageSurvey } from './message-matcher.ts';
 import { type NumberedEvent, readTraces } from './read-traces.ts';
@@ -25,13 +26,15 @@ export async function drawTrace(
   const only = names?.map(visibleText) ?? null;
   const survey = new MessageSurvey();
   let beginMs: number | null = null;
-  for await (const event of readTraces(paths)) {
+  const group = new TracedGroup();
+  for await (const event of readTraces(paths, group)) {
     // The time of a simulated cluster begins at 0, even if its first server starts later.
     beginMs ??= event.isOfCluster && event.time !== null ? 0 : event.time;
     survey.add(event);
   }
   refuseUnknownServers(only, survey);
   const diagram = new Diagram(survey, { width, beginMs, only: only === null ? null : new Set(only) });
+  if (group.name !== null) await write(`group "${visibleText(group.name)}"`);
   await write(diagram.legend);
   await write('');
   let step = 0;

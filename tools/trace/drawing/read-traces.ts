@@ -9,6 +9,7 @@ import { MalformedTrace } from '../malformed.ts';
 import { type ConvertLine, converterFor } from '../old-formats.ts';
 import { readLines } from '../read-lines.ts';
 import { senderIn } from '../torn-lines.ts';
+import { TracedGroup } from '../traced-group.ts';
 import { type DiagramEvent, eventWithoutMessages } from './diagram-event.ts';
 import { LineEvents } from './line-events.ts';
 
@@ -22,9 +23,12 @@ export interface NumberedEvent extends DiagramEvent {
   readonly isOfCluster: boolean;
 }
 
-/** Rejects with a CommandRefusedError that names the file and the line. */
-export async function* readTraces(paths: readonly string[]): AsyncGenerator<NumberedEvent> {
-  const sources = paths.map((path) => new Source(path));
+/** Rejects with a CommandRefusedError that names the file and the line. `group` learns the group of the files. */
+export async function* readTraces(
+  paths: readonly string[],
+  group = new TracedGroup(),
+): AsyncGenerator<NumberedEvent> {
+  const sources = paths.map((path) => new Source(path, group));
   try {
     for (const source of sources) await source.next();
     refuseMixture(sources);
@@ -53,13 +57,15 @@ class Source {
   /** The next event. Null at the end of the file. */
   head: DiagramEvent | null = null;
   readonly #lines: ReturnType<typeof readLines>;
+  readonly #group: TracedGroup;
   #events = new LineEvents();
   #line = 0;
   #isRecognized = false;
   #convert: ConvertLine | null = null;
   #waiting: DiagramEvent[] = [];
 
-  constructor(path: string) {
+  constructor(path: string, group: TracedGroup) {
+    this.#group = group;
     this.path = path;
     this.#lines = readLines(path);
   }
@@ -77,6 +83,8 @@ class Source {
         this.#line = line.number - 1;
         if (line.value === null) continue;
         if (!this.#isRecognized) await this.#recognize(line.value);
+        const conflict = this.#group.conflictIn(line.value, this.path);
+        if (conflict !== null) throw new MalformedTrace(conflict);
         const lines = this.#convert === null ? [line.value] : this.#convert(line.value);
         for (const value of lines) this.#waiting.push(...this.#events.read(value));
         this.#line = line.number;

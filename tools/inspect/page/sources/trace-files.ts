@@ -49,7 +49,8 @@ export async function openTraceFiles(
     // A simulation and a tour begin in the view that the user had.
     state.view.value = viewBefore;
   };
-  const title = files.map(({ name }) => name).join(', ');
+  const title =
+    (first.group === null ? '' : `group ${first.group}: `) + files.map(({ name }) => name).join(', ');
   const silence = first.unsaid === null ? {} : { unsaid: first.unsaid };
   useSource(
     { kind: 'trace', title, playground: null, tour: null, ...silence, stop },

@@ -5,6 +5,7 @@ export type { OpenGroupOptions, RaftHost } from '../groups/raft-host.ts';
 export * from '../index.ts';
 export type { ServedFaults } from '../node/faults.ts';
 export { type OpenHostOptions, openHost } from '../node/hosts/open-host.ts';
+export { hostHealth } from '../node/metrics/host-health.ts';
 export { type HostMetricsOptions, hostMetrics } from '../node/metrics/host-metrics.ts';
 export { nodeMetrics } from '../node/metrics/node-metrics.ts';
 export { type OpenNodeOptions, openNode } from '../node/open-node.ts';

@@ -21,13 +21,15 @@ import { followState } from './part-state.ts';
 import { answerCalls, remoteStore } from './remote-part.ts';
 import { runningParts, type TableRecord } from './table-record.ts';
 
-const PART = `${OWN_GROUPS}part/`;
+export const PART = `${OWN_GROUPS}part/`;
 /** A part that has handed over everything stays for this time, for hosts that do not know it yet. */
 const RETIRED_MS = 60_000;
 /** How often `allAnswer` looks. */
 const LOOK_EVERY_MS = 10;
 
 const tablesOfHosts = new WeakMap<RaftHost, Promise<HostTables>>();
+/** The records that each host knows, by the name of the table. A host without tables has none. */
+export const recordsOfHosts = new WeakMap<RaftHost, ReadonlyMap<string, TableRecord>>();
 
 export class HostTables implements Directory {
   readonly #host: RaftHost;
@@ -43,6 +45,7 @@ export class HostTables implements Directory {
   readonly writes = new Map<number, number>();
 
   private constructor(host: RaftHost, directory: RaftNode) {
+    recordsOfHosts.set(host, this.#records);
     this.#host = host;
     this.#directory = directory;
     this.#map = openMap(directory, 'tables');

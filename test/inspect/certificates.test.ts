@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { put, read } from '../../tools/inspect/controls/server-requests.ts';
 import { HealthWatch } from '../../tools/inspect/health/health-watch.ts';
 import type { HealthSample } from '../../tools/inspect/health/sample.ts';
+import { ServerPoller } from '../../tools/inspect/health/server-poller.ts';
 import { readCommandLine } from '../../tools/inspect/serve/command-line.ts';
 import { fetchWith } from '../../tools/inspect/serve/fetch-with-certificate.ts';
 import { connectToTrace, reasonOf } from '../../tools/inspect/serve/trace-connection.ts';
@@ -41,7 +42,7 @@ it('follows, controls and asks servers with the certificate of --cert', async ()
   await put(server, 'a', 'b');
   expect(await read(server, 'a')).toBe('b');
 
-  const watch = new HealthWatch([server.endpoint], null);
+  const watch = new HealthWatch(new ServerPoller([server.endpoint], null));
   const samples = await new Promise<readonly HealthSample[]>((resolve) => watch.listen(resolve));
   watch.close();
   expect(samples.at(-1)).toMatchObject({ leader: 'n1' });

@@ -8,6 +8,7 @@ import { membersFrom } from '../../runtime/server/command-line/start/members.ts'
 import { put, read } from '../../tools/inspect/controls/server-requests.ts';
 import { HealthWatch } from '../../tools/inspect/health/health-watch.ts';
 import type { HealthSample } from '../../tools/inspect/health/sample.ts';
+import { ServerPoller } from '../../tools/inspect/health/server-poller.ts';
 import { inspectorWith } from '../../tools/inspect/serve/cluster-inspector.ts';
 import { connectToTrace } from '../../tools/inspect/serve/trace-connection.ts';
 import { watchedNode } from './watched-server.ts';
@@ -40,7 +41,7 @@ it('follows, controls and asks the servers of a protected cluster in the name of
   await put(server, 'a', 'b');
   expect(await read(server, 'a')).toBe('b');
 
-  const watch = new HealthWatch([url], user);
+  const watch = new HealthWatch(new ServerPoller([url], user));
   const samples = await new Promise<readonly HealthSample[]>((resolve) => watch.listen(resolve));
   watch.close();
   expect(samples.at(-1)).toMatchObject({ leader: 'n1' });

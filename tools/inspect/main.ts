@@ -2,6 +2,7 @@
 
 import { repository } from '../build/repository.ts';
 import { reportFailure } from '../build/script-command.ts';
+import { checkHosts } from './health/hosts/host-poller.ts';
 import { checkTraceFiles } from './serve/check-trace-file.ts';
 import { inspectCommand, readCommandLine } from './serve/command-line.ts';
 import { fetchWith } from './serve/fetch-with-certificate.ts';
@@ -16,6 +17,7 @@ async function main(words: readonly string[]): Promise<void> {
   // The health, the traces and the commands: all requests of this process are for the cluster.
   if (settings.certificates !== null) globalThis.fetch = fetchWith(settings.certificates);
   await checkTraceFiles(settings.traces);
+  if (settings.hosts.length > 0) for (const note of await checkHosts(settings.hosts)) console.error(note);
   if (builtPage() === null) console.error('The page is not built yet. Build it: npm run build');
   const servers = settings.endpoints.map((endpoint) => ({ endpoint, user: settings.user }));
   const spec = settings.watch ? await watchOwnSpec() : null;
@@ -29,11 +31,15 @@ async function main(words: readonly string[]): Promise<void> {
   const shown = settings.traces.length === 0 ? 'is' : `shows ${settings.traces.join(', ')}`;
   // Without servers, the page of an edited specification begins with a simulation.
   const opened =
-    spec !== null && settings.endpoints.length + settings.traces.length === 0 ? '/#simulation' : '';
+    spec !== null && settings.endpoints.length + settings.hosts.length + settings.traces.length === 0
+      ? '/#simulation'
+      : '';
   console.log(`The inspector ${shown} at ${server.url}${opened}`);
   if (settings.stately) console.log(statelyNotice(server.url, settings.statelyValues));
   if (spec !== null) console.log('Edit a file in spec/ and save it: the page says what the edit changes.');
-  console.log(`Servers: ${settings.endpoints.join(', ') || 'none'}. Press Ctrl-C to stop.`);
+  const [kind, addresses] =
+    settings.hosts.length > 0 ? ['Hosts', settings.hosts] : ['Servers', settings.endpoints];
+  console.log(`${kind}: ${addresses.join(', ') || 'none'}. Press Ctrl-C to stop.`);
   for (const signal of ['SIGINT', 'SIGTERM'] as const)
     process.once(signal, () => {
       void Promise.all([spec?.close(), server.close()]).then(() => process.exit(0));

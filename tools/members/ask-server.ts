@@ -136,7 +136,7 @@ async function metricsAt(endpoint: string, signal: AbortSignal): Promise<Metrics
   return new Map();
 }
 
-function reasonOf(thrown: unknown, timeoutMs: number): string {
+export function reasonOf(thrown: unknown, timeoutMs: number): string {
   if (thrown instanceof z.ZodError || thrown instanceof SyntaxError) return "no server with etcd's API";
   if (!(thrown instanceof Error)) return String(thrown);
   if (thrown.name === 'TimeoutError') return `no answer within ${timeoutMs / 1000} s`;

@@ -56,6 +56,9 @@ const openHostOptions: TypesOf<OpenHostOptions> = {
 /** Hosts and single nodes refuse each other, also with the same token. */
 const CLUSTER_SUFFIX = '/hosts';
 
+/** The options with which each host was opened. */
+export const optionsOfHosts = new WeakMap<RaftHost, Pick<OpenHostOptions, 'clusterToken' | 'dataDir'>>();
+
 /** Opens the log, and listens for other hosts. Rejects as `openNode` does. */
 export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   refuseOptions('openHost', options, openHostOptions);
@@ -90,6 +93,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     ...{ ...common, id, joinExisting, peers: options.peers, backgroundClock, transport },
     storage: new HostFiles({ directory: dataDir, files, identity, log }, register),
   });
+  optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
   try {
     await log.open();
     settleIdentity(dataDir, { id, initialVoters: [] });

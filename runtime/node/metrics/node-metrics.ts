@@ -1,5 +1,6 @@
 /** The metrics of a node and of its disk, for `/metrics` and for the pages of programs. */
 
+import { statfs } from 'node:fs/promises';
 import { countsAsLearner } from '../../../generated/vocabulary.ts';
 import { diskSyncs } from '../storage/disk-syncs.ts';
 import type { OpenedNode } from '../thread/opened-node.ts';
@@ -115,6 +116,17 @@ export function diskMetrics(): Metric {
     type: 'histogram',
     samples: diskSyncs.count === 0 ? [] : histogramSamples(diskSyncs, {}),
   };
+}
+
+/** As `df` counts: without the space that only root may use. */
+export async function diskSpaceMetrics(dataDir: string | undefined): Promise<readonly Metric[]> {
+  const found = dataDir === undefined ? null : await statfs(dataDir).catch(() => null);
+  if (found === null) return [];
+  const { blocks, bfree, bavail, bsize } = found;
+  return [
+    metric('raftchart_disk_size_bytes', 'The disk of the data directory.', (blocks - bfree + bavail) * bsize),
+    metric('raftchart_disk_free_bytes', 'Of that, what this server can still use.', bavail * bsize),
+  ];
 }
 
 /**

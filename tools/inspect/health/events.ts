@@ -1,7 +1,8 @@
 /** What happened to a cluster, from the differences between its samples. */
 
-import type { HealthSample, MemberSample } from './sample.ts';
+import { DOWN_MS, type HealthSample, type MemberSample } from './sample.ts';
 import { duration } from './time-words.ts';
+import { counted } from './words.ts';
 
 export interface HealthEvent {
   readonly timeMs: number;
@@ -75,10 +76,11 @@ function stopsAt(samples: readonly HealthSample[], at: number): readonly HealthE
   return stopped.map(({ name }) => {
     const answered = samples.slice(0, at).findLastIndex((sample) => !isSilent(memberOf(sample, name)));
     const wasLeader = memberOf(samples[answered], name)?.role === 'leader';
+    const verb = answered === -1 ? 'was down already' : 'stopped';
     return {
       timeMs: (samples[answered + 1] as HealthSample).timeMs,
-      text: wasLeader ? `${name}, the leader, stopped` : `${name} stopped`,
-      effect: effectBetween(samples, answered + 1, at),
+      text: wasLeader ? `${name}, the leader, stopped` : `${name} ${verb}`,
+      effect: effectOnGroups(samples, answered, at) ?? effectBetween(samples, answered + 1, at),
     };
   });
 }
@@ -99,6 +101,16 @@ function changesOfStore(
   return was && !is ? [['the store has room again', 'puts are accepted']] : [];
 }
 
+/** How many groups have lost their leader for good between the two samples. Null without groups. */
+function effectOnGroups(samples: readonly HealthSample[], from: number, to: number): string | null {
+  if (samples[to]?.groups === undefined) return null;
+  // Many elections take some more seconds.
+  const after = Math.min(...samples.slice(to, to + 5).map(({ groups }) => groups?.leaderless ?? 0));
+  const lost = after - (samples[from]?.groups?.leaderless ?? after);
+  if (samples[from] === undefined) return '';
+  return lost > 0 ? `${counted(lost)} ${lost === 1 ? 'group' : 'groups'} without a leader` : GOES_ON;
+}
+
 /** How long there was no leader, if there was none between the two samples. */
 function effectBetween(samples: readonly HealthSample[], from: number, to: number): string {
   const lost = samples.findIndex(({ leader }, at) => at >= from && at <= to && leader === null);
@@ -107,4 +119,20 @@ function effectBetween(samples: readonly HealthSample[], from: number, to: numbe
   if (next === undefined) return 'no leader since then';
   const last = samples[lost - 1] ?? (samples[lost] as HealthSample);
   return `up to ${duration(next.timeMs - last.timeMs)} without a leader`;
+}
+
+/** The time from which on all samples have been so; null if the last one is not. */
+export function sinceWhen(
+  samples: readonly HealthSample[],
+  isSo: (sample: HealthSample, at: number) => boolean,
+): number | null {
+  const before = samples.findLastIndex((sample, at) => !isSo(sample, at));
+  return samples[before + 1]?.timeMs ?? null;
+}
+
+/** The events at that time, and the last ones before. */
+export function beganAt(samples: readonly HealthSample[], sinceMs: number): readonly HealthEvent[] {
+  return eventsIn(samples)
+    .filter(({ timeMs }) => timeMs <= sinceMs + DOWN_MS)
+    .slice(0, 3);
 }

@@ -50,21 +50,30 @@ export function gapsIn(
 export interface LanePart {
   readonly role: MemberRole;
   readonly term: number;
+  /** The number of groups that a host leads. */
+  readonly led: number;
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** The times during which the member had the same role in the same term. */
+/** The times during which the member had the same role in the same term, or led as many groups. */
 export function laneOf(samples: readonly HealthSample[], id: string): readonly LanePart[] {
   const parts: LanePart[] = [];
-  for (const { timeMs, members } of samples) {
-    const member = members.find((each) => each.id === id);
+  const own = samples.map(({ members }) => members.find((each) => each.id === id));
+  // A member is known to be down after some seconds. It has been since it first gave no answer.
+  const isDown: boolean[] = [];
+  for (let at = own.length - 1; at >= 0; at -= 1)
+    isDown[at] = own[at]?.role === 'down' || (own[at]?.reason != null && isDown[at + 1] === true);
+  for (const [at, { timeMs }] of samples.entries()) {
+    const member = own[at];
     const last = parts.at(-1);
     if (last !== undefined) parts[parts.length - 1] = { ...last, toMs: timeMs };
     if (member === undefined) continue;
-    const { role, term } = member;
-    if (last?.role === role && (last.term === term || role === 'down')) continue;
-    parts.push({ role, term, fromMs: timeMs, toMs: timeMs });
+    const { term, leads } = member;
+    const role = isDown[at] ? 'down' : member.role;
+    const led = leads?.led ?? 0;
+    if (last?.role === role && ((last.term === term && last.led === led) || role === 'down')) continue;
+    parts.push({ role, term, led, fromMs: timeMs, toMs: timeMs });
   }
   return parts;
 }

@@ -5,7 +5,7 @@ import {
   type PastRole,
   type PastValues,
 } from '../../../runtime/server/api/pages/metrics/server-history.ts';
-import { type HealthSample, KEPT_MS, type MemberSample } from './sample.ts';
+import { type HealthSample, KEPT_MS, type MemberSample, NO_CONNECTION } from './sample.ts';
 
 export interface PastOfServer {
   readonly roles: readonly PastRole[];
@@ -87,7 +87,7 @@ function memberFrom(member: MemberSample, views: readonly View[], leaderId: stri
     ...member,
     role: isDown ? 'down' : role,
     term: own?.role.term ?? (views[0] as View).role.term,
-    reason: isDown ? 'no connection' : null,
+    reason: isDown ? NO_CONNECTION : null,
     behindMs: null,
     learned: null,
     diskMs: own?.values.diskMs ?? null,

@@ -1,8 +1,10 @@
 /** What can be wrong with a cluster: what clients notice, what to do, and when it began. */
 
-import { eventsIn, type HealthEvent } from './events.ts';
-import { DOWN_MS, type HealthSample, LIMITS, type MemberSample, type Resource } from './sample.ts';
+import { beganAt, type HealthEvent, sinceWhen } from './events.ts';
+import { riskOf, withClosedCopies, withLeaderlessGroups } from './group-problems.ts';
+import { type HealthSample, LEADERLESS_MS, LIMITS, type MemberSample, type Resource } from './sample.ts';
 import { dateAndTime, duration, shortTime } from './time-words.ts';
+import { inWords } from './words.ts';
 
 /** `bad`: requests fail. `risk`: they are slower, or soon may fail. `unknown`: the values are old. */
 export type Severity = 'bad' | 'risk' | 'well' | 'unknown';
@@ -24,10 +26,10 @@ export interface Help {
   /** To copy into a shell. */
   readonly command: string | null;
   readonly began: readonly HealthEvent[];
+  /** The groups that are concerned. */
+  readonly groups?: readonly string[];
 }
 
-/** An election takes less than a second. */
-const LEADERLESS_MS = 2000;
 /** Writes are slow if they take this many times as long as usual, but not below the first limit. */
 const SLOW_TIMES = 5;
 const NEVER_SLOW_MS = 50;
@@ -43,7 +45,9 @@ const NEARLY_USED_UP = 0.9;
 export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[] {
   const last = samples.at(-1);
   if (last === undefined) return [];
-  const leaderless = withoutLeader(samples, last);
+  const { groups } = last;
+  const leaderless =
+    groups === undefined ? withoutLeader(samples, last) : withLeaderlessGroups(samples, groups);
   const slowWrites = withSlowWrites(samples, last);
   const all = [
     leaderless,
@@ -51,6 +55,7 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
     slowWrites,
     // The members that are down are the reason, and the help for it names them.
     leaderless === null ? withoutMember(samples, last) : null,
+    groups === undefined ? null : withClosedCopies(samples, groups),
     withFullDisk(samples, last),
     withOldCertificates(last),
     withSlowDisk(samples, last, slowWrites !== null),
@@ -156,7 +161,10 @@ function withSlowDisk(
     headline: `The ${slow.length === 1 ? 'disk' : 'disks'} of ${listOf(slow, 'and')} ${slow.length === 1 ? 'is' : 'are'} slow.`,
     more: `A disk write takes ${shortTime(Math.max(...slow.map(({ ms }) => ms)))}.`,
     help: {
-      clientsSee: 'Nothing, while a majority has fast disks. If another member fails, all writes are slow.',
+      clientsSee:
+        last.groups === undefined
+          ? 'Nothing, while a majority has fast disks. If another member fails, all writes are slow.'
+          : `Writes are slow in the groups that ${listOf(slow, 'or')} leads.`,
       toDo: `See what else uses the disk, on ${first.name}:`,
       command: 'iostat -x 2',
       began: [{ timeMs: first.since, text: `the disk of ${first.name} became slow`, effect: '' }],
@@ -172,19 +180,21 @@ function withoutMember(samples: readonly HealthSample[], last: HealthSample): Ve
   // The first of them that stopped. It is known to be down some seconds later.
   const since = Math.min(...down.map(({ name }) => silentSince(samples, name)));
   const spare = spareMembers(last);
+  const hasEnded = first.reason === 'connection refused';
+  const canReplace = !hasEnded && last.groups === undefined;
+  const replace = 'If its disk is lost, remove the member, and add it again with an empty directory:';
   const more =
     spare > 0 ? `${spare} more can fail without harm.` : 'If another member fails, all writes fail.';
   return {
     severity: 'risk',
     headline: `${listOf(down, 'and')} ${down.length === 1 ? 'has' : 'have'} been down for ${duration(last.timeMs - since)}.`,
-    more,
+    more: last.groups === undefined ? more : riskOf(last.groups),
     help: {
       clientsSee: 'They notice nothing.',
-      toDo:
-        first.reason === 'connection refused'
-          ? `The process of ${first.name} has ended. Look at its log, and start it again with its data.`
-          : `${first.name}: ${first.reason}. Check the machine and its network. If its disk is lost, remove the member, and add it again with an empty directory:`,
-      command: first.reason === 'connection refused' ? null : etcdctl(last, `member remove ${first.id}`),
+      toDo: hasEnded
+        ? `The process of ${first.name} has ended. Look at its log, and start it again with its data.`
+        : `${first.name}: ${first.reason}. Check its process, its machine and its network.${canReplace ? ` ${replace}` : ''}`,
+      command: canReplace ? etcdctl(last, `member remove ${first.id}`) : null,
       began: beganAt(samples, since),
     },
     sinceMs: since,
@@ -299,15 +309,6 @@ function spareMembers({ members }: HealthSample): number {
   return running.length - (Math.floor(voters.length / 2) + 1);
 }
 
-/** The time from which on all samples have been so; null if the last one is not. */
-function sinceWhen(
-  samples: readonly HealthSample[],
-  isSo: (sample: HealthSample, at: number) => boolean,
-): number | null {
-  const before = samples.findLastIndex((sample, at) => !isSo(sample, at));
-  return samples[before + 1]?.timeMs ?? null;
-}
-
 /** The time of the first poll that the member did not answer. */
 function silentSince(samples: readonly HealthSample[], name: string): number {
   return sinceWhen(samples, ({ members }) =>
@@ -325,15 +326,9 @@ export function usualAnswerMs(samples: readonly HealthSample[]): number | null {
   return sorted.length < 10 ? null : (sorted[Math.floor(sorted.length / 2)] as number);
 }
 
-/** The events at that time, and the last ones before. */
-function beganAt(samples: readonly HealthSample[], sinceMs: number): readonly HealthEvent[] {
-  return eventsIn(samples)
-    .filter(({ timeMs }) => timeMs <= sinceMs + DOWN_MS)
-    .slice(0, 3);
-}
-
 export function listOf(members: readonly { readonly name: string }[], word: 'and' | 'or'): string {
-  const names = members.map(({ name }) => name);
-  const last = names.pop() ?? '';
-  return names.length === 0 ? last : `${names.join(', ')} ${word} ${last}`;
+  return inWords(
+    members.map(({ name }) => name),
+    word,
+  );
 }

@@ -16,9 +16,54 @@ export interface HealthSample {
   readonly resources: readonly Resource[];
   /** True while the alarm NOSPACE is raised. */
   readonly isStoreFull: boolean;
+  /** Only for hosts with many groups. The members are then hosts, without a common term or leader. */
+  readonly groups?: GroupsSample;
 }
 
-export type MemberRole = 'leader' | 'follower' | 'candidate' | 'learner' | 'down';
+export interface GroupsSample {
+  readonly count: number;
+  /** The groups without a leader at this moment, also during an election. */
+  readonly leaderless: number;
+  /** The groups that lack a copy, and lose their majority with one more. */
+  readonly withoutSpare: number;
+  /** The groups with a voter on which they do not run, although the host does. */
+  readonly notOpen: number;
+  /** The open requests of groups without a leader. */
+  readonly waitingRequests: number;
+  /** Only the latest sample keeps them. */
+  readonly details: GroupDetails | null;
+}
+
+export interface GroupDetails {
+  readonly rows: readonly GroupRow[];
+  readonly notOpenOn: readonly string[];
+  /** Null: no group has been without a leader for longer than an election takes. */
+  readonly failure: {
+    readonly count: number;
+    /** When the first and the last of these groups lost its leader. */
+    readonly firstMs: number;
+    readonly lastMs: number;
+    readonly clientsSee: string;
+    readonly toDo: string;
+    readonly names: readonly string[];
+  } | null;
+}
+
+/** Groups with copies on the same hosts. */
+export interface GroupRow {
+  /** Empty in the last row, if it has the groups of all other hosts. */
+  readonly hosts: readonly string[];
+  /** The hosts whose copies do not run. */
+  readonly missing: readonly string[];
+  readonly count: number;
+  readonly leaderless: number;
+  /** How many more of the hosts may fail. */
+  readonly spare: number;
+  /** Empty if there are too many groups. */
+  readonly names: readonly string[];
+}
+
+export type MemberRole = 'leader' | 'follower' | 'candidate' | 'learner' | 'host' | 'down';
 
 export interface MemberSample {
   readonly name: string;
@@ -44,6 +89,8 @@ export interface MemberSample {
   readonly isDiskFull: boolean;
   /** In milliseconds since 1970. Null: its clients need no TLS, or it has not answered. */
   readonly certificateEndsMs: number | null;
+  /** Only for a host: how many groups it leads, of those that it has a copy of. */
+  readonly leads?: { readonly led: number; readonly of: number };
 }
 
 /** Something that can run out. */
@@ -63,3 +110,21 @@ export const KEPT_MS = 60 * 60_000;
 
 /** No answer for so long: the member is down. One poll may be late. */
 export const DOWN_MS = 5000;
+
+/** An election takes less than a second. */
+export const LEADERLESS_MS = 2000;
+
+/** Why a member is down, if only the others can tell. */
+export const NO_CONNECTION = 'no connection';
+
+/** The samples of the last hour. After a lost connection, `added` has earlier ones again. */
+export function appended(
+  samples: readonly HealthSample[],
+  added: readonly HealthSample[],
+): readonly HealthSample[] {
+  const [firstMs, lastMs] = [added[0]?.timeMs ?? 0, added.at(-1)?.timeMs ?? 0];
+  const before = samples.filter(({ timeMs }) => timeMs < firstMs && lastMs - timeMs < KEPT_MS);
+  const brief = (sample: HealthSample) =>
+    sample.groups?.details ? { ...sample, groups: { ...sample.groups, details: null } } : sample;
+  return [...before.map(brief), ...added];
+}

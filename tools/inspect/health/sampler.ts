@@ -26,7 +26,7 @@ export interface Poll {
 }
 
 /** On a busy machine, answers may be late, and the polls, too. */
-const DOWN_POLLS = 3;
+export const DOWN_POLLS = 3;
 /** Entries older than this count as this old. */
 const REMEMBERED_MS = 10 * 60_000;
 
@@ -73,7 +73,7 @@ export class Sampler {
       members: members.map((member) =>
         this.#memberSample(member, { status, answers, certificates, seconds }),
       ),
-      resources: resourcesOf(members, answers),
+      resources: resourcesOf(members.map(({ id, name }) => [name, answers.get(id)?.metrics ?? new Map()])),
       isStoreFull,
     };
     this.#before = new Map([...answers].map(([id, { metrics }]) => [id, metrics]));
@@ -166,13 +166,9 @@ function roleOf({ name, own, isLearner }: MemberStatus, leader: string | null): 
 }
 
 /** Those of the member with the least left. */
-function resourcesOf(
-  members: readonly MemberStatus[],
-  answers: ReadonlyMap<string, ServerAnswer>,
-): readonly Resource[] {
+export function resourcesOf(members: readonly (readonly [name: string, Metrics])[]): readonly Resource[] {
   const all = (kind: Resource['kind'], usedName: string, limitName: string): Resource[] =>
-    members.flatMap(({ id, name: member }) => {
-      const metrics = answers.get(id)?.metrics ?? new Map();
+    members.flatMap(([member, metrics]) => {
       const [measured, limit] = [numberIn(metrics, usedName), numberIn(metrics, limitName)];
       const used = kind === 'disk' && measured !== null && limit !== null ? limit - measured : measured;
       return used === null || limit === null || limit === 0 ? [] : [{ kind, member, used, limit }];

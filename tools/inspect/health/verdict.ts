@@ -1,12 +1,15 @@
 /** The sentence at the top of the view "Health". */
 
-import { eventsIn } from './events.ts';
+import { eventsIn, type HealthEvent } from './events.ts';
 import { OLD_MS } from './lanes.ts';
-import { etcdctl, listOf, problemsOf, type Verdict } from './problems.ts';
+import { etcdctl, type Help, listOf, problemsOf, type Verdict } from './problems.ts';
 import { type HealthSample, LIMITS, type MemberSample } from './sample.ts';
-import { duration } from './time-words.ts';
+import { clockTime, duration } from './time-words.ts';
+import { counted } from './words.ts';
 
 const RECENT_MS = 10 * 60_000;
+/** Events and failures so near to an election belong to it. */
+const NEAR_MS = 10_000;
 /** Over which the speed of a learner is measured. */
 const SPEED_MS = 30_000;
 
@@ -15,12 +18,16 @@ export function verdictOn(samples: readonly HealthSample[], nowMs: number): Verd
   if (last === undefined) return unknown('Waiting for the first answer of the servers.', '');
   if (nowMs - last.timeMs > OLD_MS) {
     const age = duration(nowMs - last.timeMs);
+    const then = problemsOf(samples)[0]?.headline ?? 'All was well.';
     return {
-      ...unknown(`This page is ${age} behind.`, 'The values below are old.'),
+      ...unknown(
+        `This page is ${age} behind.`,
+        `At ${clockTime(last.timeMs)}: ${then} What has happened since is not known.`,
+      ),
       help: {
-        clientsSee: 'Not known. The cluster itself may be well.',
-        toDo: 'The program that serves this page does not answer: look whether it still runs. Meanwhile, ask the cluster itself:',
-        command: etcdctl(last, 'endpoint status --cluster -w table'),
+        clientsSee: 'Nothing of this: the cluster does not wait for this page.',
+        toDo: `The inspector, which serves this page, sends no values: look whether it still runs.${last.groups === undefined ? ' Meanwhile, ask the cluster itself:' : ''}`,
+        command: last.groups === undefined ? etcdctl(last, 'endpoint status --cluster -w table') : null,
         began: [],
       },
     };
@@ -43,16 +50,46 @@ function well(samples: readonly HealthSample[], last: HealthSample): Verdict {
   const calm = { severity: 'well', help: null, sinceMs: null } as const;
   const slow = last.members.filter(({ diskMs }) => (diskMs ?? 0) > LIMITS.diskMs);
   const disks = slow.length === 0 ? '' : ` Slow disks: ${listOf(slow, 'and')}.`;
+  if (last.groups !== undefined) {
+    const { count, leaderless } = last.groups;
+    const more = `${counted(count - leaderless)} of ${counted(count)} groups have a leader.${disks}`;
+    return { ...calm, headline: 'All is well.', more };
+  }
   if (change !== undefined && learner === undefined) {
     return {
       ...calm,
       headline: 'All is well again.',
       more: `${last.leader} has led for ${duration(last.timeMs - change.timeMs)}, after ${change.effect}.${disks}`,
+      help: afterChange(samples, change),
     };
   }
   if (learner !== undefined)
     return { ...calm, headline: 'All is well.', ...aboutLearner(samples, learner, last) };
   return { ...calm, headline: 'All is well.', more: `${last.leader ?? 'A new leader'} leads.${disks}` };
+}
+
+/** What the change of the leader has meant for clients. */
+function afterChange(samples: readonly HealthSample[], change: HealthEvent): Help {
+  const isNear = ({ timeMs }: { readonly timeMs: number }) => Math.abs(timeMs - change.timeMs) <= NEAR_MS;
+  const near = samples.filter(isNear);
+  const failed = near.reduce(
+    (sum, { timeMs, failedWrites }, at) =>
+      sum + (failedWrites * (timeMs - (near[at - 1]?.timeMs ?? timeMs))) / 1000,
+    0,
+  );
+  const waited = `At ${clockTime(change.timeMs)}, writes waited for the election`;
+  const failures = failed < 0.5 ? '.' : `, and ${counted(failed)} failed; these may have taken effect.`;
+  const events = eventsIn(samples);
+  const stop = events.find((event) => isNear(event) && event.text.endsWith('the leader, stopped'));
+  return {
+    clientsSee: `Nothing now. ${waited}${failures}`,
+    toDo:
+      stop === undefined
+        ? 'Nothing: all members run. If leaders change often, compare their disks, network and processors below.'
+        : `Nothing: all members run again. The log of ${stop.text.split(', the leader')[0]} may say why it stopped.`,
+    command: null,
+    began: events.filter(isNear).slice(0, 3),
+  };
 }
 
 function aboutLearner(

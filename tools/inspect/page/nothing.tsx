@@ -30,7 +30,7 @@ function NoServer() {
       <h2>No server is connected yet</h2>
       <p>
         Servers appear here when they start. <code>npm start</code> starts three of them, and others need the
-        flag <code>--watchable</code>.
+        flag <code>--watchable</code>. Hosts with many groups have only the view Health.
       </p>
       {reasons.map(({ moment, text }) => (
         <p key={moment}>{text}.</p>

@@ -11,6 +11,8 @@ export interface InspectSettings {
   /** The paths of recorded traces. */
   readonly traces: readonly string[];
   readonly endpoints: readonly string[];
+  /** The addresses at which programs serve `hostHealth`. */
+  readonly hosts: readonly string[];
   /** As `name:password`; null if the cluster has no users. */
   readonly user: string | null;
   /** For clusters with TLS. Null: Node.js knows the authority, and clients need no certificate. */
@@ -27,6 +29,8 @@ const DEFAULT_PORT = 2390;
 /** The client ports of the servers that `raftchart start` starts. */
 const DEFAULT_ENDPOINTS = '127.0.0.1:2379,127.0.0.1:2381,127.0.0.1:2383';
 
+const SECOND_PAGE = 'Start a second inspector, with another --port.';
+
 export function inspectCommand(): Command {
   return scriptCommand('inspect')
     .description('Shows Raft servers and other XState programs in a page on this machine.')
@@ -38,6 +42,10 @@ export function inspectCommand(): Command {
       '--endpoints <urls>',
       'client URLs of the servers to watch, separated by commas; "" watches none. The servers need --watchable.',
       DEFAULT_ENDPOINTS,
+    )
+    .option(
+      '--hosts <urls>',
+      'show the health of hosts with many groups: the pages at which their programs serve hostHealth, separated by commas. The default path is /health.',
     )
     .option('--user <name:password>', 'a user with the role root, if the cluster has users')
     .option('--cacert <file>', 'the authority that has issued the certificates of the servers, in PEM')
@@ -62,6 +70,7 @@ export function readCommandLine(words: readonly string[], command = inspectComma
   command.parse(words, { from: 'user' });
   const {
     endpoints,
+    hosts,
     user = null,
     port,
     stately = false,
@@ -71,6 +80,7 @@ export function readCommandLine(words: readonly string[], command = inspectComma
     ...files
   } = command.opts<{
     readonly endpoints: string;
+    readonly hosts?: string;
     readonly user?: string;
     readonly port: string;
     readonly stately?: boolean;
@@ -84,10 +94,15 @@ export function readCommandLine(words: readonly string[], command = inspectComma
   const traces = command.args;
   const certificates = certificatesIn(files);
   const isDefault = command.getOptionValueSource('endpoints') === 'default';
+  const scheme = certificates === null ? 'http' : 'https';
+  if (hosts !== undefined && (!isDefault || traces.length > 0))
+    throw new Error(
+      `Cannot use --hosts with ${isDefault ? 'traces' : '--endpoints'}: a page shows one cluster. ${SECOND_PAGE}`,
+    );
   return {
     traces,
-    endpoints:
-      traces.length > 0 && isDefault ? [] : endpointsIn(endpoints, certificates === null ? 'http' : 'https'),
+    endpoints: (traces.length > 0 || hosts !== undefined) && isDefault ? [] : endpointsIn(endpoints, scheme),
+    hosts: hosts?.split(',').map((part) => hostPageIn(part.trim(), scheme)) ?? [],
     user,
     certificates,
     port: portIn(port),
@@ -127,6 +142,17 @@ function endpointsIn(text: string, scheme: 'http' | 'https'): readonly string[] 
     if (complaint === null) return urlOf(endpointOf(url));
     throw new Error(`--endpoints: ${complaint}.`);
   });
+}
+
+function hostPageIn(text: string, scheme: 'http' | 'https'): string {
+  const given = text.includes('://') ? text : `${scheme}://${text}`;
+  if (!/^https?:/i.test(given) || !URL.canParse(given))
+    throw new Error(
+      `--hosts: "${text}" is not the URL of a page. Write it like http://10.0.0.1:9090/health.`,
+    );
+  const url = new URL(given);
+  if (url.pathname === '/' && !given.endsWith('/')) url.pathname = '/health';
+  return url.href;
 }
 
 function portIn(text: string): number {

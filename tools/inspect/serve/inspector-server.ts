@@ -12,6 +12,8 @@ import { isLocalRequest } from '../../../runtime/server/api/pages/local-request.
 import type { ProcessFaults } from '../../../runtime/server/command-line/start/local-cluster.ts';
 import { LiveControls } from '../controls/live-controls.ts';
 import { HealthWatch } from '../health/health-watch.ts';
+import { HostPoller } from '../health/hosts/host-poller.ts';
+import { ServerPoller } from '../health/server-poller.ts';
 import type { SpecWatch } from '../watch/spec-watch.ts';
 import { InspectionHub } from './inspection-hub.ts';
 import { LiveServer } from './live-server.ts';
@@ -26,6 +28,8 @@ export interface InspectorOptions {
   /** 0 takes a free port. */
   readonly port: number;
   readonly servers: readonly WatchedServer[];
+  /** The addresses of `hostHealth`. "Health" then shows these hosts instead of the servers. */
+  readonly hosts?: readonly string[];
   /** True: servers are followed even while no page is open, so that a new page sees what happened before. */
   readonly isAlwaysOn: boolean;
   /** True: /stately shows Stately's inspector, which is loaded from the web. */
@@ -64,15 +68,13 @@ export class InspectorServer {
   readonly #takenIds = new Map<string, ProgramIds>();
   readonly #controls: LiveControls | null;
   readonly #traces: TraceRoutes;
-  /** Null without servers. */
+  /** Null without servers and hosts. */
   readonly #health: HealthWatch | null;
 
   private constructor(options: InspectorOptions) {
     this.#options = options;
     this.#traces = new TraceRoutes(options.traces ?? []);
-    const endpoints = options.servers.map(({ endpoint }) => endpoint);
-    this.#health =
-      endpoints.length === 0 ? null : new HealthWatch(endpoints, options.servers[0]?.user ?? null);
+    this.#health = watchHealth(options);
     this.#hub = new InspectionHub({ nowMs: this.#nowMs });
     this.#controls = options.controls === undefined ? null : this.#openControls(options.controls.processes);
     this.#http = createServer((request, response) => this.#answer(request, response));
@@ -202,4 +204,12 @@ export class InspectorServer {
       this.#hub.close(source);
     });
   }
+}
+
+function watchHealth({ servers, hosts = [] }: InspectorOptions): HealthWatch | null {
+  if (hosts.length > 0) return new HealthWatch(new HostPoller(hosts));
+  const endpoints = servers.map(({ endpoint }) => endpoint);
+  return endpoints.length === 0
+    ? null
+    : new HealthWatch(new ServerPoller(endpoints, servers[0]?.user ?? null));
 }

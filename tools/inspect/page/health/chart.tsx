@@ -12,12 +12,13 @@ interface RowProps {
   readonly about: ComponentChildren;
   /** What is drawn over the period. */
   readonly children: ComponentChildren;
-  /** The latest value. */
-  readonly now: ComponentChildren;
+  /** The latest value, and a remark on it. */
+  readonly now?: ComponentChildren;
+  readonly note?: string;
   readonly 'data-member'?: string;
 }
 
-export function Row({ kind, name, about, children, now, ...marks }: RowProps) {
+export function Row({ kind, name, about, children, now, note, ...marks }: RowProps) {
   return (
     <div class={`health-row ${kind}`} {...marks}>
       <div class="name">
@@ -30,7 +31,10 @@ export function Row({ kind, name, about, children, now, ...marks }: RowProps) {
           <span key={fromMs} class="gap" title="No values from this time" style={placeOf(fromMs, toMs)} />
         ))}
       </div>
-      <div class="now">{now}</div>
+      <div class="now">
+        {now ?? <span />}
+        {note === undefined ? null : <span class="quiet">{note}</span>}
+      </div>
     </div>
   );
 }
@@ -70,9 +74,15 @@ export function Curve({ heightOf, limit = null }: CurveProps) {
     return `${isJoined ? 'L' : 'M'}${WIDTH * placeIn(period.value, sample.timeMs)} ${y(height)}`;
   });
   return (
-    <svg class="chart" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
-      {limit === null ? null : <path class="limit" d={`M0 ${y(limit)}H${WIDTH}`} />}
-      <path class="curve" d={points.join('')} />
+    <svg
+      fill="none"
+      stroke="var(--ink)"
+      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
+      preserveAspectRatio="none"
+      aria-hidden="true"
+    >
+      {limit === null ? null : <path stroke-dasharray="3" d={`M0 ${y(limit)}H${WIDTH}`} />}
+      <path stroke-width="1.6" d={points.join('')} />
     </svg>
   );
 }

@@ -4,6 +4,7 @@ import { columnsOf, wasHigh } from '../../health/lanes.ts';
 import { usualAnswerMs } from '../../health/problems.ts';
 import type { HealthSample } from '../../health/sample.ts';
 import { shortTime } from '../../health/time-words.ts';
+import { counted } from '../../health/words.ts';
 import { Curve, HEIGHT, heightOfMs, Row } from './chart.tsx';
 import { period, samples } from './health-state.ts';
 
@@ -18,14 +19,10 @@ const LEAST_HEIGHT = 3;
 /** Of the quota. */
 const HIGH_SHARE = 0.8;
 
-const number = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
-
 export function ClientRows({ last }: { readonly last: HealthSample }) {
-  const { answerMs, doneWrites, failedWrites } = last;
+  const { answerMs, doneWrites, failedWrites, groups } = last;
   const usual = usualAnswerMs(samples.value);
-  const store = storeShare(last);
-  const fails = failedWrites >= 0.5;
-  const noFailure = last.leader === null ? 'none can succeed' : 'none fails';
+  const store = storeShare(last) ?? 0;
   // A refusal is no answer that a client waits for.
   const answer = answerMs === null ? 'no writes' : doneWrites === 0 ? 'none done' : shortTime(answerMs);
   return (
@@ -33,50 +30,47 @@ export function ClientRows({ last }: { readonly last: HealthSample }) {
       <Row
         kind="writes"
         name="Writes"
-        about={
-          <>
-            <i class="key" /> done <i class="key failed" /> failed
-          </>
-        }
+        about={groups === undefined ? '■ done □ failed' : 'of all groups'}
         now={
-          <>
-            <span class={fails ? 'big is-off' : 'big'}>
-              {number.format(doneWrites)} <small>a second</small>
-            </span>
-            <span class="wide quiet">
-              {fails ? `${number.format(failedWrites)} fail each second` : noFailure}
-            </span>
-          </>
+          <strong class={failedWrites >= 0.5 ? 'big is-off' : 'big'}>
+            {counted(doneWrites)} <small>a second</small>
+          </strong>
         }
+        note={aboutFailures(last)}
       >
         <Writes />
       </Row>
-      <Row
-        kind="answers"
-        name="Answer time"
-        about="99 % are faster"
-        now={
-          <>
-            <span class="big">{answer}</span>
-            <span class="wide quiet">{usual === null ? '' : `usually ${shortTime(usual)}`}</span>
-          </>
-        }
-      >
-        <Curve heightOf={(sample) => heightOfMs(sample.answerMs)} />
-      </Row>
-      {store !== null &&
+      {groups === undefined ? (
+        <Row
+          kind="answers"
+          name="Answer time"
+          about="99 % are faster"
+          now={<strong class="big">{answer}</strong>}
+          note={usual === null ? '' : `usually ${shortTime(usual)}`}
+        >
+          <Curve heightOf={(sample) => heightOfMs(sample.answerMs)} />
+        </Row>
+      ) : null}
+      {last.isStoreFull ||
       wasHigh(samples.value, period.value, (sample) => (storeShare(sample) ?? 0) > HIGH_SHARE) ? (
         <Row
           kind="answers"
           name="Store"
           about="of the quota (dashed)"
-          now={<span class={store > HIGH_SHARE ? 'big is-off' : 'big'}>{Math.round(100 * store)} %</span>}
+          now={<strong class={store > HIGH_SHARE ? 'big is-off' : 'big'}>{Math.round(100 * store)} %</strong>}
         >
           <Curve heightOf={storeShare} limit={1} />
         </Row>
       ) : null}
     </>
   );
+}
+
+/** Hosts do not count failures. */
+function aboutFailures({ failedWrites, leader, groups }: HealthSample): string {
+  if (groups !== undefined) return `requests that wait for a leader: ${counted(groups.waitingRequests)}`;
+  if (failedWrites >= 0.5) return `${counted(failedWrites)} fail each second`;
+  return leader === null ? 'none can succeed' : 'none fails';
 }
 
 function storeShare({ resources }: HealthSample): number | null {
@@ -92,9 +86,9 @@ function Writes() {
   const failed = means(({ failedWrites }) => failedWrites);
   const most = Math.max(1, ...done.map((value, at) => value + (failed[at] as number)));
   return (
-    <svg class="chart" viewBox={`0 0 ${count} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
-      <path class="done" d={bars(done, most)} />
-      <path class="failed" d={bars(failed, most, done)} />
+    <svg viewBox={`0 0 ${count} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
+      <path fill="var(--edge)" d={bars(done, most)} />
+      <path fill="var(--paper)" stroke="var(--ink)" d={bars(failed, most, done)} />
     </svg>
   );
 }

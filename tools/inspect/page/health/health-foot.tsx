@@ -2,7 +2,9 @@
 
 import { eventsIn } from '../../health/events.ts';
 import type { HealthSample, MemberSample, Resource } from '../../health/sample.ts';
-import { dateAndTime } from '../../health/time-words.ts';
+import { clockTime, dateAndTime } from '../../health/time-words.ts';
+import { GroupTable } from './group-table.tsx';
+import { samples } from './health-state.ts';
 import { TimeLink } from './time-axis.tsx';
 
 /** A resource above this share is marked. */
@@ -14,43 +16,39 @@ const NAMES = { store: 'Store', disk: 'Disk space', files: 'Open files' } as con
 
 const number = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 });
 
-export function HealthFoot({ samples }: { readonly samples: readonly HealthSample[] }) {
-  const events = eventsIn(samples).slice(0, SHOWN_EVENTS);
-  const last = samples.at(-1);
+export function HealthFoot({ last }: { readonly last: HealthSample }) {
+  const events = eventsIn(samples.value).slice(0, SHOWN_EVENTS);
   const endOf = ({ certificateEndsMs }: MemberSample) => certificateEndsMs ?? Number.POSITIVE_INFINITY;
-  const [certificate] = (last?.members ?? [])
+  const [certificate] = last.members
     .filter(({ certificateEndsMs }) => certificateEndsMs !== null)
     .sort((one, other) => endOf(one) - endOf(other));
   return (
     <footer class="health-foot">
+      {last.groups === undefined ? null : <GroupTable last={last} />}
       <section>
         <h3>What runs out first</h3>
         <table>
-          <tbody>
-            {(last?.resources ?? []).map((resource) => (
-              <ResourceRow key={resource.kind} resource={resource} />
-            ))}
-            {certificate === undefined ? null : (
-              <CertificateRow member={certificate} nowMs={last?.timeMs ?? 0} />
-            )}
-          </tbody>
+          {last.resources.map((resource) => (
+            <ResourceRow key={resource.kind} resource={resource} />
+          ))}
+          {certificate === undefined ? null : <CertificateRow member={certificate} nowMs={last.timeMs} />}
         </table>
       </section>
       <section>
         <h3>What happened</h3>
-        {events.length === 0 ? <p class="quiet">Nothing in the last hour.</p> : null}
+        {events.length === 0 ? (
+          <p class="quiet">Nothing since {clockTime(samples.value[0]?.timeMs ?? 0)}.</p>
+        ) : null}
         <table>
-          <tbody>
-            {events.map(({ timeMs, text, effect }) => (
-              <tr key={`${timeMs} ${text}`}>
-                <td>
-                  <TimeLink timeMs={timeMs} />
-                </td>
-                <td>{text}</td>
-                <td>{effect}</td>
-              </tr>
-            ))}
-          </tbody>
+          {events.map(({ timeMs, text, effect }) => (
+            <tr key={`${timeMs} ${text}`}>
+              <td>
+                <TimeLink timeMs={timeMs} />
+              </td>
+              <td>{text}</td>
+              <td>{effect}</td>
+            </tr>
+          ))}
         </table>
       </section>
     </footer>
@@ -67,9 +65,7 @@ function ResourceRow({ resource: { kind, member, used, limit } }: { readonly res
     <tr class={share > NEARLY_FULL ? 'is-off' : ''}>
       <td>{NAMES[kind]}</td>
       <td>
-        <span class="meter" style={{ '--warn': `${100 * NEARLY_FULL}%` }}>
-          <i style={{ width: `${100 * Math.min(1, share)}%` }} />
-        </span>
+        <div class="meter" style={{ '--used': `${100 * share}%` }} />
       </td>
       <td>{words}</td>
       <td class="quiet">{member}</td>

@@ -6,7 +6,7 @@
 import { computed, effect, signal } from '@preact/signals';
 import { periodOf } from '../../health/lanes.ts';
 import type { Severity } from '../../health/problems.ts';
-import { type HealthSample, KEPT_MS } from '../../health/sample.ts';
+import { appended, type HealthSample } from '../../health/sample.ts';
 import { verdictOn } from '../../health/verdict.ts';
 import { healthSign, source as shown } from '../view-state.ts';
 
@@ -31,12 +31,8 @@ export function followHealth(address: string, onFirstAnswer: () => void): void {
   stream = new EventSource(address);
   stream.onmessage = ({ data }) => {
     const received = JSON.parse(String(data)) as readonly HealthSample[];
-    const lastMs = received.at(-1)?.timeMs ?? 0;
-    // After a lost connection, all samples arrive again.
-    const firstMs = received[0]?.timeMs ?? 0;
-    const before = samples.value.filter(({ timeMs }) => timeMs < firstMs && lastMs - timeMs < KEPT_MS);
     if (samples.value.length === 0 && received.length > 0) onFirstAnswer();
-    samples.value = [...before, ...received];
+    samples.value = appended(samples.value, received);
     nowMs.value = Date.now();
   };
   effect(() => {

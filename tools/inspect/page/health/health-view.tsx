@@ -32,7 +32,7 @@ export function HealthView() {
             <ClientRows last={last} />
             <MemberRows last={last} />
           </section>
-          <HealthFoot samples={samples.value} />
+          <HealthFoot last={last} />
         </>
       )}
     </main>

@@ -16,19 +16,23 @@ const values = [
   ['processor', 'processor', `${LIMITS.processor * 100} %`, (share) => `${Math.round(share * 100)} %`],
 ] as const satisfies readonly (readonly [string, keyof typeof LIMITS, string, (value: number) => string])[];
 
+/** Hosts report no others. */
+const valuesOf = ({ groups }: HealthSample) =>
+  values.filter(([name]) => groups === undefined || name === 'disk' || name === 'processor');
+
 export function MemberRows({ last }: { readonly last: HealthSample }) {
   return (
     <>
       <div class="health-row head">
-        <h3 class="name">Members</h3>
+        <h3 class="name">{last.groups === undefined ? 'Members' : 'Hosts'}</h3>
         <div class="track" />
         <div class="now">
-          <span />
-          {values.map(([name, , limit]) => (
-            <span key={name}>
+          <span>{last.groups === undefined ? '' : 'groups that it leads'}</span>
+          {valuesOf(last).map(([name, , limit]) => (
+            <div key={name}>
               {name}
-              <small>{`under ${limit}`}</small>
-            </span>
+              <div class="quiet">{`under ${limit}`}</div>
+            </div>
           ))}
         </div>
       </div>
@@ -38,7 +42,7 @@ export function MemberRows({ last }: { readonly last: HealthSample }) {
             kind="member"
             name={member.name}
             about={member.address}
-            now={<MemberNow member={member} hasLeader={last.leader !== null} />}
+            now={<MemberNow member={member} last={last} />}
             data-member={member.name}
           >
             <Lane {...member} />
@@ -60,7 +64,7 @@ function MemberCharts({ name, id, learned }: MemberSample) {
         <Row
           kind="detail"
           about={`disk writes of ${name}`}
-          now={<span class="wide quiet">99 % of them take less; limit {LIMITS.diskMs} ms (dashed)</span>}
+          note={`99 % of them take less; limit ${LIMITS.diskMs} ms (dashed)`}
         >
           <Curve heightOf={(sample) => heightOfMs(diskMs(sample))} limit={heightOfMs(LIMITS.diskMs)} />
         </Row>
@@ -69,12 +73,8 @@ function MemberCharts({ name, id, learned }: MemberSample) {
         <Row
           kind="detail"
           about={`${name} has received`}
-          now={
-            <>
-              <strong>{Math.floor(100 * learned)} %</strong>
-              <span class="wide quiet">of the leader's log</span>
-            </>
-          }
+          now={<strong>{Math.floor(100 * learned)} %</strong>}
+          note="of the leader's log"
         >
           <Curve heightOf={(sample) => sampleIn(sample)?.learned ?? null} limit={1} />
         </Row>
@@ -83,12 +83,16 @@ function MemberCharts({ name, id, learned }: MemberSample) {
   );
 }
 
+/** The lane of a host is grey, because each group has its own term. Its thickness is the number of groups led. */
 function Lane({ id, name }: MemberSample) {
-  return laneOf(samples.value, id).map(({ role, term, fromMs, toMs }) => (
+  const half = (led: number) => ({
+    '--half': `${1 + (15 * led) / (samples.value.at(-1)?.groups?.count || 1)}px`,
+  });
+  return laneOf(samples.value, id).map(({ role, term, led, fromMs, toMs }) => (
     <span
       key={fromMs}
-      class={`period ${role}`}
-      style={{ ...placeOf(fromMs, toMs, 0.002), ...termStyle(term) }}
+      class={`period is-new ${role}`}
+      style={{ ...placeOf(fromMs, toMs, 0.002), ...termStyle(term), ...(role === 'host' && half(led)) }}
     >
       <span>
         {{ leader: `${name} leads term ${term}`, candidate: 'asks for votes' }[role as string] ?? ''}
@@ -97,24 +101,26 @@ function Lane({ id, name }: MemberSample) {
   ));
 }
 
-function MemberNow({ member, hasLeader }: { readonly member: MemberSample; readonly hasLeader: boolean }) {
-  const { role, reason, isLearner, learned } = member;
+function MemberNow({ member, last }: { readonly member: MemberSample; readonly last: HealthSample }) {
+  const { role, reason, isLearner, learned, leads } = member;
+  const doing =
+    leads === undefined ? (last.leader === null ? 'no leader' : role) : `leads ${leads.led} of ${leads.of}`;
   if (role === 'down')
     return (
       <>
         {isLearner && (learned ?? 0) === 0 ? <span>not started</span> : <strong class="is-off">down</strong>}
-        <span class="wide quiet">{reason}</span>
+        <span class="quiet">{reason}</span>
       </>
     );
   return (
     <>
-      {role === 'leader' ? <strong>leader</strong> : <span>{hasLeader ? role : 'no leader'}</span>}
-      {values.map(([name, field, , text]) => {
+      {role === 'leader' ? <strong>leader</strong> : <span>{doing}</span>}
+      {valuesOf(last).map(([name, field, , text]) => {
         const value = member[field];
         return (
           <span key={name} class={value === null ? 'quiet' : value > LIMITS[field] ? 'is-off' : ''}>
             {/* On a phone, and for screen readers. Others see the head of the column. */}
-            <span class="visually-hidden">{name} </span>
+            <small class="visually-hidden">{name} </small>
             {value === null ? '–' : text(value)}
           </span>
         );

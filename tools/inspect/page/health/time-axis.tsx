@@ -1,11 +1,11 @@
 /** The times of the period that all rows share. It ends now. */
 
-import { PERIODS_MS, placeIn } from '../../health/lanes.ts';
+import { OLD_MS, PERIODS_MS, placeIn } from '../../health/lanes.ts';
 import { clockTime, duration } from '../../health/time-words.ts';
 import { Button } from '../button.tsx';
 import { lookAt, scale } from '../time/range.ts';
 import { view } from '../view-state.ts';
-import { chosenMs, nowMs, period } from './health-state.ts';
+import { chosenMs, nowMs, period, samples } from './health-state.ts';
 
 interface TimeAxisProps {
   /** When the problem began; null without one. */
@@ -24,7 +24,7 @@ export function TimeAxis({ sinceMs, lastMs }: TimeAxisProps) {
     left: `${100 * Math.min(0.94, Math.max(0.06, placeIn(period.value, timeMs)))}%`,
   });
   return (
-    <div class="health-row axis">
+    <div class="health-row times">
       <div class="name">
         <select
           aria-label="Shown period"
@@ -42,25 +42,29 @@ export function TimeAxis({ sinceMs, lastMs }: TimeAxisProps) {
       </div>
       <div class="track">
         {times.filter(isFree).map((timeMs) => (
-          <span key={timeMs} style={left(timeMs)}>
+          <time key={timeMs} class="quiet" style={left(timeMs)}>
             {clockTime(timeMs)}
-          </span>
+          </time>
         ))}
         {sinceMs === null ? null : (
-          <span class="began-here" style={left(sinceMs)}>
+          <time class="quiet is-off" style={left(sinceMs)}>
             {clockTime(sinceMs)}
-          </span>
+          </time>
         )}
       </div>
       <div class="now">
         <strong>Now, {clockTime(nowMs.value)}</strong>
-        <span class="quiet">values are {duration(Math.max(0, nowMs.value - lastMs))} old</span>
+        <span class={nowMs.value - lastMs > OLD_MS ? 'quiet is-off' : 'quiet'}>
+          values are {duration(Math.max(0, nowMs.value - lastMs))} old
+        </span>
       </div>
     </div>
   );
 }
 
 export function TimeLink({ timeMs }: { readonly timeMs: number }) {
+  // The page has no steps of hosts.
+  if (samples.value[0]?.groups !== undefined) return <span class="quiet">{clockTime(timeMs)}</span>;
   return (
     <Button class="text-button quiet" title="Show it in the view Time" onClick={() => showInTime(timeMs)}>
       {clockTime(timeMs)}

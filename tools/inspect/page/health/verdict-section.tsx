@@ -32,17 +32,17 @@ export function VerdictSection({ verdict, samples }: VerdictProps) {
       <p class="visually-hidden" role="status">
         {said}
       </p>
-      <h2>
+      <h2 class="row">
         <svg viewBox="0 0 26 26" role="img" aria-label={text}>
           <path d={path} />
         </svg>
         <span>
-          {headline} <span class="more">{more}</span>
+          {headline} <small>{more}</small>
         </span>
       </h2>
       {help === null ? null : <HelpParts help={help} />}
       {others.length === 0 ? null : (
-        <ul class="other-problems">
+        <ul>
           {others.map((problem) => (
             <li key={problem}>{problem}</li>
           ))}
@@ -52,18 +52,24 @@ export function VerdictSection({ verdict, samples }: VerdictProps) {
   );
 }
 
-function HelpParts({ help: { clientsSee, toDo, command, began } }: { readonly help: Help }) {
+function HelpParts({ help: { clientsSee, toDo, command, began, groups } }: { readonly help: Help }) {
   return (
     <div class="help-parts">
       <div>
-        <h3>What clients see</h3>
+        <h3 class="quiet">What clients see</h3>
         <p>{clientsSee}</p>
+        {groups === undefined ? null : (
+          <details>
+            <summary>Which groups?</summary>
+            <p>{groups.join(', ')}</p>
+          </details>
+        )}
       </div>
       <div>
-        <h3>What to do</h3>
+        <h3 class="quiet">What to do</h3>
         <p>{toDo}</p>
         {command === null ? null : (
-          <div class="command">
+          <div class="row">
             <code>{command}</code>
             <Button onClick={() => void navigator.clipboard.writeText(command)}>Copy</Button>
           </div>
@@ -77,11 +83,11 @@ function HelpParts({ help: { clientsSee, toDo, command, began } }: { readonly he
 function Beginning({ events }: { readonly events: readonly HealthEvent[] }) {
   return (
     <div>
-      <h3>Where it began</h3>
-      <ol class="began">
-        {events.map(({ timeMs, text }) => (
+      <h3 class="quiet">Where it began</h3>
+      <ol>
+        {events.map(({ timeMs, text, effect }) => (
           <li key={`${timeMs} ${text}`}>
-            <TimeLink timeMs={timeMs} /> {text}
+            <TimeLink timeMs={timeMs} /> {text} <small>{effect}</small>
           </li>
         ))}
       </ol>

@@ -1,8 +1,7 @@
 /** The metrics that etcd's alerts for Prometheus use, under etcd's names. */
 
-import { statfs } from 'node:fs/promises';
 import { counter, histogramSamples, type Metric, metric } from '../../../../node/metrics/metric-text.ts';
-import { diskMetrics } from '../../../../node/metrics/node-metrics.ts';
+import { diskMetrics, diskSpaceMetrics } from '../../../../node/metrics/node-metrics.ts';
 import type { EtcdBackend } from '../../etcd/etcd-backend.ts';
 import { openFiles } from '../../http/connections/open-files.ts';
 import type { ServerCounters } from './server-counters.ts';
@@ -33,7 +32,7 @@ export async function alertMetrics(node: EtcdBackend, counters: ServerCounters):
       counters.clientsAtLimit,
     ),
     ...fileMetrics(),
-    ...(await diskSpaceMetrics(node)),
+    ...(await diskSpaceMetrics(node.dataDir)),
     diskMetrics(),
   ];
 }
@@ -112,16 +111,5 @@ function fileMetrics(): readonly Metric[] {
   return [
     ...(open === undefined ? [] : [metric('process_open_fds', 'Files that this process has open.', open)]),
     ...(Number.isFinite(limit) ? [metric('process_max_fds', 'Files that it may have open.', limit)] : []),
-  ];
-}
-
-/** As `df` counts: without the space that only root may use. */
-async function diskSpaceMetrics({ dataDir }: EtcdBackend): Promise<readonly Metric[]> {
-  const found = dataDir === undefined ? null : await statfs(dataDir).catch(() => null);
-  if (found === null) return [];
-  const { blocks, bfree, bavail, bsize } = found;
-  return [
-    metric('raftchart_disk_size_bytes', 'The disk of the data directory.', (blocks - bfree + bavail) * bsize),
-    metric('raftchart_disk_free_bytes', 'Of that, what this server can still use.', bavail * bsize),
   ];
 }

@@ -1,0 +1,51 @@
+/** Lists groups by the hosts that have their copies, because these hosts are why they fail. */
+
+import type { GroupRow } from '../sample.ts';
+import { type Group, spareOf } from './groups.ts';
+import { labelOf } from './keys.ts';
+
+/** Five hosts with three copies of each group have so many. */
+const MOST_ROWS = 10;
+/** If a row has more groups, all rows only count theirs. */
+const MOST_NAMED = 4;
+
+/** The worst one first. If there are too many, the last row has the rest. */
+export function rowsOf(groups: readonly Group[], failing: ReadonlySet<Group>): readonly GroupRow[] {
+  const alike = new Map<string, Group[]>();
+  for (const group of groups) {
+    const key = JSON.stringify([group.hosts, group.missing, failing.has(group)]);
+    const known = alike.get(key);
+    if (known === undefined) alike.set(key, [group]);
+    else known.push(group);
+  }
+  const areNamed = [...alike.values()].every(({ length }) => length <= MOST_NAMED);
+  const rows = [...alike]
+    .sort(([one], [other]) => one.localeCompare(other, 'en', { numeric: true }))
+    .map(([, same]): GroupRow => {
+      const group = same[0] as Group;
+      const { hosts, missing } = group;
+      const leaderless = failing.has(group) ? same.length : 0;
+      return {
+        hosts,
+        missing,
+        count: same.length,
+        leaderless,
+        spare: spareOf(group),
+        names: areNamed ? same.map(labelOf) : [],
+      };
+    })
+    .sort((one, other) => Math.sign(other.leaderless) - Math.sign(one.leaderless) || one.spare - other.spare);
+  if (rows.length <= MOST_ROWS) return rows;
+  const rest = rows.slice(MOST_ROWS - 1);
+  const sum = (field: 'count' | 'leaderless') => rest.reduce((total, row) => total + row[field], 0);
+  const spare = Math.min(...rest.map((row) => row.spare));
+  const others = {
+    hosts: [],
+    missing: [],
+    names: [],
+    count: sum('count'),
+    leaderless: sum('leaderless'),
+    spare,
+  };
+  return [...rows.slice(0, MOST_ROWS - 1), others];
+}

@@ -1,0 +1,72 @@
+/** Asks the hosts of one cluster how they do. */
+
+import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
+import { visibleText } from '../../../../runtime/raft/trace/visible-text.ts';
+import { askHost, type NoHost } from '../../../members/ask-host.ts';
+import { ANSWER_MS, type Poller } from '../health-watch.ts';
+import type { HealthSample } from '../sample.ts';
+import { HostSampler } from './host-sampler.ts';
+
+/** The first request of a process also loads the code for HTTP. */
+const FIRST_ANSWER_MS = 5000;
+const HOW_TO_SERVE = 'Name the pages at which the programs serve `hostHealth(host)`, one for each host.';
+
+export class HostPoller implements Poller {
+  readonly #urls: readonly string[];
+  readonly #sampler = new HostSampler();
+  #cluster: string | undefined;
+
+  constructor(urls: readonly string[]) {
+    this.#urls = urls;
+  }
+
+  async poll(): Promise<readonly HealthSample[]> {
+    const answers = await askAll(this.#urls, ANSWER_MS);
+    for (const [url, answer] of answers) {
+      if ('reason' in answer) continue;
+      this.#cluster ??= answer.cluster;
+      if (answer.cluster !== this.#cluster)
+        answers.set(url, { reason: 'a host of another cluster has its address', isOtherPage: true });
+    }
+    return this.#cluster === undefined ? [] : [this.#sampler.take(Date.now(), answers)];
+  }
+}
+
+/**
+ * Rejects with an Error that says which address is wrong, why, and what to do. Some hosts may be down, so it
+ * resolves with a sentence for each address without an answer.
+ */
+export async function checkHosts(urls: readonly string[]): Promise<readonly string[]> {
+  const hosts = new Map<string, HostHealth>();
+  const silent: string[] = [];
+  for (const [url, answer] of await askAll(urls, FIRST_ANSWER_MS)) {
+    if (!('reason' in answer)) {
+      refuseBeside(hosts, url, answer);
+      hosts.set(url, answer);
+    } else if (answer.isOtherPage) throw new Error(`Cannot show ${url}: ${answer.reason}. ${HOW_TO_SERVE}`);
+    else silent.push(`${url} does not answer (${answer.reason}).`);
+  }
+  if (hosts.size > 0) return silent;
+  throw new Error(`Cannot show any host: ${silent.join(' ')} Check that they run. ${HOW_TO_SERVE}`);
+}
+
+function refuseBeside(
+  hosts: ReadonlyMap<string, HostHealth>,
+  url: string,
+  { id, cluster }: HostHealth,
+): void {
+  for (const [otherUrl, other] of hosts) {
+    const because = (reason: string) =>
+      new Error(visibleText(`Cannot show ${otherUrl} with ${url}: ${reason}`));
+    if (other.cluster !== cluster)
+      throw because(
+        `${other.id} has the cluster token "${other.cluster}", and ${id} has "${cluster}". Name the hosts of one ` +
+          'cluster, and start another inspector for the others, with --port.',
+      );
+    if (other.id === id) throw because(`both are the host ${id}. Name each host once.`);
+  }
+}
+
+async function askAll(urls: readonly string[], timeoutMs: number): Promise<Map<string, HostHealth | NoHost>> {
+  return new Map(await Promise.all(urls.map(async (url) => [url, await askHost(url, timeoutMs)] as const)));
+}

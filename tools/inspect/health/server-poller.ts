@@ -1,0 +1,74 @@
+/** Asks the servers of a cluster how they do. */
+
+import { askServer, type ServerAnswer } from '../../members/ask-server.ts';
+import type { ClusterStatus } from '../../members/cluster-status.ts';
+import { ClusterWatcher } from '../../members/cluster-watcher.ts';
+import { Certificates } from './certificates.ts';
+import { ANSWER_MS, type Poller } from './health-watch.ts';
+import { pastOf, pastSamples } from './past-samples.ts';
+import type { HealthSample } from './sample.ts';
+import { Sampler } from './sampler.ts';
+
+export class ServerPoller implements Poller {
+  readonly #watcher: ClusterWatcher;
+  readonly #sampler = new Sampler();
+  readonly #certificates = new Certificates();
+  readonly #answers = new Map<string, ServerAnswer>();
+  /** Of a member that has answered the latest poll. */
+  #endpoint: string | undefined;
+  #isFirst = true;
+
+  /** @param user As `name:password`, if the cluster has users. */
+  constructor(endpoints: readonly string[], user: string | null) {
+    const ask = askServer(ANSWER_MS, user);
+    this.#watcher = new ClusterWatcher({
+      endpoints,
+      areGuessed: false,
+      nowMs: Date.now,
+      ask: async (endpoint) => {
+        const answer = await ask(endpoint);
+        if ('memberId' in answer) this.#answers.set(answer.memberId, answer);
+        return answer;
+      },
+    });
+  }
+
+  async poll(): Promise<readonly HealthSample[]> {
+    this.#answers.clear();
+    const alarm = this.#endpoint === undefined ? false : hasNoSpace(this.#endpoint);
+    const status = await this.#watcher.poll();
+    if (!('members' in status)) return [];
+    const endpoints = status.members.flatMap(({ own, endpoint }) => (own === null ? [] : (endpoint ?? [])));
+    this.#endpoint = endpoints[0];
+    const isStoreFull = await alarm;
+    this.#certificates.ask(endpoints);
+    const certificates = this.#certificates.endsMs;
+    const sample = this.#sampler.take({ status, answers: this.#answers, isStoreFull, certificates });
+    const before = this.#isFirst ? await recall(sample, status) : [];
+    this.#isFirst = false;
+    return [...before, sample];
+  }
+}
+
+/** What happened before this program was started. */
+async function recall(sample: HealthSample, { members }: ClusterStatus): Promise<readonly HealthSample[]> {
+  const pasts = await Promise.all(
+    members.map(async ({ id, endpoint, own }) => {
+      const past = own === null || endpoint === null ? null : await pastOf(endpoint, ANSWER_MS);
+      return past === null ? [] : [[id, past] as const];
+    }),
+  );
+  return pastSamples(sample, new Map(pasts.flat()));
+}
+
+/** The page /health needs no user, unlike the list of alarms. */
+async function hasNoSpace(endpoint: string): Promise<boolean> {
+  try {
+    const response = await fetch(`${endpoint}/health?serializable=true`, {
+      signal: AbortSignal.timeout(ANSWER_MS),
+    });
+    return (await response.text()).includes('NOSPACE');
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,17 @@
+/** Numbers and lists in the words of the view "Health". */
+
+const numbers = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
+const names = new Intl.Collator('en', { numeric: true });
+
+/** '1,000'. */
+export const counted = (count: number) => numbers.format(count);
+
+/** 'n1, n2 or n3'. */
+export function inWords(items: readonly string[], word: 'and' | 'or'): string {
+  return items.length < 2 ? (items[0] ?? '') : `${items.slice(0, -1).join(', ')} ${word} ${items.at(-1)}`;
+}
+
+/** Each name once, and n2 before n10. */
+export function inOrder(all: readonly string[]): readonly string[] {
+  return [...new Set(all)].sort(names.compare);
+}

@@ -1,178 +1,143 @@
-/** The roles of a server in a small drawing, with the last transition. */
+/** The roles of a server in a small drawing, with the last transition. A grid places roles and arrows. */
 
 import './role-chart.css';
-import { useMemo, useRef } from 'preact/hooks';
+import { computed } from '@preact/signals';
 import { branches as ownBranches } from '../../../../generated/server/branches.ts';
-import {
-  edgeLabel,
-  type RoleEdge,
-  type RoleOutline,
-  reasonOf,
-  roleOf,
-  roleOutline,
-} from '../../protocol/role-outline.ts';
-import { pixels } from '../lanes/pixels.ts';
+import { edgeLabel, type RoleEdge, reasonOf, roleOf, roleOutline } from '../../protocol/role-outline.ts';
 import { termStyle } from '../palette.ts';
-import { run } from '../run-state.ts';
-import { useSize } from '../use-size.ts';
 import { isPlaying, shownMoment, source, timeline } from '../view-state.ts';
-import { lineBetween, type Point, placeRoles, type RolePlaces } from './role-places.ts';
-import { type TakenTransition, takenTransitions } from './taken-transitions.ts';
+import { lastTransitions, type TakenTransition } from './taken-transitions.ts';
 
-interface RoleChartProps {
-  readonly outline: RoleOutline;
-  /** Null: the server is down. */
-  readonly active: string | null;
-  readonly term: number;
-  readonly taken: readonly TakenTransition[];
+/** An edited specification has its own transitions. */
+const branches = computed(() => source.value?.Explainer?.branchesOf('') ?? ownBranches);
+const outline = computed(() => roleOutline(branches.value));
+
+/** The roles stand on a ring, clockwise from the top left. The tracks between them are for arrows. */
+function cellOf(role: string) {
+  const { roles } = outline.value;
+  const [place, perRow] = [roles.indexOf(role), Math.max(2, Math.ceil(roles.length / 2))];
+  return place < perRow ? { row: 2, column: 2 * place + 1 } : { row: 4, column: 4 * perRow - 2 * place - 1 };
 }
 
-const isNext = ({ roles }: RoleOutline, from: string, to: string) =>
-  roles[(roles.indexOf(from) + 1) % roles.length] === to;
-
-function RoleChart({ outline, active, term, taken }: RoleChartProps) {
-  const frame = useRef<HTMLDivElement>(null);
-  const places = placeRoles(outline.roles, useSize(frame).value.width);
-  const change = taken.find(({ from, to }) => from !== to);
-  const loop = taken.find(({ from, to }) => from === to);
-  // The label of a diagonal needs the space beside it.
-  const isCrossed =
-    loop === undefined &&
-    change !== undefined &&
-    !isNext(outline, change.from, change.to) &&
-    !isNext(outline, change.to, change.from);
-  const how = change === undefined ? '' : `, from ${change.from}: ${reasonOf(change.branch)}`;
-  const text = active === null ? 'No role is active' : `The active role is ${active}${how}`;
+export function RoleChart({ server }: { readonly server: string }) {
+  const { roles, edges } = outline.value;
+  const { role: path = '', currentTerm = 0 } =
+    timeline.value.snapshotAt(server, shownMoment.value)?.view ?? {};
+  const isRunning = timeline.value.isRunningAt(server, shownMoment.value);
+  const active = isRunning ? roles.find((role) => role === roleOf(path)) : undefined;
+  const { change, stay } = active === undefined ? {} : lastTransitions(server, branches.value);
+  // During playback, every heartbeat would draw another arrow for a moment.
+  const loop = isPlaying.value ? undefined : stay;
+  const status = `${server} ${isRunning ? `has ${roleOf(path)}` : 'is down'}`;
+  const how = change === undefined ? '' : ` It was a ${change.from} before. ${change.branch.why}`;
+  const words = active === undefined ? `${status}.` : `${server} is a ${active}.${how}`;
   return (
-    <div class="role-chart" ref={frame} role="img" aria-label={text}>
-      {outline.edges.map((edge) => (
-        <Arrow key={`${edge.from} ${edge.to}`} {...{ edge, outline, places, isCrossed, change, loop }} />
-      ))}
-      {loop === undefined ? null : <Loop taken={loop} places={places} />}
-      {outline.roles.map((role) => {
-        const [left = 0, top = 0] = places.centres.get(role) ?? [];
-        const isActive = role === active;
+    <div class="role-chart" role="img" aria-label={words}>
+      {edges.map((edge) => {
+        const taken = edge.from === change?.from && edge.to === change.to ? change : undefined;
         return (
-          <span
-            key={role}
-            class="role"
-            data-active={isActive ? role : undefined}
-            style={{ ...pixels({ left, top, width: places.boxWidth }), ...(isActive ? termStyle(term) : {}) }}
-          >
+          <Arrow key={`${edge.from} ${edge.to}`} edge={edge} taken={taken} isPast={loop !== undefined} />
+        );
+      })}
+      {loop !== undefined && <Loop {...loop} />}
+      {roles.map((role) => {
+        const { row, column } = cellOf(role);
+        const style = { gridArea: `${row} / ${column}`, ...(role === active ? termStyle(currentTerm) : {}) };
+        return (
+          <span key={role} class="role" data-active={role === active ? role : undefined} style={style}>
             {role}
           </span>
         );
       })}
+      {active === undefined && path !== '' && <p class="chart-status">{status}</p>}
     </div>
   );
 }
 
 interface ArrowProps {
   readonly edge: RoleEdge;
-  readonly outline: RoleOutline;
-  readonly places: RolePlaces;
-  /** True: there is no space beside upright arrows. */
-  readonly isCrossed: boolean;
-  /** The last transition to another role. */
-  readonly change: TakenTransition | undefined;
-  /** The selected step, if it stays in its role. */
-  readonly loop: TakenTransition | undefined;
+  /** Present if this arrow is the last change of the role. */
+  readonly taken: TakenTransition | undefined;
+  /** True: the selected step is a later one, which has the emphasis. */
+  readonly isPast: boolean;
 }
 
 /** Longer reasons do not fit beside an arrow. */
 const MOST_CHARACTERS = 56;
 
-function Arrow({ edge, outline, places, isCrossed, change, loop }: ArrowProps) {
-  const { from, to, branches } = edge;
-  const taken = change?.from === from && change.to === to ? change : undefined;
-  const kind = taken === undefined ? 'usual' : loop !== undefined ? 'past' : kindOf(taken);
-  const isForward = isNext(outline, from, to);
-  const isPair = outline.edges.some((other) => other.from === to && other.to === from);
-  const { start, end, label, side, room } = lineBetween(places, [from, to], { isPair, isForward });
-  const reason = taken === undefined ? '' : reasonOf(taken.branch);
-  const usual = edgeLabel(taken === undefined ? edge : { from, to, branches: [taken.branch] });
-  const isBold = taken !== undefined && loop === undefined;
-  const isFree = !isCrossed || (side !== 'left' && side !== 'right');
-  const title = taken?.branch.why ?? [...new Set(branches.map(({ why }) => why))].join('\n');
+function Arrow({ edge, taken, isPast }: ArrowProps) {
+  const { roles, edges } = outline.value;
+  const [from, to] = [cellOf(edge.from), cellOf(edge.to)];
+  const [x, y] = [Math.sign(to.column - from.column), Math.sign(to.row - from.row)];
+  const direction = y === 0 ? (x > 0 ? 'east' : 'west') : x === 0 ? 'upright' : 'diagonal';
+  const aside = edges.some((other) => other.from === edge.to && other.to === edge.from) ? 4 : 0;
+  const style = {
+    gridRow: between(from.row, to.row),
+    gridColumn: between(from.column, to.column),
+    translate: `${y * aside}px ${-x * aside}px`,
+  };
+  const isBold = taken !== undefined && !isPast;
+  const isOnRing = roles[(roles.indexOf(edge.from) + 1) % roles.length] === edge.to;
+  const shown = taken === undefined ? edge : { ...edge, branches: [taken.branch] };
+  const reason = isBold ? reasonOf(taken.branch) : '';
+  const id = `${edge.from}-${edge.to}`;
   return (
-    <>
-      <Line kind={kind} start={start} end={end} data-taken={taken && `${from} ${to}`} />
-      {isBold || (isForward && isFree) ? (
-        <span
-          class={`label ${kind} ${side}`}
-          title={title}
-          style={pixels({ left: label[0], top: label[1], maxWidth: room })}
-        >
-          {isBold && reason.length <= MOST_CHARACTERS ? reason : usual}
+    <div
+      class={`transition ${direction} ${from.column === 1 ? 'first' : ''} ${isBold ? 'bold' : ''}`}
+      style={style}
+      data-taken={taken && `${edge.from} ${edge.to}`}
+      data-selected={taken?.isSelected || undefined}
+    >
+      <svg aria-hidden="true">
+        <Tip id={id} />
+        <line x1={side(-x)} y1={side(-y)} x2={side(x)} y2={side(y)} marker-end={`url(#${id})`} />
+      </svg>
+      {(isBold || isOnRing) && (
+        <span title={[...new Set(shown.branches.map(({ why }) => why))].join('\n')}>
+          {isBold && reason.length <= MOST_CHARACTERS ? reason : edgeLabel(shown)}
         </span>
-      ) : null}
-    </>
+      )}
+    </div>
   );
 }
 
-const kindOf = ({ isSelected }: TakenTransition) => (isSelected ? 'selected' : 'taken');
+/** The tracks of the grid between two others, or the one that both share. */
+const between = (one: number, other: number) =>
+  one === other ? one : `${Math.min(one, other) + 1} / ${Math.max(one, other)}`;
 
-interface LineProps {
-  readonly kind: string;
-  readonly start: Point;
-  readonly end: Point;
-  /** The roles of the last transition. */
-  readonly 'data-taken': string | undefined;
-}
+/** The start, the middle or the end of a cell, for -1, 0 and 1. */
+const side = (sign: number) => `${50 + 50 * sign}%`;
 
-/** The styles turn a box into a line with a tip. */
-function Line({ kind, start: [x, y], end: [toX, toY], ...marks }: LineProps) {
-  const turn = `${Math.atan2(toY - y, toX - x).toFixed(3)}rad`;
-  const width = Math.hypot(toX - x, toY - y);
-  return (
-    <i class={`line ${kind}`} style={{ ...pixels({ left: x, top: y, width }), rotate: turn }} {...marks} />
-  );
-}
+/** Each arrow has its own, which inherits its colour. */
+const Tip = ({ id }: { readonly id: string }) => (
+  <marker id={id} orient="auto" markerUnits="userSpaceOnUse" overflow="visible">
+    <path d="M3 0l-9 -4.5v9z" />
+  </marker>
+);
 
 /** On the outer side of the box, with the event and the first rule that it ran. */
-function Loop({ taken, places }: { readonly taken: TakenTransition; readonly places: RolePlaces }) {
-  const { from, branch } = taken;
-  const [x, y] = places.centres.get(from) ?? [0, 0];
-  const place = `${x > places.width / 2 ? 'left' : 'right'} ${y > places.height / 2 ? 'below' : 'above'}`;
+function Loop({ from, branch }: TakenTransition) {
+  const { row, column } = cellOf(from);
+  const style = { gridRow: row === 2 ? 1 : 5, gridColumn: column === 1 ? '1 / 4' : `1 / ${column + 1}` };
+  const place = column === 1 ? 'first' : '';
   return (
-    <span
-      class={`loop ${kindOf(taken)} ${place}`}
+    <div
+      class={`loop bold ${place}`}
+      style={style}
       title={branch.why}
       data-taken={`${from} ${from}`}
-      style={pixels({ left: x, top: y, '--half': places.boxWidth / 2 })}
+      data-selected
     >
+      <svg aria-hidden="true">
+        <Tip id="loop" />
+        <path
+          d={row === 2 ? 'M2 30v-8a13 13 0 0 1 26 0v5' : 'M2 0v8a13 13 0 0 0 26 0v-5'}
+          marker-end="url(#loop)"
+        />
+      </svg>
       {branch.on}
       <br />
       {branch.actions[0]}
-    </span>
-  );
-}
-
-/** The small chart of a Raft server. It is loaded after the cluster is shown. */
-export function ServerChart({ id }: { readonly id: string }) {
-  // An edited specification has its own transitions.
-  const branches = source.value?.Explainer?.branchesOf('') ?? ownBranches;
-  const outline = useMemo(() => roleOutline(branches), [branches]);
-  const moment = shownMoment.value;
-  const view = timeline.value.snapshotAt(id, moment)?.view ?? null;
-  const isRunning = timeline.value.isRunningAt(id, moment);
-  const role = roleOf(view?.role ?? '');
-  const isActive = isRunning && outline.roles.includes(role);
-  const taken = isActive
-    ? takenTransitions({ run: run.value, timeline: timeline.value, branches }, id, moment)
-    : [];
-  return (
-    <>
-      <RoleChart
-        outline={outline}
-        active={isActive ? role : null}
-        term={view?.currentTerm ?? 0}
-        // During playback, every heartbeat would draw another arrow for a moment.
-        taken={isPlaying.value ? taken.filter(({ from, to }) => from !== to) : taken}
-      />
-      {isActive || view === null ? null : (
-        <p class="chart-status">{`${id} ${isRunning ? `has ${role}` : 'is down'}`}</p>
-      )}
-    </>
+    </div>
   );
 }

@@ -11,7 +11,7 @@ const LOADED_LATER =
 
 /** The parts of page/ that load first. */
 const FIRST_PAGE_PARTS =
-  'app|button|top-bar|compare/edit-state|sources/(open|simulation)|view-state|controls/(perform|fork|marked)|playback|' +
+  'app|button|top-bar|sources/(open|simulation)|view-state|controls/(perform|fork|marked)|playback|' +
   'now/(?!client|legend|message)';
 
 /** Two large bundles instead of many small ones, which compress badly. */

@@ -37,3 +37,17 @@ export interface ChangedFile {
   /** Null: the file was deleted. */
   readonly after: string | null;
 }
+
+/** The changed files. A baseline that has changed files itself decides what was there before. */
+export function filesSince({ files }: SpecEdit, baseline: SpecEdit | null): readonly ChangedFile[] {
+  if (baseline === null) return files;
+  const known = new Map(baseline.files.map((file) => [file.path, file]));
+  const now = files.map((file) => ({
+    ...file,
+    before: (known.get(file.path) ?? { after: file.before }).after,
+  }));
+  const undone = baseline.files
+    .filter(({ path }) => !files.some((file) => file.path === path))
+    .map(({ path, before, after }) => ({ path, before: after, after: before }));
+  return [...now, ...undone].filter(({ before, after }) => before !== after);
+}

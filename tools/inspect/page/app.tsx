@@ -4,67 +4,50 @@
  */
 
 import './layout.css';
-import { Button, setting } from './button.tsx';
-import { editParts, isEditShown } from './compare/edit-state.ts';
+import { CloseButton, setting } from './button.tsx';
 import { lazyComponent } from './lazy-component.tsx';
 import { ActionBar, NowView } from './now/cluster-drawing.tsx';
+import { routeOf } from './sources/open.ts';
 import { TopBar } from './top-bar.tsx';
-import {
-  actorInView,
-  errorMessage,
-  isHelpOpen,
-  isProgram,
-  source,
-  timeline,
-  timelineVersion,
-  view,
-} from './view-state.ts';
+import { errorMessage, isEditShown, isOtherProgram, source, timeline, view } from './view-state.ts';
 
 /** Loaded after the cluster is shown. */
 const ChartSection = lazyComponent(async () => (await import('./chart/chart-section.tsx')).ChartSection);
-const Help = lazyComponent(async () => (await import('./help.tsx')).Help);
-const ProgramView = lazyComponent(async () => (await import('./program/program-view.tsx')).ProgramView);
+const Edits = lazyComponent(async () => (await import('./compare/edit-view.tsx')).Edits);
 const HealthView = lazyComponent(async () => (await import('./health/health-view.tsx')).HealthView);
+const Help = lazyComponent(async () => (await import('./help.tsx')).Help);
 const Nothing = lazyComponent(async () => (await import('./nothing.tsx')).Nothing);
+const ProgramView = lazyComponent(async () => (await import('./program/program-view.tsx')).ProgramView);
 const TimeView = lazyComponent(async () => (await import('./time/time-view.tsx')).TimeView);
 const TourBar = lazyComponent(async () => (await import('./tours/tour-bar.tsx')).TourBar, TourPlace);
 const WhySection = lazyComponent(async () => (await import('./why/why-section.tsx')).WhySection);
 
-export function App({ live }: { readonly live: string | null }) {
-  const { EditBar = null, EditView = null } = editParts.value ?? {};
+export function App() {
+  const edits = routeOf('edits');
   return (
     <>
-      <TopBar live={live} />
-      <ErrorMessage />
-      {EditBar === null ? null : <EditBar />}
-      {EditView === null || !isEditShown.value ? <Run /> : <EditView />}
-      {isHelpOpen.value ? <Help /> : null}
+      <TopBar />
+      {errorMessage.value !== null && (
+        <p class="error-message heading" role="alert">
+          <span>{errorMessage.value}</span>
+          <CloseButton label="Close" onClick={setting(errorMessage, null)} />
+        </p>
+      )}
+      {edits !== undefined && <Edits route={edits} />}
+      {!isEditShown.value && <Run />}
+      <Help />
     </>
-  );
-}
-
-function ErrorMessage() {
-  if (errorMessage.value === null) return null;
-  return (
-    <p class="error-message row" role="alert">
-      <strong aria-hidden="true">!</strong>
-      <span>{errorMessage.value}</span>
-      <Button class="plain" aria-label="Close" onClick={setting(errorMessage, null)}>
-        ✕
-      </Button>
-    </p>
   );
 }
 
 /** Keeps the place of the sentence, so that the servers do not move when it appears. */
 function TourPlace() {
-  const { tour = null, playground = null } = source.value ?? {};
-  return tour !== null || playground?.options.hasClient === true ? <div class="tour-place" /> : null;
+  const { tour, playground } = source.value ?? {};
+  return tour !== undefined || playground?.options.hasClient === true ? <div class="tour-place" /> : null;
 }
 
 /** The view of one run. */
 function Run() {
-  timelineVersion.value;
   if (view.value === 'health') return <HealthView />;
   if (timeline.value.isEmpty) return <Nothing />;
   return view.value === 'now' ? <Now /> : <Time />;
@@ -75,7 +58,7 @@ function Now() {
     <div class="run now">
       <div class="stage">
         <TourBar />
-        {isProgram(actorInView.value) ? <ProgramView /> : <NowView />}
+        {isOtherProgram.value ? <ProgramView /> : <NowView />}
       </div>
       <aside aria-label="Explanation">
         <ChartSection />

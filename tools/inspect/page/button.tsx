@@ -12,3 +12,9 @@ export const setting =
   () => {
     state.value = value;
   };
+
+export const CloseButton = ({ label, onClick }: { readonly label: string; onClick(): void }) => (
+  <Button class="plain" aria-label={label} onClick={onClick}>
+    ✕
+  </Button>
+);

@@ -1,14 +1,67 @@
-/** The dialog with the meaning of the drawing, and all keys. */
+/** What explains the page: tips, the events for screen readers, and a dialog with all signs and keys. */
 
 import './help.css';
-import type { ComponentChildren } from 'preact';
+import { useSignal, useSignalEffect } from '@preact/signals';
 import { setting } from './button.tsx';
 import { Dialog } from './dialog.tsx';
-import { subjects } from './keyboard.ts';
-import { colourOfTerm, lineColourOfTerm, textColourOnTerm } from './palette.ts';
-import { actorInView, isHelpOpen, isProgram } from './view-state.ts';
+import { clusterKeys, generalKeys } from './keyboard.ts';
+import { termStyle } from './palette.ts';
+import { run } from './run-state.ts';
+import { Tip } from './tip.tsx';
+import { isHelpOpen, isMoving, isOtherProgram, openedTimeline, shownMoment } from './view-state.ts';
 
-const names: Readonly<Record<string, string>> = {
+export const Help = () => (
+  <>
+    <Tip />
+    <Announcements />
+    {isHelpOpen.value && <HelpDialog />}
+  </>
+);
+
+/** Events that follow each other sooner are said together. */
+const PAUSE_MS = 600;
+
+/** While the run moves, a screen reader hears only the important events. */
+function Announcements() {
+  const text = useSignal('');
+  useSignalEffect(() => {
+    if (!isMoving.value) return;
+    // The moments of another run have nothing to do with those that were said.
+    openedTimeline.value;
+    let said = shownMoment.peek();
+    const timer = setInterval(() => {
+      const events = run.value.eventsBetween(said + 1, shownMoment.value, 'headline');
+      said = shownMoment.value;
+      if (events.length > 0) text.value = events.map((event) => `${event.text}.`).join(' ');
+    }, PAUSE_MS);
+    return () => clearInterval(timer);
+  });
+  return (
+    <p class="visually-hidden" role="status">
+      {text}
+    </p>
+  );
+}
+
+/** The styles draw each sign. */
+const signs = {
+  leader: 'The leader is filled. The colour is its term.',
+  follower: 'A follower is a ring. The arc around it is its election timeout.',
+  candidate: 'A candidate has a dashed ring, and asks for votes.',
+  down: 'This server is down.',
+  committed: 'A filled entry is committed: a leader has it on a majority, and it is never replaced.',
+  open: 'An entry that is not committed is outlined. It may still be replaced.',
+  arrows: 'A filled arrow is a request, a hollow one a response.',
+  noop: 'A no-op is an entry without a command. A leader begins its term with it.',
+};
+const inSigns: Readonly<Record<string, string>> = {
+  committed: 'x=1',
+  open: 'x=2',
+  arrows: '▶ ▷',
+  noop: 'no-op',
+};
+
+const keyNames: Readonly<Record<string, string>> = {
   ' ': 'space',
   ArrowRight: '→',
   ArrowLeft: '←',
@@ -17,92 +70,34 @@ const names: Readonly<Record<string, string>> = {
   Escape: 'Esc',
 };
 
-export function Help() {
-  // Another program has no leader, log or votes.
-  const isOther = isProgram(actorInView.value);
+function HelpDialog() {
+  const isRaft = !isOtherProgram.value;
   return (
-    <Dialog
-      class="help"
-      title={isOther ? 'Keys' : 'What the drawing shows'}
-      label="Help"
-      onClose={setting(isHelpOpen, false)}
-    >
-      {isOther ? null : <Legend />}
-      <div class="keys">
-        {subjects
-          .filter(({ isForAll }) => isForAll || !isOther)
-          .map(({ name, keys }) => (
-            <section key={name}>
-              <h3>{name}</h3>
-              <dl>
-                {keys.map(([key, does]) => (
-                  <>
-                    <dt>
-                      <kbd>{names[key] ?? key}</kbd>
-                    </dt>
-                    <dd>{does}</dd>
-                  </>
-                ))}
-              </dl>
-            </section>
+    <Dialog class="help" title={isRaft ? 'Signs and keys' : 'Keys'} onClose={setting(isHelpOpen, false)}>
+      {isRaft && (
+        <ul class="legend" style={termStyle(3)}>
+          {Object.entries(signs).map(([sign, text]) => (
+            <li key={sign} class="row">
+              <span data-sign={sign} aria-hidden="true">
+                {inSigns[sign]}
+              </span>
+              {text}
+            </li>
           ))}
+        </ul>
+      )}
+      <div class="keys">
+        {Object.entries({ ...generalKeys, ...(isRaft ? clusterKeys : {}) }).map(([subject, keys]) => (
+          <section key={subject}>
+            <h3>{subject}</h3>
+            {keys.map(([key, does]) => (
+              <p key={key}>
+                <kbd>{keyNames[key] ?? key}</kbd> {does}
+              </p>
+            ))}
+          </section>
+        ))}
       </div>
     </Dialog>
-  );
-}
-
-const fill = colourOfTerm(3);
-const line = lineColourOfTerm(3);
-
-function Legend() {
-  return (
-    <ul class="legend">
-      <Sign text="The leader is filled. The colour is its term.">
-        <circle cx="22" cy="14" r="11" fill={fill} />
-      </Sign>
-      <Sign text="A follower is a ring. The arc around it is its election timeout.">
-        <circle cx="22" cy="14" r="8" fill="none" stroke={fill} stroke-width="3" />
-        <path d="M22 2a12 12 0 0 1 12 12" fill="none" stroke="currentColor" stroke-width="1.5" />
-      </Sign>
-      <Sign text="A candidate has a dashed ring, and asks for votes.">
-        <circle cx="22" cy="14" r="10" fill="none" stroke={fill} stroke-width="3" stroke-dasharray="6 4" />
-      </Sign>
-      <Sign text="This server is down.">
-        <circle cx="22" cy="14" r="10" fill="none" stroke="currentColor" stroke-dasharray="2 3" />
-      </Sign>
-      <Sign text="A filled entry is committed: a leader has it on a majority, and it is never replaced.">
-        <rect x="4" y="4" width="36" height="20" rx="4" fill={fill} />
-        <text x="22" y="18" text-anchor="middle" font-size="12" fill={textColourOnTerm(3)}>
-          x=1
-        </text>
-      </Sign>
-      <Sign text="An entry that is not committed is outlined. It may still be replaced.">
-        <rect x="5" y="5" width="34" height="18" rx="4" fill="none" stroke={line} stroke-width="2" />
-        <text x="22" y="18" text-anchor="middle" font-size="12" fill="currentColor">
-          x=2
-        </text>
-      </Sign>
-      <Sign text="A filled arrow is a request, a hollow one a response.">
-        <path d="M6 8l12 6l-12 6z" style={{ fill: line }} />
-        <path d="M27 8l12 6l-12 6z" fill="none" stroke={line} stroke-width="1.5" />
-      </Sign>
-      <Sign text="A no-op is an entry without a command. A leader begins its term with it.">
-        <rect x="2" y="4" width="40" height="20" rx="4" fill={fill} />
-        <text x="22" y="18" text-anchor="middle" font-size="11" fill={textColourOnTerm(3)}>
-          no-op
-        </text>
-      </Sign>
-    </ul>
-  );
-}
-
-function Sign({ text, children }: { readonly text: string; readonly children: ComponentChildren }) {
-  return (
-    <li class="row">
-      <svg viewBox="0 0 44 28" aria-hidden="true">
-        {children}
-      </svg>
-      {text}
-    </li>
   );
 }

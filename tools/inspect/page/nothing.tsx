@@ -1,30 +1,19 @@
 /** The page while there is no event: says what to do. */
 
-import './nothing.css';
 import { Button } from './button.tsx';
 import { run } from './run-state.ts';
 import { openRunningCluster } from './sources/simulation.ts';
 import { loading, source, timeline } from './view-state.ts';
 
 export function Nothing() {
-  if (source.value?.kind === 'live') return <NoServer />;
-  if (loading.value !== null)
+  if (source.value?.kind !== 'live')
     return (
       <main class="nothing">
-        <h2>Loading the trace…</h2>
+        <h2>{loading.value === null ? 'This trace has no events' : 'Loading the trace…'}</h2>
+        {loading.value === null && <p>Open another one, or choose a tour or a simulation.</p>}
       </main>
     );
-  return (
-    <main class="nothing">
-      <h2>This trace has no events</h2>
-      <p>Open another one, or choose a tour or a simulation.</p>
-    </main>
-  );
-}
-
-function NoServer() {
-  const { first, last } = timeline.value;
-  const reasons = run.value.eventsBetween(first, last, 'step');
+  const reasons = run.value.eventsBetween(timeline.value.first, timeline.value.last, 'step');
   return (
     <main class="nothing">
       <h2>No server is connected yet</h2>
@@ -35,7 +24,7 @@ function NoServer() {
       {reasons.map(({ moment, text }) => (
         <p key={moment}>{text}.</p>
       ))}
-      <Button onClick={() => void openRunningCluster()}>Show a simulation instead</Button>
+      <Button onClick={openRunningCluster}>Show a simulation instead</Button>
     </main>
   );
 }

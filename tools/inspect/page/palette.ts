@@ -2,21 +2,13 @@
 
 const TERM_COLOURS = 6;
 
-/** The colour of entries and messages of this term. */
-export const colourOfTerm = (term: number) =>
-  term === 0 ? 'var(--muted)' : `var(--term-${term % TERM_COLOURS})`;
-
-/** For thin lines and borders of the same term. */
+/** For thin lines and borders. */
 export const lineColourOfTerm = (term: number) =>
   term === 0 ? 'var(--edge)' : `var(--term-line-${term % TERM_COLOURS})`;
 
-/** For text on `colourOfTerm`. */
-export const textColourOnTerm = (term: number) =>
-  term === 0 ? 'var(--paper)' : `var(--on-term-${term % TERM_COLOURS})`;
-
-/** The three colours of a term for a style sheet. */
+/** For a style sheet: the colours of the term's entries and messages, of its lines, and of text on it. */
 export const termStyle = (term: number) => ({
-  '--term': colourOfTerm(term),
+  '--term': term === 0 ? 'var(--muted)' : `var(--term-${term % TERM_COLOURS})`,
   '--term-line': lineColourOfTerm(term),
-  '--on-term': textColourOnTerm(term),
+  '--on-term': term === 0 ? 'var(--paper)' : `var(--on-term-${term % TERM_COLOURS})`,
 });

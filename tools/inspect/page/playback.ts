@@ -1,82 +1,73 @@
 /** Playback: a recording advances by moments, and a simulation at its end by its virtual time. */
 
 import { changeSimulation } from './controls/perform.ts';
-import {
-  explainedServer,
-  goTo,
-  isPlaying,
-  selectedMoment,
-  shownMoment,
-  source,
-  speed,
-  timeline,
-} from './view-state.ts';
+import * as state from './view-state.ts';
+
+const { isPlaying, shownMoment, source, speed, timeline } = state;
 
 /** The pace of a recording at speed 1. */
 const MOMENTS_PER_SECOND = 8;
 /** The duration of a simulated millisecond at speed 1, so that the user can watch an election. */
 const SLOWDOWN = 20;
+/** For users who prefer reduced motion, the cluster changes in steps instead of in each frame. */
+const STEP_MS = 400;
+/** A simulation pauses after this time without any input. */
+const IDLE_MS = 180_000;
+/** A longer simulation makes the page slow. */
+const MAX_MOMENTS = 30_000;
 
 export function togglePlay(): void {
   isPlaying.value = !isPlaying.value;
 }
 
-export function stepBack(): void {
-  isPlaying.value = false;
-  explainedServer.value = null;
-  goTo(shownMoment.value - 1);
-}
+export const stepBack = () => step(-1);
+export const stepOn = () => step(1);
 
-/** At the end of a simulation, this runs its next event. */
-export function stepOn(): void {
+/** At the end of a simulation, a step forward runs its next event. */
+function step(direction: 1 | -1): void {
   isPlaying.value = false;
-  explainedServer.value = null;
-  if (shownMoment.value < timeline.value.last) goTo(shownMoment.value + 1);
+  state.explainedServer.value = null;
+  if (shownMoment.value + direction <= timeline.value.last) state.goTo(shownMoment.value + direction);
   else if (source.value?.playground != null) changeSimulation((playground) => playground.next());
 }
 
-let lastMs: number | null = null;
+let lastInputMs = 0;
+/** The part of a moment that is left over from the last frame. */
 let due = 0;
 
-/** For users who prefer reduced motion, the cluster changes in steps instead of in each frame. */
-const STEP_MS = 400;
-const isStill = matchMedia('(prefers-reduced-motion: reduce)');
-
-/** False: the run stands still, and the page has nothing to draw. */
-let isFrameRequested = false;
-
-/** Call this once. From then on, the run advances while `isPlaying` is true. */
+/** Call this once. The run advances while `isPlaying` is true. A hidden page gets no frames, and waits. */
 export function beginPlayback(): void {
+  for (const input of ['pointerdown', 'pointermove', 'keydown', 'wheel', 'visibilitychange'])
+    document.addEventListener(input, () => (lastInputMs = performance.now()), { passive: true });
+  let request = 0;
+  let lastMs = 0;
+  const playFrame = (nowMs: number) => {
+    request = requestAnimationFrame(playFrame);
+    const [leastMs, mostMs] = state.prefersReducedMotion() ? [STEP_MS, STEP_MS] : [0, 100];
+    if (nowMs - lastMs < leastMs) return;
+    play(Math.min(mostMs, nowMs - lastMs));
+    lastMs = nowMs;
+  };
   isPlaying.subscribe((plays) => {
-    if (plays && !isFrameRequested) requestFrame();
+    cancelAnimationFrame(request);
+    lastMs = lastInputMs = performance.now();
+    if (plays) request = requestAnimationFrame(playFrame);
   });
 }
 
-function requestFrame(): void {
-  isFrameRequested = true;
-  requestAnimationFrame(playFrame);
+function play(passedMs: number): void {
+  if (state.selectedMoment.value < timeline.value.last) {
+    due += (passedMs / 1000) * MOMENTS_PER_SECOND * speed.value;
+    if (due >= 1) state.goTo(shownMoment.value + Math.floor(due));
+    due %= 1;
+  } else if (source.value?.kind === 'simulation') simulateOn(passedMs);
+  else if (source.value?.kind !== 'live') isPlaying.value = false;
 }
 
-function playFrame(nowMs: number): void {
-  isFrameRequested = false;
-  if (!isPlaying.value) {
-    lastMs = null;
-    return;
-  }
-  requestFrame();
-  if (isStill.matches && nowMs - (lastMs ?? 0) < STEP_MS) return;
-  const passedMs = lastMs === null ? 0 : Math.min(isStill.matches ? STEP_MS : 100, nowMs - lastMs);
-  lastMs = nowMs;
-  if (selectedMoment.value >= timeline.value.last) return playOn(passedMs);
-  due += (passedMs / 1000) * MOMENTS_PER_SECOND * speed.value;
-  const count = Math.floor(due);
-  due -= count;
-  if (count > 0) goTo(shownMoment.value + count);
-}
-
-function playOn(passedMs: number): void {
-  const { playground = null, kind } = source.value ?? {};
-  if (playground !== null && kind === 'simulation') {
-    changeSimulation((one) => one.advance((passedMs * speed.value) / SLOWDOWN));
-  } else if (kind !== 'live') isPlaying.value = false;
+function simulateOn(passedMs: number): void {
+  const isTooLong = timeline.value.last >= MAX_MOMENTS;
+  if (isTooLong)
+    state.showError(`This run has ${MAX_MOMENTS} steps and is paused. Choose "Simulation" for a new one.`);
+  if (isTooLong || performance.now() - lastInputMs > IDLE_MS) isPlaying.value = false;
+  else changeSimulation((playground) => playground.advance((passedMs * speed.value) / SLOWDOWN));
 }

@@ -1,22 +1,19 @@
 /** What happened in the shown run. The first view does not need it, so it is loaded after the servers. */
 
+import { computed } from '@preact/signals';
 import { RunHistory } from '../run/run-history.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import type { Source } from './sources/source.ts';
-import { source, timeline, timelineVersion } from './view-state.ts';
+import { openedTimeline, source, timeline, timelineVersion } from './view-state.ts';
 
-const histories = new WeakMap<Timeline, RunHistory>();
-/**
- * What happened in the run. The object stays the same while the timeline grows, so it cannot be a `computed`.
- * A component that reads `value` renders again with every change of the timeline.
- */
+const history = computed(() => new RunHistory(openedTimeline.value));
+
+/** Like the timeline, it grows in place. A component that reads `value` renders again with every change. */
 export const run = {
   get value(): RunHistory {
     timelineVersion.value;
-    const history = histories.get(timeline.value) ?? new RunHistory(timeline.value);
-    histories.set(timeline.value, history);
-    history.update();
-    return history;
+    history.value.update();
+    return history.value;
   },
 };
 

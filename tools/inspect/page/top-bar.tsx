@@ -1,56 +1,54 @@
 /** The bar at the top: selects what is shown, and how. On a phone, a menu holds most of it. */
 
 import './top-bar.css';
-import { signal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { Button, setting } from './button.tsx';
-import { isEditShown } from './compare/edit-state.ts';
 import { lazyComponent } from './lazy-component.tsx';
-import { openFiles, showLive } from './sources/open.ts';
+import { openFiles, routeOf, showLive } from './sources/open.ts';
 import { openRunningCluster } from './sources/simulation.ts';
-import { actorInView, healthSign, isHelpOpen, isProgram, loading, source, view } from './view-state.ts';
+import * as state from './view-state.ts';
 
 const TourMenu = lazyComponent(async () => (await import('./tours/tour-menu.tsx')).TourMenu);
-/** False: the user has not opened the list of tours, and it is not loaded. */
-const hasTours = signal(false);
-const isPhoneMenuOpen = signal(false);
+const sharing = () => import('./sources/share.ts');
 
-/** The buttons say it already. */
-const kindsOfTitle: readonly string[] = ['Live', 'Simulation'];
-
-export function TopBar({ live }: { readonly live: string | null }) {
-  useEffect(() => {
-    if (!isPhoneMenuOpen.value) return;
-    document.addEventListener('click', closePhoneMenu);
-    return () => document.removeEventListener('click', closePhoneMenu);
-  }, [isPhoneMenuOpen.value]);
-  // The list of tours is in the menu, so that a click there does not close it; the chosen run does.
-  useEffect(() => {
-    isPhoneMenuOpen.value = false;
-  }, [source.value]);
-  const { title = '' } = source.value ?? {};
+export function TopBar() {
+  const source = state.source.value;
+  const [isMenuOpen, setMenuOpen] = useState(false);
+  const toggleMenu = () => setMenuOpen(!isMenuOpen);
+  useEffect(() => setMenuOpen(false), [source]);
   return (
-    <header class={isPhoneMenuOpen.value ? 'top-bar row is-open' : 'top-bar row'}>
+    <header class="top-bar row">
       <Button class="skip" onClick={focusServers}>
-        {isProgram(actorInView.value) ? 'Skip to the actors' : 'Skip to the servers'}
+        Skip to the {state.isOtherProgram.value ? 'actors' : 'servers'}
       </Button>
       <h1>raftchart</h1>
-      <SourceButtons live={live} />
-      <strong class="title">{kindsOfTitle.includes(title) ? '' : title}</strong>
-      {loading.value === null ? null : (
-        <progress value={loading.value} max={1} aria-label="Loading the trace" />
+      <SourceButtons />
+      <p class="title">{source?.title}</p>
+      {state.loading.value !== null && (
+        <progress value={state.loading.value} aria-label="Loading the trace" />
       )}
       <ViewSwitch />
-      <RunActions />
-      <Button
-        class="plain menu-button"
-        aria-label="Menu"
-        aria-expanded={isPhoneMenuOpen.value}
-        onClick={setting(isPhoneMenuOpen, !isPhoneMenuOpen.value)}
-      >
-        <svg viewBox="0 0 16 16" width="18" aria-hidden="true">
-          <path d="M2 4h12M2 8h12M2 12h12" stroke="currentColor" stroke-width="1.6" />
-        </svg>
+      <div class="run-actions">
+        {source?.playground != null && (
+          <>
+            <Button title="Copy a link to this moment" onClick={async () => (await sharing()).share()}>
+              Share
+            </Button>
+            <Button
+              class="copy-scenario"
+              title="Copy the commands as a script for test/scenarios"
+              onClick={async () => (await sharing()).copyScenario()}
+            >
+              Copy as scenario
+            </Button>
+          </>
+        )}
+        <Button title="Keys and signs (?)" onClick={setting(state.isHelpOpen, true)}>
+          Help
+        </Button>
+      </div>
+      <Button class="plain menu-button" aria-label="Menu" aria-expanded={isMenuOpen} onClick={toggleMenu}>
+        ☰
       </Button>
     </header>
   );
@@ -62,111 +60,64 @@ function focusServers(): void {
   document.querySelector<HTMLElement | SVGElement>(first)?.focus();
 }
 
-function SourceButtons({ live }: { readonly live: string | null }) {
-  const { kind, tour = null } = source.value ?? {};
-  const isTour = tour !== null;
-  const isNow = (isSo: boolean) => (isSo ? 'page' : undefined);
+function SourceButtons() {
+  const { kind, tour } = state.source.value ?? {};
+  const shown = tour === undefined ? kind : 'tour';
+  const live = routeOf('watch');
+  // The list of tours is loaded when the user opens it.
+  const [hasTours, setHasTours] = useState(false);
   return (
-    <nav class="row" aria-label="What is shown">
+    <nav aria-label="What is shown">
       <Button
-        class="plain"
         data-tours
-        aria-current={isNow(isTour)}
+        aria-current={shown === 'tour'}
         popovertarget="tours"
-        onClick={setting(hasTours, true)}
+        onClick={() => setHasTours(true)}
       >
         Tours
       </Button>
       <div id="tours" class="tour-menu" popover="auto">
-        {hasTours.value ? <TourMenu /> : null}
+        {hasTours && <TourMenu />}
       </div>
-      {live === null ? null : (
-        <Button class="plain" aria-current={isNow(kind === 'live')} onClick={() => void showLive(live)}>
+      {live !== undefined && (
+        <Button aria-current={shown === 'live'} onClick={() => showLive(live)}>
           Live
         </Button>
       )}
-      <Button
-        class="plain"
-        aria-current={isNow(kind === 'simulation' && !isTour)}
-        onClick={() => void openRunningCluster()}
-      >
+      <Button aria-current={shown === 'simulation'} onClick={openRunningCluster}>
         Simulation
       </Button>
-      <label class="file plain" aria-current={isNow(kind === 'trace')}>
+      <Button aria-current={shown === 'trace'} onClick={() => document.getElementById('files')?.click()}>
         Open traces…
-        <input
-          type="file"
-          multiple
-          accept=".ndjson,.jsonl,.txt,.gz"
-          class="visually-hidden"
-          onChange={({ currentTarget }) => void openFiles([...(currentTarget.files ?? [])])}
-        />
-      </label>
+      </Button>
+      <input
+        id="files"
+        type="file"
+        hidden
+        multiple
+        accept=".ndjson,.jsonl,.txt,.gz"
+        onChange={({ currentTarget }) => openFiles([...(currentTarget.files ?? [])])}
+      />
     </nav>
   );
 }
 
-const views = {
-  health: { text: 'Health', title: 'Is the cluster fine? (3)' },
-  now: { text: 'Now', title: 'The state at one moment (1)' },
-  time: { text: 'Time', title: 'The whole run, with time to the right (2)' },
-} as const;
+const views = [
+  { name: 'health', text: 'Health', title: 'Is the cluster fine? (3)' },
+  { name: 'now', text: 'Now', title: 'The state at one moment (1)' },
+  { name: 'time', text: 'Time', title: 'The whole run, with time to the right (2)' },
+] as const;
 
 function ViewSwitch() {
-  const hasHealth = healthSign.value !== '';
+  const [sign, shown] = [state.healthSign.value, state.isEditShown.value ? null : state.view.value];
+  const offered = views.filter(({ name }) => name !== 'health' || sign !== '');
   return (
     <fieldset class="view-switch" aria-label="View">
-      {(hasHealth ? (['health', 'now', 'time'] as const) : (['now', 'time'] as const)).map((name) => (
-        <Button
-          key={name}
-          aria-pressed={view.value === name && !isEditShown.value}
-          title={views[name].title}
-          onClick={() => {
-            view.value = name;
-            isEditShown.value = false;
-          }}
-        >
-          {views[name].text}
-          {name === 'health' && view.value !== 'health' ? ` ${healthSign.value}` : ''}
+      {offered.map(({ name, text, title }) => (
+        <Button key={name} aria-pressed={name === shown} title={title} onClick={() => state.showView(name)}>
+          {name === 'health' && name !== shown ? `${text} ${sign}` : text}
         </Button>
       ))}
     </fieldset>
   );
-}
-
-function RunActions() {
-  const isSimulated = source.value?.playground != null;
-  return (
-    <div class="run-actions row">
-      {isSimulated ? (
-        <>
-          <Button
-            class="plain"
-            onClick={() => void sharing().then(({ share }) => share())}
-            title="Copy a link to this moment"
-          >
-            Share
-          </Button>
-          <Button
-            class="plain copy-scenario"
-            onClick={() => void sharing().then(({ copyScenario }) => copyScenario())}
-            title="Copy the commands as a script for test/scenarios"
-          >
-            Copy as scenario
-          </Button>
-        </>
-      ) : null}
-      <Button class="plain" title="Keys and signs (?)" onClick={setting(isHelpOpen, true)}>
-        Help
-      </Button>
-    </div>
-  );
-}
-
-const sharing = () => import('./sources/share.ts');
-
-/** Any click closes it, except one that opens the list of tours, which belongs to it. */
-function closePhoneMenu({ target }: MouseEvent): void {
-  if (target instanceof Element && target.closest('.menu-button, [data-tours], .tour-menu') === null)
-    isPhoneMenuOpen.value = false;
 }

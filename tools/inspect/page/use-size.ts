@@ -4,33 +4,21 @@ import { type Signal, signal, useSignal } from '@preact/signals';
 import type { RefObject } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 
-export interface Size {
-  readonly width: number;
-  readonly height: number;
-}
-
-export function useSize(element: RefObject<Element | null>): Signal<Size> {
-  const size = useSignal<Size>({ width: 0, height: 0 });
+export function useSize(element: RefObject<Element | null>): Signal<{ width: number; height: number }> {
+  const size = useSignal({ width: 0, height: 0 });
   useLayoutEffect(() => {
-    const measured = element.current;
-    if (measured === null) return;
-    const { width, height } = measured.getBoundingClientRect();
-    size.value = { width, height };
-    const observer = new ResizeObserver(([entry]) => {
-      if (entry === undefined) return;
-      const { width, height } = entry.contentRect;
+    if (element.current === null) return;
+    const take = ({ width, height }: DOMRectReadOnly) => {
       if (width !== size.value.width || height !== size.value.height) size.value = { width, height };
-    });
-    observer.observe(measured);
+    };
+    take(element.current.getBoundingClientRect());
+    const observer = new ResizeObserver(([entry]) => entry && take(entry.contentRect));
+    observer.observe(element.current);
     return () => observer.disconnect();
   }, []);
   return size;
 }
 
 const query = matchMedia('(max-width: 700px)');
-
 export const isNarrow = signal(query.matches);
-
-query.addEventListener('change', ({ matches }) => {
-  isNarrow.value = matches;
-});
+query.addEventListener('change', () => (isNarrow.value = query.matches));

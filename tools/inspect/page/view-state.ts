@@ -4,17 +4,31 @@ import { computed, signal } from '@preact/signals';
 import { Timeline } from '../timeline/timeline.ts';
 import type { Source } from './sources/source.ts';
 
-export const timeline = signal(new Timeline());
-/** Increases with every change of the timeline. Components read it to render again. */
+export const source = signal<Source | null>(null);
+/** It changes only with the source. */
+export const openedTimeline = signal(new Timeline());
+/** Increases with every change of the timeline. */
 export const timelineVersion = signal(0);
+/** The timeline grows in place. A component that reads `value` renders again with every change. */
+export const timeline = {
+  get value(): Timeline {
+    timelineVersion.value;
+    return openedTimeline.value;
+  },
+};
+
 /** The selected moment; -1: before the first one. */
 export const selectedMoment = signal(-1);
 /** True: the page always shows the newest moment. */
 export const isFollowing = signal(true);
 export const isPlaying = signal(false);
+/** True: the page follows a live cluster. */
+export const isFollowingLive = computed(() => isFollowing.value && source.value?.kind === 'live');
+/** True: the shown moment changes by itself. */
+export const isMoving = computed(() => isPlaying.value || isFollowingLive.value);
 /** The factor for the speed of playback. */
 export const speed = signal(1);
-export const speeds = [0.25, 0.5, 1, 2, 4, 16] as const;
+export const speeds: readonly number[] = [0.25, 0.5, 1, 2, 4, 16];
 
 /** Null: none. */
 export const chosenActor = signal<string | null>(null);
@@ -26,18 +40,14 @@ export const explainedServer = signal<string | null>(null);
 chosenActor.subscribe((id) => {
   explainedServer.value = id;
 });
-/** A branch of the server's own chart, or of a child's chart. */
-export interface ChosenBranch {
-  /** '' for the server itself, or 'follower:n2'. */
-  readonly child: string;
-  readonly branch: number;
-}
 
-/** The branch that the user has selected in the chart. */
-export const chosenBranch = signal<ChosenBranch | null>(null);
-export const source = signal<Source | null>(null);
 /** The last error; null: none. */
 export const errorMessage = signal<string | null>(null);
+
+export function showError(error: unknown): void {
+  errorMessage.value = error instanceof Error ? error.message : String(error);
+}
+
 /** The loaded fraction of a trace; null: no trace is loading. */
 export const loading = signal<number | null>(null);
 export const isHelpOpen = signal(false);
@@ -47,6 +57,13 @@ export const isHelpOpen = signal(false);
  * operators of a live cluster.
  */
 export const view = signal<'health' | 'now' | 'time'>('now');
+/** True while the page shows the comparison of an edit instead of the run. Only the user changes it. */
+export const isEditShown = signal(false);
+
+export function showView(name: typeof view.value): void {
+  view.value = name;
+  isEditShown.value = false;
+}
 
 /** How the live cluster does, as one character. Empty: no server has answered. */
 export const healthSign = signal('');
@@ -56,16 +73,12 @@ export const isStateOpen = signal(false);
 
 /** The selected moment, limited to the moments that the timeline still has. */
 export const shownMoment = computed(() => {
-  timelineVersion.value;
   const { first, last } = timeline.value;
   return Math.max(first - 1, Math.min(selectedMoment.value, last));
 });
 
 /** The servers, or the actors of another program. */
-export const rootActors = computed(() => {
-  timelineVersion.value;
-  return timeline.value.actorsAt(shownMoment.value);
-});
+export const rootActors = computed(() => timeline.value.actorsAt(shownMoment.value));
 
 /** The actor in the chart and the panels: the selected one, or the one that took the shown step. */
 export const actorInView = computed(() => {
@@ -108,3 +121,18 @@ export function isProgram(id: string | null | undefined): boolean {
   const snapshot = timeline.value.snapshotAt(id, shownMoment.value);
   return snapshot !== null && snapshot.view === null && timeline.value.actor(id)?.definition != null;
 }
+
+/** True if the page shows an XState program, which has no leader, log or votes. */
+export const isOtherProgram = computed(() => isProgram(actorInView.value));
+
+export const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
+
+/** A branch of the server's own chart, or of a child's chart. */
+export interface ChosenBranch {
+  /** '' for the server itself, or 'follower:n2'. */
+  readonly child: string;
+  readonly branch: number;
+}
+
+/** The branch that the user has selected in the chart. */
+export const chosenBranch = signal<ChosenBranch | null>(null);

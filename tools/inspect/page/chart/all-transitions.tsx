@@ -29,7 +29,6 @@ export function AllTransitions({ server, onClose }: AllTransitionsProps) {
     <Dialog
       class="all-transitions"
       title={`Transitions of ${server}`}
-      label={`All transitions of ${server}`}
       tools={
         <>
           <ChildTabs server={server} child={child} onChoose={setChild} />

@@ -2,45 +2,37 @@
 
 import { invariants } from '../../../../spec/invariants.ts';
 import { firstDifference } from '../../compare/difference.ts';
-import { harmIn, searchText, summaryOf } from '../../compare/edit-words.ts';
+import { harmIn, searchText } from '../../compare/edit-words.ts';
 import type { Harm } from '../../compare/find-harm.ts';
 import { hasSteps, type PlayedRun } from '../../compare/played-run.ts';
-import type { SpecEdit } from '../../compare/spec-edit.ts';
 import { Button } from '../button.tsx';
-import { baseline, findings, isDisconnected } from './edit-state.ts';
-import { openRun } from './open-run.ts';
+import { findings, openRun, summary } from './follow-edits.ts';
 
-export function EffectSection({ edit }: { readonly edit: SpecEdit }) {
+export function EffectSection() {
   const found = findings.value;
   const harm = harmIn(found);
-  const sentence = (harm ?? found?.different)?.effect ?? null;
-  const known = { edit, found, baseline: baseline.value, isDisconnected: isDisconnected.value };
+  const effect = found?.isStopped ? null : ((harm ?? found?.different)?.effect ?? null);
   return (
     <section class="effect" aria-label="Effect">
-      {found?.isStopped === true ? (
-        <EndlessStep run={found.current} />
-      ) : sentence === null || found === null ? (
-        <p class="sentence" role="status">
-          {summaryOf(known).text}
+      <div role="status">
+        <p class="sentence" data-effect={effect ?? undefined}>
+          {effect ?? summary.value.text}
         </p>
-      ) : (
-        <>
-          <p class="sentence" data-effect>
-            {sentence}
-          </p>
-          <p class="quiet" role="status">
-            {searchText(found)}
-          </p>
-        </>
+        {found !== null && effect !== null && <p class="quiet">{searchText(found)}</p>}
+      </div>
+      {found?.isStopped && (
+        <p role="alert">
+          The comparison stopped in {found.current}, after ten seconds without progress. Look for an endless
+          loop in a rule. The next save starts the comparison again.
+        </p>
       )}
-      {harm === null ? null : (
+      {harm !== null && (
         <Violated
           played={harm}
-          sign="✗"
-          text={found?.result?.isStuck ? 'The cluster gets stuck' : `This breaks: ${harm.title}`}
+          text={found?.result?.isStuck ? '✗ The cluster gets stuck' : `✗ This breaks: ${harm.title}`}
         />
       )}
-      {found?.result?.harm === null ? <WithoutHarm {...found.result} /> : null}
+      {found?.result?.harm === null && <WithoutHarm {...found.result} />}
     </section>
   );
 }
@@ -50,12 +42,7 @@ function WithoutHarm({ brokenRules, taken, untaken }: Harm) {
   return (
     <>
       {brokenRules.map((rule) => (
-        <Violated
-          key={rule.title}
-          played={rule}
-          sign="≠"
-          text={`This breaks a rule of the design: ${rule.title}`}
-        />
+        <Violated key={rule.title} played={rule} text={`≠ This breaks a rule of the design: ${rule.title}`} />
       ))}
       <details class="quiet">
         <summary>
@@ -73,53 +60,27 @@ function WithoutHarm({ brokenRules, taken, untaken }: Harm) {
   );
 }
 
-interface ViolatedProps {
-  readonly played: PlayedRun;
-  readonly sign: '✗' | '≠';
-  readonly text: string;
-}
-
 /** What a found run violates. */
-function Violated({ played, sign, text }: ViolatedProps) {
-  const { violation, effect } = played;
-  if (violation === null) return null;
-  const { id, server, seen } = violation;
+function Violated({ played, text }: { readonly played: PlayedRun; readonly text: string }) {
+  if (played.violation === null) return null;
+  const { id, server, seen } = played.violation;
+  const open = () => openRun(played, 'edited', firstDifference(played)?.edited ?? undefined);
   return (
-    <div class="broken" role="alert" data-broken={id}>
+    <div class="warning heading" role="alert" data-broken={id}>
       <div>
-        <h3>
-          <span aria-hidden="true">{sign}</span> {text}
-        </h3>
+        <h3>{text}</h3>
         <p>{invariants.find((one) => one.id === id)?.meaning}</p>
-        <p>
-          {server}: {inWords(seen)}
-        </p>
-        {effect === null ? <p>The run has the same steps before your edit.</p> : null}
+        <p>{`${server}: ${inWords(seen)}`}</p>
+        {played.effect === null && <p>The run has the same steps before your edit.</p>}
       </div>
-      {hasSteps(played) ? (
-        <Button
-          class="main"
-          onClick={() => void openRun(played, 'edited', firstDifference(played)?.edited ?? null)}
-        >
+      {hasSteps(played) && (
+        <Button class="main" onClick={open}>
           Open this run
         </Button>
-      ) : null}
+      )}
     </div>
   );
 }
 
 /** 'entry 2 of term 1' instead of '2@1' */
 const inWords = (text: string) => text.replaceAll(/\b(\d+)@(\d+)/g, 'entry $1 of term $2');
-
-function EndlessStep({ run }: { readonly run: string }) {
-  return (
-    <div role="alert">
-      <p class="sentence">With your edit, a step never ends.</p>
-      <p>
-        {run === '' ? 'The specification did not load' : `The comparison stopped in ${run}`}, after ten
-        seconds without progress. Look for an endless loop in a rule. The next save starts the comparison
-        again.
-      </p>
-    </div>
-  );
-}

@@ -57,7 +57,7 @@ export function areActionsPossible(): boolean {
 
 /** A command that had begun by then is completed. */
 export function forkHere(): void {
-  const { playground = null, title = '', Explainer } = source.value ?? {};
+  const { playground = null, title = 'Simulation', Explainer } = source.value ?? {};
   if (playground === null) {
     errorMessage.value = 'Only a simulation can be forked. Choose "Simulation" or a tour.';
     return;

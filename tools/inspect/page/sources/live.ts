@@ -4,30 +4,30 @@ import type { Inspection } from '../../protocol/inspection.ts';
 import { RepeatedMessages } from '../../timeline/repeated-messages.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { errorMessage, timelineChanged } from '../view-state.ts';
-import { useSource } from './use-source.ts';
+import { showSource } from './source.ts';
 
 const RETRY_MS = 1000;
 /** Limits for the timeline, because a page may stay open for days. */
 const most = { moments: 100_000, characters: 128 * 1_048_576 };
 
+const LOST =
+  `The inspector's server at ${location.host} does not answer. The page shows the run until then, and ` +
+  'tries again every second. If the server has ended, start it again.';
+
 /** Adds messages to the timeline at once, and renders at most once per frame. */
-export function openLive(address: string): void {
+export function openLive(route: string): void {
   const timeline = new Timeline(most.moments, most.characters);
-  let socket: WebSocket | null = null;
   const repeated = new RepeatedMessages();
-  const lost =
-    `The inspector's server at ${address} does not answer. The page shows the run until then, and tries again ` +
-    'every second. If the server has ended, start it again.';
-  let isOver = false;
-  let isLost = false;
+  let socket: WebSocket;
+  let connection: 'wanted' | 'lost' | 'over' = 'wanted';
   let isDue = false;
   const connect = () => {
-    socket = new WebSocket(address);
-    socket.onmessage = ({ data }) => {
-      const text = String(data);
-      const message = JSON.parse(text) as Inspection;
+    if (connection === 'over') return;
+    socket = new WebSocket(new URL(route, location.href.replace(/^http/, 'ws')));
+    socket.onmessage = ({ data }: MessageEvent<string>) => {
+      const message = JSON.parse(data) as Inspection;
       if (repeated.has(message)) return;
-      timeline.countCharacters(text.length);
+      timeline.countCharacters(data.length);
       timeline.take(message);
       if (isDue) return;
       isDue = true;
@@ -37,22 +37,22 @@ export function openLive(address: string): void {
       });
     };
     socket.onopen = () => {
-      if (errorMessage.value === lost) errorMessage.value = null;
-      isLost = false;
+      if (errorMessage.value === LOST) errorMessage.value = null;
+      connection = 'wanted';
       repeated.expect();
     };
     socket.onclose = () => {
-      if (isOver) return;
+      if (connection === 'over') return;
       // The user may have closed the message.
-      if (!isLost) errorMessage.value = lost;
-      isLost = true;
+      if (connection === 'wanted') errorMessage.value = LOST;
+      connection = 'lost';
       setTimeout(connect, RETRY_MS);
     };
   };
   connect();
   const stop = () => {
-    isOver = true;
-    socket?.close();
+    connection = 'over';
+    socket.close();
   };
-  useSource({ kind: 'live', title: 'Live', playground: null, tour: null, stop }, timeline);
+  showSource({ kind: 'live', playground: null, stop }, timeline);
 }

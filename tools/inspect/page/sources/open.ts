@@ -1,64 +1,59 @@
-/** Opens what the user selects, and shows errors instead of throwing them. */
+/** Opens what the user or the address selects. The code for a source is loaded when it is needed. */
 
-import { errorMessage } from '../view-state.ts';
+import { errorMessage, goTo, showError, view } from '../view-state.ts';
+import { openRunningCluster, simulate } from './simulation.ts';
 
-/** The address `#simulation` opens it: a cluster that waits for commands. */
-export const usualCommands = ['cluster n1 n2 n3'];
+/** The inspector's server writes its routes into the page. Undefined: it has no such route. */
+export const routeOf = (name: 'watch' | 'health' | 'traces' | 'edits') =>
+  document.querySelector<HTMLMetaElement>(`meta[name=${name}]`)?.content;
 
-export async function showLive(address: string): Promise<void> {
-  const { openLive } = await import('./live.ts');
-  openLive(address);
-}
+const traceFiles = () => import('./trace-files.ts');
+
+export const showLive = (route: string) => import('./live.ts').then(({ openLive }) => openLive(route));
 
 /** `step` counts from 0. */
-export async function startTour(name: string, step = 0): Promise<void> {
-  await showingErrors(async () => {
-    const { loadTour, takeTour } = await import('./tour-list.ts');
-    takeTour(await loadTour(name), step);
-  });
-}
+export const startTour = (name: string, step = 0) =>
+  import('./tour-list.ts').then(({ takeTour }) => takeTour(name, step)).catch(showError);
 
-export async function openFiles(files: readonly File[] | Promise<readonly File[]>): Promise<void> {
-  await showingErrors(async () => {
-    const { openTraceFiles } = await import('./trace-files.ts');
-    await openTraceFiles(await files);
-  });
-}
+export const openFiles = (files: readonly File[]) =>
+  traceFiles()
+    .then(({ openTraceFiles }) => openTraceFiles(files))
+    .catch(showError);
 
-async function showingErrors(action: () => Promise<void>): Promise<void> {
+/** The parts `at=120` and `view=time` of the address select the moment and the view. */
+export async function openAddress(): Promise<void> {
+  const asked = new URLSearchParams(location.hash.slice(1));
+  const name = asked.get('view');
+  if (name === 'health' || name === 'now' || name === 'time') view.value = name;
   try {
-    await action();
+    await openSource(asked);
+    if (asked.has('at')) goTo(Number(asked.get('at')));
   } catch (error) {
-    errorMessage.value = error instanceof Error ? error.message : String(error);
+    openRunningCluster();
+    const reason = String(error instanceof Error ? error.message : error).replace(/\.?$/, '.');
+    errorMessage.value = `Cannot open this link: ${reason} This is a simulation instead.`;
   }
 }
 
 /**
- * The trace files that `npm run inspect -- FILE…` names. Null: there are none. Rejects with an Error that names
- * the file if the server cannot read it.
+ * `#tour=figure-8`, `#run=…`, `#trace=…` or `#simulation`. The default is the traces that the server has, or
+ * else the live cluster, or else a simulation that runs by itself.
  */
-export function servedTraces(): Promise<readonly File[]> | null {
-  const addresses = document.querySelector<HTMLMetaElement>('meta[name=traces]')?.content;
-  return addresses === undefined ? null : Promise.all(addresses.split(' ').map(fetchTrace));
-}
-
-async function fetchTrace(address: string): Promise<File> {
-  const name = decodeURIComponent(address.split('/').at(-1) as string);
-  const response = await fetch(address);
-  if (!response.ok) throw new Error(`Cannot read ${name}: ${await response.text()}`);
-  return new File([await response.blob()], name);
-}
-
-/** Where the page gets the health of the live cluster. Null: the server follows no cluster. */
-export function healthAddress(): string | null {
-  return document.querySelector<HTMLMetaElement>('meta[name=health]')?.content ?? null;
-}
-
-/** The server writes it into the page. Null: the page comes from another web server. */
-export function liveAddress(): string | null {
-  const path = document.querySelector<HTMLMetaElement>('meta[name=watch]')?.content;
-  if (path === undefined) return null;
-  const address = new URL(path, location.href);
-  address.protocol = location.protocol === 'https:' ? 'wss:' : 'ws:';
-  return address.href;
+async function openSource(asked: URLSearchParams): Promise<void> {
+  const [tour, run, trace] = [asked.get('tour'), asked.get('run'), asked.get('trace')];
+  if (trace !== null) return await (await traceFiles()).openLinkedTrace(trace);
+  if (run !== null) return await (await import('./share.ts')).openSharedRun(run);
+  if (tour !== null) return await startTour(tour, Number(asked.get('step') ?? 1) - 1);
+  if (asked.has('simulation')) return simulate(['cluster n1 n2 n3']);
+  const [live, traces, health] = [routeOf('watch'), routeOf('traces'), routeOf('health')];
+  if (live === undefined) return openRunningCluster();
+  // A long trace is shown while it loads.
+  if (traces !== undefined) return void (await traceFiles()).openServedTraces(traces).catch(showError);
+  await showLive(live);
+  if (health === undefined) return;
+  const { followHealth } = await import('../health/health-state.ts');
+  // The page may also show programs that are no servers. They have no health.
+  followHealth(health, () => {
+    if (!asked.has('view')) view.value = 'health';
+  });
 }

@@ -2,35 +2,26 @@
 
 import { type PlayedStep, playTour } from '../../playground/played-tour.ts';
 import { Playground } from '../../playground/playground.ts';
-import { guidedTours } from '../../playground/tour-titles.ts';
-import { readTour, type Tour } from '../../playground/tours.ts';
+import { readTour } from '../../playground/tours.ts';
 import { showTour } from '../tours/tour-state.ts';
 import { openSimulation } from './simulation.ts';
 
-const files = import.meta.glob('../../../../test/scenarios/*.scenario.txt', {
+const files = import.meta.glob<string>('../../../../test/scenarios/*.scenario.txt', {
   query: '?raw',
   import: 'default',
 });
 
-const names = Object.keys(files).map((path) =>
-  (path.split('/').at(-1) as string).replace('.scenario.txt', ''),
-);
+/** Such as 'figure-8'. */
+export const scenarioNames = Object.keys(files).map((path) => path.replace(/^.*\/|\.scenario\.txt$/g, ''));
 
-/** Names such as 'figure-8': first the guided tours, then the other scenarios. */
-export const tourNames: readonly string[] = guidedTours.filter((name) => names.includes(name));
-export const otherNames: readonly string[] = names.filter((name) => !guidedTours.includes(name)).sort();
-
-/** Rejects if there is no tour of that name. */
-export async function loadTour(name: string): Promise<Tour> {
-  const load = Object.entries(files).find(([path]) => path.endsWith(`/${name}.scenario.txt`))?.[1];
-  if (load === undefined) throw new Error(`There is no tour "${name}". Choose one of: ${names.join(', ')}.`);
-  return readTour(name, (await load()) as string);
-}
-
-/** Plays the whole tour at once, and shows it from this step on, counted from 0. */
-export function takeTour(tour: Tour, step: number): void {
+/** Plays the whole tour at once, and shows it from this step on. Rejects if there is no tour of that name. */
+export async function takeTour(name: string, step: number): Promise<void> {
+  const load = Object.values(files)[scenarioNames.indexOf(name)];
+  if (load === undefined)
+    throw new Error(`There is no tour "${name}". Choose one of: ${scenarioNames.join(', ')}.`);
+  const tour = readTour(name, await load());
   let played: readonly PlayedStep[] = [];
-  openSimulation({ title: tour.title, tour, from: 0 }, (onMoment, timeline) => {
+  openSimulation({ kind: 'tour', title: tour.title, tour }, (onMoment, timeline) => {
     const playground = new Playground({ onMoment, isPaced: true });
     played = playTour(tour, playground, timeline);
     return playground;

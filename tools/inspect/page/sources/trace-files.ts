@@ -9,8 +9,8 @@ import { run } from '../run-state.ts';
 import { isWholeRunShown, lookAt, partRead, showReadableSteps, showWholeRun } from '../time/range.ts';
 import * as state from '../view-state.ts';
 import { commandsIn } from './share.ts';
-import { TraceReading } from './trace-reading.ts';
-import { useSource } from './use-source.ts';
+import { showSource } from './source.ts';
+import { readInWorker, type TraceReading } from './trace-reading.ts';
 
 /** Higher than for a live cluster, so that long files stay complete. */
 const MAX_MOMENTS = 2_000_000;
@@ -24,79 +24,67 @@ const MOST_DRAWING_MS = 200;
 let opening: TraceReading | null = null;
 
 /**
- * Shows the whole run, or the first moment. Resolves when everything is loaded. Rejects with an Error that
+ * Shows the whole run, or the moment `from`. Resolves when everything is loaded. Rejects with an Error that
  * names the wrong file and line.
  */
-export async function openTraceFiles(
-  files: readonly File[],
-  begin: 'whole' | 'first' = 'whole',
-): Promise<void> {
+export async function openTraceFiles(files: readonly File[], from?: number): Promise<void> {
   opening?.stop();
-  const reading = new TraceReading(files);
+  const reading = readInWorker(files);
   opening = reading;
   const timeline = new Timeline(MAX_MOMENTS);
-  const first = await firstPart(reading, timeline);
+  let part = await firstPart(reading, timeline);
   opening = null;
-  let isOver = false;
-  let viewBefore = state.view.value;
-  const stopDrawing = drawWhileReading();
-  const stop = () => {
-    isOver = true;
-    stopDrawing();
+  const drawing = setInterval(drawWhileReading, DRAWING_MS);
+  const endReading = () => {
     reading.stop();
+    clearInterval(drawing);
+    partRead.value = 1;
     state.loading.value = null;
+  };
+  const stop = () => {
+    endReading();
     showReadableSteps();
     // A simulation and a tour begin in the view that the user had.
     state.view.value = viewBefore;
   };
-  const title =
-    (first.group === null ? '' : `group ${first.group}: `) + files.map(({ name }) => name).join(', ');
-  const silence = first.unsaid === null ? {} : { unsaid: first.unsaid };
-  useSource(
-    { kind: 'trace', title, playground: null, tour: null, ...silence, stop },
-    timeline,
-    begin === 'first' ? 0 : undefined,
-  );
+  const names = files.map(({ name }) => name).join(', ');
+  const title = part.group === null ? names : `group ${part.group}: ${names}`;
+  showSource({ kind: 'trace', title, playground: null, unsaid: part.unsaid, stop }, timeline, from);
   // The trace that was shown before has restored it.
-  viewBefore = state.view.value;
-  if (begin === 'whole' && timeline.violations.length === 0) showWhole();
-  partRead.value = first.partRead;
+  const viewBefore = state.view.value;
+  if (from === undefined && timeline.violations.length === 0) {
+    // An operator asks what happened: the whole run answers that.
+    state.view.value = 'time';
+    showWholeRun();
+  }
+  partRead.value = part.partRead;
   await nextPicture();
-  const last = await takeRest(first, reading, timeline, () => isOver);
-  if (isOver) return;
-  stopDrawing();
-  reading.stop();
+  const isShown = () => state.timeline.value === timeline;
+  while (!part.isLast && isShown()) {
+    state.loading.value = part.partRead;
+    await nextTask();
+    part = await reading.next();
+    takePart(timeline, part);
+    // Otherwise the last picture would wait for the history of the whole run.
+    run.value.eventAt(0);
+  }
+  if (!isShown()) return;
+  endReading();
   state.errorMessage.value =
-    last.failure === null ? last.warning : `${last.failure} The page shows the steps before it.`;
-  state.loading.value = null;
-  // Unless the user has already selected another moment.
-  const isUntouched = state.isFollowing.value;
+    part.failure === null ? part.warning : `${part.failure} The page shows the steps before it.`;
   state.timelineChanged();
   const [violation] = timeline.violations;
-  if (violation === undefined || !isUntouched) return;
+  // Unless the user has already selected another moment.
+  if (violation === undefined || !state.isFollowing.value) return;
   state.view.value = viewBefore;
   lookAt(violation);
 }
 
-/** An operator asks what happened: the whole run answers that. */
-function showWhole(): void {
-  state.view.value = 'time';
-  state.chosenActor.value = null;
-  showWholeRun();
-}
-
-/** Draws what has been read, until the returned function is called. */
-function drawWhileReading(): () => void {
-  const drawing = setInterval(() => {
-    // A part that the user has chosen must not move.
-    if (!isWholeRunShown.value) return;
-    partRead.value = state.loading.value ?? 1;
-    state.timelineChanged();
-  }, DRAWING_MS);
-  return () => {
-    clearInterval(drawing);
-    partRead.value = 1;
-  };
+function drawWhileReading(): void {
+  // A part that the user has chosen must not move.
+  if (!isWholeRunShown.value) return;
+  partRead.value = state.loading.value ?? 1;
+  state.timelineChanged();
 }
 
 /** The run that is shown until then stands still, because its playback would slow down the reading. */
@@ -132,22 +120,19 @@ const nextTask = () =>
     port2.postMessage(null);
   });
 
-/** Returns the last part. */
-async function takeRest(first: TracePart, reading: TraceReading, timeline: Timeline, isOver: () => boolean) {
-  let part = first;
-  while (!part.isLast && !isOver()) {
-    state.loading.value = part.partRead;
-    await nextTask();
-    part = await reading.next();
-    takePart(timeline, part);
-    // Otherwise the last picture would wait for the history of the whole run.
-    run.value.eventAt(0);
-  }
-  return part;
-}
-
 /** Rejects if the text is incomplete or was changed. */
 export async function openLinkedTrace(packed: string): Promise<void> {
   const lines = await commandsIn(packed);
-  await openTraceFiles([new File([lines.join('\n')], 'linked trace')], 'first');
+  await openTraceFiles([new File([lines.join('\n')], 'linked trace')], 0);
+}
+
+/** The files that `npm run inspect -- FILE…` names. Rejects with an Error that names an unreadable one. */
+export async function openServedTraces(routes: string): Promise<void> {
+  const files = routes.split(' ').map(async (route) => {
+    const name = decodeURIComponent(route.split('/').at(-1) as string);
+    const response = await fetch(route);
+    if (!response.ok) throw new Error(`Cannot read ${name}: ${await response.text()}`);
+    return new File([await response.blob()], name);
+  });
+  await openTraceFiles(await Promise.all(files));
 }

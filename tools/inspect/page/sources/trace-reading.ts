@@ -9,42 +9,30 @@ const STEPS = 4_000;
 /** The worker reads on while the page takes a part, also while it draws the first one. */
 const PARTS_AHEAD = 8;
 
-export class TraceReading {
-  readonly #worker = new Worker(new URL('./trace-worker.ts', import.meta.url), { type: 'module' });
-  readonly #replies: TraceReply[] = [];
-  #onReply: (() => void) | null = null;
+export type TraceReading = ReturnType<typeof readInWorker>;
 
-  constructor(files: readonly File[]) {
-    this.#worker.onmessage = ({ data }: MessageEvent<TraceReply>) => this.#take(data);
-    this.#worker.onerror = ({ message }) =>
-      this.#take({ refusal: `Cannot read the files: ${message}. Reload the page, and open them again.` });
-    this.#ask(files);
-    this.#ask(FIRST_STEPS);
-    for (let part = 1; part < PARTS_AHEAD; part += 1) this.#ask(STEPS);
-  }
-
-  /** Rejects with an Error that names the wrong file, and says what to do. */
-  async next(): Promise<TracePart> {
-    if (this.#replies.length === 0)
-      await new Promise<void>((resolve) => {
-        this.#onReply = resolve;
-      });
-    const reply = this.#replies.shift() as TraceReply;
-    if ('refusal' in reply) throw new Error(reply.refusal);
-    this.#ask(STEPS);
-    return reply;
-  }
-
-  stop(): void {
-    this.#worker.terminate();
-  }
-
-  #ask(request: TraceRequest): void {
-    this.#worker.postMessage(request);
-  }
-
-  #take(reply: TraceReply): void {
-    this.#replies.push(reply);
-    this.#onReply?.();
-  }
+export function readInWorker(files: readonly File[]) {
+  const worker = new Worker(new URL('./trace-worker.ts', import.meta.url), { type: 'module' });
+  const ask = (request: TraceRequest) => worker.postMessage(request);
+  const replies = new ReadableStream<TraceReply>({
+    start(queue) {
+      worker.onmessage = ({ data }) => queue.enqueue(data);
+      worker.onerror = ({ message }) =>
+        queue.enqueue({
+          refusal: `Cannot read the files: ${message}. Reload the page, and open them again.`,
+        });
+    },
+  }).getReader();
+  ask(files);
+  for (let part = 0; part < PARTS_AHEAD; part += 1) ask(part === 0 ? FIRST_STEPS : STEPS);
+  return {
+    /** Rejects with an Error that names the wrong file, and says what to do. */
+    async next(): Promise<TracePart> {
+      const reply = (await replies.read()).value as TraceReply;
+      if ('refusal' in reply) throw new Error(reply.refusal);
+      ask(STEPS);
+      return reply;
+    },
+    stop: () => worker.terminate(),
+  };
 }

@@ -7,6 +7,7 @@ import { isNarrow } from '../use-size.ts';
 import {
   goTo,
   isFollowing,
+  isMoving,
   isPlaying,
   shownMoment,
   source,
@@ -59,7 +60,7 @@ export function MomentWords({ style = {}, children }: WordsProps) {
   timelineVersion.value;
   const moment = shownMoment.value;
   return (
-    <output data-moment={moment} style={style}>
+    <output data-moment={moment} style={style} aria-live={isMoving.value ? 'off' : 'polite'}>
       <time>{timeTextOf(moment)}</time>
       {children}
       <span class="visually-hidden">: </span> <span class="moment-text">{shownText()}</span>

@@ -9,6 +9,7 @@ import type { Tour } from './tours.ts';
 
 /** A step with a sentence, whose commands were played. All numbers are moments. */
 export interface PlayedStep {
+  readonly sentence: string;
   /** The last moment before the step. */
   readonly begin: number;
   readonly end: number;
@@ -26,7 +27,7 @@ export function playTour({ steps }: Tour, playground: Playground, timeline: Time
     for (const command of commands.slice(0, shownAfter ?? 0)) playground.perform(command);
     const shown = shownAfter === null ? null : timeline.last;
     for (const command of commands.slice(shownAfter ?? 0)) playground.perform(command);
-    if (sentence !== '') played.push({ begin, shown, end: timeline.last, targets });
+    if (sentence !== '') played.push({ sentence, begin, shown, end: timeline.last, targets });
   }
   return played;
 }

@@ -1,48 +1,66 @@
-/** Marks the parts of the page that a step of a tour is about. */
+/** Marks the parts of the page that a step of a tour is about, and asks its question. */
 
+import { useEffect, useRef } from 'preact/hooks';
 import type { Target } from '../../../cluster/scenario/guide.ts';
+import { openQuestions, questionText } from '../../why/questions/open-questions.ts';
+import { run } from '../run-state.ts';
+import { shownMoment, timeline } from '../view-state.ts';
+import { ask, lastChoice } from '../why/asked-question.ts';
+import { currentStep, playedStep } from './tour-state.ts';
 
-const MARK = 'data-pointed';
+export function usePointing(targets: readonly Target[]): void {
+  // The parts may be new in each moment.
+  shownMoment.value;
+  useEffect(() => {
+    const parts = targets.flatMap((target) => [...document.querySelectorAll(selectorOf(target))]);
+    for (const part of parts) part.toggleAttribute('data-pointed', true);
+    return () => {
+      for (const part of parts) part.removeAttribute('data-pointed');
+    };
+  });
+  const server = targets.map(selectorOf).findLast((selector) => selector.startsWith('[data-server'));
+  useEffect(() => {
+    // On a phone, the whole page would scroll, and the sentence would leave the screen. The tab key continues
+    // where the browser has scrolled to, so nothing scrolls without need.
+    const stage = document.querySelector('.stage');
+    if (server !== undefined && stage !== null && stage.scrollHeight > stage.clientHeight)
+      stage.querySelector(server)?.scrollIntoView({ block: 'nearest' });
+  }, [server]);
+}
 
-/** Call it after each render, because the parts may be new. */
-export function pointAt(targets: readonly Target[]): void {
-  const parts = new Set(targets.flatMap((target) => [...partsOf(target)]));
-  for (const old of document.querySelectorAll(`[${MARK}]`)) if (!parts.has(old)) old.removeAttribute(MARK);
-  for (const part of parts) {
-    if (part.hasAttribute(MARK)) continue;
-    part.setAttribute(MARK, '');
-    if (part.matches('[data-server]') && isInScrolledPanel(part)) part.scrollIntoView({ block: 'nearest' });
+function selectorOf(target: Target): string {
+  switch (target.kind) {
+    case 'server':
+    case 'election':
+      return `[data-server="${target.server}"]`;
+    case 'link':
+      return `[data-link="${target.from} ${target.to}"], [data-link="${target.to} ${target.from}"]`;
+    case 'entry':
+      return `[data-log="${target.server}"] [aria-label^="${target.server}, entry ${target.index}:"]`;
+    case 'chart':
+      return '.chart-section';
+    case 'explanation':
+      return '.why-section';
+    case 'question':
+      return '.why-answer';
   }
 }
 
 /**
- * On a phone, the whole page would scroll, and the sentence would leave the screen. The tab key continues
- * where the browser has scrolled to, so nothing scrolls without need.
+ * The question is asked when the events of the step were played, unless the user has asked another one or
+ * closed an answer meanwhile. The answer is shown until the next step, unless the user closes it.
  */
-function isInScrolledPanel(part: Element): boolean {
-  const { scrollHeight = 0, clientHeight = 0 } = part.closest('.stage') ?? {};
-  return scrollHeight > clientHeight;
-}
-
-function partsOf(target: Target): Iterable<Element> {
-  switch (target.kind) {
-    case 'server':
-    case 'election':
-      return document.querySelectorAll(`[data-server="${target.server}"]`);
-    case 'link': {
-      const { from, to } = target;
-      return document.querySelectorAll(`[data-link="${from} ${to}"], [data-link="${to} ${from}"]`);
-    }
-    case 'entry': {
-      const { server, index } = target;
-      return document.querySelectorAll(`[data-log="${server}"] [aria-label^="${server}, entry ${index}:"]`);
-    }
-    case 'chart':
-      return document.querySelectorAll('.chart-section');
-    case 'explanation':
-      return document.querySelectorAll('.why-section');
-    // The page answers it: see `useQuestion`.
-    case 'question':
-      return [];
-  }
+export function useQuestion(targets: readonly Target[]): void {
+  const text = targets.find((target) => target.kind === 'question')?.text;
+  const [step, isPlayed] = [currentStep.value, playedStep.value !== null];
+  const choiceBefore = useRef(lastChoice.peek());
+  useEffect(() => {
+    choiceBefore.current = lastChoice.value;
+  }, [step, text]);
+  useEffect(() => {
+    if (text === undefined || isPlayed || lastChoice.value !== choiceBefore.current) return;
+    const open = openQuestions(timeline.value, run.value, shownMoment.value);
+    ask(open.find((question) => questionText(question) === text) ?? null);
+    return () => ask(null);
+  }, [step, text, isPlayed]);
 }

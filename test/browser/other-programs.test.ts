@@ -56,7 +56,9 @@ it('shows two actors by name, with the messages between them and the guards that
 
   await eventually(() => page.locator('[data-actor=warehouse]').textContent()).toContain('empty');
   await eventually(() => page.locator('.chart-picture').count()).toBe(2);
-  const reserve = page.locator('.program-events tr', { hasText: 'shop → warehouse' }).last();
+  const reserve = page
+    .locator('.program-events li', { hasText: /warehouse gets RESERVE .* from shop/ })
+    .last();
   await eventually(() => reserve.textContent()).toContain('count: 4, item: lamp');
   await reserve.getByRole('button').click();
   const taken = page.locator('.chart-picture [data-taken]', { hasText: 'RESERVE [isOrdered]' });
@@ -96,7 +98,7 @@ it('shows a program with 30 actors, deep states, a failed actor and large events
   expect(await page.locator('[data-actor^=worker]').count()).toBe(WORKERS);
   expect((await page.locator('.program-charts').boundingBox())?.height).toBeGreaterThan(200);
   expect(await page.evaluate(isTimeOnScreen)).toBe(true);
-  const order = page.locator('.program-events tr', { hasText: 'ORDER_WITH_A_RATHER_LONG_NAME' });
+  const order = page.locator('.program-events li', { hasText: 'ORDER_WITH_A_RATHER_LONG_NAME' });
   expect((await order.textContent())?.length).toBeLessThan(200);
   await page.locator('.program-events').getByRole('button', { name: 'NOT_HANDLED' }).click();
   const why = page.locator('[aria-label=Why]');

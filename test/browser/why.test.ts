@@ -112,19 +112,39 @@ it('asks why a transition was not taken, with the keyboard', async () => {
   const { page, errors } = await open(refusal);
   await page.click('[data-server=n5]');
   await page.click('button:text-is("all transitions")');
-  await page.waitForSelector('dialog[open] [data-branch][tabindex="0"]');
+  await page.waitForSelector('dialog[open] [data-branch]');
 
-  expect(await page.locator('dialog[open] [data-branch][tabindex="0"]').count()).toBe(1);
-  await page.focus('dialog[open] [data-branch][tabindex="0"]');
-  await page.keyboard.press('Home');
+  await page.getByRole('button', { name: 'Close' }).focus();
+  while ((await page.locator('[name=branch]:focus').count()) === 0) await page.keyboard.press('Tab');
   await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('Enter');
 
   const answer = page.locator('dialog[open] aside');
   await eventually(() => answer.locator('h3').count()).toBe(1);
   expect(await answer.textContent()).toContain('n5 votes for n4');
+  await eventually(() => page.locator('dialog[open] [data-chosen]').count()).toBeGreaterThan(0);
+  // All transitions are one tab stop.
+  await page.keyboard.press('Tab');
+  expect(await page.locator('[name=branch]:focus').count()).toBe(0);
   await page.keyboard.press('Escape');
   await eventually(() => page.locator('dialog[open]').count()).toBe(0);
+  expect(errors).toEqual([]);
+});
+
+it('selects a transition in the picture, and on a phone in the list', async () => {
+  const { page, errors } = await open(refusal);
+  await page.click('button:text-is("all transitions")');
+  const answer = page.locator('dialog[open] aside');
+
+  await page.locator('dialog[open] [data-taken] text', { hasText: 'grantVote' }).click();
+
+  await eventually(() => answer.textContent()).toContain('This step has taken it.');
+  expect(await page.locator('label:has([name=branch]:checked)').textContent()).toContain('grantVote');
+
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.getByRole('radio', { name: 'always [committedIsUnapplied]' }).click();
+
+  await eventually(() => answer.textContent()).toContain('committedIsUnapplied does not hold');
+  expect(await page.locator('dialog[open] svg').count()).toBe(0);
   expect(errors).toEqual([]);
 });
 

@@ -126,13 +126,3 @@ export function isProgram(id: string | null | undefined): boolean {
 export const isOtherProgram = computed(() => isProgram(actorInView.value));
 
 export const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
-
-/** A branch of the server's own chart, or of a child's chart. */
-export interface ChosenBranch {
-  /** '' for the server itself, or 'follower:n2'. */
-  readonly child: string;
-  readonly branch: number;
-}
-
-/** The branch that the user has selected in the chart. */
-export const chosenBranch = signal<ChosenBranch | null>(null);

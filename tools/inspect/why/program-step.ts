@@ -3,8 +3,9 @@
  * after, but no guards, so the result of a guard is concluded from them.
  */
 
-import type { StateOutline, TransitionOutline } from '../protocol/machine-outline.ts';
+import { outlineOf, type StateOutline, type TransitionOutline } from '../protocol/machine-outline.ts';
 import { activePaths, type StateValue } from '../timeline/moment.ts';
+import type { Timeline } from '../timeline/timeline.ts';
 
 export interface ProgramCandidate {
   /** The path of the state that declares it; '' for the machine itself. */
@@ -21,6 +22,28 @@ interface ProgramStep {
   readonly after: StateValue;
   /** The transitions that were taken, as in `KnownStep`. Null: unknown. */
   readonly taken: readonly string[] | null;
+}
+
+/** By their definition. Many actors run the same machine, whose definition may be long. */
+const machines = new Map<string, StateOutline | null>();
+
+/** Null: the actor is a promise, a callback or another function. */
+export function machineOf(timeline: Timeline, actor: string): StateOutline | null {
+  const definition = timeline.actor(actor)?.definition ?? null;
+  if (definition === null) return null;
+  const machine = machines.get(definition) ?? outlineOf(definition);
+  machines.set(definition, machine);
+  return machine === null || machine.children.length === 0 ? null : machine;
+}
+
+/** The transitions that the step of this moment tried. Empty if it is no step of a machine. */
+export function candidatesAt(timeline: Timeline, moment: number): readonly ProgramCandidate[] {
+  const { actor = null, event = null, snapshot = null } = timeline.moment(moment) ?? {};
+  const machine = machineOf(timeline, actor ?? '');
+  if (actor === null || event === null || snapshot === null || machine === null) return [];
+  const before = timeline.snapshotAt(actor, timeline.lastChangeAt(actor, moment) - 1)?.value ?? '';
+  const { value: after, taken = null } = snapshot;
+  return candidatesIn(machine, { before, event: event.type, after, taken });
 }
 
 /** In the order in which XState tries them. Parallel regions decide on their own. */

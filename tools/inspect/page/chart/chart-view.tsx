@@ -1,84 +1,72 @@
 /** The picture of any chart, with the active states and the last transitions. */
 
 import './chart.css';
-import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { branchesOf, makeTabStop, moveFocus } from './branch-keys.ts';
+import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { activePaths, type StateValue } from '../../timeline/moment.ts';
 
-export interface ChartViewProps {
+interface ChartViewProps {
   /** Null: it is still loading. */
   readonly svg: string | null;
-  readonly label: string;
-  /** Paths of states, such as 'follower.hearing', with those around them. */
-  readonly active: readonly string[];
+  readonly name: string;
+  readonly state: StateValue;
   /** The numbers of the branches that the last step took. */
   readonly taken: readonly number[];
   /** True: this is the selected step. */
   readonly isSelected: boolean;
-  readonly chosen?: number | null;
-  /** Absent: the branches are no buttons. */
-  readonly onChoose?: (branch: number) => void;
+  readonly chosen?: number;
+  /** Gets the branches of the line or the text that was clicked. */
+  readonly onChoose?: (branches: readonly number[]) => void;
 }
 
-export function ChartView(props: ChartViewProps) {
-  const { svg, label, active, taken, isSelected, chosen = null, onChoose } = props;
+export function ChartView({ svg, name, state, taken, isSelected, chosen = -1, onChoose }: ChartViewProps) {
   const view = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    if (view.current !== null && onChoose !== undefined) makeTabStop(view.current, taken[0] ?? null);
-  }, [svg]);
+  const html = useMemo(() => embedded(svg ?? 'The chart is drawn…'), [svg]);
+  const active = activePaths(state);
   const inner = active.filter((path) => !active.some((other) => other.startsWith(`${path}.`)));
   useLayoutEffect(() => {
-    for (const part of view.current?.querySelectorAll('[data-state], [data-branch]') ?? []) {
-      const state = part.getAttribute('data-state') ?? '';
-      const branches = branchesOf(part);
-      const isTaken = branches.some((branch) => taken.includes(branch));
-      part.toggleAttribute('data-active', active.includes(state));
-      part.toggleAttribute('data-inner', inner.includes(state));
+    for (const part of view.current?.querySelectorAll<SVGElement>('[data-state], [data-branch]') ?? []) {
+      const isTaken = branchesOf(part).some((branch) => taken.includes(branch));
+      part.toggleAttribute('data-active', active.includes(part.dataset.state ?? ''));
+      part.toggleAttribute('data-inner', inner.includes(part.dataset.state ?? ''));
       part.toggleAttribute('data-taken', isTaken);
-      part.toggleAttribute('data-chosen', chosen !== null && branches.includes(chosen));
+      part.toggleAttribute('data-chosen', branchesOf(part).includes(chosen));
     }
   });
-  useEffect(() => {
-    if (view.current !== null) reveal(view.current, isSelected);
-  }, [svg, active.join(), isSelected]);
-  if (svg === null) return <p class="chart-picture quiet">The chart is drawn…</p>;
-
-  const press = (event: MouseEvent | KeyboardEvent) => {
-    if (event instanceof KeyboardEvent) {
-      if (moveFocus(view.current as HTMLDivElement, event)) return event.preventDefault();
-      if (event.key !== 'Enter' && event.key !== ' ') return;
-    }
-    const branch = branchAt(event.target as Element, taken, chosen);
-    if (branch === null) return;
-    event.preventDefault();
-    onChoose?.(branch);
-  };
+  useEffect(() => reveal(view.current, '[data-inner]', isSelected), [svg, active.join(), isSelected]);
+  useEffect(() => reveal(view.current, '[data-chosen]:has(text)', true), [chosen]);
   return (
-    // biome-ignore lint/a11y/useAriaPropsSupportedByRole: the role is among the other attributes.
+    // biome-ignore lint/a11y/useKeyWithClickEvents: a list beside the picture has the same branches.
     <div
-      class={`chart-picture${isSelected ? ' is-selected' : ''}`}
-      aria-label={label}
       ref={view}
-      {...(onChoose === undefined ? { role: 'img' } : { role: 'toolbar', onClick: press, onKeyDown: press })}
-      dangerouslySetInnerHTML={{ __html: svg }}
+      class={isSelected ? 'chart-picture is-selected' : 'chart-picture'}
+      role="img"
+      aria-label={`The chart of ${name} is in ${inner.join(' and ')}.`}
+      onClick={({ target }) => onChoose?.(branchesOf((target as Element).closest('[data-branch]')))}
+      dangerouslySetInnerHTML={{ __html: html }}
     />
   );
 }
 
-/** If several branches share a line: the one after the chosen one, or else one that was taken. */
-function branchAt(target: Element, taken: readonly number[], chosen: number | null): number | null {
-  const group = target.closest('[data-branch]');
-  if (group === null) return null;
-  const branches = branchesOf(group);
-  if (chosen !== null && branches.includes(chosen))
-    return branches[(branches.indexOf(chosen) + 1) % branches.length] ?? null;
-  return branches.find((branch) => taken.includes(branch)) ?? branches[0] ?? null;
+/** A text of the picture may stand for several branches. */
+const branchesOf = (part: Element | null) => part?.getAttribute('data-branch')?.split(' ').map(Number) ?? [];
+
+/** Scrolls to a part of the picture. The page stays, and so does the area around an unselected chart. */
+function reveal(view: HTMLElement | null, part: string, isSelected: boolean): void {
+  const around = [document.documentElement, ...(isSelected ? [] : [view?.parentElement])];
+  const places = around.map((area) => area?.scrollTop ?? 0);
+  view?.querySelector(part)?.scrollIntoView({ block: 'nearest', inline: 'nearest', behavior: 'instant' });
+  for (const [place, area] of around.entries()) area?.scrollTo({ top: places[place] ?? 0 });
 }
 
-/** Scrolls to the first active state. The page stays, and the area around other charts than the selected one. */
-function reveal(view: HTMLElement, isSelected: boolean): void {
-  const around = [document.documentElement, ...(isSelected ? [] : [view.parentElement])];
-  const places = around.map((area) => area?.scrollTop ?? 0);
-  const state = view.querySelector('[data-inner]');
-  state?.scrollIntoView({ block: 'nearest', inline: 'nearest', behavior: 'instant' });
-  for (const [place, area] of around.entries()) area?.scrollTo({ top: places[place] ?? 0 });
+/**
+ * Prefixes the classes of the picture, so that its styles and those of the page do not affect each other, and
+ * removes its colours: the page has its own.
+ */
+function embedded(svg: string): string {
+  const ownRules = (rules: string) =>
+    rules.replace(/@media[\s\S]*$|(?:fill|stroke):#\w+;?/g, '').replace(/\.(?=[a-z])/g, '.pic-');
+  return svg
+    .replace(/<style>([^<]*)</, (_, rules: string) => `<style>.chart-picture{${ownRules(rules)}}<`)
+    .replace(/ class="([^"]*)"/g, (_, names: string) => ` class="${names.replace(/\S+/g, 'pic-$&')}"`)
+    .replace(/ role="img" aria-label="[^"]*"|<title>[^<]*<\/title>|<rect class="pic-page"[^>]*>/g, '');
 }

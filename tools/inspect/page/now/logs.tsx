@@ -206,7 +206,7 @@ function Entry({ server, cluster, index, column, tabStop }: EntryProps) {
 
 async function askWhyOpen(entry: TracedEntry | null): Promise<void> {
   if (entry === null) return;
-  const { askedEntry } = await import('../why/open-questions.ts');
+  const { askedEntry } = await import('../../why/questions/open-questions.ts');
   ask({ kind: 'entry', ...askedEntry(entry) });
 }
 

@@ -4,6 +4,7 @@ import { drawSvg } from '../../../generate/chart/emit-chart.ts';
 import { layOut } from '../../../generate/chart/lay-out.ts';
 import type { Arrow, Box, BoxLine, Drawing, Mark } from '../../../generate/chart/read-drawing.ts';
 import type { StateOutline, TransitionOutline } from '../../protocol/machine-outline.ts';
+import { lazy } from '../lazy-component.tsx';
 
 /** 'RESERVE [isInStock]'. */
 export const labelOf = ({ on, guard }: Pick<TransitionOutline, 'on' | 'guard'>) =>
@@ -18,8 +19,14 @@ export const transitionsIn = ({ transitions, children }: StateOutline): readonly
 /** The machine itself has no path. */
 const idOf = (path: string) => path || 'the machine';
 
-export async function drawn(machine: StateOutline): Promise<string> {
-  return drawSvg(await layOut(drawingOf(machine), true), false);
+const pictures = new WeakMap<StateOutline, () => string | null>();
+
+/** Null: it is still drawn. */
+export function pictureOf(machine: StateOutline): string | null {
+  const draw = async () => drawSvg(await layOut(drawingOf(machine), true), false);
+  const picture = pictures.get(machine) ?? lazy(draw);
+  pictures.set(machine, picture);
+  return picture();
 }
 
 function drawingOf(machine: StateOutline): Drawing {

@@ -1,137 +1,162 @@
-/** An XState program at the shown moment: the charts of its actors, and their last events. */
+/** An XState program at the shown moment: the charts of its actors, their last events, and their guards. */
 
 import './program-view.css';
+import { computed } from '@preact/signals';
+import { payloadText } from '../../run/words/programs.ts';
 import type { Actor } from '../../timeline/actor-record.ts';
-import { activePaths } from '../../timeline/moment.ts';
+import type { StateValue } from '../../timeline/moment.ts';
+import { candidatesAt, machineOf } from '../../why/program-step.ts';
 import { Button, setting } from '../button.tsx';
 import { ChartView } from '../chart/chart-view.tsx';
-import { pictureOf } from '../chart/picture.ts';
-import { actorInView, chosenActor, shownMoment, timeline, timelineVersion } from '../view-state.ts';
+import { run } from '../run-state.ts';
+import { actorInView, chosenActor, rootActors, shownMoment, timeline } from '../view-state.ts';
 import { StepLink } from '../why/sources.tsx';
-import { drawn, transitionsIn } from './drawing.ts';
-import {
-  eventText,
-  hasStates,
-  machineOf,
-  payloadText,
-  programActors,
-  programCandidates,
-  stateText,
-} from './program-state.ts';
+import { Fields } from '../why/state-details.tsx';
+import { labelOf, pictureOf, transitionsIn } from './drawing.ts';
 
 /** More charts would not fit. The chosen actor is always among them. */
 const MAX_CHARTS = 6;
+const MAX_EVENTS = 10;
 
 /** The selected actor, or the one that took the shown step. */
-function actorShown(): string | null {
-  return chosenActor.value ?? timeline.value.moment(shownMoment.value)?.actor ?? actorInView.value;
-}
+const shownActor = computed(
+  () => chosenActor.value ?? timeline.value.moment(shownMoment.value)?.actor ?? actorInView.value ?? '',
+);
+
+const snapshotOf = (id: string) => timeline.value.snapshotAt(id, shownMoment.value);
+const hasStates = (id: string) => machineOf(timeline.value, id) !== null;
 
 export function ProgramView() {
-  timelineVersion.value;
-  const known = timeline.value.actorsAt(shownMoment.value);
-  const actors = programActors(known).filter((actor) => !hasFinished(actor) || actor.id === actorShown());
-  const machines = actors.filter(hasStates);
-  const chosen = machines.findIndex(({ id }) => id === actorShown());
-  const shown = chosen < MAX_CHARTS ? machines.slice(0, MAX_CHARTS) : machines.slice(chosen, chosen + 1);
+  const now = shownMoment.value;
+  const actors = withChildren(rootActors.value).filter(
+    (one) => !hasFinished(one) || one.id === shownActor.value,
+  );
+  const machines = actors.map(({ id }) => id).filter(hasStates);
+  const charts =
+    machines.indexOf(shownActor.value) < MAX_CHARTS ? machines.slice(0, MAX_CHARTS) : [shownActor.value];
   return (
     <main class="program-view">
-      <Actors actors={actors} />
+      <ul class="program-actors" aria-label="Actors">
+        {actors.map((actor) => (
+          <ActorButton key={actor.id} {...actor} />
+        ))}
+      </ul>
       <div class="program-charts">
-        {shown.map(({ id }) => (
+        {charts.map((id) => (
           <ActorChart key={id} id={id} />
         ))}
       </div>
-      <Events />
+      <ol class="program-events" aria-label="Last events">
+        {run.value.eventsBetween(now - MAX_EVENTS + 1, now).map(({ moment, text }) => (
+          <li key={moment} aria-current={moment === now}>
+            <StepLink moment={moment}>{text}</StepLink>
+          </li>
+        ))}
+      </ol>
     </main>
   );
 }
 
-/** A program, and an actor that has failed, stay. */
-function hasFinished({ id, parent }: Actor): boolean {
-  const status = timeline.value.snapshotAt(id, shownMoment.value)?.status ?? '';
-  return parent !== null && ['done', 'stopped'].includes(status);
+/** Parents come before the actors that they have started. */
+function withChildren(all: readonly Actor[], parent: string | null = null): readonly Actor[] {
+  const ids = new Set<string | null>(all.map(({ id }) => id));
+  const children = all.filter((actor) => (ids.has(actor.parent) ? actor.parent : null) === parent);
+  return children.flatMap((actor) => [actor, ...withChildren(all, actor.id)]);
 }
 
-function Actors({ actors }: { readonly actors: readonly Actor[] }) {
-  const moment = shownMoment.value;
+/** A program, and an actor that has failed, stay. */
+const hasFinished = ({ id, parent }: Actor) =>
+  parent !== null && ['done', 'stopped'].includes(snapshotOf(id)?.status ?? '');
+
+function ActorButton({ id, parent }: Pick<Actor, 'id' | 'parent'>) {
+  const { value = '', status = 'not started' } = snapshotOf(id) ?? {};
+  const title = parent === null ? undefined : `started by ${parent}`;
   return (
-    <ul class="program-actors" aria-label="Actors">
-      {actors.map(({ id, parent }) => {
-        const snapshot = timeline.value.snapshotAt(id, moment);
-        const status = snapshot?.status === 'active' ? '' : ` (${snapshot?.status ?? 'not started'})`;
-        return (
-          <li key={id}>
-            <Button
-              aria-pressed={id === actorShown()}
-              title={parent === null ? undefined : `started by ${parent}`}
-              data-actor={id}
-              onClick={setting(chosenActor, id)}
-            >
-              <b>{id}</b> <span>{`${stateText(snapshot?.value)}${status}`}</span>
-            </Button>
-          </li>
-        );
-      })}
-    </ul>
+    <li>
+      <Button
+        aria-pressed={id === shownActor.value}
+        title={title}
+        data-actor={id}
+        onClick={setting(chosenActor, id)}
+      >
+        <b>{id}</b> {stateText(value)} {status !== 'active' && `(${status})`}
+      </Button>
+    </li>
   );
+}
+
+/** 'playback: playing.normal, sound: on'. */
+function stateText(value: StateValue): string {
+  if (typeof value === 'string') return value;
+  const regions = Object.entries(value);
+  return regions
+    .map(([name, inner]) => `${name}${regions.length > 1 ? ': ' : '.'}${stateText(inner)}`)
+    .join(', ');
 }
 
 /** For the low area below the timeline. A promise has no chart, but the machine that waits for it has one. */
 export function ShownChart() {
-  timelineVersion.value;
-  const actor = timeline.value.actor(actorShown() ?? '');
-  const id = actor !== null && !hasStates(actor) ? (actor.parent ?? actor.id) : actor?.id;
-  return id === undefined ? null : <ActorChart id={id} />;
+  const id = shownActor.value;
+  return <ActorChart id={hasStates(id) ? id : (timeline.value.actor(id)?.parent ?? id)} />;
 }
+
+const NO_STATES = 'It is a promise, a callback or another function without states.';
 
 /** The chart of one actor. The transitions are those of its last step. */
 function ActorChart({ id }: { readonly id: string }) {
-  const moment = shownMoment.value;
-  const actor = timeline.value.actor(id);
-  const machine = machineOf(actor);
-  if (machine === null)
-    return <p class="quiet">This actor has no states: it is a promise, a callback or another function.</p>;
-  const latest = timeline.value.lastChangeAt(id, moment);
-  const active = activePaths(timeline.value.snapshotAt(id, moment)?.value ?? '');
-  const all = transitionsIn(machine);
-  const taken = programCandidates(timeline.value, latest).filter(({ outcome }) => outcome === 'taken');
+  const machine = machineOf(timeline.value, id);
+  if (machine === null) return <p class="hint-text">{NO_STATES}</p>;
+  const latest = timeline.value.lastChangeAt(id, shownMoment.value);
+  const taken = candidatesAt(timeline.value, latest).filter(({ outcome }) => outcome === 'taken');
   return (
     <ChartView
-      svg={pictureOf(actor?.definition ?? '', () => drawn(machine))}
-      label={`Chart of ${machine.name}. Active: ${active.join(', ')}`}
-      active={active}
-      taken={taken.map(({ transition }) => all.indexOf(transition))}
-      isSelected={latest === moment}
+      svg={pictureOf(machine)}
+      name={id}
+      state={snapshotOf(id)?.value ?? ''}
+      taken={taken.map(({ transition }) => transitionsIn(machine).indexOf(transition))}
+      isSelected={latest === shownMoment.value}
     />
   );
 }
 
-const MAX_EVENTS = 10;
+const outcomes = {
+  taken: ['✓', 'taken'],
+  refused: ['✕', 'not taken: its guard does not hold'],
+  notReached: ['–', 'not tried'],
+} as const;
 
-function Events() {
-  const moment = shownMoment.value;
-  const first = Math.max(timeline.value.first, moment - MAX_EVENTS + 1);
-  const numbers = Array.from(
-    { length: Math.max(0, moment - first + 1) },
-    (_, position) => first + position,
-  ).filter((number) => timeline.value.moment(number)?.note === null);
+/** Which transition a step took, and which ones it did not. */
+export function ProgramGuards({ moment }: { readonly moment: number }) {
+  const candidates = candidatesAt(timeline.value, moment);
+  if (candidates.length === 0) return <p class="hint-text">{withoutTransition(moment)}</p>;
+  const { actor, event } = timeline.value.moment(moment) ?? {};
+  const context = timeline.value.snapshotAt(actor ?? '', moment - 1)?.context;
   return (
-    <table class="program-events" aria-label="Last events">
-      <tbody>
-        {numbers.map((number) => {
-          const { actor = null, from = null, event = null } = timeline.value.moment(number) ?? {};
-          return (
-            <tr key={number} aria-current={number === moment ? 'step' : undefined}>
-              <td>{from === null || from === actor ? actor : `${from} → ${actor}`}</td>
-              <td>
-                <StepLink moment={number}>{eventText(event?.type ?? 'xstate.init', from)}</StepLink>{' '}
-                <span>{payloadText(event, from)}</span>
-              </td>
-            </tr>
-          );
-        })}
-      </tbody>
-    </table>
+    <>
+      {candidates.map(({ state, transition, outcome }, position) => (
+        <p key={position} class={outcome === 'taken' ? '' : 'hint-text'}>
+          <b aria-hidden="true">{outcomes[outcome][0]}</b> <code>{labelOf(transition)}</code>
+          {transition.target && ` → ${transition.target}`}
+          <small>{` in ${state || 'every state'}, ${outcomes[outcome][1]}`}</small>
+        </p>
+      ))}
+      {/* XState does not say what a guard has read, so all that it could read is shown. */}
+      {candidates.some(({ transition }) => transition.guard !== '') && (
+        <Fields
+          of={{ event: payloadText(event) || 'no fields', context: payloadText(context) || 'no fields' }}
+        />
+      )}
+    </>
   );
+}
+
+function withoutTransition(moment: number): string {
+  const { actor, event, snapshot } = timeline.value.moment(moment) ?? {};
+  if (!hasStates(actor ?? '')) return NO_STATES;
+  const [state, type] = [stateText(snapshot?.value ?? ''), event?.type ?? 'xstate.init'];
+  if (type === 'xstate.init') return `Its initial state is ${state}.`;
+  if (type === 'xstate.stop') return `It was stopped while it was in ${state}.`;
+  if (snapshot?.status === 'error') return `${state} does not handle this error, so ${actor} fails, too.`;
+  if (type.startsWith('xstate.')) return `${state} does nothing when that happens.`;
+  return `${state} has no transition for ${type}, so the event is ignored.`;
 }

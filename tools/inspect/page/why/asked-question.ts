@@ -1,6 +1,6 @@
 /** The question that the user has asked about something that does not happen. */
 
-import { computed, signal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import type { Question } from '../../why/questions/question.ts';
 import { openedTimeline } from '../view-state.ts';
 
@@ -13,5 +13,3 @@ export function ask(question: Question | null): void {
 
 // A question ends with its run.
 openedTimeline.subscribe(() => (lastChoice.value = null));
-
-export const askedQuestion = computed(() => lastChoice.value?.question ?? null);

@@ -4,29 +4,20 @@ import { computed } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 import { lastStepAt } from '../../timeline/last-step.ts';
 import { run } from '../run-state.ts';
-import {
-  actorInView,
-  explainedServer,
-  isFollowing,
-  isPlaying,
-  isProgram,
-  shownMoment,
-  source,
-  timeline,
-} from '../view-state.ts';
+import * as state from '../view-state.ts';
+
+const { isFollowingLive, isPlaying, shownMoment, timeline } = state;
 
 /** A server that did nothing notable for so long has its last step explained. */
 const MAX_MOMENTS_BACK = 5_000;
 
 /** The selected server, or that of the step if a step was selected later. */
 export const explainedActor = computed(() => {
-  const known = timeline.value.actorsAt(shownMoment.value);
   const actor = timeline.value.moment(lastStepAt(timeline.value, shownMoment.value))?.actor ?? null;
   // The steps of a running cluster follow each other too quickly.
-  const isMoving = isPlaying.value || (source.value?.kind === 'live' && isFollowing.value);
-  const acting = isMoving && !isProgram(actor) ? null : actor;
-  const found = [explainedServer.value, acting].find((id) => known.some((actor) => actor.id === id));
-  return found ?? actorInView.value;
+  const acting = state.isMoving.value && !state.isProgram(actor) ? null : actor;
+  const isKnown = (id: string | null) => state.rootActors.value.some((known) => known.id === id);
+  return [state.explainedServer.value, acting].find(isKnown) ?? state.actorInView.value;
 });
 
 /** If the moment belongs to another server, this is the last notable one of the explained server. */
@@ -55,7 +46,7 @@ const LIVE_REST_MS = 600;
 /** The selected moment, a little later. Null: the selection moves by itself. */
 export function useRestingMoment(): number | null {
   const moment = shownMoment.value;
-  const isLive = isFollowing.value && source.value?.kind === 'live';
+  const isLive = isFollowingLive.value;
   const [resting, setResting] = useState(moment);
   useEffect(() => {
     if (isPlaying.value || moment === resting) return;

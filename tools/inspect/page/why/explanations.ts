@@ -1,59 +1,23 @@
 /** The explainer of the shown run. Its code is loaded on demand, because it contains XState. */
 
-import { signal } from '@preact/signals';
-import type { Branch } from '../../../../generated/branch.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
+import { computed, signal } from '@preact/signals';
 import type { Explainer } from '../../why/explainer.ts';
-import type { RuleSource } from '../../why/rule-source.ts';
-import { shownMoment, source, timeline } from '../view-state.ts';
+import { lazy } from '../lazy-component.tsx';
+import { openedTimeline, shownMoment, source } from '../view-state.ts';
 
-const explaining = signal<typeof Explainer | null>(null);
-const explainers = new WeakMap<Timeline, Explainer>();
-let isAsked = false;
+const ownClass = lazy(async () => (await import('../../why/explainer.ts')).Explainer);
+const ownRules = lazy(async () => (await import('./rule-files.ts')).rules);
 
-/** For explanations of this moment. Null: the code is still loading, or the trace before it is still read. */
-export function shownExplainer(moment: number): Explainer | null {
-  // A run of an edited specification needs the explainer of that specification.
-  const Explaining = source.value?.Explainer ?? explaining.value;
-  if (Explaining === null) {
-    fetchExplainer();
-    return null;
-  }
-  const known = explainers.get(timeline.value) ?? new Explaining(timeline.value);
-  explainers.set(timeline.value, known);
-  return hasRead(known, moment) ? known : null;
-}
+/** A run of an edited specification needs the explainer of that specification. */
+const explainerClass = computed(() => source.value?.Explainer ?? ownClass());
+const explainer = computed(() => explainerClass.value && new explainerClass.value(openedTimeline.value));
 
 /** The branches of a server's own chart (''), or of a child's chart. Empty while the code is loading. */
-export function shownBranches(child: string): readonly Branch[] {
-  const Explaining = source.value?.Explainer ?? explaining.value;
-  if (Explaining === null) fetchExplainer();
-  return Explaining?.branchesOf(child) ?? [];
-}
+export const shownBranches = (child: string) => explainerClass.value?.branchesOf(child) ?? [];
 
-function fetchExplainer(): void {
-  if (isAsked) return;
-  isAsked = true;
-  void import('../../why/explainer.ts').then((fetched) => {
-    explaining.value = fetched.Explainer;
-  });
-}
-
-type Rules = ReadonlyMap<string, RuleSource>;
-
-const rules = signal<Rules | null>(null);
-let areRulesAsked = false;
-
-/** The source of every rule. Empty until it is loaded, and for an edited specification. */
-export function shownRules(): Rules {
-  if (!areRulesAsked) {
-    areRulesAsked = true;
-    void import('./rule-files.ts').then((fetched) => {
-      rules.value = fetched.rules;
-    });
-  }
-  return source.value?.Explainer === undefined ? (rules.value ?? new Map()) : new Map();
-}
+/** Undefined until the sources are loaded, and for an edited specification. */
+export const ruleSource = (name: string) =>
+  source.value?.Explainer === undefined ? ownRules()?.get(name) : undefined;
 
 /** Reading so many moments takes less than a frame. */
 const READ_AT_ONCE = 2_000;
@@ -62,32 +26,32 @@ const SLICE_MS = 10;
 /** While the selection moves, drawing comes first. */
 const REST_MS = 100;
 
-const finished = signal(0);
+const finishedCount = signal(0);
 let reader: Explainer | null = null;
 
-/** False: it still reads the run before this moment. The component renders again when it is done. */
-function hasRead(explainer: Explainer, moment: number): boolean {
-  finished.value;
-  if (explainer.unreadBefore(moment) <= READ_AT_ONCE) return true;
-  if (reader !== explainer) {
-    reader = explainer;
-    readOn(explainer, moment);
-  }
-  return false;
+/**
+ * For explanations of this moment. Null: the code is still loading, or the run before the moment is still
+ * read. The component renders again when that is done.
+ */
+export function shownExplainer(moment: number): Explainer | null {
+  finishedCount.value;
+  const shown = explainer.value;
+  if (shown === null || shown.unreadBefore(moment) <= READ_AT_ONCE) return shown;
+  if (reader !== shown) void readOn(shown);
+  return null;
 }
 
-function readOn(explainer: Explainer, resting: number): void {
-  const moment = shownMoment.peek();
-  const next = () => {
-    if (reader !== explainer) return;
-    if (moment === resting) {
-      const endMs = performance.now() + SLICE_MS;
-      while (performance.now() < endMs && explainer.unreadBefore(moment) > 0)
-        explainer.readOn(MOMENTS_IN_SLICE);
-    }
-    if (explainer.unreadBefore(shownMoment.peek()) > 0) return readOn(explainer, moment);
-    reader = null;
-    finished.value += 1;
-  };
-  setTimeout(next, moment === resting ? 0 : REST_MS);
+async function readOn(reading: Explainer): Promise<void> {
+  reader = reading;
+  let resting = shownMoment.peek();
+  do {
+    const isResting = shownMoment.peek() === resting;
+    resting = shownMoment.peek();
+    await new Promise((resolve) => setTimeout(resolve, isResting ? 0 : REST_MS));
+    const endMs = performance.now() + (isResting ? SLICE_MS : 0);
+    while (performance.now() < endMs && reading.unreadBefore(resting) > 0) reading.readOn(MOMENTS_IN_SLICE);
+  } while (reader === reading && reading.unreadBefore(shownMoment.peek()) > 0);
+  if (reader !== reading) return;
+  reader = null;
+  finishedCount.value += 1;
 }

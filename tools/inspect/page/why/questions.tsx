@@ -1,76 +1,104 @@
-/** Questions that the shown moment raises. */
+/** Questions that the shown moment raises, and the answer to one about something that does not happen. */
 
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Path, relatedSteps } from '../../why/path.ts';
-import { Button } from '../button.tsx';
+import { openQuestions, questionText } from '../../why/questions/open-questions.ts';
+import type { Question } from '../../why/questions/question.ts';
+import { Button, CloseButton } from '../button.tsx';
 import { run } from '../run-state.ts';
 import { isFollowing, isPlaying, shownMoment, timeline } from '../view-state.ts';
-import { ask, askedQuestion } from './asked-question.ts';
-import { type OpenQuestion, openQuestions, questionText } from './open-questions.ts';
-import { StepLink } from './sources.tsx';
+import { ask, lastChoice } from './asked-question.ts';
+import { ruleSource, shownExplainer } from './explanations.ts';
+import { Citations, RuleLink, StepLink } from './sources.tsx';
 
-interface Question {
-  readonly text: string;
-  readonly moment: number;
-}
-
-/** How long something must fail to happen before a moving run offers a question about it. */
-const LASTING_MS = 500;
-
-/**
- * About something that does not happen. The answer takes the place of its question.
- *
- * @param moment Null while the run moves. Then only questions appear that the user has time to read.
- */
+/** About something that does not happen. `moment` is null while the run moves. */
 export function OpenQuestions({ moment }: { readonly moment: number | null }) {
   const lasting = useLastingQuestions(moment === null);
-  const answered = askedQuestion.value === null ? '' : questionText(askedQuestion.value);
-  const all = moment === null ? lasting : openQuestions(moment);
-  const questions = all.filter(({ text }) => text !== answered);
-  if (questions.length === 0) return null;
+  const asked = lastChoice.value?.question ?? null;
+  const all = moment === null ? lasting : openQuestions(timeline.value, run.value, moment);
+  // The answer takes the place of its question.
+  const others = all.filter((question) => asked === null || questionText(question) !== questionText(asked));
   return (
-    <ul class="why-questions is-open" aria-label="Open questions">
-      {questions.map(({ text, question }) => (
-        <li key={text}>
-          <Button
-            class="text-button"
-            onClick={() => {
-              // The answer is about the moment at which the question was asked.
-              isPlaying.value = false;
-              isFollowing.value = false;
-              ask(question);
-            }}
-          >
-            {text}
-          </Button>
-        </li>
-      ))}
-    </ul>
+    <>
+      {asked !== null && <Answer question={asked} moment={moment ?? shownMoment.value} />}
+      <ul class="why-questions is-open" aria-label="Open questions">
+        {others.map((question) => (
+          <li key={questionText(question)}>
+            <Button class="text-button" onClick={() => stopAndAsk(question)}>
+              {questionText(question)}
+            </Button>
+          </li>
+        ))}
+      </ul>
+    </>
   );
 }
 
-function useLastingQuestions(isMoving: boolean): readonly OpenQuestion[] {
-  const [questions, setQuestions] = useState<readonly OpenQuestion[]>([]);
-  useEffect(() => {
-    if (!isMoving) return;
-    let before = new Set<string>();
-    const timer = setInterval(() => {
-      const open = openQuestions(shownMoment.peek());
-      setQuestions(open.filter(({ text }) => before.has(text)));
-      before = new Set(open.map(({ text }) => text));
-    }, LASTING_MS);
-    return () => {
-      clearInterval(timer);
-      setQuestions([]);
-    };
-  }, [isMoving]);
-  return questions;
+/** The answer is about the moment at which the question was asked. */
+function stopAndAsk(question: Question): void {
+  isPlaying.value = false;
+  isFollowing.value = false;
+  ask(question);
 }
 
-/** Links to the steps that answer them. */
-export function Questions({ path }: { readonly path: Path }) {
+/** A moving run offers only questions that last so long, because the user needs time to read them. */
+const LASTING_MS = 500;
+
+function useLastingQuestions(isMoving: boolean): readonly Question[] {
+  const [lasting, setLasting] = useState<readonly Question[]>([]);
+  useEffect(() => {
+    if (!isMoving) return setLasting([]);
+    let before: readonly string[] = [];
+    const timer = setInterval(() => {
+      const open = openQuestions(timeline.value, run.value, shownMoment.value);
+      setLasting(open.filter((question) => before.includes(questionText(question))));
+      before = open.map(questionText);
+    }, LASTING_MS);
+    return () => clearInterval(timer);
+  }, [isMoving]);
+  return lasting;
+}
+
+/** It follows the shown moment. */
+function Answer({ question, moment }: { readonly question: Question; readonly moment: number }) {
+  const element = useRef<HTMLDivElement>(null);
+  useEffect(() => void element.current?.scrollIntoView({ block: 'nearest' }), [question]);
+  const {
+    text,
+    more,
+    servers = [],
+    rule,
+  } = shownExplainer(moment)?.answerTo(question, moment, run.value) ?? {};
+  return (
+    <div ref={element} class="why-answer" role="status">
+      <header class="heading">
+        <h2>{questionText(question)}</h2>
+        <CloseButton label="Close the answer" onClick={() => ask(null)} />
+      </header>
+      <p>{text}</p>
+      <ul>
+        {servers.map((one) => (
+          <li key={one.server} class={one.counts ? '' : 'hint-text'}>
+            <b aria-hidden="true">{one.counts ? '✓' : '✕'}</b> <strong>{one.server}</strong>{' '}
+            {one.moment === null ? one.text : <StepLink moment={one.moment}>{one.text}</StepLink>}
+          </li>
+        ))}
+      </ul>
+      {more && <p class="hint-text">{more}</p>}
+      {rule && (
+        <Citations text={ruleSource(rule)?.citation ?? ''}>
+          <RuleLink rule={rule}>
+            <code>{rule}</code>
+          </RuleLink>
+        </Citations>
+      )}
+    </div>
+  );
+}
+
+/** Questions about what has happened, as links to the steps that answer them. */
+export function StepQuestions({ path }: { readonly path: Path }) {
   const questions = [...aboutLeader(path), ...aboutOthers(path)].filter(({ moment }) => moment !== path[0]);
-  if (questions.length === 0) return null;
   return (
     <ul class="why-questions" aria-label="More questions">
       {questions.map(({ text, moment }) => (
@@ -82,7 +110,7 @@ export function Questions({ path }: { readonly path: Path }) {
   );
 }
 
-function aboutLeader(path: Path): readonly Question[] {
+function aboutLeader(path: Path) {
   const latest = run.value.leaderAt(shownMoment.value);
   if (latest === null || path.includes(latest.since)) return [];
   // The run may not have the steps of the leader.
@@ -90,10 +118,10 @@ function aboutLeader(path: Path): readonly Question[] {
   return [{ text: `Why does ${latest.leader} lead term ${latest.term}?`, moment: latest.since }];
 }
 
-function aboutOthers(path: Path): readonly Question[] {
+function aboutOthers(path: Path) {
   return relatedSteps(timeline.value, path).flatMap(({ server, moment, isRefusal }) => {
     if (isRefusal === null) return [];
-    const { from = null, message = null } = timeline.value.moment(moment) ?? {};
+    const { from, message } = timeline.value.moment(moment) ?? {};
     const agrees = message?.type === 'PreVoteRequest' ? `would ${server} vote` : `does ${server} vote`;
     return [{ text: isRefusal ? `Why does ${server} refuse?` : `Why ${agrees} for ${from}?`, moment }];
   });

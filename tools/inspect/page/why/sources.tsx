@@ -1,19 +1,13 @@
 /** Links to steps, to the rules of the specification, and to the sections of the paper that they follow. */
 
 import { signal } from '@preact/signals';
-import type { ComponentChildren } from 'preact';
-import type { Attempt } from '../../why/attempts.ts';
+import type { RenderableProps } from 'preact';
 import { Button, setting } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
 import { selectStep } from '../view-state.ts';
-import { shownRules } from './explanations.ts';
+import { ruleSource } from './explanations.ts';
 
-interface StepLinkProps {
-  readonly moment: number;
-  readonly children: ComponentChildren;
-}
-
-export const StepLink = ({ moment, children }: StepLinkProps) => (
+export const StepLink = ({ moment, children }: RenderableProps<{ moment: number }>) => (
   <Button class="text-button" onClick={() => selectStep(moment)}>
     {children}
   </Button>
@@ -22,68 +16,41 @@ export const StepLink = ({ moment, children }: StepLinkProps) => (
 /** The name of the rule whose source is shown; null: none. */
 const shownRule = signal<string | null>(null);
 
-interface RuleLinkProps {
-  readonly rule: string;
-  readonly children: ComponentChildren;
+export function RuleLink({ rule, children }: RenderableProps<{ rule: string }>) {
+  const title = ruleSource(rule)?.summary || `Show the rule ${rule}`;
+  return (
+    <Button class="text-button" title={title} onClick={setting(shownRule, rule)}>
+      {children}
+    </Button>
+  );
 }
-
-export const RuleLink = ({ rule, children }: RuleLinkProps) => (
-  <Button
-    class="text-button"
-    title={shownRules().get(rule)?.summary || `Show the rule ${rule}`}
-    onClick={setting(shownRule, rule)}
-  >
-    {children}
-  </Button>
-);
 
 /** The source of one rule of the specification. */
 export function RuleDialog() {
-  const name = shownRule.value;
-  if (name === null) return null;
-  const { file = '', citation = '', text } = shownRules().get(name) ?? {};
+  if (shownRule.value === null) return null;
+  const {
+    file,
+    citation = '',
+    text = 'The page has no source of this rule.',
+  } = ruleSource(shownRule.value) ?? {};
   return (
-    <Dialog class="rule-dialog" title={name} onClose={setting(shownRule, null)}>
-      <p class="why-sources">
-        <span>{file}</span>
-        <Citations text={citation} />
-      </p>
-      <pre>{text ?? 'The page has no source of this rule.'}</pre>
+    <Dialog title={shownRule.value} onClose={setting(shownRule, null)}>
+      <Citations text={citation}>{file}</Citations>
+      <pre>{text}</pre>
     </Dialog>
   );
 }
 
-/** The files and the sections of the transitions that a step took. */
-export function Sources({ attempts }: { readonly attempts: readonly Attempt[] }) {
-  const own = attempts.filter(({ isTaken, child }) => isTaken && child === '');
-  const files = new Map<string, string>();
-  for (const { branch, conditions } of own)
-    for (const name of [...branch.actions, ...conditions.flatMap((condition) => condition.rules)]) {
-      const file = shownRules().get(name)?.file;
-      if (file !== undefined && !files.has(file)) files.set(file, name);
-    }
-  const citations = [...new Set(own.flatMap(({ branch }) => branch.citation.split(', ')))].filter(Boolean);
-  return (
-    <p class="why-sources">
-      {[...files].slice(0, 3).map(([file, rule]) => (
-        <RuleLink key={file} rule={rule}>
-          {file}
-        </RuleLink>
-      ))}
-      <Citations text={citations.slice(0, 3).join(', ')} />
-    </p>
-  );
-}
-
-/** '§5.4.1, thesis §9.6' */
-export const Citations = ({ text }: { readonly text: string }) => (
-  <>{text === '' ? null : text.split(', ').map((each) => <Citation key={each} citation={each} />)}</>
+/** A line with the sources of something. `text` is such as '§5.4.1, thesis §9.6'. */
+export const Citations = ({ text, children }: RenderableProps<{ text: string }>) => (
+  <p class="why-sources">
+    {children}
+    {text !== '' && text.split(', ').map((each) => <Citation key={each} citation={each} />)}
+  </p>
 );
 
-const works = {
-  paper: 'https://raft.github.io/raft.pdf',
-  thesis: 'https://github.com/ongardie/dissertation/blob/master/stanford.pdf',
-} as const;
+const PAPER = 'https://raft.github.io/raft.pdf';
+const THESIS = 'https://github.com/ongardie/dissertation/blob/master/stanford.pdf';
 
 /** The pages of the extended paper on which these begin. The PDF has no address for a section. */
 const pages: Readonly<Record<string, number>> = {
@@ -100,15 +67,12 @@ const pages: Readonly<Record<string, number>> = {
 
 /** '§5.4.1' or 'Figure 13' of the extended paper, or 'thesis §9.6'. */
 function Citation({ citation }: { readonly citation: string }) {
-  const isThesis = citation.startsWith('thesis');
-  const page = pages[citation];
-  const title = isThesis
-    ? `Diego Ongaro's dissertation, ${citation.replace('thesis ', '')}`
-    : `The extended Raft paper, ${citation}${page === undefined ? '' : `, page ${page}`}`;
-  const address = isThesis ? works.thesis : `${works.paper}${page === undefined ? '' : `#page=${page}`}`;
+  const [text, title, address] = citation.startsWith('thesis')
+    ? [citation, "Diego Ongaro's dissertation", THESIS]
+    : [`paper ${citation}`, 'The extended Raft paper', `${PAPER}#page=${pages[citation] ?? 1}`];
   return (
     <a href={address} title={title} target="_blank" rel="noreferrer">
-      {isThesis ? citation : `paper ${citation}`}
+      {text}
     </a>
   );
 }

@@ -3,63 +3,40 @@
 import { isStateOpen, source, timeline } from '../view-state.ts';
 
 export function StateDetails({ moment }: { readonly moment: number }) {
-  const server = timeline.value.moment(moment)?.actor ?? null;
-  if (server === null || timeline.value.snapshotAt(server, moment) === null) return null;
+  const server = timeline.value.moment(moment)?.actor ?? '';
+  const now = timeline.value.snapshotAt(server, moment);
+  if (now === null) return null;
+  const before = timeline.value.snapshotAt(server, timeline.value.lastChangeAt(server, moment) - 1) ?? now;
+  const onToggle = ({ newState }: { newState: string }) => (isStateOpen.value = newState === 'open');
   return (
-    <details
-      class="why-state"
-      open={isStateOpen.value}
-      onToggle={({ currentTarget }) => {
-        isStateOpen.value = currentTarget.open;
-      }}
-    >
-      <summary>{`State of ${server}`}</summary>
-      {isStateOpen.value ? <Fields server={server} moment={moment} /> : null}
+    <details class="why-state" open={isStateOpen.value} onToggle={onToggle}>
+      <summary>State of {server}</summary>
+      {isStateOpen.value && <Fields of={now.context ?? now.value} before={before.context ?? before.value} />}
+      {source.value?.unsaid && <p class="hint-text">Missing fields are unknown. {source.value.unsaid}</p>}
     </details>
   );
 }
 
-function Fields({ server, moment }: { readonly server: string; readonly moment: number }) {
-  const snapshot = timeline.value.snapshotAt(server, moment);
-  const earlier = timeline.value.snapshotAt(server, timeline.value.lastChangeAt(server, moment) - 1);
-  const old = new Map(fieldsOf(earlier?.context ?? earlier?.value));
-  const fields = fieldsOf(snapshot?.context ?? snapshot?.value).map(([name, text]) => {
-    const before = old.get(name);
-    return { name, text, before, isChanged: earlier !== null && before !== text };
-  });
-  // Changed fields come first, in the order of the others.
-  const sorted = [
-    ...fields.filter(({ isChanged }) => isChanged),
-    ...fields.filter((field) => !field.isChanged),
-  ];
+/** The fields of an object. Those that were different `before` come first. */
+export function Fields({ of, before = of }: { readonly of: unknown; readonly before?: unknown }) {
+  const old = new Map(fieldsOf(before));
+  const fields = fieldsOf(of).map(([name, text]) => ({ name, text, isChanged: old.get(name) !== text }));
+  fields.sort((one, other) => Number(other.isChanged) - Number(one.isChanged));
   return (
-    <>
-      <table>
-        <tbody>
-          {sorted.map(({ name, text, before, isChanged }) => (
-            <tr key={name} class={isChanged ? 'changed' : ''}>
-              <th scope="row">{name}</th>
-              <td>
-                {isChanged ? (
-                  <>
-                    <del>{before ?? 'nothing'}</del> <ins>{text}</ins>
-                  </>
-                ) : (
-                  text
-                )}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-      {source.value?.unsaid === undefined ? null : (
-        <p class="why-hint">Missing fields are unknown. {source.value.unsaid}</p>
-      )}
-    </>
+    <table class="fields">
+      {fields.map(({ name, text, isChanged }) => (
+        <tr key={name}>
+          <th scope="row">{name}</th>
+          <td>
+            {isChanged && <del>{old.get(name) ?? 'nothing'}</del>} {isChanged ? <b>{text}</b> : text}
+          </td>
+        </tr>
+      ))}
+    </table>
   );
 }
 
-/** The fields of the state. Nested values are JSON. */
+/** Nested values are JSON. */
 function fieldsOf(value: unknown): readonly (readonly [string, string])[] {
   if (typeof value !== 'object' || value === null) return value == null ? [] : [['value', String(value)]];
   return Object.entries(value).flatMap(([name, each]) => {

@@ -1,29 +1,30 @@
 /** Why the selected step happened: its causes, back to the timer, the client or the fault that began them. */
 
 import './why-section.css';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { lastStepAt } from '../../timeline/last-step.ts';
-import { pathTo } from '../../why/path.ts';
+import { type Path, pathTo } from '../../why/path.ts';
+import { Button } from '../button.tsx';
+import { lazyComponent } from '../lazy-component.tsx';
 import { textOf, timeTextOf } from '../time/moment-output.tsx';
-import { shownMoment, source, timeline, timelineVersion } from '../view-state.ts';
-import { AnswerView } from './answer-view.tsx';
-import { askedQuestion } from './asked-question.ts';
+import { shownMoment, source, timeline } from '../view-state.ts';
 import { explainedActor, explainedMoment, notableStep, useRestingMoment } from './explained-moment.ts';
 import { shownExplainer } from './explanations.ts';
-import { OpenQuestions, Questions } from './questions.tsx';
-import { RuleDialog } from './sources.tsx';
+import { ServerGuards } from './guard-table.tsx';
+import { OpenQuestions, StepQuestions } from './questions.tsx';
+import { RuleDialog, StepLink } from './sources.tsx';
 import { StateDetails } from './state-details.tsx';
-import { StepView } from './step-view.tsx';
+
+/** Only other XState programs need it. */
+const ProgramGuards = lazyComponent(async () => (await import('../program/program-view.tsx')).ProgramGuards);
 
 export function WhySection() {
-  timelineVersion.value;
   const moment = useRestingMoment();
-  const question = askedQuestion.value;
   return (
     <section class="why-section" aria-label="Why" data-explained={moment ?? undefined}>
-      {question === null ? null : <AnswerView question={question} moment={moment ?? shownMoment.value} />}
       <OpenQuestions moment={moment} />
-      {moment === null ? <MovingStep /> : <Explained moment={explainedMoment(moment)} selected={moment} />}
+      <h2>Why?</h2>
+      <div class="why-causes">{moment === null ? <MovingStep /> : <Explained selected={moment} />}</div>
       <RuleDialog />
     </section>
   );
@@ -31,59 +32,75 @@ export function WhySection() {
 
 /** During playback, only the words change: those of the last step that is worth a sentence. */
 function MovingStep() {
-  const isLive = source.value?.kind === 'live';
-  const server = explainedActor.value;
-  const latest = lastStepAt(timeline.value, shownMoment.value);
-  const moment = server === null ? latest : notableStep(server, latest);
+  const server = explainedActor.value ?? '';
+  const moment = notableStep(server, lastStepAt(timeline.value, shownMoment.value));
   return (
-    <div class="why-path">
-      <h2>Why?</h2>
-      <p class="why-hint">
-        {isLive
-          ? 'Select a step in the timeline, and its causes appear here.'
-          : `The last event of ${server ?? 'the run'}, at ${timeTextOf(moment)}:`}
-      </p>
-      {isLive ? null : <p class="why-moving">{textOf(moment)}</p>}
-      <Questions path={[]} />
-    </div>
+    <>
+      {source.value?.kind === 'live' ? (
+        <p class="hint-text">Select a step in the timeline, and its causes appear here.</p>
+      ) : (
+        <p>
+          <span class="hint-text">
+            The last event of {server || 'the run'}, at {timeTextOf(moment)}:
+          </span>
+          <br />
+          {textOf(moment)}
+        </p>
+      )}
+      <StepQuestions path={[]} />
+    </>
   );
 }
 
-interface ExplainedProps {
-  readonly moment: number;
-  /** It differs if the user has selected a server, or a moment that is no step. */
-  readonly selected: number;
-}
-
-function Explained({ moment, selected }: ExplainedProps) {
+function Explained({ selected }: { readonly selected: number }) {
+  // It differs if the user has selected a server, or a moment that is no step.
+  const moment = explainedMoment(selected);
   const explainer = shownExplainer(moment);
-  const [open, setOpen] = useState(0);
-  useEffect(() => setOpen(0), [moment]);
-  if (timeline.value.moment(moment) === null) return <p class="why-hint">Nothing has happened yet.</p>;
+  const step = timeline.value.moment(moment);
+  if (step === null) return <p class="hint-text">Nothing has happened yet.</p>;
   const path = explainer === null ? [moment] : pathTo(timeline.value, explainer, moment);
+  const whose = step.actor === null ? '' : ` of ${step.actor}`;
   return (
     <>
-      <h2>Why?</h2>
-      {moment === selected ? null : <p class="why-hint why-earlier">{earlierText(moment)}</p>}
-      <ol class="why-path" aria-label="Causes">
-        {path.map((step, position) => (
-          <StepView
-            key={step}
-            moment={step}
-            isSelected={position === 0}
-            isEarlier={step !== selected}
-            isOpen={position === open}
-            onToggle={() => setOpen(position === open ? -1 : position)}
-          />
-        ))}
-      </ol>
-      <Questions path={path} />
+      {moment !== selected && (
+        <p class="hint-text why-earlier">The last event{whose} before the selected moment:</p>
+      )}
+      <Causes key={moment} path={path} />
+      <StepQuestions path={path} />
       <StateDetails moment={moment} />
     </>
   );
 }
 
-function earlierText(moment: number): string {
-  const server = timeline.value.moment(moment)?.actor ?? null;
-  return `The last event${server === null ? '' : ` of ${server}`} before the selected moment:`;
+/** One of them is open, and shows its guards. */
+function Causes({ path }: { readonly path: Path }) {
+  const [open, setOpen] = useState(path[0]);
+  return (
+    <ol class="why-path" aria-label="Causes">
+      {path.map((moment) => {
+        const [text, snapshot] = [textOf(moment), timeline.value.moment(moment)?.snapshot];
+        const Guards = snapshot?.view === null ? ProgramGuards : ServerGuards;
+        const toggle = () => setOpen(moment === open ? -1 : moment);
+        return (
+          <li key={moment} class={moment === path[0] ? 'why-step is-selected' : 'why-step'}>
+            <div class="why-title">
+              {moment === path[0] ? <strong>{text}</strong> : <StepLink moment={moment}>{text}</StepLink>}
+              <time class="quiet">{timeTextOf(moment)}</time>
+              {snapshot && (
+                <Button
+                  class="bare"
+                  aria-expanded={moment === open}
+                  aria-label={`Guards: ${text}`}
+                  onClick={toggle}
+                >
+                  ›
+                </Button>
+              )}
+            </div>
+            <div class="why-guards">{snapshot && moment === open && <Guards moment={moment} />}</div>
+          </li>
+        );
+      })}
+    </ol>
+  );
 }

@@ -3,11 +3,12 @@
 import type { Moment } from '../../timeline/moment.ts';
 import type { Words } from './step.ts';
 
-const MAX_CHARACTERS = 60;
+/** Longer values are cut, and lists only counted. */
+const MAX_CHARACTERS = 48;
+const MAX_PAYLOAD = 60;
 
 export function programWords({ actor, event, from }: Moment): Words {
-  const { type = 'xstate.init', ...fields } = event ?? {};
-  const payload = Object.entries(fields).filter(([name, value]) => name !== 'from' || value !== from);
+  const type = event?.type ?? 'xstate.init';
   if (type === 'xstate.init') return [`${actor} starts`, 'step'];
   if (type === 'xstate.stop') return [`${actor} stops`, 'step'];
   const [, delay] = /^xstate\.after\.([^.]+)/.exec(type) ?? [];
@@ -22,7 +23,9 @@ export function programWords({ actor, event, from }: Moment): Words {
     return [`${actor} is ${promise === 'resolve' ? 'fulfilled' : 'rejected'}`, 'step'];
   const news = resultText(type, from);
   if (news !== null) return [`${actor} learns that ${news}`, 'step'];
-  return [`${actor} gets ${type}${payloadText(payload)}${sender}`, 'step'];
+  const payload = payloadText(event, from);
+  const brief = payload.length > MAX_PAYLOAD ? `${payload.slice(0, MAX_PAYLOAD)}…` : payload;
+  return [`${actor} gets ${type}${brief && ` (${brief})`}${sender}`, 'step'];
 }
 
 /** Null: it is not the end of another actor. */
@@ -32,11 +35,17 @@ function resultText(type: string, from: string | null): string | null {
   return `${from ?? id} ${result === 'done' ? 'is done' : 'has failed'}`;
 }
 
-function payloadText(payload: readonly (readonly [string, unknown])[]): string {
-  const fields = payload.map(
-    ([name, value]) => `${name}: ${typeof value === 'string' ? value : JSON.stringify(value)}`,
-  );
-  const text = fields.join(', ');
-  if (text === '') return '';
-  return ` (${text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text})`;
+/** The fields of an event without its type and sender: 'item: lamp, count: 3'. Also those of a context. */
+export function payloadText(event: unknown, from: string | null = null): string {
+  if (typeof event !== 'object' || event === null) return '';
+  return Object.entries(event)
+    .filter(([name, value]) => name !== 'type' && (name !== 'from' || value !== from))
+    .map(([name, value]) => `${name}: ${briefText(value)}`)
+    .join(', ');
+}
+
+function briefText(value: unknown): string {
+  const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? 'nothing');
+  if (text.length <= MAX_CHARACTERS) return text;
+  return Array.isArray(value) ? `${value.length} items` : `${text.slice(0, MAX_CHARACTERS - 1)}…`;
 }

@@ -26,6 +26,8 @@ export { becomesVoter, countsAsLearner, membersOf, simpleConfiguration } from '.
 export { isMajority, majorityIndex } from '../spec/rules/quorum.ts';
 export type * from '../spec/rules/recovery.ts';
 export { goalAfterRequest, hasRecovered, recoveryGoal } from '../spec/rules/recovery.ts';
+export type * from '../spec/rules/rest.ts';
+export { followerMayRest, isDroppedAtRest, leaderMayRest } from '../spec/rules/rest.ts';
 export type * from '../spec/state.ts';
 export { copyServerState } from '../spec/state.ts';
 export type * from '../spec/timers.ts';

@@ -22,7 +22,7 @@ export interface HostCallsOptions {
 }
 
 /** The positions are in the messages: only append to this list. */
-const KINDS = ['rest', 'command', 'query', 'join'] as const;
+const KINDS = ['rest', 'command', 'query', 'join', 'wake'] as const;
 export type CallKind = (typeof KINDS)[number];
 
 type Answer = (payload: Uint8Array) => Promise<Uint8Array>;

@@ -1,11 +1,17 @@
 /** One connection for each pair of hosts, which all of their groups share. */
 
-import type { MemberAddress, NodeId, PeerMessage } from '../../generated/vocabulary.ts';
+import {
+  isDroppedAtRest,
+  type MemberAddress,
+  type NodeId,
+  type PeerMessage,
+} from '../../generated/vocabulary.ts';
 import type { Clock, Random } from '../raft/clock/clock.ts';
 import type { Transport, TransportEvents } from '../raft/transport/transport.ts';
 import type { GroupLabel, LabelledCodec } from './group-messages.ts';
 import { HostCalls } from './host-calls.ts';
 import type { HostClock } from './host-clock.ts';
+import type { RestingClock } from './resting-clock.ts';
 import { SnapshotTurns } from './snapshot-turns.ts';
 
 export interface HostTransportOptions {
@@ -65,8 +71,9 @@ export class HostTransport {
   }
 
   /** The transport of a group, which may start when the host has started. */
-  transportOf(name: string, initialVoters: readonly string[]): Transport {
+  transportOf(name: string, initialVoters: readonly string[], rest: Rest): Transport {
     return new GroupTransport({
+      rest,
       link: this.#link,
       clock: this.#options.clock,
       peers: this.#options.peers,
@@ -110,7 +117,7 @@ export class HostTransport {
     const transport = this.#groups.get(group);
     const own = transport?.label?.voters ?? 0;
     if (own !== 0 && voters !== 0 && own !== voters) return this.#reportOtherVoters(message.from);
-    transport?.events?.onMessage(message);
+    transport?.receive(message);
   }
 
   #reportOtherVoters(peer: NodeId): void {
@@ -140,7 +147,10 @@ export class HostTransport {
   }
 }
 
+type Rest = Pick<RestingClock, 'isResting'>;
+
 interface GroupTransportOptions {
+  readonly rest: Rest;
   readonly link: Transport;
   readonly clock: Pick<Clock, 'defer'>;
   readonly peers: readonly NodeId[];
@@ -172,6 +182,10 @@ class GroupTransport implements Transport {
     clock.defer(() => {
       for (const peer of reachable) if (link.isReachable(peer)) this.events?.onReachable(peer, true);
     });
+  }
+
+  receive(message: PeerMessage): void {
+    if (!(this.#options.rest.isResting && isDroppedAtRest(message))) this.events?.onMessage(message);
   }
 
   setPeers(members: readonly MemberAddress[]): void {

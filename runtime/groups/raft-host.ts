@@ -216,7 +216,7 @@ export class RaftHost {
       storage: storage.storageOf(name, initialVoters, () => this.#groups.delete(name)),
       voters: initialVoters,
       addresses: peers,
-      transport: transport.transportOf(name, initialVoters),
+      transport: transport.transportOf(name, initialVoters, clock),
     });
   }
 

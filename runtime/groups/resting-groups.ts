@@ -1,12 +1,19 @@
 /**
- * Lets groups rest that are not in use: their members stop their timers, and send no heartbeats. Each
- * message, request and lost connection wakes a server, and a server that is awake alone wakes the others
- * with its heartbeat or its request for votes. So nothing of the protocol depends on the rest.
+ * Lets groups rest that are not in use: their members stop their timers, and send no heartbeats. A message, a
+ * request or a lost connection wakes a server, and a server that is awake alone wakes the others with its
+ * heartbeat or its request for votes. `spec/rules/rest.ts` decides when a server may rest.
  */
 
-import type { NodeId } from '../../generated/vocabulary.ts';
+import {
+  followerMayRest,
+  lastLogIndex,
+  leaderMayRest,
+  type NodeId,
+  type RestPoint,
+  type ServerState,
+} from '../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
-import type { NodeStatus } from '../raft/node-status.ts';
+import { NotLeaderError } from '../raft/errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
 import type { HostTransport } from './host-transport.ts';
@@ -23,11 +30,14 @@ type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
 const LOOK_EVERY_MS = 1000;
 
 /** What the leader asks of the other members. */
-interface RestRequest {
+interface RestRequest extends RestPoint {
   readonly name: string;
-  readonly leaderId: string;
-  readonly term: number;
-  readonly lastIndex: number;
+}
+
+/** The hosts that do not expect messages of a server, because it has rested with them. */
+interface Companions {
+  readonly name: string;
+  readonly hosts: Set<NodeId>;
 }
 
 const YES = Uint8Array.of(1);
@@ -38,7 +48,9 @@ export class RestingGroups {
   readonly #links: Links;
   readonly #clock: Clock;
   /** The last index of each group at the last look. */
-  readonly #seen = new Map<string, number>();
+  readonly #seen = new WeakMap<OpenGroup, number>();
+  /** A stopped node stays here until all of them know it. */
+  readonly #companions = new Map<RaftNode, Companions>();
   #timer: RunningTimer | null = null;
 
   constructor(groups: ReadonlyMap<string, OpenGroup>, links: Links, clock: Clock) {
@@ -46,6 +58,10 @@ export class RestingGroups {
     this.#links = links;
     this.#clock = clock;
     links.calls.answer('rest', async (request) => this.#answer(JSON.parse(textOfBytes(request))));
+    links.calls.answer('wake', async (name) => {
+      groups.get(textOfBytes(name))?.clock.wake();
+      return YES;
+    });
     this.#plan();
   }
 
@@ -61,54 +77,57 @@ export class RestingGroups {
   #plan(): void {
     this.#timer = this.#clock.startTimer(LOOK_EVERY_MS, () => {
       for (const [name, group] of this.#groups) if (!group.clock.isResting) this.#look(name, group);
+      for (const [node, companions] of this.#companions) if (node.isStopped) this.#wake(node, companions);
       this.#plan();
     });
   }
 
   #look(name: string, group: OpenGroup): void {
-    const status = idleStatus(group.node);
-    const before = this.#seen.get(name);
-    this.#seen.set(name, status?.lastLogIndex ?? -1);
-    if (status === null || status.leaderId !== status.id || before !== status.lastLogIndex) return;
-    const others = status.configuration.addresses
-      .map(({ id }) => id)
-      .filter((id) => id !== status.id && this.#links.isReachable(id));
-    if (others.every((id) => status.followers[id]?.matchIndex === status.lastLogIndex))
-      void this.#rest(name, group, { status, others });
+    const state = group.node.unusedState;
+    const before = this.#seen.get(group);
+    this.#seen.set(group, state === null ? -1 : lastLogIndex(state));
+    if (state === null || before !== lastLogIndex(state)) return;
+    const connected = [...state.followers.keys()].filter((id) => this.#links.isReachable(id));
+    if (leaderMayRest(state, connected)) void this.#rest({ name, ...group }, state, connected);
   }
 
   /** The leader rests first: a heartbeat would wake the others. */
   async #rest(
-    name: string,
-    { clock }: OpenGroup,
-    { status, others }: { readonly status: NodeStatus; readonly others: readonly NodeId[] },
+    { name, node, clock }: OpenGroup & { readonly name: string },
+    state: ServerState,
+    connected: readonly NodeId[],
   ): Promise<void> {
     clock.rest();
-    const { id: leaderId, currentTerm: term, lastLogIndex: lastIndex } = status;
-    const request: RestRequest = { name, leaderId, term, lastIndex };
+    this.#companions.set(node, { name, hosts: new Set(state.followers.keys()) });
+    const request: RestRequest = {
+      ...{ name, leaderId: state.id },
+      ...{ term: state.currentTerm, lastIndex: lastLogIndex(state) },
+    };
     const call = bytesOfText(JSON.stringify(request));
-    const answers = await Promise.allSettled(others.map((id) => this.#links.calls.call(id, 'rest', call)));
+    const answers = await Promise.allSettled(connected.map((id) => this.#links.calls.call(id, 'rest', call)));
     if (!answers.every((answer) => answer.status === 'fulfilled' && answer.value[0] === YES[0])) clock.wake();
   }
 
-  #answer({ name, leaderId, term, lastIndex }: RestRequest): Uint8Array {
+  #answer(request: RestRequest): Uint8Array {
+    const { name, leaderId } = request;
     const group = this.#groups.get(name);
-    const status = group === undefined ? null : idleStatus(group.node);
-    const isSame = status?.leaderId === leaderId && status.currentTerm === term;
-    if (!isSame || status.lastLogIndex !== lastIndex) return NO;
-    group?.clock.rest();
+    const state = group?.node.unusedState ?? null;
+    if (group === undefined || state === null || !followerMayRest(state, request)) return NO;
+    group.clock.rest();
+    this.#companions.set(group.node, { name, hosts: new Set([leaderId]) });
     return YES;
   }
-}
 
-/** Null if the server is in use, or does not run. */
-function idleStatus(node: RaftNode): NodeStatus | null {
-  try {
-    const status = node.status();
-    const hasApplied =
-      status.commitIndex === status.lastLogIndex && status.lastApplied === status.lastLogIndex;
-    return hasApplied && status.openRequests === 0 && !node.hasLeaderJobs ? status : null;
-  } catch {
-    return null;
+  /** The host goes on, so no lost connection tells the other members that this server has stopped. */
+  #wake(node: RaftNode, { name, hosts }: Companions): void {
+    if (hosts.size === 0) this.#companions.delete(node);
+    for (const host of hosts) {
+      if (!this.#links.isReachable(host)) continue;
+      this.#links.calls.call(host, 'wake', bytesOfText(name)).then(
+        () => hosts.delete(host),
+        // An earlier version refuses this call.
+        (cause: unknown) => cause instanceof NotLeaderError && hosts.delete(host),
+      );
+    }
   }
 }

@@ -75,6 +75,11 @@ export class KeyTurns {
     }
   }
 
+  /** True while a call of `turn` waits. */
+  get isWaiting(): boolean {
+    return [...this.#keys.values()].some(({ waiting }) => waiting.size > 0);
+  }
+
   /** Lets all processes go on. */
   stop(): void {
     const known = [...this.#keys.values()];

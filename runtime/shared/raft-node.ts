@@ -1,5 +1,6 @@
 /** A server with locks and maps: beside the state machine of the program, it replicates a store for them. */
 
+import type { ServerState } from '../../generated/vocabulary.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
@@ -38,6 +39,15 @@ export class RaftNode extends RaftServer {
       reachesLeader: () => this.reachesLeader(),
       isStopped: () => this.stopReason !== null,
     });
+  }
+
+  /**
+   * @internal The state of the server, if no request, job or lock needs its timers. Otherwise null, also if it
+   * does not run.
+   */
+  get unusedState(): ServerState | null {
+    if (this.running === null || this.hasLeaderJobs || this.locks.isUsed) return null;
+    return this.sharedStore.isWaiting || this.status().openRequests > 0 ? null : this.running.server;
   }
 
   override propose(command: Uint8Array): Promise<Uint8Array> {

@@ -107,6 +107,11 @@ export class SharedStore {
     return kind === 'command' ? propose(bytes) : read(bytes);
   }
 
+  /** True while a change waits for its turn. */
+  get isWaiting(): boolean {
+    return this.#turns.isWaiting;
+  }
+
   /** The approximate memory of the store on this server. */
   get bytes(): number {
     return this.#dependencies.machine.localStore.storeBytes;

@@ -1,10 +1,12 @@
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
 import type { HostTransport } from '../../runtime/groups/host-transport.ts';
 import { RestingClock } from '../../runtime/groups/resting-clock.ts';
 import { RestingGroups } from '../../runtime/groups/resting-groups.ts';
-import { systemClock } from '../../runtime/node/system-clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
+import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
+import { settled } from '../paper/settled-leader.ts';
 import { eventually } from '../process/eventually.ts';
 import { Journal, proposeFirst, proposeText } from '../process/opened-nodes.ts';
 import { OpenedHosts } from './opened-hosts.ts';
@@ -30,61 +32,51 @@ describe('a clock that rests', () => {
   });
 });
 
-describe('the members of a group', () => {
-  afterEach(() => vi.useRealTimers());
-
-  const idle = {
-    ...{ id: 'h1', leaderId: 'h1', currentTerm: 2, openRequests: 0 },
-    ...{ lastLogIndex: 5, commitIndex: 5, lastApplied: 5 },
-    configuration: { addresses: [{ id: 'h1' }, { id: 'h2' }] },
-    followers: { h2: { matchIndex: 5 } },
-  };
-
-  /** The group as one host sees it, and its link to the others. */
-  function restingGroup(status: object, { says = 1, hasLeaderJobs = false } = {}) {
-    const clock = new RestingClock(new VirtualClock());
-    const node = { status: () => ({ ...idle, ...status }), hasLeaderJobs } as unknown as RaftNode;
-    const call = vi.fn(async () => Uint8Array.of(says));
-    let answer: (request: Uint8Array) => Promise<Uint8Array> = async (request) => request;
-    const calls = {
-      call,
-      answer: (_: string, answered: typeof answer) => {
-        answer = answered;
-      },
+describe('the leader of a group', () => {
+  /** Its host, and the calls that the host makes. Time passes only in `pass`. */
+  function restingLeader(answer: () => Promise<Uint8Array>) {
+    const time = new VirtualClock();
+    const clock = new RestingClock(time);
+    const node = { unusedState: settled().server, isStopped: false };
+    const calls: string[] = [];
+    const call = (to: string, kind: string) => {
+      calls.push(`${kind} ${to}`);
+      return answer();
     };
-    const links = { calls, isReachable: () => true } as unknown as HostTransport;
-    const groups = new RestingGroups(new Map([['orders', { node, clock }]]), links, systemClock);
-    onTestFinished(() => groups.stop());
-    return { clock, call, answer: (request: object) => answer(Buffer.from(JSON.stringify(request))) };
+    const links = { calls: { call, answer: () => undefined }, isReachable: () => true };
+    const groups = new Map([['orders', { node: node as unknown as RaftNode, clock }]]);
+    new RestingGroups(groups, links as unknown as HostTransport, time);
+    const pass = async (seconds: number) => {
+      for (let second = 0; second < seconds; second += 1) {
+        time.advance(1000);
+        await nextTurn();
+      }
+    };
+    return { node, clock, calls, pass };
   }
 
   it.each([
-    ['has all entries', {}, true],
-    ['lacks the last entry', { lastLogIndex: 4, commitIndex: 4, lastApplied: 4 }, false],
-    ['does not know that the last entry is committed', { commitIndex: 4, lastApplied: 4 }, false],
-    ['has not applied the last entry', { lastApplied: 4 }, false],
-    ['knows a later term', { currentTerm: 3 }, false],
-    ['knows no leader', { leaderId: null }, false],
-  ])('rest or not at the request of the leader: a follower that %s', async (_, status, rests) => {
-    const { clock, answer } = restingGroup({ id: 'h2', ...status });
+    ['rests if all followers agree', 1, true],
+    ['goes on if a follower refuses to rest', 0, false],
+  ])('%s', async (_, says, rests) => {
+    const { clock, pass } = restingLeader(async () => Uint8Array.of(says));
 
-    const [agrees] = await answer({ name: 'orders', leaderId: 'h1', term: 2, lastIndex: 5 });
-
-    expect([agrees === 1, clock.isResting]).toEqual([rests, rests]);
-  });
-
-  it.each([
-    ['all agree', {}, {}, true],
-    ['one refuses', {}, { says: 0 }, false],
-    ['a follower lacks an entry', { followers: { h2: { matchIndex: 4 } } }, {}, false],
-    ['the leader has a job', {}, { hasLeaderJobs: true }, false],
-  ])('rest or not: %s', async (_, status, others, rests) => {
-    vi.useFakeTimers();
-    const { clock } = restingGroup(status, others);
-
-    await vi.advanceTimersByTimeAsync(2500);
+    await pass(2);
 
     expect(clock.isResting).toBe(rests);
+  });
+
+  it('that is closed while it rests wakes the followers, and repeats a call that is lost', async () => {
+    const { node, calls, pass } = restingLeader(async () => {
+      if (calls.length === 3) throw new OutcomeUnknownError('No answer.');
+      return Uint8Array.of(1);
+    });
+    await pass(2);
+
+    node.isStopped = true;
+    await pass(4);
+
+    expect(calls).toEqual(['rest n2', 'rest n3', 'wake n2', 'wake n3', 'wake n2']);
   });
 });
 

@@ -134,6 +134,11 @@ export class Locks {
     }
   }
 
+  /** @internal True while any process has a lock or waits for one. Timers then renew and expire requests. */
+  get isUsed(): boolean {
+    return this.#requests.size > 0 || this.#queues.entries.size > 0;
+  }
+
   /** To be called after each step of the core. */
   observe(): void {
     const reachesLeader = this.#requests.size === 0 ? null : this.#dependencies.reachesLeader();

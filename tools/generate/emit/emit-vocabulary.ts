@@ -38,6 +38,8 @@ export { claimedIndex } from '../spec/rules/durability.ts';
 export { becomesVoter, countsAsLearner, membersOf, simpleConfiguration } from '../spec/rules/membership.ts';
 export { isMajority, majorityIndex } from '../spec/rules/quorum.ts';
 export type * from '../spec/rules/recovery.ts';
+export type * from '../spec/rules/rest.ts';
+export { followerMayRest, isDroppedAtRest, leaderMayRest } from '../spec/rules/rest.ts';
 export { goalAfterRequest, hasRecovered, recoveryGoal } from '../spec/rules/recovery.ts';
 export type * from '../spec/children.ts';
 export type * from '../spec/state.ts';

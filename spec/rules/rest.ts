@@ -1,0 +1,47 @@
+/**
+ * When the servers of an unused cluster may stop their timers. A stopped timer is a late one, so safety does
+ * not depend on these rules. They keep a server from resting while a timer still has work to do. @paper §5.6
+ */
+
+import type { PeerMessage } from '../messages.ts';
+import type { ServerState } from '../state.ts';
+import type { LogIndex, NodeId, Term } from '../vocabulary.ts';
+import { ledTerm } from './leadership.ts';
+import { lastLogIndex } from './log.ts';
+import { isMajority } from './quorum.ts';
+
+/** The state in which a leader asks its followers to rest. */
+export interface RestPoint {
+  readonly leaderId: NodeId;
+  readonly term: Term;
+  readonly lastIndex: LogIndex;
+}
+
+/** The server has applied its whole log, and writes no snapshot. @paper §5.3, §7 */
+export function hasFinishedItsWork(state: ServerState): boolean {
+  return state.lastApplied === lastLogIndex(state) && state.takingSnapshot === null;
+}
+
+/**
+ * `connected` are the followers that the leader can reach. Each must have the whole log. With the leader they
+ * must be a majority: otherwise check quorum has to make it step down. @thesis §6.2
+ */
+export function leaderMayRest(state: ServerState, connected: readonly NodeId[]): boolean {
+  if (ledTerm(state) === null || state.transfer !== null || !hasFinishedItsWork(state)) return false;
+  const hasWholeLog = (id: NodeId) => state.followers.get(id)?.matchIndex === lastLogIndex(state);
+  return connected.every(hasWholeLog) && isMajority(state.configuration, new Set([state.id, ...connected]));
+}
+
+/** A follower needs no heartbeat if it follows this leader, and has applied the same log. @paper §5.2, §5.3 */
+export function followerMayRest(state: ServerState, { leaderId, term, lastIndex }: RestPoint): boolean {
+  const follows = state.leaderId === leaderId && state.currentTerm === term;
+  return follows && lastLogIndex(state) === lastIndex && hasFinishedItsWork(state);
+}
+
+/**
+ * Answers to the last heartbeats are still in flight when a leader begins to rest. It drops them, as the
+ * network may: they would wake it each time. A follower that disagrees refuses to rest. @paper §5.1
+ */
+export function isDroppedAtRest({ type }: PeerMessage): boolean {
+  return type === 'AppendEntriesResponse';
+}

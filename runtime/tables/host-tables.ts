@@ -21,6 +21,7 @@ import { followState } from './part-state.ts';
 import { answerCalls, remoteStore } from './remote-part.ts';
 import { runningParts, type TableRecord } from './table-record.ts';
 
+/** The group of a part has this name, followed by the number of the part. */
 export const PART = `${OWN_GROUPS}part/`;
 /** A part that has handed over everything stays for this time, for hosts that do not know it yet. */
 const RETIRED_MS = 60_000;
@@ -223,15 +224,18 @@ export class HostTables implements Directory {
     opening.catch(() => undefined);
   }
 
+  /** Tries again later if the directory does not answer. */
   #retire(id: number): void {
-    this.#host.backgroundClock.startTimer(RETIRED_MS, () => void this.#remove(id).catch(() => undefined));
+    const retry = () => this.isClosed || this.#retire(id);
+    this.#host.backgroundClock.startTimer(RETIRED_MS, () => void this.#remove(id).catch(retry));
   }
 
-  /** A host that has just started may not know the latest records. */
+  /** Reads the records first: after a start, this host may not have learned them yet. */
   async #remove(id: number): Promise<void> {
     const name = `${PART}${id}`;
     if (!this.#host.groupNames.includes(name)) return;
-    if (!(await this.#directory.sharedStore.isUpToDate()) || this.#isUsed(id)) return;
+    for (const [table, record] of await this.#map.entries()) this.#learn(table, record);
+    if (this.#isUsed(id)) return;
     this.#local.delete(id);
     await this.#host.removeGroup(name);
   }

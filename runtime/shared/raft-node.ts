@@ -41,10 +41,7 @@ export class RaftNode extends RaftServer {
     });
   }
 
-  /**
-   * @internal The state of the server, if no request, job or lock needs its timers. Otherwise null, also if it
-   * does not run.
-   */
+  /** @internal The state of the server. Null if it does not run, or a request, job or lock needs timers. */
   get unusedState(): ServerState | null {
     if (this.running === null || this.hasLeaderJobs || this.locks.isUsed) return null;
     return this.sharedStore.isWaiting || this.status().openRequests > 0 ? null : this.running.server;

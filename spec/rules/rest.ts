@@ -32,7 +32,7 @@ export function leaderMayRest(state: ServerState, connected: readonly NodeId[]):
   return connected.every(hasWholeLog) && isMajority(state.configuration, new Set([state.id, ...connected]));
 }
 
-/** A follower needs no heartbeat if it follows this leader, and has applied the same log. @paper §5.2, §5.3 */
+/** A follower needs no heartbeat if it follows this leader, and has applied the same log. @paper §5.2 */
 export function followerMayRest(state: ServerState, { leaderId, term, lastIndex }: RestPoint): boolean {
   const follows = state.leaderId === leaderId && state.currentTerm === term;
   return follows && lastLogIndex(state) === lastIndex && hasFinishedItsWork(state);

@@ -158,7 +158,7 @@ it('keeps the play buttons of a phone in their places, on the first screen', asy
     ...['cluster n1 n2 n3 n4 n5', 'elect n1', 'settle', 'propose n1 "x=1"', 'settle'],
   );
   await page.setViewportSize({ width: 390, height: 844 });
-  await page.waitForSelector('.moment-row');
+  await page.waitForSelector('.moment .why-link');
   const places = new Set<unknown>();
 
   for (let count = 0; count < 20; count += 1) {
@@ -178,7 +178,7 @@ it('leads from the selected step to its explanation on a phone', async () => {
   await eventually(() => page.locator('.why-section h2').count()).toBe(1);
   expect(await isSeen()).toBe(false);
 
-  await page.click('.moment-row button:text-is("Why?")');
+  await page.click('.moment button:text-is("Why?")');
 
   await eventually(isSeen).toBe(true);
   expect(errors).toEqual([]);

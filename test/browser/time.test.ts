@@ -41,12 +41,17 @@ it('dragging the timeline up shows the whole run, and the moment stays', async (
   expect(errors).toEqual([]);
 });
 
-async function dragEdge(page: Page, distance: number): Promise<void> {
-  const box = await page.locator('.view-edge').boundingBox();
-  const [x, y] = [(box?.x ?? 0) + 40, (box?.y ?? 0) + 6];
+const dragEdge = (page: Page, distance: number) => drag(page, '.view-edge', [40, 6], [0, distance]);
+
+type Pixels = readonly [x: number, y: number];
+
+/** `start` is measured from the upper left corner of the element. */
+async function drag(page: Page, selector: string, start: Pixels, [right, down]: Pixels): Promise<void> {
+  const box = await page.locator(selector).boundingBox();
+  const [x, y] = [(box?.x ?? 0) + start[0], (box?.y ?? 0) + start[1]];
   await page.mouse.move(x, y);
   await page.mouse.down();
-  await page.mouse.move(x, y + distance, { steps: 5 });
+  await page.mouse.move(x + right, y + down, { steps: 5 });
   await page.mouse.up();
 }
 
@@ -165,6 +170,26 @@ it('the wheel zooms, and the ends of the window over the whole run change with i
   await eventually(async () => Number(await end.getAttribute('aria-valuenow')) < before).toBe(true);
 });
 
+it('drags move the window over the whole run, one of its ends, and the moment', async () => {
+  const page = await openRun('leader-crash');
+  const endOf = async (name: string) => Number(await page.getAttribute(`.handle.${name}`, 'aria-valuenow'));
+  const isAfter = (name: string, before: number) => async () => (await endOf(name)) > before;
+  const [from, to, moment] = [await endOf('from'), await endOf('to'), await shownMoment(page)];
+
+  await drag(page, '.handle.to', [12, 12], [-100, 0]);
+  await eventually(async () => to - (await endOf('to'))).toBeGreaterThan(0);
+  expect(await endOf('from')).toBe(from);
+  await drag(page, '.window', [30, 12], [30, 0]);
+  await eventually(isAfter('from', from)).toBe(true);
+  const moved = await endOf('from');
+  await drag(page, '.time-main .lanes', [700, 200], [-100, 0]);
+  await eventually(isAfter('from', moved)).toBe(true);
+  expect(await shownMoment(page)).toBe(moment);
+  await drag(page, '.time-main .lanes', [300, 10], [200, 0]);
+
+  await eventually(() => shownMoment(page)).not.toBe(moment);
+});
+
 it('on a phone, the state of each server stands above its lane', async () => {
   const { page } = await openPage(pages.browser, `${pages.address}#tour=leader-crash`);
   await page.setViewportSize({ width: 390, height: 844 });
@@ -207,7 +232,7 @@ it('the states at the right edge name their moment, and a line leads from it to 
   const time = await page.textContent('.time-main .selected-time');
   const line = await page.locator('.time-main .selected-line').boundingBox();
   const states = await page.locator('.state-edge').boundingBox();
-  expect(await page.textContent('.state-edge time')).toBe(time);
+  expect(await page.textContent('.moment time')).toBe(time);
   expect((line?.x ?? 0) + (line?.width ?? 0)).toBeCloseTo(states?.x ?? 0, 0);
 });
 

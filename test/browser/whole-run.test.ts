@@ -76,7 +76,7 @@ it('while a long trace loads on a phone, the whole run shows what has been read'
   await openFiles(page, { run: lines.map((line) => JSON.stringify(line)) });
 
   // The first part ends at 20 s, and the second at 100 s.
-  await eventually(() => page.locator('.moment-words time').textContent()).toBe('99.980 s');
+  await eventually(() => page.locator('.moment time').textContent()).toBe('99.980 s');
   expect(await page.locator('progress').count()).toBe(1);
   const lane = await page.locator('.period.leader').boundingBox();
   expect(lane?.width).toBeLessThan(300);

@@ -4,8 +4,13 @@ import { type Signal, signal, useSignal } from '@preact/signals';
 import type { RefObject } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 
-export function useSize(element: RefObject<Element | null>): Signal<{ width: number; height: number }> {
-  const size = useSignal({ width: 0, height: 0 });
+type Size = Signal<{ width: number; height: number }>;
+
+export const useSize = (element: RefObject<Element | null>) =>
+  useMeasuring(element, useSignal({ width: 0, height: 0 }));
+
+/** Keeps the size in a signal that other parts of the page read. */
+export function useMeasuring(element: RefObject<Element | null>, size: Size): Size {
   useLayoutEffect(() => {
     if (element.current === null) return;
     const take = ({ width, height }: DOMRectReadOnly) => {

@@ -1,91 +1,81 @@
-/** The story above the low lanes: the most important events in words, where they happened. */
+/** Texts above the lanes: the story of the run above the low ones, and the requests of clients in full size. */
 
-import { useMemo } from 'preact/hooks';
-import type { ClientRequest } from '../../run/what-happened.ts';
+import { computed } from '@preact/signals';
 import { Button } from '../button.tsx';
 import { moveWithin, rovingProps, tabStopOf } from '../now/roving.ts';
-import { run } from '../run-state.ts';
-import { follow, nextAttempt, requestText, shownFollowed } from '../time/followed-request.ts';
-import { MomentWords, timeTextOf } from '../time/moment-output.tsx';
-import { isFar } from '../time/range.ts';
-import { selectStep, shownMoment, timeline, timelineVersion } from '../view-state.ts';
-import { type Frame, withSpace } from './frame.ts';
+import { followed, nextAttempt, toggleFollowed } from '../time/followed-request.ts';
+import { timeTextOf } from '../time/moment-output.tsx';
+import { selectStep, shownMoment } from '../view-state.ts';
+import { withSpace } from './frame.ts';
 import { pixels } from './pixels.ts';
+import { shownDrawing } from './shown-drawing.ts';
 
 const LEAST_SPACE = 150;
 
 /** Steps that follow from others, and the start of the servers. */
 const isMinor = /^(config|no-op)|\b(starts|stores|follows|learns)\b/;
 
-export function Captions({ frame }: { readonly frame: Frame }) {
-  const version = timelineVersion.value;
-  const story = useMemo(() => storyIn(frame), [frame, version]);
-  const moment = shownMoment.value;
-  const along = Math.max(0, Math.min(frame.of(moment), frame.width - LEAST_SPACE));
-  return (
-    <div class="captions">
-      {story.map((one) => (
-        <Button
-          key={one.moment}
-          class="bare"
-          hidden={Math.abs(one.along - along) < LEAST_SPACE}
-          style={pixels({ left: one.along, maxWidth: one.width })}
-          onClick={() => selectStep(one.moment)}
-        >
-          <time>{timeTextOf(one.moment)}</time>
-          <span class="caption-text">{one.text}</span>
-        </Button>
-      ))}
-      <MomentWords style={pixels({ left: along, maxWidth: LEAST_SPACE })} />
-    </div>
-  );
-}
-
-/** The selected event does not influence the choice, so scrubbing moves nothing. */
-function storyIn(frame: Frame) {
-  const weight = isFar.value ? 'headline' : 'step';
-  const events = run.value
-    .eventsBetween(frame.firstMoment, frame.lastMoment, weight)
+/** The most important events. The selected one does not influence the choice, so scrubbing moves nothing. */
+const story = computed(() => {
+  const { frame, history, timeline, isFar } = shownDrawing.value;
+  const events = history
+    .eventsBetween(frame.firstMoment, frame.lastMoment, isFar ? 'headline' : 'step')
+    .filter(
+      ({ moment, weight, text }) => frame.isVisible(moment) && (weight === 'headline' || !isMinor.test(text)),
+    )
     // The sentence of a tour stands above the cluster.
-    .filter(({ moment }) => timeline.value.moment(moment)?.note?.kind !== 'story' && frame.isVisible(moment))
-    .map((event) => ({
-      ...event,
-      along: frame.of(event.moment),
-      rank: event.weight === 'headline' ? 0 : isMinor.test(event.text) ? 2 : 1,
-    }))
-    .filter(({ rank }) => rank < 2);
+    .filter(({ moment }) => timeline.moment(moment)?.note?.kind !== 'story')
+    .map((event) => ({ ...event, along: frame.of(event.moment), rank: event.weight === 'headline' ? 0 : 1 }));
   return withSpace(events, LEAST_SPACE, frame.width);
+});
+
+/** The words of the selected moment take the place of the events beside it. */
+export function Captions() {
+  const { frame } = shownDrawing.value;
+  const selected = Math.max(0, Math.min(frame.of(shownMoment.value), frame.width - LEAST_SPACE));
+  const shown = story.value.filter(({ along }) => Math.abs(along - selected) >= LEAST_SPACE);
+  return shown.map(({ moment, text, along, width }) => (
+    <Button
+      key={moment}
+      class="caption bare quiet"
+      style={pixels({ left: along, maxWidth: width })}
+      onClick={() => selectStep(moment)}
+    >
+      <time>{timeTextOf(moment)}</time>
+      <span>{text}</span>
+    </Button>
+  ));
 }
 
 const REQUEST_SPACE = 56;
+/** Other commands name what they do. */
+const isValue = /^[^\s=]+=/;
 
-const keyOf = ({ askedIn, server }: ClientRequest) => `${askedIn} ${server}`;
-
-export function Requests({ frame }: { readonly frame: Frame }) {
-  const requests = isFar.value ? [] : frame.visible(run.value.requests, ({ askedIn }) => askedIn);
-  const shown = requests.flatMap((request) => {
-    const isShown = frame.isVisible(request.askedIn) && nextAttempt(request) === null;
-    return isShown ? [{ request, along: frame.of(request.askedIn), rank: 0 }] : [];
-  });
-  const placed = withSpace(shown, REQUEST_SPACE, frame.width);
-  const tabStop = tabStopOf(
-    'requests',
-    placed.map(({ request }) => keyOf(request)),
-  );
+export function Requests() {
+  const { frame, history, isFar } = shownDrawing.value;
+  const requests = (isFar ? [] : frame.visible(history.requests, ({ askedIn }) => askedIn))
+    .filter((request) => frame.isVisible(request.askedIn) && nextAttempt(request) === null)
+    .map((request) => ({ request, along: frame.of(request.askedIn), rank: 0 }));
+  const placed = withSpace(requests, REQUEST_SPACE, frame.width);
+  const keys = placed.map(({ request }) => String(request.askedIn));
+  const tabStop = tabStopOf('requests', keys);
   return placed.map(({ request, along, width }) => {
-    const text = requestText(request);
-    const { outcome } = request;
+    const { askedIn, outcome } = request;
+    const text = isValue.test(request.text) ? `put ${request.text}` : request.text;
     return (
       <Button
-        key={keyOf(request)}
-        {...rovingProps('requests', keyOf(request), tabStop)}
-        onKeyDown={moveWithin}
+        key={askedIn}
         class="client-request"
         style={pixels({ left: along, maxWidth: width })}
-        aria-pressed={request === shownFollowed()}
+        aria-pressed={request === followed.value}
         aria-label={`Follow ${text}`}
         title="Follow this request to the log of every server"
-        onClick={() => follow(request)}
+        onClick={() => {
+          toggleFollowed(request);
+          if (followed.value !== null) selectStep(askedIn);
+        }}
+        onKeyDown={moveWithin}
+        {...rovingProps('requests', String(askedIn), tabStop)}
       >
         {outcome === null || outcome === 'done' ? text : `${text} ${outcome}`}
       </Button>

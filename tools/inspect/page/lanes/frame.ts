@@ -1,11 +1,14 @@
 /** Places moments and servers in a drawing of lanes. Time runs to the right. */
 
 import type { RunHistory } from '../../run/run-history.ts';
-import type { Period } from '../../run/what-happened.ts';
+import type { ClientRequest } from '../../run/what-happened.ts';
 import { firstFrom } from '../../timeline/sorted.ts';
 import type { TimeScale } from '../../timeline/time-scale.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { Range } from '../time/range.ts';
+
+/** Ticks that are closer than this would form a solid line. */
+export const LEAST_DISTANCE = 2.5;
 
 export class Frame {
   readonly scale: TimeScale;
@@ -62,6 +65,16 @@ export class Frame {
     const start = firstFrom(items, this.firstMoment, momentOf);
     return items.slice(Math.max(0, start - 1), firstFrom(items, this.lastMoment + 1, momentOf));
   }
+
+  /** The visible moments that are far enough apart to get a tick each. */
+  ticksOf(moments: readonly number[]): readonly number[] {
+    let last = Number.NEGATIVE_INFINITY;
+    return this.visible(moments, (moment) => moment).filter((moment) => {
+      const isApart = this.of(moment) - last >= LEAST_DISTANCE;
+      if (isApart) last = this.of(moment);
+      return isApart;
+    });
+  }
 }
 
 /** The places of the lanes, in pixels from the top. */
@@ -73,6 +86,7 @@ export interface Layout {
   readonly log: number;
   /** The line of the clients; null: there is none. */
   readonly client: number | null;
+  /** The drawing may be higher. */
   readonly height: number;
 }
 
@@ -84,19 +98,14 @@ export interface Drawing {
   readonly history: RunHistory;
   /** True: there are too many entries and messages to show each. */
   readonly isFar: boolean;
+  /** The request whose way is highlighted. */
+  readonly followed?: ClientRequest | null;
 }
 
 /** Null: the server has no lane. */
 export function laneOf({ servers, first, pitch }: Layout, server: string): number | null {
   const place = servers.indexOf(server);
   return place === -1 ? null : first + place * pitch;
-}
-
-export function periodsIn({ frame, history }: Drawing, server: string): readonly Period[] {
-  const [first, last] = [frame.firstMoment, frame.lastMoment];
-  return history
-    .periodsOf(server)
-    .filter(({ since, until }) => since <= last && (until === null || until >= first));
 }
 
 interface Text {

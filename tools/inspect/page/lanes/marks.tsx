@@ -1,11 +1,12 @@
 /** Everything in a drawing of lanes that has no text: messages, logs, heartbeats, and requests of clients. */
 
-import type { DrawnMessage } from '../../run/what-happened.ts';
+import type { ClientRequest, DrawnMessage } from '../../run/what-happened.ts';
+import type { Flight } from '../../timeline/flights.ts';
 import { lineColourOfTerm } from '../palette.ts';
-import { nextAttempt, outcomeOf } from '../time/followed-request.ts';
-import { type Drawing, type Frame, type Layout, laneOf, periodsIn } from './frame.ts';
+import { nextAttempt } from '../time/followed-request.ts';
+import { type Drawing, LEAST_DISTANCE, laneOf } from './frame.ts';
 
-export type Point = readonly [along: number, across: number];
+type Point = readonly [along: number, across: number];
 
 export const line = ([x, y]: Point, [toX, toY]: Point) =>
   `M${x.toFixed(1)} ${y.toFixed(1)}L${toX.toFixed(1)} ${toY.toFixed(1)}`;
@@ -24,15 +25,13 @@ class Lines {
 
 export function Marks({ drawing }: { readonly drawing: Drawing }) {
   const lines = new Lines();
-  if (drawing.isFar) addCounts(lines, drawing);
-  else {
-    addMessages(lines, drawing);
-    if (drawing.layout.log > 0) addLogs(lines, drawing);
-  }
+  const isLow = drawing.layout.log === 0;
+  if (!drawing.isFar) addMessages(lines, drawing);
+  if (!isLow) (drawing.isFar ? addCounts : addLogs)(lines, drawing);
   addRequests(lines, drawing);
   return (
     <>
-      {drawing.layout.log > 0 ? <Folds {...drawing} /> : null}
+      {!isLow && <Folds {...drawing} />}
       {[...lines.all].map(([key, { kind, term, d }]) => (
         <path key={key} class={kind} d={d} style={{ color: lineColourOfTerm(term) }} />
       ))}
@@ -44,28 +43,28 @@ const LEAST_FOLD_PIXELS = 8;
 /** From far away, many narrow folds would form a pattern. */
 const FAR_FOLD_PIXELS = 30;
 
-function Folds({ frame, layout, isFar }: Drawing) {
+function Folds({ frame, isFar }: Drawing) {
   const least = (isFar ? FAR_FOLD_PIXELS : LEAST_FOLD_PIXELS) / frame.pixelsPerStep;
   const folds = frame.scale.folds.filter(
     ({ from, to }) => to > frame.range.from && from < frame.range.to && to - from > least,
   );
   return folds.map(({ from, to }) => {
     const width = (to - from) * frame.pixelsPerStep;
-    return <rect key={from} class="fold" x={frame.ofPosition(from)} width={width} height={layout.height} />;
+    return <rect key={from} class="fold" x={frame.ofPosition(from)} width={width} height="100%" />;
   });
 }
 
-function addMessages(lines: Lines, { frame, layout, history }: Drawing): void {
+function addMessages(lines: Lines, drawing: Drawing): void {
+  const { frame, layout, history } = drawing;
   for (const message of withoutRoutine(history.messagesBetween(frame.firstMoment, frame.lastMoment))) {
     const { kind, isResponse, isRefusal, flight } = message;
+    if (layout.log === 0 && (kind !== 'vote' || isRefusal || flight.isLost)) continue;
     const content = kind === 'entries' || kind === 'heartbeat' ? 'entries' : 'election';
-    const ends = endsOf(frame, layout, message);
-    const isVote = kind === 'vote' && !isRefusal && !flight.isLost;
-    if (ends === null || (layout.log === 0 && !isVote)) continue;
     const looks = `${content} ${isResponse ? 'response' : 'request'}${isRefusal ? ' refusal' : ''}`;
-    lines.add(looks, flight.message.term ?? 0, line(...ends));
-    const [x, y] = ends[1];
-    if (flight.isLost) lines.add('lost', 0, `M${x - 3} ${y - 3}l6 6m0 -6l-6 6`);
+    const way = wayOf(drawing, flight, kind === 'entries');
+    lines.add(looks, flight.message.term ?? 0, way);
+    // The cross is at the end of the way.
+    if (flight.isLost && way !== '') lines.add('lost', 0, `M${way.split('L')[1]}m-3 -3l6 6m0 -6l-6 6`);
   }
 }
 
@@ -83,27 +82,19 @@ function addLogs(lines: Lines, drawing: Drawing): void {
       const committedIn = history.commitOf(entry);
       const turn = committedIn === null ? end : Math.max(begin, Math.min(frame.limited(committedIn), end));
       const across = lane + layout.log;
-      lines.add('log uncommitted', entry.term, line([begin, across], [turn, across]));
-      lines.add('log', entry.term, line([turn, across], [end, across]));
+      lines.add('log-line uncommitted', entry.term, line([begin, across], [turn, across]));
+      lines.add('log-line', entry.term, line([turn, across], [end, across]));
     }
   }
 }
 
-/** Ticks that are closer than this would form a solid line. */
-const LEAST_DISTANCE = 2.5;
-
 /** Small ticks where heartbeats arrive, so that their absence is visible. */
 function addHeartbeats(lines: Lines, drawing: Drawing, server: string, moments: readonly number[]): void {
-  const { frame, layout } = drawing;
-  const lane = laneOf(layout, server) ?? 0;
-  const periods = periodsIn(drawing, server);
-  let [last, place] = [Number.NEGATIVE_INFINITY, 0];
-  for (const moment of frame.visible(moments, (each) => each)) {
-    const along = frame.of(moment);
-    if (along - last < LEAST_DISTANCE) continue;
-    last = along;
-    while ((periods[place]?.until ?? Number.POSITIVE_INFINITY) <= moment) place += 1;
-    lines.add('heartbeat', periods[place]?.term ?? 0, `M${along.toFixed(1)} ${lane - 11}v6`);
+  const { frame, layout, timeline } = drawing;
+  const top = (laneOf(layout, server) ?? 0) - 11;
+  for (const moment of frame.ticksOf(moments)) {
+    const term = timeline.snapshotAt(server, moment)?.view?.currentTerm ?? 0;
+    lines.add('heartbeat', term, `M${frame.of(moment).toFixed(1)} ${top}v6`);
   }
 }
 
@@ -114,7 +105,6 @@ const MOST_BAR_HEIGHT = 22;
 /** From far away, bars show how many entries were added to each log. */
 function addCounts(lines: Lines, drawing: Drawing): void {
   const { frame, layout, history } = drawing;
-  if (layout.log === 0) return;
   const edges = Array.from({ length: Math.ceil(frame.width / COLUMN_PIXELS) + 1 }, (_, place) =>
     frame.scale.firstFrom(frame.positionAt(place * COLUMN_PIXELS)),
   );
@@ -137,26 +127,32 @@ function addCounts(lines: Lines, drawing: Drawing): void {
   }
 }
 
+/** 'failed': it was refused, or its outcome is unknown. */
+const looksOf = ({ outcome }: ClientRequest) =>
+  `client-put ${outcome === null ? 'waiting' : outcome === 'done' ? 'done' : 'failed'}`;
+
 /** From the client to the server, and back with the answer. From far away, and in low lanes, only a tick. */
 function addRequests(lines: Lines, { frame, layout, history, isFar }: Drawing): void {
   const { client } = layout;
   if (client === null) return;
   const last = new Map<string, number>();
   for (const request of frame.visible(history.requests, ({ askedIn }) => askedIn)) {
-    const along = frame.of(request.askedIn);
-    const kind = `client-put ${outcomeOf(request)}`;
-    if (along - (last.get(kind) ?? Number.NEGATIVE_INFINITY) < LEAST_DISTANCE) continue;
-    if (nextAttempt(request) !== null) continue;
-    last.set(kind, along);
-    const lane = laneOf(layout, request.server);
-    if (isFar || layout.log === 0 || lane === null) {
-      lines.add(kind, 0, `M${along.toFixed(1)} ${client - 5}v10`);
-      continue;
-    }
-    lines.add(kind, 0, line([along, client], [along, lane]));
-    if (request.answeredIn === null) continue;
+    const [along, looks, lane] = [
+      frame.of(request.askedIn),
+      looksOf(request),
+      laneOf(layout, request.server),
+    ];
+    if (along - (last.get(looks) ?? -Infinity) < LEAST_DISTANCE || nextAttempt(request) !== null) continue;
+    last.set(looks, along);
+    const isTick = isFar || layout.log === 0 || lane === null;
+    lines.add(
+      looks,
+      0,
+      isTick ? line([along, client - 5], [along, client + 5]) : line([along, client], [along, lane]),
+    );
+    if (isTick || request.answeredIn === null) continue;
     const answered = frame.of(request.answeredIn);
-    lines.add(kind, 0, line([answered, lane], [answered + 9, client]));
+    lines.add(looks, 0, line([answered, lane], [answered + 9, client]));
   }
 }
 
@@ -164,29 +160,25 @@ function addRequests(lines: Lines, { frame, layout, history, isFar }: Drawing): 
 const LOST_PART = 0.35;
 
 /**
- * Entries travel from log to log, and other messages from lane to lane. Null: the trace does not contain
+ * Entries travel from log to log, and other messages from lane to lane. Empty: the trace does not contain
  * where it was sent, or a server has no lane.
  */
-export function endsOf(frame: Frame, layout: Layout, message: DrawnMessage): readonly [Point, Point] | null {
-  const { from, to, sentIn, endedIn, isLost } = message.flight;
+export function wayOf({ frame, layout }: Drawing, flight: Flight, hasEntries: boolean): string {
+  const { from, to, sentIn, endedIn, isLost } = flight;
   const [begin, end] = [laneOf(layout, from), laneOf(layout, to)];
-  if (sentIn === null || begin === null || end === null) return null;
-  const log = message.kind === 'entries' ? layout.log : 0;
-  const sent = frame.of(sentIn);
+  if (sentIn === null || begin === null || end === null) return '';
+  const top = begin + (hasEntries ? layout.log : 0);
   // A message without an end is still in flight.
-  const ended = frame.of(endedIn ?? frame.scale.last);
+  const [sent, ended] = [frame.of(sentIn), frame.of(endedIn ?? frame.scale.last)];
   const part = isLost ? LOST_PART : 1;
-  return [
-    [sent, begin + log],
-    [sent + (ended - sent) * part, begin + log + (end - begin) * part],
-  ];
+  return line([sent, top], [sent + (ended - sent) * part, top + (end - begin) * part]);
 }
 
 /**
  * Leaves out heartbeats and their answers, which have ticks. The answers to entries and to heartbeats look
  * the same, so an answer is drawn if entries came before.
  */
-export function withoutRoutine(messages: readonly DrawnMessage[]): readonly DrawnMessage[] {
+function withoutRoutine(messages: readonly DrawnMessage[]): readonly DrawnMessage[] {
   const waiting = new Map<string, number[]>();
   for (const { kind, isResponse, flight } of messages) {
     if (kind !== 'entries' || isResponse || flight.isLost || flight.endedIn === null) continue;

@@ -2,39 +2,30 @@
 
 import type { LoggedEntry, Period } from '../../run/what-happened.ts';
 import { termStyle } from '../palette.ts';
-import { type Drawing, laneOf, periodsIn } from './frame.ts';
+import { type Drawing, laneOf, withSpace } from './frame.ts';
 import { type Note, notesOf } from './notes.ts';
 import { pixels } from './pixels.ts';
-
-interface Props {
-  readonly drawing: Drawing;
-  /** Marks the entry of the followed request. */
-  isFollowed(entry: LoggedEntry): boolean;
-}
 
 /** Low lanes have names only up to this number of servers. */
 const MOST_NAMES = 10;
 
-export function Rows({ drawing, isFollowed }: Props) {
+export function Rows({ drawing }: { readonly drawing: Drawing }) {
   const { layout, isFar } = drawing;
   const isLow = layout.log === 0;
-  const notes = isLow ? new Map<string, readonly Note[]>() : notesOf(drawing);
+  const notes = isLow ? [] : notesOf(drawing);
   const isNamed = !isLow || layout.servers.length <= MOST_NAMES;
-  const lanes = layout.servers.map((server) => (
-    <div key={server} class="server-lane" style={pixels({ top: laneOf(layout, server) ?? 0 })}>
-      {isNamed ? <b class="lane-name">{server}</b> : null}
-      <Periods drawing={drawing} server={server} />
-      {isFar && !isLow ? null : <Entries drawing={drawing} server={server} isFollowed={isFollowed} />}
-      {(notes.get(server) ?? []).map((note) => (
-        <NoteText key={`${note.moment} ${note.text}`} note={note} />
-      ))}
-    </div>
-  ));
   return (
     <>
-      {lanes}
-      {isNamed ? null : <b class="lane-name">{`${layout.servers.length} lanes`}</b>}
-      {layout.client === null ? null : (
+      {layout.servers.map((server) => (
+        <div key={server} class="server-lane" style={pixels({ top: laneOf(layout, server) ?? 0 })}>
+          {isNamed && <b class="lane-name">{server}</b>}
+          {periodsOf(drawing, server)}
+          {(isLow || !isFar) && entriesOf(drawing, server)}
+          {textsOf(drawing, server, notes)}
+        </div>
+      ))}
+      {!isNamed && <b class="lane-name">{`${layout.servers.length} lanes`}</b>}
+      {layout.client !== null && (
         <div class="server-lane client-lane" style={pixels({ top: layout.client })}>
           <span class="lane-name">client</span>
         </div>
@@ -43,18 +34,16 @@ export function Rows({ drawing, isFollowed }: Props) {
   );
 }
 
-interface LaneProps {
-  readonly drawing: Drawing;
-  readonly server: string;
-}
-
 /** The thickness shows the role, the colour the term. The text is hidden if it does not fit. */
-function Periods({ drawing, server }: LaneProps) {
-  const { frame } = drawing;
-  return periodsIn(drawing, server).map((period, place, all) => {
+function periodsOf({ frame, history }: Drawing, server: string) {
+  const [first, last] = [frame.firstMoment, frame.lastMoment];
+  const periods = history
+    .periodsOf(server)
+    .filter(({ since, until }) => since <= last && (until ?? last) >= first);
+  return periods.map((period, place) => {
     const { since, until, role, term, availability } = period;
     const [left, end] = [frame.limited(since), frame.limited(until)];
-    const isNew = availability !== (all[place - 1]?.availability ?? availability) && frame.isVisible(since);
+    const isNew = availability !== (periods[place - 1] ?? period).availability && frame.isVisible(since);
     return (
       <div
         key={since}
@@ -69,66 +58,56 @@ function Periods({ drawing, server }: LaneProps) {
 
 function labelOf({ role, term, state }: Period, server: string): string {
   if (role === 'leader') return `${server} leads term ${term}`;
-  if (role === 'other') return state;
-  return role === 'candidate' || role === 'preCandidate' ? role : '';
+  return role === 'follower' || role === 'halted' ? '' : state;
 }
 
 /** Each entry stands where it was appended. The space until the next one limits its text. */
-function Entries({ drawing, server, isFollowed }: LaneProps & Props) {
-  const { frame, layout, history } = drawing;
+function entriesOf({ frame, layout, history, followed }: Drawing, server: string) {
+  const isFollowed = ({ index, term }: LoggedEntry) => index === followed?.index && term === followed.term;
   const entries = frame
     .visible(history.entriesOf(server), ({ appendedIn }) => appendedIn)
-    .filter((entry) => frame.isVisible(entry.appendedIn) && (layout.log > 0 || isFollowed(entry)));
+    .filter((entry) => (layout.log > 0 || isFollowed(entry)) && frame.isVisible(entry.appendedIn));
   const moments = [...new Set(entries.map(({ appendedIn }) => appendedIn))];
   return moments.map((moment, place) => {
     const left = frame.of(moment);
-    const next = moments[place + 1];
-    const maxWidth = (next === undefined ? frame.width : frame.of(next)) - left - 2;
+    const maxWidth = frame.limited(moments[place + 1] ?? null) - left - 2;
     return (
       <span key={moment} class="entries" data-moment={moment} style={pixels({ left, maxWidth })}>
         {entries
           .filter(({ appendedIn }) => appendedIn === moment)
-          .map((entry) => (
-            <EntryMark
-              key={`${entry.index} ${entry.term}`}
-              entry={entry}
-              text={entry.text}
-              isCommitted={history.commitOf(entry) !== null}
-              isFollowed={isFollowed(entry)}
-            />
-          ))}
+          .map((entry) => entryMark(entry, history.commitOf(entry) !== null, isFollowed(entry)))}
       </span>
     );
   });
 }
 
-function NoteText({ note: { moment, text, along, width, length } }: { readonly note: Note }) {
-  return (
+export const entryMark = (
+  { index, term, text }: Pick<LoggedEntry, 'index' | 'term' | 'text'>,
+  isCommitted: boolean,
+  isFollowed = false,
+) => (
+  <span
+    key={index}
+    class={`entry-mark${isCommitted ? '' : ' open'}${isFollowed ? ' followed' : ''}`}
+    style={termStyle(term)}
+    data-index={index}
+    data-term={term}
+    title={`Entry ${index} of term ${term}: ${text}, ${isCommitted ? 'committed' : 'not committed'}`}
+  >
+    {text}
+  </span>
+);
+
+const NOTE_SPACE = 76;
+
+function textsOf({ frame }: Drawing, server: string, notes: readonly Note[]) {
+  const own = notes.filter((note) => note.server === server);
+  return withSpace(own, NOTE_SPACE, frame.width).map(({ moment, text, along, width, length }) => (
     <>
-      {length === null ? null : <i class="bracket" style={pixels({ left: along, width: length })} />}
+      {length !== undefined && <i class="bracket" style={pixels({ left: along, width: length })} />}
       <span class="lane-note" data-moment={moment} style={pixels({ left: along, maxWidth: width })}>
         {text}
       </span>
     </>
-  );
-}
-
-interface MarkProps {
-  readonly entry: { readonly index: number; readonly term: number };
-  readonly text: string;
-  readonly isCommitted: boolean;
-  readonly isFollowed?: boolean;
-}
-
-export function EntryMark({ entry: { index, term }, text, isCommitted, isFollowed = false }: MarkProps) {
-  return (
-    <span
-      class={`entry-mark${isCommitted ? '' : ' open'}${isFollowed ? ' followed' : ''}`}
-      style={termStyle(term)}
-      data-index={index}
-      title={`Entry ${index} of term ${term}: ${text}, ${isCommitted ? 'committed' : 'not committed'}`}
-    >
-      {text}
-    </span>
-  );
+  ));
 }

@@ -1,65 +1,41 @@
-/** The shown run in lanes, which react to the pointer: low below the cluster, and in full size. */
+/** The shown run in lanes that react to the pointer, with the ways of a cause and of a followed request. */
 
-import type { ComponentChildren, RefObject } from 'preact';
-import { useEffect, useMemo } from 'preact/hooks';
-import { run } from '../run-state.ts';
-import { shownFollowed } from '../time/followed-request.ts';
+import type { ComponentChildren } from 'preact';
+import { useMemo, useRef } from 'preact/hooks';
+import type { ClientRequest } from '../../run/what-happened.ts';
+import { pathTo } from '../../why/path.ts';
 import { isPassing } from '../time/moment-output.tsx';
-import { isFar, range, readableSteps, scale } from '../time/range.ts';
+import { lanesSize } from '../time/range.ts';
 import { found } from '../time/search-field.tsx';
-import { useSize } from '../use-size.ts';
-import { shownMoment, timeline, timelineVersion } from '../view-state.ts';
-import { type Drawing, Frame, type Layout } from './frame.ts';
+import { useMeasuring } from '../use-size.ts';
+import { shownMoment } from '../view-state.ts';
+import { useRestingMoment } from '../why/explained-moment.ts';
+import { shownExplainer } from '../why/explanations.ts';
+import { type Drawing, laneOf } from './frame.ts';
+import { gestures } from './gestures.ts';
 import { Lanes } from './lanes.tsx';
-import { CausePath, RequestPath } from './paths.tsx';
-import { useGestures } from './use-gestures.ts';
+import { line, wayOf } from './marks.tsx';
+import { shownDrawing } from './shown-drawing.ts';
 
-/** The frame of the lanes in this element. `pixelsPerStep` is the space that the texts of a step need. */
-export function useFrame(area: RefObject<Element | null>, pixelsPerStep: number): Frame {
-  const { width } = useSize(area).value;
-  useEffect(() => {
-    if (width > 0) readableSteps.value = Math.max(20, width / pixelsPerStep);
-  }, [width, pixelsPerStep]);
-  return useMemo(
-    () => new Frame(scale.value, range.value, Math.max(1, width)),
-    [scale.value, range.value, width],
-  );
-}
-
-interface Props {
-  readonly area: RefObject<HTMLElement | null>;
-  readonly frame: Frame;
-  readonly layout: Layout;
-  readonly children?: ComponentChildren;
-}
-
-export function Timeline({ area, frame, layout, children }: Props) {
-  const version = timelineVersion.value;
-  const drawing = useMemo<Drawing>(
-    () => ({ frame, layout, timeline: timeline.value, history: run.value, isFar: isFar.value }),
-    [frame, layout, timeline.value, isFar.value],
-  );
-  useGestures(area, drawing);
+export function Timeline({ children }: { readonly children: ComponentChildren }) {
+  const area = useRef<HTMLElement>(null);
+  useMeasuring(area, lanesSize);
+  const drawing = shownDrawing.value;
+  const { frame, layout, timeline, followed } = drawing;
   const moment = shownMoment.value;
-  const request = shownFollowed();
-  const followed = useMemo(
-    () => (request === null ? null : { index: request.index ?? -1, term: request.term ?? -1 }),
-    [request],
-  );
+  const results = frame.ticksOf(found.value).map((result) => `M${frame.of(result).toFixed(1)} 18v6`);
   return (
     <Lanes
       drawing={drawing}
-      area={area}
+      area={{ ref: area, ...gestures }}
       label="Servers over time"
       moment={moment}
-      server={isPassing() ? null : (timeline.value.moment(moment)?.actor ?? null)}
-      version={version}
-      followed={followed}
+      server={isPassing() ? null : (timeline.moment(moment)?.actor ?? null)}
       paths={
         <>
-          <CausePath drawing={drawing} />
-          {request === null ? null : <RequestPath drawing={drawing} request={request} />}
-          <path class="search-marks" d={searchMarks(frame)} />
+          {layout.log > 0 && <CausePath drawing={drawing} />}
+          {followed && <path class="request-path" d={wayOfRequest(drawing, followed)} />}
+          <path class="search-marks" d={results.join('')} />
         </>
       }
     >
@@ -68,16 +44,43 @@ export function Timeline({ area, frame, layout, children }: Props) {
   );
 }
 
-/** Marks that are closer than this would form a line. */
-const LEAST_DISTANCE = 3;
+/** From the first cause to the selected step, and the messages that the step has sent. */
+function CausePath({ drawing }: { readonly drawing: Drawing }) {
+  const { frame, layout, timeline } = drawing;
+  const moment = useRestingMoment();
+  const explainer = shownExplainer(moment ?? shownMoment.value);
+  // Reading the path takes longer than drawing it.
+  const path = useMemo(
+    () => (moment === null || explainer === null ? [] : pathTo(timeline, explainer, moment)),
+    [moment, explainer],
+  );
+  if (moment === null || moment !== shownMoment.value) return null;
+  const points = path.flatMap((each) => {
+    const lane = laneOf(layout, timeline.moment(each)?.actor ?? '');
+    return lane === null ? [] : [frame.of(each), lane];
+  });
+  const sent = timeline.flights
+    .seenBetween(moment, moment)
+    .filter(({ sentIn, endedIn, isLost }) => sentIn === moment && endedIn !== null && !isLost);
+  return (
+    <g class="cause">
+      <polyline points={points.join(' ')} />
+      <path d={sent.map((flight) => wayOf(drawing, flight, false)).join('')} />
+    </g>
+  );
+}
 
-function searchMarks(frame: Frame): string {
-  let [d, last] = ['', Number.NEGATIVE_INFINITY];
-  for (const moment of found.value) {
-    const along = frame.of(moment);
-    if (along < 0 || along > frame.width || along - last < LEAST_DISTANCE) continue;
-    last = along;
-    d += `M${along.toFixed(1)} 18v6`;
-  }
-  return d;
+/** From the client to the leader, to the other logs, and back with the answer. */
+function wayOfRequest(drawing: Drawing, request: ClientRequest): string {
+  const { frame, layout, history, timeline } = drawing;
+  const [client, lane] = [layout.client ?? layout.height, laneOf(layout, request.server) ?? 0];
+  const visits = [request.askedIn, request.answeredIn].map((moment) =>
+    moment === null ? '' : line([frame.of(moment), client], [frame.of(moment), lane]),
+  );
+  const copies = history.copiesOf(request).map(({ server, appendedIn }) => {
+    const flights = timeline.flights.seenBetween(appendedIn, appendedIn);
+    const arrived = flights.find(({ to, endedIn }) => to === server && endedIn === appendedIn);
+    return arrived === undefined ? '' : wayOf(drawing, arrived, true);
+  });
+  return [...visits, ...copies].join('');
 }

@@ -3,117 +3,93 @@
 import { useRef } from 'preact/hooks';
 import { termStyle } from '../palette.ts';
 import { run } from '../run-state.ts';
-import { laneNames, lanesIn, panBy, range, scale, showRange, wholeRun } from '../time/range.ts';
+import { laneIds, panBy, range, scale, showRange, wholeRun } from '../time/range.ts';
 import { useSize } from '../use-size.ts';
-import { goTo, shownMoment, timelineVersion } from '../view-state.ts';
+import { goTo, shownMoment } from '../view-state.ts';
 import { Frame } from './frame.ts';
 import { pixels } from './pixels.ts';
-
-type Part = 'from' | 'to' | 'both';
-
-/** An arrow key moves an end of the window by this part of the window. */
-const KEY_PART = 0.1;
 
 export function WholeRun() {
   const element = useRef<HTMLDivElement>(null);
   const { width } = useSize(element).value;
   const frame = new Frame(scale.value, wholeRun.value, Math.max(1, width));
-  const drag = useRef<{ readonly part: Part; x: number } | null>(null);
-  const start = (part: Part) => (event: PointerEvent) => {
-    event.stopPropagation();
-    (event.currentTarget as Element).setPointerCapture(event.pointerId);
-    drag.current = { part, x: event.clientX };
-  };
-  const move = ({ clientX }: PointerEvent) => {
-    if (drag.current === null) return;
-    moveRange(drag.current.part, (clientX - drag.current.x) / frame.pixelsPerStep);
-    drag.current.x = clientX;
-  };
-  const stop = () => {
-    drag.current = null;
-  };
-  const dragging = { onPointerMove: move, onPointerUp: stop, onPointerCancel: stop };
   const { from, to } = range.value;
-  const left = Math.max(0, frame.ofPosition(from));
-  const right = Math.max(0, width - frame.ofPosition(to));
+  const [left, right] = [Math.max(0, frame.ofPosition(from)), Math.max(0, width - frame.ofPosition(to))];
+  const showAround = ({ offsetX, target }: MouseEvent) => {
+    if (target !== element.current) return;
+    const position = frame.positionAt(offsetX);
+    showRange(position - (to - from) / 2, position + (to - from) / 2);
+    goTo(scale.value.closestTo(position));
+  };
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/noStaticElementInteractions: The ends of the window have keys.
-    <div
-      class="whole-run"
-      ref={element}
-      onClick={({ offsetX, target, currentTarget }) => {
-        if (target === currentTarget) showAround(frame.positionAt(offsetX));
-      }}
-    >
+    <div class="whole-run" ref={element} onClick={showAround}>
       <Leaderships frame={frame} />
       <i class="selected-line" style={pixels({ left: frame.of(shownMoment.value) })} />
-      <div class="window" style={pixels({ left, right })} onPointerDown={start('both')} {...dragging}>
-        {(['from', 'to'] as const).map((part) => (
-          <Handle key={part} part={part} onPointerDown={start(part)} {...dragging} />
-        ))}
+      <div class="window" style={pixels({ left, right })} {...dragging(frame, panBy)}>
+        {handleOf(frame, 'from')}
+        {handleOf(frame, 'to')}
       </div>
     </div>
   );
 }
 
-/** Who led when. Between them, no server did. */
-export function Leaderships({ frame }: { readonly frame: Frame }) {
-  timelineVersion.value;
-  const servers = lanesIn(laneNames.value);
-  return run.value.leaderships.map(({ leader, term, since, until }) => {
-    const left = frame.limited(since);
-    const width = frame.limited(until) - left;
-    const top = `${(100 * (servers.indexOf(leader) + 0.5)) / servers.length}%`;
-    return width <= 0 ? null : (
-      <div
-        key={`${term} ${since}`}
-        class="leadership"
-        style={{ ...pixels({ left, width }), ...termStyle(term) }}
-      >
-        <i style={{ top }} />
-        <span>{`term ${term}: ${leader} leads`}</span>
-      </div>
-    );
-  });
-}
+/** An arrow key moves an end of the window by this part of the window. */
+const KEY_PART = 0.1;
 
-interface HandleProps extends Readonly<Record<`onPointer${string}`, (event: PointerEvent) => void>> {
-  readonly part: 'from' | 'to';
-}
-
-function Handle({ part, ...dragging }: HandleProps) {
+function handleOf(frame: Frame, end: 'from' | 'to') {
+  const move = (steps: number) => {
+    const { from, to } = range.value;
+    if (end === 'from') showRange(from + steps, to);
+    else showRange(from, to + steps);
+  };
   return (
     <div
-      class={`handle ${part}`}
+      class={`handle ${end}`}
       role="slider"
       tabIndex={0}
-      aria-label={part === 'from' ? 'Start of the shown part' : 'End of the shown part'}
+      aria-label={end === 'from' ? 'Start of the shown part' : 'End of the shown part'}
       aria-valuemin={0}
       aria-valuemax={Math.round(wholeRun.value.to)}
-      aria-valuenow={Math.round(range.value[part])}
-      onKeyDown={(event) => moveByKey(event, part)}
-      {...dragging}
+      aria-valuenow={Math.round(range.value[end])}
+      onKeyDown={(event) => {
+        const direction = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 }[event.key];
+        if (direction === undefined) return;
+        event.preventDefault();
+        event.stopPropagation();
+        move(direction * KEY_PART * (range.value.to - range.value.from));
+      }}
+      {...dragging(frame, move)}
     />
   );
 }
 
-function showAround(position: number): void {
-  const half = (range.value.to - range.value.from) / 2;
-  showRange(position - half, position + half);
-  goTo(scale.value.closestTo(position));
-}
+let lastX = 0;
 
-function moveRange(part: Part, steps: number): void {
-  const { from, to } = range.value;
-  if (part === 'both') panBy(steps);
-  else if (part === 'from') showRange(from + steps, to);
-  else showRange(from, to + steps);
-}
+/** The attributes of an element that the pointer moves along the time. */
+const dragging = (frame: Frame, move: (steps: number) => void) => ({
+  onPointerDown({ target, pointerId, clientX }: PointerEvent): void {
+    (target as Element).setPointerCapture(pointerId);
+    lastX = clientX;
+  },
+  onPointerMove({ currentTarget, pointerId, clientX }: PointerEvent): void {
+    if (!(currentTarget as Element).hasPointerCapture(pointerId)) return;
+    move((clientX - lastX) / frame.pixelsPerStep);
+    lastX = clientX;
+  },
+});
 
-function moveByKey(event: KeyboardEvent, part: Part): void {
-  const direction = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 }[event.key];
-  if (direction === undefined) return;
-  event.preventDefault();
-  event.stopPropagation();
-  moveRange(part, direction * KEY_PART * (range.value.to - range.value.from));
+/** Who led when. Between them, no server did. */
+export function Leaderships({ frame }: { readonly frame: Frame }) {
+  return run.value.leaderships.map(({ leader, term, since, until }) => {
+    const left = frame.limited(since);
+    const width = frame.limited(until) - left;
+    const lane = (laneIds.value.indexOf(leader) + 0.5) / laneIds.value.length;
+    const style = { ...pixels({ left, width }), ...termStyle(term), '--lane': lane };
+    return width <= 0 ? null : (
+      <div key={`${term} ${since}`} class="leadership" style={style}>
+        <span>{`term ${term}: ${leader} leads`}</span>
+      </div>
+    );
+  });
 }

@@ -4,16 +4,7 @@ import { computed, effect, signal } from '@preact/signals';
 import { TimeScale } from '../../timeline/time-scale.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { run } from '../run-state.ts';
-import {
-  isFollowing,
-  isPlaying,
-  selectStep,
-  shownMoment,
-  source,
-  timeline,
-  timelineVersion,
-  view,
-} from '../view-state.ts';
+import { isFollowing, isPlaying, selectStep, shownMoment, source, timeline, view } from '../view-state.ts';
 
 /** In steps of the scale. */
 export interface Range {
@@ -28,7 +19,6 @@ export const isQuietTimeFolded = signal(true);
 let newest: { readonly run: Timeline; readonly scale: TimeScale } | null = null;
 
 export const scale = computed(() => {
-  timelineVersion.value;
   const shown = timeline.value;
   const { first, last } = shown;
   const history = run.value;
@@ -40,33 +30,31 @@ export const scale = computed(() => {
   return grown;
 });
 
-/** A name may contain a space: 'warehouse 2'. */
-const SEPARATOR = '\n';
 /** An XState program may start any number of actors. Those that have finished only get the rest of these. */
 const USUAL_LANES = 8;
 
 /** The servers that have a lane: all of the run, so that lanes keep their places. */
-export const laneNames = computed(() => {
-  timelineVersion.value;
+export const laneIds = computed(() => {
   const shown = timeline.value;
   const ids = shown.actorsAt(shown.last).map(({ id }) => id);
   const finished = ids
     .filter((id) => !shown.isServer(id) && shown.snapshotAt(id, shown.last)?.status !== 'active')
     .sort((one, other) => shown.lastChangeAt(one, shown.last) - shown.lastChangeAt(other, shown.last));
   const hidden = new Set(finished.slice(0, Math.max(0, ids.length - USUAL_LANES)));
-  return ids.filter((id) => !hidden.has(id)).join(SEPARATOR);
+  return ids.filter((id) => !hidden.has(id));
 });
 
 /** False for other XState programs. */
-export const hasClients = computed(() => {
-  timelineVersion.value;
-  return lanesIn(laneNames.value).some((id) => timeline.value.isServer(id));
-});
+export const hasClients = computed(() => laneIds.value.some((id) => timeline.value.isServer(id)));
 
-export const lanesIn = (names: string): readonly string[] => (names === '' ? [] : names.split(SEPARATOR));
-
-/** The number of steps that have enough space for their labels. The width of the page decides. */
-export const readableSteps = signal(80);
+/** In pixels. The page measures it. */
+export const lanesSize = signal({ width: 1120, height: 0 });
+/** The texts of an election need space. The low lanes have no texts for single steps. */
+const pixelsPerStep = { full: 14, low: 8 };
+/** The number of steps that have enough space for their labels. */
+const readableSteps = computed(() =>
+  Math.max(20, lanesSize.value.width / pixelsPerStep[view.value === 'now' ? 'low' : 'full']),
+);
 /** The number of steps that the user has chosen; null: as many as are readable. */
 const chosenSteps = signal<number | null>(null);
 const begin = signal(0);

@@ -1,9 +1,10 @@
 /** Finds events by their words. The results are marked on the timeline. */
 
+import './search-field.css';
 import { computed, signal } from '@preact/signals';
 import { Button, setting } from '../button.tsx';
 import { run } from '../run-state.ts';
-import { selectStep, shownMoment, timelineVersion } from '../view-state.ts';
+import { selectStep, shownMoment } from '../view-state.ts';
 import { textOf, timeTextOf } from './moment-output.tsx';
 import { hasClients } from './range.ts';
 
@@ -11,7 +12,6 @@ export const searchText = signal('');
 
 /** The moments of the results, in order. */
 export const found = computed<readonly number[]>(() => {
-  timelineVersion.value;
   const text = searchText.value.trim();
   return text === '' ? [] : run.value.find(text);
 });
@@ -39,14 +39,9 @@ export function SearchField() {
         onBlur={setting(isListOpen, false)}
         onKeyDown={takeKey}
       />
-      {isSearching ? (
-        <>
-          <output>{placeText(results)}</output>
-          <ResultButton direction={-1} label="Previous result" sign="M4 10l4-4 4 4" />
-          <ResultButton direction={1} label="Next result" sign="M4 6l4 4 4-4" />
-        </>
-      ) : null}
-      {isSearching && isListOpen.value ? <ResultList results={results} /> : null}
+      {isSearching && <output class="quiet">{placeText(results)}</output>}
+      {isSearching && [resultButton(-1, 'Previous result', '↑'), resultButton(1, 'Next result', '↓')]}
+      {isSearching && isListOpen.value && <ResultList results={results} />}
     </search>
   );
 }
@@ -70,7 +65,7 @@ function placeText(results: readonly number[]): string {
 }
 
 /** After the last result comes the first one. */
-export function toResult(direction: 1 | -1): void {
+function toResult(direction: 1 | -1): void {
   const results = found.value;
   const at = shownMoment.value;
   const next =
@@ -80,27 +75,16 @@ export function toResult(direction: 1 | -1): void {
   if (next !== undefined) selectStep(next);
 }
 
-interface ResultButtonProps {
-  readonly direction: 1 | -1;
-  readonly label: string;
-  readonly sign: string;
-}
-
-function ResultButton({ direction, label, sign }: ResultButtonProps) {
-  return (
-    <Button
-      class="plain"
-      aria-label={label}
-      title={label}
-      disabled={found.value.length === 0}
-      onClick={() => toResult(direction)}
-    >
-      <svg viewBox="0 0 16 16" aria-hidden="true" class="chevron">
-        <path d={sign} />
-      </svg>
-    </Button>
-  );
-}
+const resultButton = (direction: 1 | -1, label: string, sign: string) => (
+  <Button
+    class="plain"
+    aria-label={label}
+    disabled={found.value.length === 0}
+    onClick={() => toResult(direction)}
+  >
+    {sign}
+  </Button>
+);
 
 function ResultList({ results }: { readonly results: readonly number[] }) {
   if (results.length === 0)

@@ -1,21 +1,74 @@
 /** The run over time. Below the cluster it is a low strip; in the view "Time" it fills the page. */
 
 import './time.css';
-import './search-field.css';
-import './run-summary.css';
-import { FullTimeline } from './full-timeline.tsx';
+import { Button, setting } from '../button.tsx';
+import { Captions, Requests } from '../lanes/captions.tsx';
+import { shownDrawing } from '../lanes/shown-drawing.ts';
+import { Timeline } from '../lanes/timeline.tsx';
+import { Leaderships, WholeRun } from '../lanes/whole-run.tsx';
+import { ShownMoment } from './moment-output.tsx';
+import { Player } from './player.tsx';
+import { hasClients, isFar, isQuietTimeFolded, isWholeRunShown, toggleWholeRun } from './range.ts';
 import { RunSummary } from './run-summary.tsx';
-import { Strip } from './strip.tsx';
+import { SearchField } from './search-field.tsx';
+import { StateEdge } from './state-edge.tsx';
 import { ViewEdge } from './view-edge.tsx';
 
-export function TimeView({ isStrip }: { readonly isStrip: boolean }) {
-  return (
-    <>
-      <section class={isStrip ? 'time-view strip' : 'time-view'} aria-label="Timeline">
-        <ViewEdge isStrip={isStrip} />
-        {isStrip ? <Strip /> : <FullTimeline />}
-      </section>
-      {isStrip ? null : <RunSummary />}
-    </>
-  );
-}
+export const TimeView = ({ isStrip }: { readonly isStrip: boolean }) => (isStrip ? <Strip /> : <FullSize />);
+
+/** The story in words, the lanes, and the whole run. */
+const Strip = () => (
+  <section class="time-view strip" aria-label="Timeline">
+    <ViewEdge isStrip={true} />
+    <Player />
+    <ShownMoment />
+    <Timeline>
+      <Leaderships frame={shownDrawing.value.frame} />
+      <Captions />
+    </Timeline>
+    <WholeRun />
+  </section>
+);
+
+const legends = {
+  near: 'Ticks: heartbeats. Dotted: in the log, not committed yet. Dashed: refused. Grey: quiet time, folded.',
+  far: 'Bars: entries added to the log. Ticks: heartbeats arrive.',
+};
+
+/** The whole run, the lanes, and the state of each server beside its lane. */
+const FullSize = () => (
+  <>
+    <section class="time-view full" aria-label="Timeline">
+      <ViewEdge isStrip={false} />
+      <Player />
+      <div class="scale-tools row">
+        <Button
+          aria-pressed={isWholeRunShown.value}
+          title="Zoom out to the whole run, or back to the selected moment (0)"
+          onClick={toggleWholeRun}
+        >
+          Whole run
+        </Button>
+        <label class="row">
+          <input
+            type="checkbox"
+            checked={isQuietTimeFolded.value}
+            onChange={setting(isQuietTimeFolded, !isQuietTimeFolded.value)}
+          />
+          Fold quiet time
+        </label>
+      </div>
+      <WholeRun />
+      <SearchField />
+      <ShownMoment />
+      <div class="time-main">
+        <Timeline>
+          <Requests />
+          {hasClients.value && <small class="lanes-legend">{isFar.value ? legends.far : legends.near}</small>}
+        </Timeline>
+        <StateEdge />
+      </div>
+    </section>
+    <RunSummary />
+  </>
+);

@@ -97,6 +97,8 @@ it('cuts off one server after the other, and reconnects one', async () => {
   await page.click('button:text-is("Reconnect")');
 
   await eventually(() => cuts(page)).toBe(3);
+  await page.keyboard.press('i');
+  await eventually(() => cuts(page)).toBe(7);
   await page.keyboard.press('h');
   await eventually(() => cuts(page)).toBe(0);
   expect(errors).toEqual([]);
@@ -119,7 +121,7 @@ it('holds, releases, duplicates, delivers and drops a message', async () => {
   const heartbeat = messages(page, 'n1->n2');
   const act = async (name: string) => {
     await heartbeat.first().press('Enter');
-    await page.click(`.message-actions button:text-is("${name}")`);
+    await page.click(`.message-actions:popover-open button:text-is("${name}")`);
   };
   expect(await heartbeat.count()).toBe(1);
 

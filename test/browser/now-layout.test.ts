@@ -54,7 +54,7 @@ it.each([390, 1280])(
 /** The text and buttons of the view that are cut off or wider than their place. */
 const OVERFLOWING_SCRIPT = `(() => {
   const stage = document.querySelector('.stage').getBoundingClientRect();
-  return [...document.querySelectorAll('.actions button, .actions input, .now-view :is(text, .entry, .older, .words, .mark span)')]
+  return [...document.querySelectorAll('.actions button, .actions input, .now-view :is(.server, .link b, .client, .client small, .carried, .entry, .older, .words, .mark span)')]
     .filter((part) => part.textContent !== '' || part.matches('input'))
     .map((part) => [part, part.getBoundingClientRect()])
     .filter(([, { width, left, right }]) => width > 0 && (left < stage.left - 1 || right > stage.right + 1))
@@ -82,24 +82,26 @@ describe('a long log', () => {
   });
 });
 
-it.each([1280, 1440, 1920])('only its panels scroll in a window of %d pixels', async (width) => {
+it('only its panels scroll in windows of 1280, 1440 and 1920 pixels', async () => {
   const { page, errors } = await pages.open(...electedLeader);
-  await page.setViewportSize({ width, height: 900 });
   // What is said to screen readers lies below the page.
   await page.waitForSelector('body > [role=status]', { state: 'attached' });
-  const height = () => page.evaluate('document.documentElement.scrollHeight');
 
-  await eventually(height).toBe(900);
-  await page.keyboard.press('2');
-  await page.waitForSelector('.time-main');
+  for (const [key, view] of Object.entries({ 1: '.strip', 2: '.time-main' })) {
+    await page.keyboard.press(key);
+    await page.waitForSelector(view);
+    for (const width of [1280, 1440, 1920]) {
+      await page.setViewportSize({ width, height: 900 });
+      await eventually(() => page.evaluate('document.documentElement.scrollHeight')).toBe(900);
+    }
+  }
 
-  await eventually(height).toBe(900);
   expect(errors).toEqual([]);
 });
 
 /** The entries on messages that cover each other. */
 const COVERED_SCRIPT = `(() => {
-  const boxes = [...document.querySelectorAll('.carried rect')].map((rect) => rect.getBoundingClientRect());
+  const boxes = [...document.querySelectorAll('.carried')].map((rect) => rect.getBoundingClientRect());
   const isOver = (one, other) =>
     one.left < other.right && one.right > other.left && one.top < other.bottom && one.bottom > other.top;
   const covered = boxes.filter((one) => boxes.some((other) => other !== one && isOver(one, other)));
@@ -233,7 +235,7 @@ const COVERING_SCRIPT = `(() => {
   const distance = (one, other) => Math.hypot(...middleOf(one).map((at, axis) => at - middleOf(other)[axis]));
   // An arrow is 12 pixels long.
   const arrows = boxesOf('.message .head, .arrival .head');
-  const [servers, others] = [boxesOf('.server .halo'), boxesOf('[data-log], .client rect')];
+  const [servers, others] = [boxesOf('.server'), boxesOf('[data-log], .client')];
   const covering = arrows.filter(
     (arrow, place) =>
       arrows.slice(place + 1).some((other) => distance(arrow, other) < 14) ||

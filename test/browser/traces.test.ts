@@ -68,14 +68,14 @@ it('a violation selects its own server, whatever was selected in the run before'
   const { page, errors } = await openPage(pages.browser, `${pages.address}#simulation`);
   await page.click('[data-server=n1]');
   await page.keyboard.press('m');
-  await eventually(() => page.locator('.server .marked').count()).toBe(1);
+  await eventually(() => page.locator('.server.marked').count()).toBe(1);
 
   await choose(page, { 'found.ndjson': counterexampleLines() });
 
   await eventually(() => page.locator('.moment-text').textContent()).toContain('n2 violates I8');
   expect(await page.locator('[data-server][aria-pressed=true]').getAttribute('data-server')).toBe('n2');
   await eventually(() => page.locator('.chart-section h2').textContent()).toBe('Chart of n2');
-  expect(await page.locator('.server .marked').count()).toBe(0);
+  expect(await page.locator('.server.marked').count()).toBe(0);
   expect(errors).toEqual([]);
 });
 

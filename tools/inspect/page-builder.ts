@@ -11,8 +11,8 @@ const LOADED_LATER =
 
 /** The parts of page/ that load first. */
 const FIRST_PAGE_PARTS =
-  'app|button|top-bar|sources/(open|simulation)|view-state|controls/(perform|fork|marked)|playback|' +
-  'now/(?!client|legend|message)';
+  'app|button|top-bar|sources/(open|simulation)|view-state|controls/(perform|cut-off|marked)|playback|' +
+  'now/(?!client|message)';
 
 /** Two large bundles instead of many small ones, which compress badly. */
 const groups = [

@@ -6,7 +6,7 @@
 import './layout.css';
 import { CloseButton, setting } from './button.tsx';
 import { lazyComponent } from './lazy-component.tsx';
-import { ActionBar, NowView } from './now/cluster-drawing.tsx';
+import { ActionBar, NowView } from './now/now-view.tsx';
 import { routeOf } from './sources/open.ts';
 import { TopBar } from './top-bar.tsx';
 import { errorMessage, isEditShown, isOtherProgram, source, timeline, view } from './view-state.ts';

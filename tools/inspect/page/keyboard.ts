@@ -1,9 +1,10 @@
 /** The keyboard shortcuts, by subject. The help shows these tables. */
 
-import { cutOff, cutOneWay } from './controls/cut-off.ts';
+import { type Action, dueOf, linkActions, serverActions } from './controls/action-table.ts';
+import { typeCommand } from './controls/actions.tsx';
+import { cutOneWay } from './controls/cut-off.ts';
 import { markedOr, toggleMark } from './controls/marked.ts';
-import { typeCommand } from './controls/more-actions.tsx';
-import { forkHere, perform } from './controls/perform.ts';
+import { forkHere } from './controls/perform.ts';
 import { stepBack, stepOn, togglePlay } from './playback.ts';
 import { toggleWholeRun } from './time/range.ts';
 import { searchText } from './time/search-field.tsx';
@@ -48,22 +49,20 @@ export const generalKeys: Keys = {
   ],
 };
 
+const keysOf = (actions: readonly Action[]) =>
+  actions.flatMap((one) =>
+    one.key === undefined ? [] : [[one.key, one.does, () => dueOf(one).act()] as const],
+  );
+
 export const clusterKeys: Keys = {
   'The selected server': [
     ['p', 'put the value in the field of the client', putEntered],
-    ['r', 'read', () => perform(`read ${server()}`)],
-    ['e', 'time out now, and start an election', () => perform(`elect ${server()}`)],
-    ['v', 'send heartbeats now', () => perform(`heartbeat ${server()}`)],
-    ['t', 'transfer the leadership', () => perform(`transfer ${server()}`)],
-    ['x', 'kill it, or start it', () => crashOrRestart('')],
-    ['X', 'its power fails: unsynced writes are lost', () => crashOrRestart(' losing unsynced')],
-    ['z', 'pause it, or resume it', pauseOrResume],
+    ...keysOf(serverActions),
   ],
   Links: [
-    ['i', 'cut off the selected server', () => cutOff(markedOr(server()))],
+    ...keysOf(linkActions),
     ['o', 'cut only the messages that it sends', () => cutOneWay(markedOr(server()))],
     ['m', 'mark it, to cut off several servers together', () => toggleMark(server())],
-    ['h', 'restore all links', () => perform('heal')],
   ],
   Simulation: [
     ['f', 'start a new run from this moment', forkHere],
@@ -114,16 +113,6 @@ function showWholeRun(): void {
 function chooseNext(): void {
   const ids = state.rootActors.value.map(({ id }) => id);
   state.chosenActor.value = ids[(ids.indexOf(server()) + 1) % ids.length] ?? null;
-}
-
-function crashOrRestart(how: string): void {
-  const isRunning = timeline.value.isRunningAt(server(), shownMoment.value);
-  perform(isRunning ? `crash ${server()}${how}` : `restart ${server()}`);
-}
-
-function pauseOrResume(): void {
-  const isPaused = timeline.value.isPausedAt(server(), shownMoment.value);
-  perform(`${isPaused ? 'resume' : 'pause'} ${server()}`);
 }
 
 /** True: keys are for the search field, which is not there yet. */

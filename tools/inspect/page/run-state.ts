@@ -2,9 +2,7 @@
 
 import { computed } from '@preact/signals';
 import { RunHistory } from '../run/run-history.ts';
-import type { Timeline } from '../timeline/timeline.ts';
-import type { Source } from './sources/source.ts';
-import { openedTimeline, source, timeline, timelineVersion } from './view-state.ts';
+import { openedTimeline, timelineVersion } from './view-state.ts';
 
 const history = computed(() => new RunHistory(openedTimeline.value));
 
@@ -16,11 +14,3 @@ export const run = {
     return history.value;
   },
 };
-
-export interface ShownRun {
-  readonly timeline: Timeline;
-  readonly run: RunHistory;
-  readonly source: Source | null;
-}
-
-export const shownRun = (): ShownRun => ({ timeline: timeline.value, run: run.value, source: source.value });

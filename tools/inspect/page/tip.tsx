@@ -2,7 +2,6 @@
 
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { placePopover } from './controls/place-popover.ts';
 
 /** One or two sentences for each subject. */
 const subjects: Readonly<Record<string, string>> = {
@@ -48,7 +47,7 @@ addEventListener('pointerover', ({ target, pointerType }) => {
   if (sign !== null) timer = window.setTimeout(() => explain(sign), REST_MS);
 });
 // A touch of a button does what the button is for.
-addEventListener('click', ({ target }) => explain(signAt(target)?.role === 'button' ? null : signAt(target)));
+addEventListener('click', ({ target }) => explain(signAt(target)?.matches('button') ? null : signAt(target)));
 addEventListener('focusin', explainFocused);
 addEventListener('focusout', () => explain(null));
 addEventListener('keydown', ({ key }) => key === 'Escape' && explain(null));
@@ -59,11 +58,7 @@ explainFocused();
 export function Tip() {
   const sign = explained.value;
   const tip = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    if (tip.current === null || sign === null) return;
-    tip.current.togglePopover(true);
-    placePopover(tip.current, sign.getBoundingClientRect());
-  });
+  useLayoutEffect(() => void tip.current?.togglePopover(true));
   if (sign === null) return null;
   const about = sign.getAttribute('data-about')?.split(' ') ?? [];
   return (

@@ -2,108 +2,129 @@
 
 import './actions.css';
 import { Button } from '../button.tsx';
-import { lazyComponent } from '../lazy-component.tsx';
-import { clusterAt } from '../now/cluster-now.ts';
-import {
-  actorInView,
-  goTo,
-  rootActors,
-  selectedMoment,
-  shownMoment,
-  source,
-  timeline,
-  timelineVersion,
-} from '../view-state.ts';
-import { cutOff, isCutOff, reconnect } from './cut-off.ts';
-import { marked } from './marked.ts';
-import { MoreActions } from './more-actions.tsx';
-import { areActionsPossible, perform, put, putText } from './perform.ts';
+import { clientNow } from '../now/client.tsx';
+import { cluster } from '../now/cluster-now.ts';
+import { actorInView, goTo, selectedMoment, source, timeline } from '../view-state.ts';
+import { type Action, dueOf, linkActions, serverActions } from './action-table.ts';
+import { isLinkCut, othersThan, toggleLink } from './cut-off.ts';
+import { areActionsPossible, perform, putText } from './perform.ts';
+
+const MORE = 'more-actions';
+
+/** Opens the rare actions, and puts the cursor into the field for any command. */
+export function typeCommand(): void {
+  // Only its button gives the panel its place.
+  document.querySelector<HTMLElement>(`[popovertarget=${MORE}]:not(:has(+ :popover-open))`)?.click();
+  document.getElementById('command')?.focus();
+}
 
 export function Actions() {
-  timelineVersion.value;
-  const { kind } = source.value ?? {};
   const id = actorInView.value ?? '';
   // Recorded traces and other XState programs cannot be controlled.
-  if (kind === 'trace' || !timeline.value.isServer(id)) return null;
+  if (source.value?.kind === 'trace' || !timeline.value.isServer(id)) return null;
+  const hasLinks = othersThan([id]).length > 0;
+  const actions = hasLinks ? [...serverActions, ...linkActions] : serverActions;
   return (
     <fieldset class="actions row" aria-label="Actions" disabled={!areActionsPossible()}>
-      <ServerButtons id={id} />
-      <MoreActions id={id} />
-      {rootActors.value.length < 2 ? null : <span class="hint">or click a link</span>}
+      <strong>{id}</strong>
+      {actions.filter(({ isRare }) => !isRare).map(buttonOf)}
+      <Button popovertarget={MORE}>More</Button>
+      <div id={MORE} class="menu more-panel" popover="auto">
+        {actions.filter(({ isRare }) => isRare).map(buttonOf)}
+        <LinksOf id={id} />
+        <CommandForm />
+      </div>
+      {hasLinks ? <span class="hint">or click a link</span> : null}
       <PutForm chosen={id} />
       <Note />
     </fieldset>
   );
 }
 
-function ServerButtons({ id }: { readonly id: string }) {
-  const moment = shownMoment.value;
-  const isRunning = timeline.value.isRunningAt(id, moment);
-  const isPaused = timeline.value.isPausedAt(id, moment);
+/** A button with two names has space for both, so that the buttons behind it do not move. */
+function buttonOf(action: Action) {
+  const { key, does, isPossible, undo } = action;
+  const due = dueOf(action);
   return (
-    <>
-      <strong>{id}</strong>
-      <Switch
-        names={['Kill', 'Start']}
-        titles={['Stop the process at once (x)', 'Start it from its disk (x)']}
-        isSecond={!isRunning}
-        onClick={() => perform(`${isRunning ? 'crash' : 'restart'} ${id}`)}
-      />
-      <Switch
-        names={['Pause', 'Resume']}
-        titles={['The server takes no steps, and messages to it wait (z)', 'It takes steps again (z)']}
-        isSecond={isPaused}
-        disabled={!isRunning}
-        onClick={() => perform(`${isPaused ? 'resume' : 'pause'} ${id}`)}
-      />
-      <Button
-        title="The election timeout ends now, and the server stands for election (e)"
-        disabled={!isRunning || isPaused}
-        onClick={() => perform(`elect ${id}`)}
-      >
-        Time out now
-      </Button>
-      <LinkButton id={id} />
-    </>
-  );
-}
-
-interface SwitchProps {
-  readonly names: readonly [string, string];
-  readonly titles: readonly [string, string];
-  readonly isSecond: boolean;
-  readonly disabled?: boolean;
-  onClick(): void;
-}
-
-/** A button with two names. It has space for both, so that the buttons behind it do not move. */
-function Switch({ names, titles, isSecond, disabled = false, onClick }: SwitchProps) {
-  const [shown, other] = isSecond ? ([1, 0] as const) : ([0, 1] as const);
-  return (
-    <Button class="switch" title={titles[shown]} data-other={names[other]} {...{ disabled, onClick }}>
-      {names[shown]}
+    <Button
+      key={does}
+      class={undo && 'switch'}
+      data-other={(due === action ? undo : action)?.name}
+      title={key === undefined ? does : `${does} (${key})`}
+      disabled={isPossible?.() === false}
+      onClick={() => {
+        document.getElementById(MORE)?.hidePopover();
+        due.act();
+      }}
+    >
+      {due.name}
     </Button>
   );
 }
 
-function LinkButton({ id }: { readonly id: string }) {
-  if (rootActors.value.length < 2) return null;
-  if (marked.value.length > 0)
-    return (
-      <Button title="Cut the links to all other servers (i)" onClick={() => cutOff(marked.value)}>
-        {`Cut off ${marked.value.join(' ')}`}
+/** On a phone, the links in the drawing are too close to be touched. The view "Time" has none. */
+const LinksOf = ({ id }: { readonly id: string }) => (
+  <fieldset class="links-of row">
+    <legend>Cut its link to</legend>
+    {othersThan([id]).map((to) => (
+      <Button key={to} aria-pressed={isLinkCut(id, to)} onClick={() => toggleLink(id, to)}>
+        {to}
       </Button>
-    );
-  const isOff = isCutOff(id);
+    ))}
+  </fieldset>
+);
+
+function CommandForm() {
+  const example = source.value?.kind === 'live' ? 'transfer n1 n2' : 'timeout n1 electionTimeout';
   return (
-    <Switch
-      names={['Cut off', 'Reconnect']}
-      titles={['Cut all its links (i)', 'Restore all its links']}
-      isSecond={isOff}
-      onClick={() => (isOff ? reconnect(id) : cutOff([id]))}
-    />
+    <form
+      class="row"
+      onSubmit={(event) => {
+        event.preventDefault();
+        perform(event.currentTarget.command.value);
+        event.currentTarget.reset();
+      }}
+    >
+      <input id="command" aria-label="Command" placeholder={example} />
+      <button type="submit">Run</button>
+    </form>
   );
 }
+
+/** The put goes to the selected server if it leads, or else to the leader, or else to the selected server. */
+function PutForm({ chosen }: { readonly chosen: string }) {
+  const { servers, leader } = cluster.value;
+  const isLeading = servers.some(({ id, role }) => id === chosen && role === 'leader');
+  const server = isLeading ? chosen : (leader?.id ?? chosen);
+  const put = (event: Event) => {
+    event.preventDefault();
+    const text = putText.value;
+    perform(`propose ${server} ${JSON.stringify(text)}`);
+    putText.value = withHigherNumber(text);
+  };
+  return (
+    <form class="put row" onSubmit={put}>
+      <label>
+        client
+        <input
+          aria-label="Key and value"
+          value={putText.value}
+          onInput={({ currentTarget }) => {
+            putText.value = currentTarget.value;
+          }}
+        />
+      </label>
+      <button type="submit" title={`Send it to ${server} (p)`}>
+        Put
+      </button>
+      <small class="client-answer">{clientNow.value?.text}</small>
+    </form>
+  );
+}
+
+/** 'x=1' becomes 'x=2', and 'x=blue' becomes 'x=blue2', so that repeated puts differ. */
+const withHigherNumber = (text: string) =>
+  text.replace(/\d*$/, (number) => (number === '' ? '2' : String(Number(number) + 1)));
 
 /** Says how actions are possible, or what an action does in the past. */
 function Note() {
@@ -119,53 +140,8 @@ function Note() {
   if (selectedMoment.value >= last || kind === 'tour') return null;
   return (
     <p class="note row past">
-      {kind === 'live'
-        ? 'This is the past. An action acts on the present.'
-        : 'This is the past. An action starts a new run from here.'}
+      This is the past. An action {kind === 'live' ? 'acts on the present' : 'starts a new run from here'}.
       <Button onClick={() => goTo(last)}>Back to the newest moment</Button>
     </p>
   );
-}
-
-/** Loaded after the cluster is shown. */
-const ClientAnswer = lazyComponent(async () => (await import('../now/client-box.tsx')).ClientAnswer);
-
-/** The put of the client. */
-function PutForm({ chosen }: { readonly chosen: string }) {
-  const server = serverForPut(chosen);
-  return (
-    <form
-      class="put row"
-      onSubmit={(event) => {
-        event.preventDefault();
-        put(server);
-      }}
-    >
-      <label>
-        client
-        <input
-          aria-label="Key and value"
-          value={putText.value}
-          size={7}
-          onInput={({ currentTarget }) => {
-            putText.value = currentTarget.value;
-          }}
-        />
-      </label>
-      <button type="submit" title={`Send it to ${server} (p)`}>
-        Put
-      </button>
-      <span class="client-answer">
-        <ClientAnswer />
-      </span>
-    </form>
-  );
-}
-
-/** The selected server if it leads, or else the leader of the highest term, or else the selected server. */
-function serverForPut(chosen: string): string {
-  const ids = rootActors.value.map(({ id }) => id);
-  const { servers, leader } = clusterAt(timeline.value, shownMoment.value, ids);
-  const isLeading = servers.some(({ id, role }) => id === chosen && role === 'leader');
-  return isLeading ? chosen : (leader?.id ?? chosen);
 }

@@ -4,73 +4,54 @@ import { errorMessage, rootActors, shownMoment, timeline } from '../view-state.t
 import { marked } from './marked.ts';
 import { perform } from './perform.ts';
 
+/** A direction of a link. */
+type Direction = readonly [from: string, to: string];
+
+export const othersThan = (ids: readonly string[]) =>
+  rootActors.value.map(({ id }) => id).filter((id) => !ids.includes(id));
+
+const directions = () =>
+  rootActors.value.flatMap(({ id }) => othersThan([id]).map((to): Direction => [id, to]));
+
+export const isCut = ([from, to]: Direction) => timeline.value.isCutAt(shownMoment.value, from, to);
+/** True if any of its directions is cut. */
+export const isLinkCut = (one: string, other: string) => isCut([one, other]) || isCut([other, one]);
+const cutCommand = ([from, to]: Direction) => `cut ${from}->${to}`;
+
 /** Cuts all links between these servers and the others. Links that are cut already stay so. */
-export function cutOff(ids: readonly string[]): void {
+export function cutOff(ids: readonly string[], isOneWay = false): void {
   const others = othersThan(ids);
-  if (others.length === 0) return;
-  if (cutLinks().length === 0) return perform(`partition ${ids.join(' ')} | ${others.join(' ')}`);
-  cutEach(ids.flatMap((id) => others.flatMap((other) => [[id, other] as const, [other, id] as const])));
+  marked.value = [];
+  // Just after a cluster was opened, the others may not be known yet.
+  if (others.length === 0)
+    errorMessage.value = `Cannot cut off ${ids.join(' and ')}: there is no other server.`;
+  else if (isOneWay) cutLinks(([from, to]) => ids.includes(from) && !ids.includes(to));
+  else if (directions().some(isCut)) cutLinks(([from, to]) => ids.includes(from) !== ids.includes(to));
+  else perform(`partition ${ids.join(' ')} | ${others.join(' ')}`);
 }
 
 /** Cuts the links from these servers to the others, but not back. */
-export function cutOneWay(ids: readonly string[]): void {
-  const others = othersThan(ids);
-  cutEach(ids.flatMap((from) => others.map((to) => [from, to] as const)));
-}
+export const cutOneWay = (ids: readonly string[]) => cutOff(ids, true);
 
-/** Cuts a link in both directions. */
-export function cutLink(one: string, other: string): void {
-  cutEach([
-    [one, other],
-    [other, one],
-  ]);
-}
-
-export function restoreLink(one: string, other: string): void {
-  restoreWhere(([from, to]) => (from === one && to === other) || (from === other && to === one));
-}
-
-/** Restores all links of a server. */
-export function reconnect(id: string): void {
-  restoreWhere((link) => link.includes(id));
+/** Cuts a link in both directions, or restores it if any of them is cut. */
+export function toggleLink(one: string, other: string): void {
+  const change = isLinkCut(one, other) ? restoreLinks : cutLinks;
+  change((link) => link.includes(one) && link.includes(other));
 }
 
 /** True if no message passes between this server and any other. */
 export function isCutOff(id: string): boolean {
-  const others = servers().filter((other) => other !== id);
-  const isCut = (from: string, to: string) => timeline.value.isCutAt(shownMoment.value, from, to);
-  return others.length > 0 && others.every((other) => isCut(id, other) && isCut(other, id));
+  const own = directions().filter((link) => link.includes(id));
+  return own.length > 0 && own.every(isCut);
 }
 
-/** A direction of a link. */
-type Direction = readonly [from: string, to: string];
-
-/** All directions that are cut at the shown moment. */
-function cutLinks(): readonly Direction[] {
-  const ids = servers();
-  return ids
-    .flatMap((from) => ids.map((to) => [from, to] as const))
-    .filter(([from, to]) => from !== to && timeline.value.isCutAt(shownMoment.value, from, to));
-}
-
-function cutEach(links: readonly Direction[]): void {
-  const fresh = links.filter(([from, to]) => !timeline.value.isCutAt(shownMoment.value, from, to));
-  if (fresh.length > 0) perform(...fresh.map(([from, to]) => `cut ${from}->${to}`));
+function cutLinks(isMeant: (link: Direction) => boolean): void {
+  const fresh = directions().filter((link) => isMeant(link) && !isCut(link));
+  if (fresh.length > 0) perform(...fresh.map(cutCommand));
 }
 
 /** A partition has no command for a single link, so all links are restored, and the others are cut again. */
-function restoreWhere(isRestored: (link: Direction) => boolean): void {
-  const rest = cutLinks().filter((link) => !isRestored(link));
-  perform('heal', ...rest.map(([from, to]) => `cut ${from}->${to}`));
-}
-
-const servers = () => rootActors.value.map(({ id }) => id);
-
-/** May be empty just after a cluster was opened, before all servers are known. */
-function othersThan(ids: readonly string[]): readonly string[] {
-  const others = servers().filter((id) => !ids.includes(id));
-  marked.value = [];
-  if (others.length === 0)
-    errorMessage.value = `Cannot cut off ${ids.join(' and ')}: there is no other server.`;
-  return others;
+export function restoreLinks(isMeant: (link: Direction) => boolean): void {
+  const rest = directions().filter((link) => !isMeant(link) && isCut(link));
+  perform('heal', ...rest.map(cutCommand));
 }

@@ -73,7 +73,7 @@ export function forkHere(): void {
 }
 
 /** Each is sent after the answer to the last one. The page shows the newest moment, on which they act. */
-export async function sendCommands(commands: readonly string[]): Promise<void> {
+async function sendCommands(commands: readonly string[]): Promise<void> {
   errorMessage.value = null;
   goTo(timeline.value.last);
   for (const command of commands) {
@@ -90,15 +90,5 @@ async function refusalOf(command: string): Promise<string | null> {
   );
 }
 
+/** The text in the field of the client. */
 export const putText = signal('x=1');
-
-/** Sends the put to this server. Afterwards the value is higher, so that repeated puts differ. */
-export function put(server: string): void {
-  const text = putText.value;
-  perform(`propose ${server} ${JSON.stringify(text)}`);
-  putText.value = withHigherNumber(text);
-}
-
-/** 'x=1' becomes 'x=2', and 'x=blue' becomes 'x=blue2'. */
-const withHigherNumber = (text: string) =>
-  text.replace(/\d*$/, (number) => (number === '' ? '2' : String(Number(number) + 1)));

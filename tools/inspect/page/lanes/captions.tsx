@@ -2,7 +2,7 @@
 
 import { computed } from '@preact/signals';
 import { Button } from '../button.tsx';
-import { moveWithin, rovingProps, tabStopOf } from '../now/roving.ts';
+import { roving, useTabStop } from '../now/roving.ts';
 import { followed, nextAttempt, toggleFollowed } from '../time/followed-request.ts';
 import { timeTextOf } from '../time/moment-output.tsx';
 import { selectStep, shownMoment } from '../view-state.ts';
@@ -52,14 +52,12 @@ const REQUEST_SPACE = 56;
 const isValue = /^[^\s=]+=/;
 
 export function Requests() {
+  useTabStop('requests');
   const { frame, history, isFar } = shownDrawing.value;
   const requests = (isFar ? [] : frame.visible(history.requests, ({ askedIn }) => askedIn))
     .filter((request) => frame.isVisible(request.askedIn) && nextAttempt(request) === null)
     .map((request) => ({ request, along: frame.of(request.askedIn), rank: 0 }));
-  const placed = withSpace(requests, REQUEST_SPACE, frame.width);
-  const keys = placed.map(({ request }) => String(request.askedIn));
-  const tabStop = tabStopOf('requests', keys);
-  return placed.map(({ request, along, width }) => {
+  return withSpace(requests, REQUEST_SPACE, frame.width).map(({ request, along, width }) => {
     const { askedIn, outcome } = request;
     const text = isValue.test(request.text) ? `put ${request.text}` : request.text;
     return (
@@ -74,8 +72,7 @@ export function Requests() {
           toggleFollowed(request);
           if (followed.value !== null) selectStep(askedIn);
         }}
-        onKeyDown={moveWithin}
-        {...rovingProps('requests', String(askedIn), tabStop)}
+        {...roving('requests')}
       >
         {outcome === null || outcome === 'done' ? text : `${text} ${outcome}`}
       </Button>

@@ -1,219 +1,154 @@
 /** The logs beside the servers, in one grid: equal indexes are below each other. */
 
 import './logs.css';
+import { computed } from '@preact/signals';
 import { entryText } from '../../run/entry-text.ts';
 import { entryAt, type TracedEntry } from '../../timeline/traced-log.ts';
 import { pixels } from '../lanes/pixels.ts';
 import { termStyle } from '../palette.ts';
+import { actorInView } from '../view-state.ts';
 import { ask } from '../why/asked-question.ts';
-import {
-  type ClusterNow,
-  hasEntry,
-  isOnlyOn,
-  noteOnEntries,
-  roleWords,
-  type ServerNow,
-  voteWords,
-} from './cluster-now.ts';
-import { moveWithin, signProps, tabStopOf } from './roving.ts';
-import type { NodesProps } from './server-node.tsx';
-import { type StageLayout, shortened, widthInCharacters } from './stage-layout.ts';
-
-export function Logs({ cluster, layout, chosen }: NodesProps) {
-  const { servers, lastIndex } = cluster;
-  const { logLeft, width, height, pitch, entryHeight, zoom } = layout;
-  const first = firstShown(cluster, layout);
-  // One more than the last entry, for the next one that the leader will send.
-  const indexes = Array.from({ length: lastIndex + 2 - first }, (_, place) => first + place);
-  const [top = 0] = [...layout.servers.values()].map(({ y }) => y - pitch / 2);
-  const keys = servers.flatMap(({ id, view }) =>
-    indexes.filter((index) => index <= (view?.lastLogIndex ?? 0)).map((index) => `${id} ${index}`),
-  );
-  const tabStop = tabStopOf('entries', keys);
-  return (
-    <div
-      class={`logs${layout.isSlim ? ' is-slim' : ''}${layout.isDense ? ' is-dense' : ''}`}
-      style={{
-        ...pixels({ left: logLeft, width: width - logLeft, height, '--entry': entryHeight }),
-        zoom,
-        gridTemplate: `${top}px / repeat(${indexes.length + 1}, max-content) 1fr`,
-        gridAutoRows: `${pitch}px`,
-      }}
-    >
-      <Header cluster={cluster} indexes={indexes} />
-      {servers.map((server) => (
-        <Log
-          key={server.id}
-          server={server}
-          cluster={cluster}
-          indexes={indexes}
-          isChosen={server.id === chosen}
-          tabStop={tabStop}
-        />
-      ))}
-    </div>
-  );
-}
-
-/** For 'snapshot to 120'. */
-const OLDER_WIDTH = 104;
-const SLIM_OLDER_WIDTH = 56;
+import { cluster, roleWords, type ServerNow, voteWords } from './cluster-now.ts';
+import { isKept, isOnlyOn, noteOnEntries } from './entry-fate.ts';
+import { roving, useTabStop } from './roving.ts';
+import { placeOf, shortened, stage, textWidth } from './stage.ts';
 
 /** The oldest index that fits. It changes in steps, so that a growing log does not move with every entry. */
-function firstShown({ servers, lastIndex }: ClusterNow, { width, logLeft, isSlim }: StageLayout): number {
-  const [perCharacter, padding, older] = isSlim ? [7.2, 17, SLIM_OLDER_WIDTH] : [7.4, 29, OLDER_WIDTH];
-  let space = width - logLeft - (isSlim ? 20 : 44);
+const firstShown = computed(() => {
+  const { servers, lastIndex } = cluster.value;
+  const { width, logLeft, isSlim } = stage.value;
+  // `older` is the space for 'snapshot to 120'.
+  const [margin, padding, older] = isSlim ? [20, 17, 56] : [44, 30, 104];
+  let space = width - logLeft - margin;
   let first = lastIndex + 1;
   for (; first > 1; first -= 1) {
     const entries = servers.flatMap((server) => entryAt(server.last, first - 1) ?? []);
-    const lengths = entries.map((entry) => widthInCharacters(shortened(entryText(entry))));
-    space -= Math.max(26, ...lengths.map((length) => length * perCharacter + padding));
+    space -= Math.max(26, ...entries.map((entry) => textWidth(shortened(entryText(entry))) + padding));
     if (space < (first === 2 ? 0 : older)) break;
   }
   const step = Math.max(1, Math.round((lastIndex - first) / 4));
   return first === 1 ? 1 : Math.min(lastIndex, Math.ceil((first - 1) / step) * step + 1);
-}
+});
 
 /** The first column has all older entries. */
-const columnOf = (index: number, [first = 1]: readonly number[]) => Math.max(1, index - first + 2);
+const columnOf = (index: number) => Math.max(1, index - firstShown.value + 2);
+const inColumn = (index: number) => ({ gridColumn: columnOf(index) });
 
-interface HeaderProps {
-  readonly cluster: ClusterNow;
-  readonly indexes: readonly number[];
-}
+/** In lower rows, the marks below the logs have no words. */
+const DENSE_PITCH = 82;
 
-function Header({ cluster: { commitIndex, lastIndex }, indexes }: HeaderProps) {
-  if (lastIndex === 0) return <div />;
+export function Logs() {
+  useTabStop('entries');
+  const { servers, lastIndex, commitIndex } = cluster.value;
+  const first = firstShown.value;
+  // A phone has no space to the right of the line.
+  const notYet = stage.value.isSlim ? '' : 'not yet';
+  const indexes = Array.from({ length: lastIndex + 1 - first }, (_, place) => first + place);
   return (
-    <div class="log-header">
-      {indexes.slice(0, -1).map((index) => (
-        <span key={index} style={{ gridColumn: columnOf(index, indexes) }}>
-          {index.toLocaleString('en')}
-        </span>
-      ))}
-      <div class="commit-line" style={{ gridColumn: columnOf(commitIndex, indexes) }}>
-        <span>{commitIndex === 0 ? '' : 'committed'}</span>
-        <span>{commitIndex === 0 ? 'not yet committed' : 'not yet'}</span>
+    // One more column than entries, for the next one that the leader will send.
+    <div
+      class={stage.value.pitch < DENSE_PITCH ? 'logs is-dense' : 'logs'}
+      style={{ '--columns': columnOf(lastIndex + 1) }}
+    >
+      <div class="log-header">
+        {indexes.map((index) => (
+          <span key={index} style={inColumn(index)}>
+            {index.toLocaleString('en')}
+          </span>
+        ))}
+        <div class="commit-line" style={inColumn(commitIndex)} hidden={lastIndex === 0}>
+          <span>{commitIndex === 0 ? '' : 'committed'}</span>
+          <span>{commitIndex === 0 ? 'not yet committed' : notYet}</span>
+        </div>
       </div>
+      {servers.map((server) => logOf(server, indexes))}
     </div>
   );
 }
 
-interface LogProps extends HeaderProps {
-  readonly server: ServerNow;
-  readonly isChosen: boolean;
-  /** The entry or mark that the tab key reaches. */
-  readonly tabStop: string | undefined;
-}
-
-function Log({ server, cluster, indexes, isChosen, tabStop }: LogProps) {
-  const { id, role, view, term, isKnown } = server;
-  const last = view?.lastLogIndex ?? 0;
-  const { matchIndex = 0, nextIndex = 0 } = cluster.leader?.view?.followers?.[id] ?? {};
-  const isSame = columnOf(nextIndex, indexes) === columnOf(matchIndex, indexes);
-  const marks = [
-    { name: 'match', index: matchIndex },
-    { name: 'next', index: isSame && matchIndex > 0 ? 0 : nextIndex },
-  ];
+function logOf(server: ServerNow, indexes: readonly number[]) {
+  const { id, role, view, term, isKnown, snapshotIndex, lastIndex } = server;
+  const { commitIndex, leader } = cluster.value;
+  const { matchIndex = 0, nextIndex = 0 } = leader?.view?.followers?.[id] ?? {};
+  const note = noteOnEntries(server);
+  // The line would cross the note.
+  const hasLine = cluster.value.lastIndex > 0 && (note === '' || commitIndex <= lastIndex);
+  const isNextHidden = matchIndex > 0 && columnOf(nextIndex) === columnOf(matchIndex);
   return (
-    <div class={isChosen ? 'log is-chosen' : 'log'} data-log={id}>
+    <div
+      key={id}
+      class={id === actorInView.value ? 'log is-chosen' : 'log'}
+      data-log={id}
+      style={isKnown ? pixels({ '--server-x': placeOf(id).x }) : {}}
+    >
       <p class={role === 'down' || !isKnown ? 'words is-down' : 'words'}>
         <b>{id}</b>
-        <span class="role">{roleWords(server, cluster)}</span>
+        <span class="role">{roleWords(server)}</span>
         {view === null ? null : <span>{`term ${term}`}</span>}
         {view === null ? null : <span>{voteWords(server)}</span>}
       </p>
-      <OlderEntries server={server} indexes={indexes} />
-      {indexes.map((index) =>
-        index <= (view?.logStart.index ?? 0) || index > last ? null : (
-          <Entry
-            key={index}
-            server={server}
-            cluster={cluster}
-            index={index}
-            column={columnOf(index, indexes)}
-            tabStop={tabStop}
-          />
-        ),
-      )}
-      {cluster.lastIndex === 0 ? null : (
-        <i class="commit-line" style={{ gridColumn: columnOf(cluster.commitIndex, indexes) }} />
-      )}
-      <small style={{ gridColumn: `${columnOf(last + 1, indexes)} / -1` }}>
-        {noteOnEntries(server, cluster)}
-      </small>
-      {marks.map(({ name, index }) =>
-        index < 1 ? null : (
-          <span
-            key={name}
-            class={`mark ${name}`}
-            style={{ gridColumn: columnOf(index, indexes) }}
-            {...signProps(`${id} ${name}`, tabStop, `${id}, ${name}`, name)}
-          >
-            <span>{name}</span>
-          </span>
-        ),
-      )}
+      {olderEntriesOf(server)}
+      {indexes
+        .filter((index) => snapshotIndex < index && index <= lastIndex)
+        .map((at) => entryOf(server, at))}
+      {hasLine && <i class="commit-line" style={inColumn(commitIndex)} />}
+      <small style={{ gridColumn: `${columnOf(lastIndex + 1)} / -1` }}>{note}</small>
+      {markOf(id, 'match', matchIndex)}
+      {isNextHidden ? null : markOf(id, 'next', nextIndex)}
     </div>
   );
 }
 
+/** The attributes of a sign that explains itself: see `showTips`. */
+const sign = (label: string, about: string) =>
+  ({ role: 'img', 'aria-label': label, 'data-about': about, ...roving('entries') }) as const;
+
+/** What the leader knows about the log of a server. */
+const markOf = (id: string, name: 'match' | 'next', index: number) =>
+  index < 1 ? null : (
+    <span class={`mark ${name}`} style={inColumn(index)} {...sign(`${id}, ${name}`, name)}>
+      <span>{name}</span>
+    </span>
+  );
+
 /** The entries before the first index, and those that only a snapshot contains. */
-function OlderEntries({ server: { view }, indexes }: Pick<LogProps, 'server' | 'indexes'>) {
-  const snapshot = view?.logStart.index ?? 0;
-  const count = Math.min((indexes[0] ?? 1) - 1, view?.lastLogIndex ?? 0) - snapshot;
-  if (snapshot === 0 && count <= 0) return null;
+function olderEntriesOf({ snapshotIndex, lastIndex }: ServerNow) {
+  const count = Math.min(firstShown.value - 1, lastIndex) - snapshotIndex;
+  if (snapshotIndex === 0 && count <= 0) return null;
   return (
-    <span class="older" style={{ gridColumn: `1 / ${columnOf(snapshot, indexes) + 1}` }}>
-      {snapshot > 0 ? <span>{`snapshot to ${snapshot.toLocaleString('en')}`}</span> : null}
+    <span class="older" style={{ gridColumn: `1 / ${columnOf(snapshotIndex) + 1}` }}>
+      {snapshotIndex > 0 ? <span>{`snapshot to ${snapshotIndex.toLocaleString('en')}`}</span> : null}
       {count > 0 ? <span>{`${count.toLocaleString('en')} more`}</span> : null}
     </span>
   );
 }
 
-interface EntryProps extends Pick<LogProps, 'server' | 'cluster' | 'tabStop'> {
-  readonly index: number;
-  readonly column: number;
-}
-
 /** Filled if it is committed, dashed if only a stopped server has it. */
-function Entry({ server, cluster, index, column, tabStop }: EntryProps) {
-  const { id, role } = server;
+function entryOf(server: ServerNow, index: number) {
   const entry = entryAt(server.last, index);
-  const term = entry?.term ?? 0;
-  const isCommitted = index <= cluster.commitIndex && (entry === null || isKept(entry, server, cluster));
-  const isAlone = entry !== null && role === 'down' && !isCommitted && isOnlyOn(server, index, term, cluster);
-  const text = entry === null ? '?' : entryText(entry);
+  const { term = 0, kind = 'unknown' } = entry ?? {};
+  const isCommitted = index <= cluster.value.commitIndex && (entry === null || isKept(server, entry));
+  const isAlone = entry !== null && server.role === 'down' && isOnlyOn(server, entry);
   const state = isCommitted ? 'committed' : isAlone ? 'open alone' : 'open';
-  const words = `${id}, entry ${index}: ${text}, term ${term}, ${isCommitted ? '' : 'not '}committed`;
-  const askAbout = isCommitted ? undefined : () => void askWhyOpen(entry);
+  const text = entry === null ? '?' : entryText(entry);
+  const words = `${server.id}, entry ${index}: ${text}, term ${term}, ${isCommitted ? '' : 'not '}committed`;
+  const askAbout = () => (isCommitted || entry === null ? null : askWhyOpen(entry));
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the explanation has the same question as a button.
     <span
+      key={index}
+      class={`entry ${state} ${kind}`}
+      style={{ ...inColumn(index), ...termStyle(term) }}
       onClick={askAbout}
-      class={`entry ${state} ${entry?.kind ?? 'unknown'}`}
-      {...signProps(`${id} ${index}`, tabStop, words, `${entry?.kind} ${state}`)}
-      onKeyDown={(event) => {
-        if (event.key === 'Enter') askAbout?.();
-        moveWithin(event);
-      }}
-      style={{ gridColumn: column, ...termStyle(term) }}
+      onKeyPress={({ key }) => key === 'Enter' && askAbout()}
+      {...sign(words, `${kind} ${state}`)}
     >
       {shortened(text)}
     </span>
   );
 }
 
-async function askWhyOpen(entry: TracedEntry | null): Promise<void> {
-  if (entry === null) return;
+async function askWhyOpen(entry: TracedEntry): Promise<void> {
   const { askedEntry } = await import('../../why/questions/open-questions.ts');
   ask({ kind: 'entry', ...askedEntry(entry) });
-}
-
-/** False if the committed entry of this index is another one, or may be: the others have it in a snapshot. */
-function isKept({ index, term }: TracedEntry, own: ServerNow, { servers }: ClusterNow): boolean {
-  if ((own.view?.commitIndex ?? 0) >= index) return true;
-  const others = servers.filter(({ view }) => (view?.commitIndex ?? 0) >= index);
-  const known = others.find(({ view }) => (view?.logStart.index ?? 0) < index);
-  return known !== undefined && hasEntry(known, index, term);
 }

@@ -1,163 +1,77 @@
-/** Where a message is on its link, and which messages have space for the entries that they carry. */
+/** Finds places on the links at which messages, and the entries that they carry, cover nothing. */
 
-import { boxBehind, carriedText, extentOf } from './message-sign.tsx';
-import type { MessageNow } from './messages-now.ts';
-import {
-  angleOn,
-  beside,
-  type Curve,
-  curveBetween,
-  lengthOf,
-  type Position,
-  partUntil,
-  type StageLayout,
-} from './stage-layout.ts';
+import { cluster } from './cluster-now.ts';
+import { type Curve, type Position, placeOf, pointOn, stage, textWidth } from './stage.ts';
 
-export interface MessagePlace {
-  readonly x: number;
-  readonly y: number;
-  /** Of the link, in degrees. */
-  readonly angle: number;
-  /** True: the link is too short for the entries behind the arrow. */
-  readonly isTight: boolean;
+/** The space that something takes: a circle, stretched to both sides by `reach`. */
+interface Spot extends Position {
+  readonly radius: number;
+  readonly reach: number;
 }
 
-/** By the key of the message. It is not there if one of the servers is not shown. */
-export type MessagePlaces = ReadonlyMap<string, MessagePlace>;
+export type Arrow = Spot & { readonly angle: number };
 
-/** Between the middles of two messages. Those in one column are smaller. */
-const distances = { slim: 22, wide: 24 };
+const areApart = (one: Spot, other: Spot) =>
+  Math.hypot(Math.max(0, Math.abs(one.x - other.x) - one.reach - other.reach), one.y - other.y) >=
+  one.radius + other.radius;
 
-export function placesOf(messages: readonly MessageNow[], layout: StageLayout): MessagePlaces {
-  const places = new Map<string, MessagePlace>();
-  for (const message of messages) {
-    const place = message.isLive ? null : placeOf(message, layout);
-    if (place !== null) places.set(message.key, place);
-  }
-  const { isSlim, height, servers, radius } = layout;
-  // In one column, they are left of the servers and of an arriving message, and below the client.
-  const allowed = ({ x, y }: Position) =>
-    isSlim
-      ? { x: limited(x, 11, 50), y: limited(y, 44, height - 12) }
-      : outside({ x, y }, servers.values(), radius + 18);
-  const free = keepApart([...places.values()], isSlim ? distances.slim : distances.wide, allowed);
-  return new Map([...places].map(([key, place], number) => [key, { ...place, ...free[number] }]));
-}
-
-const limited = (value: number, least: number, most: number) => Math.max(least, Math.min(value, most));
-
-function placeOf(message: MessageNow, layout: StageLayout): MessagePlace | null {
-  const [start, end] = [layout.servers.get(message.from), layout.servers.get(message.to)];
-  if (start === undefined || end === undefined) return null;
-  const curve = curveBetween(start, end, layout.isSlim);
-  if (layout.isSlim) return slimPlace(curve, message.part);
-  const text = carriedText(message);
-  const length = lengthOf(curve);
-  // What stands behind the arrow must not be below the sender, nor below a message that has just arrived.
-  const behind = layout.radius + 34 + extentOf(text, angleOn(curve, 0));
-  const first = Math.min(0.6, behind / length);
-  // Next to the receiver is the place of a message that has just arrived.
-  const last = 1 - Math.min(0.4, (layout.radius + 36) / length);
-  const along = first + message.part * (last - first);
-  return { ...beside(curve, along), angle: angleOn(curve, along), isTight: behind > 0.6 * length };
-}
-
-/** In one column, only the middle part of a link has space for messages. */
-function slimPlace(curve: Curve, part: number): MessagePlace {
-  const first = partUntil(curve, 48);
-  const along = first + part * (1 - 2 * first);
-  return { ...beside(curve, along), angle: angleOn(curve, along), isTight: true };
-}
-
-type Box = ReturnType<typeof boxBehind>;
-/** The size of the arrow of a message. */
-const ARROW = { width: 14, height: 14 };
-
-/**
- * The keys of the messages whose entries can be read. Just after a leader has sent the same entry to all,
- * the messages are close together, and the first ones show it for the others.
- */
-export function readableMessages(
-  messages: readonly MessageNow[],
-  places: MessagePlaces,
-  { servers, radius }: StageLayout,
-): ReadonlySet<string> {
-  const boxes: Box[] = [];
-  const arrows = [...places.values()];
-  const readable = messages.filter((message) => {
-    const [place, text] = [places.get(message.key), carriedText(message)];
-    if (place === undefined || text === '' || place.isTight) return false;
-    const box = boxBehind(text, place.angle);
-    const [x, y] = [place.x + box.x, place.y + box.y];
-    const isApart = (one: Box) =>
-      Math.abs(one.x - x) >= (one.width + box.width) / 2 ||
-      Math.abs(one.y - y) >= (one.height + box.height) / 2;
-    const isBeside = (server: Position) => {
-      const across = Math.max(0, Math.abs(server.x - x) - box.width / 2);
-      const along = Math.max(0, Math.abs(server.y - y) - box.height / 2);
-      return Math.hypot(across, along) >= radius + 11;
-    };
-    const isFree =
-      boxes.every(isApart) &&
-      arrows.every((one) => one === place || isApart({ ...one, ...ARROW })) &&
-      [...servers.values()].every(isBeside);
-    if (isFree) boxes.push({ ...box, x, y });
-    return isFree;
-  });
-  return new Set(readable.map(({ key }) => key));
-}
-
-/** More points than there is space for stay too close. */
-const MAX_ROUNDS = 80;
-
-/** `allowed` gives the closest place where a point may be. */
-function keepApart(
-  places: readonly Position[],
-  distance: number,
-  allowed: (place: Position) => Position,
-): readonly Position[] {
-  const points = places.map(allowed);
-  for (let round = 0, isMoving = true; isMoving && round < MAX_ROUNDS; round += 1) {
-    isMoving = false;
-    for (const [place, one] of points.entries())
-      for (let next = place + 1; next < points.length; next += 1) {
-        const other = points[next] as Position;
-        const push = pushBetween(points[place] ?? one, other, distance);
-        if (push === null) continue;
-        isMoving = true;
-        points[place] = allowed(moved(points[place] ?? one, push, -0.5));
-        points[next] = allowed(moved(other, push, 0.5));
-      }
-  }
-  return points;
-}
-
-/** What is missing to the distance, from one to the other; null: they are far enough. */
-function pushBetween(one: Position, other: Position, distance: number): Position | null {
-  const [x, y] = [other.x - one.x, other.y - one.y];
-  const length = Math.hypot(x, y);
-  if (length >= distance - TOLERANCE) return null;
-  // Points at the same place leave it in a direction that is not along an edge of the drawing.
-  if (length < TOLERANCE) return { x: distance * 0.5, y: distance * 0.9 };
-  const part = (distance - length) / length;
-  return { x: x * part, y: y * part };
-}
-
-const TOLERANCE = 0.25;
-
-const moved = ({ x, y }: Position, push: Position, part: number) => ({
-  x: x + push.x * part,
-  y: y + push.y * part,
+/** The steps that a message tries if its place is taken: a spiral, with the shortest ones first. */
+const detours = Array.from({ length: 900 }, (_, turn) => {
+  const [distance, goldenAngle] = [2.6 * Math.sqrt(turn), 2.4];
+  return { x: distance * Math.cos(turn * goldenAngle), y: distance * Math.sin(turn * goldenAngle) };
 });
 
-/** The closest place outside of these circles. */
-function outside(place: Position, middles: Iterable<Position>, radius: number): Position {
-  let { x, y } = place;
-  for (const middle of middles) {
-    const length = Math.hypot(x - middle.x, y - middle.y);
-    if (length >= radius || length === 0) continue;
-    x = middle.x + ((x - middle.x) * radius) / length;
-    y = middle.y + ((y - middle.y) * radius) / length;
+/** Half the size of an arrow, and half the height of the box with its entries. */
+const RADIUS = 11;
+/** Messages keep this far to the right of their link, so that those in both directions can pass. */
+const SIDE = 6;
+
+/** The middle of the box with the entries, seen from the arrow. It lies on the link, behind the arrow. */
+export const boxBehind = (text: string, angle: number) => ({
+  x: -Math.cos(angle) * (textWidth(text) / 2 + 2 * RADIUS),
+  y: -Math.sin(angle) * (2 * RADIUS + 2),
+});
+
+/** The places of one moment. The first to ask gets the best one. */
+export class MessagePlaces {
+  readonly #taken: Spot[] = [
+    ...cluster.value.servers.map(({ id }) => ({ ...placeOf(id), radius: stage.value.radius + 11, reach: 0 })),
+    { ...stage.value.client, radius: 18, reach: 16 },
+  ];
+
+  /** `part` runs from 0 to 1, and beyond 1 for a message that has arrived. `text` needs space behind it. */
+  takeArrow(curve: Curve, part: number, text = ''): Arrow {
+    const { radius, logLeft, isSlim } = stage.value;
+    const [from, control] = curve;
+    const partAfter = (distance: number) => distance / 2 / Math.hypot(control.x - from.x, control.y - from.y);
+    const box = boxBehind(text, pointOn(curve, 0).angle);
+    const behind = text === '' || isSlim ? 0 : 1.5 * Math.hypot(box.x, box.y);
+    // Next to both servers is the place of a message that has just arrived.
+    const first = Math.min(0.55, partAfter(radius + 36 + behind));
+    const last = 1 - Math.min(0.4, partAfter(radius + (part > 1 ? 22 : 44)));
+    const { x, y, angle } = pointOn(curve, first + Math.min(1, part) * (last - first));
+    const wanted = { x: x - Math.sin(angle) * SIDE, y: y + Math.cos(angle) * SIDE };
+    for (const detour of detours) {
+      const arrow = { x: wanted.x + detour.x, y: wanted.y + detour.y, angle, radius: RADIUS, reach: 0 };
+      if (arrow.x > RADIUS && arrow.x < logLeft - 40 && this.#take(arrow)) return arrow;
+    }
+    // More messages than there is space for cover each other.
+    return { ...wanted, angle, radius: RADIUS, reach: 0 };
   }
-  return { x, y };
+
+  /** False: there is no space. After a leader has sent an entry to all, some show it for the others. */
+  takeBox(arrow: Arrow, text: string): boolean {
+    if (text === '' || stage.value.isSlim) return false;
+    const { x, y } = boxBehind(text, arrow.angle);
+    return this.#take(
+      { x: arrow.x + x, y: arrow.y + y, radius: RADIUS, reach: textWidth(text) / 2 + 4 },
+      arrow,
+    );
+  }
+
+  #take(spot: Spot, own?: Spot): boolean {
+    const isFree = this.#taken.every((other) => other === own || areApart(spot, other));
+    if (isFree) this.#taken.push(spot);
+    return isFree;
+  }
 }

@@ -1,137 +1,96 @@
-/** The messages in flight at a moment, and how far each has come. */
+/** The messages in flight at the shown moment, and how far each has come. */
 
-import type { ServerMessage } from '../../../../spec/messages.ts';
 import type { PlaygroundMessage } from '../../playground/playground-view.ts';
-import type { RunHistory } from '../../run/run-history.ts';
-import type { DrawnMessage } from '../../run/what-happened.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
-import type { ShownRun } from '../run-state.ts';
-import { firstOfLast, SHOWN_MS } from './cluster-now.ts';
+import { type BriefMessage, sentMessage } from '../../timeline/brief-message.ts';
+import type { Flight } from '../../timeline/flights.ts';
+import { run } from '../run-state.ts';
+import { shownMoment, source, timeline } from '../view-state.ts';
+import { firstLiveMoment } from './cluster-now.ts';
 
-export interface MessageNow {
+export interface MessageNow extends Pick<Flight, 'from' | 'to'> {
   readonly key: string;
-  readonly from: string;
-  readonly to: string;
-  readonly type: string;
-  readonly term: number;
-  readonly isRefusal: boolean;
+  readonly message: BriefMessage;
   /** The entries that it carries: 'x=1'. */
   readonly entries: readonly string[];
   /** From 0 (sent) to 1 (arrived). */
   readonly part: number;
   /** The argument of `deliver`, `drop`, `duplicate`, `hold` and `release`. */
-  readonly selection: string;
-  readonly isHeld: boolean;
-  /** True if it moves over the whole link while the page shows a live cluster. */
-  readonly isLive: boolean;
+  readonly selection?: string;
+  readonly isHeld?: boolean;
 }
 
 /** More messages would hide each other. */
 const MAX_MESSAGES = 60;
-
-/** Nothing is on its way to a server that is down. */
-export function messagesAt(shown: ShownRun, moment: number): readonly MessageNow[] {
-  const { timeline, source } = shown;
-  if (source?.kind === 'live' && moment === timeline.last) return liveMessages(shown);
-  const playground = moment === timeline.last ? (source?.playground ?? null) : null;
-  const all =
-    playground === null
-      ? recordedMessages(shown, moment)
-      : playground.inFlight.map((one: PlaygroundMessage) =>
-          simulatedMessage(one, playground.nowMs, shown.run),
-        );
-  return all.filter(({ to }) => timeline.isRunningAt(to, moment)).slice(-MAX_MESSAGES);
-}
-
 const MAX_LIVE_MESSAGES = 24;
 
-/** Heartbeats are too many to be drawn. Their links are darker. */
-function liveMessages({ timeline, run }: ShownRun): readonly MessageNow[] {
-  return run
-    .messagesBetween(firstOfLast(timeline, SHOWN_MS), timeline.last)
-    .filter(({ kind, flight: { from, to, sentIn } }) => {
-      if (kind === 'heartbeat' || sentIn === null) return false;
-      return timeline.isRunningAt(to, timeline.last) && !timeline.isCutAt(sentIn, from, to);
-    })
-    .slice(-MAX_LIVE_MESSAGES)
-    .map(({ flight: { from, to, message, sentIn }, isRefusal, entries }, place) => ({
-      ...{ from, to, type: message.type, term: message.term ?? 0, isRefusal, entries },
-      key: `live ${sentIn} ${to} ${message.type} ${entries.length === 0 ? place : entries[0]}`,
-      part: 0.5,
-      selection: '',
-      isHeld: false,
-      isLive: true,
-    }));
+/** Nothing is on its way to a server that is down. */
+const isAwaited = ({ to }: Pick<Flight, 'to'>) => timeline.value.isRunningAt(to, shownMoment.value);
+
+export function messagesInFlight(): readonly MessageNow[] {
+  const playground = shownMoment.value === timeline.value.last ? source.value?.playground : null;
+  const all =
+    playground?.inFlight.map((one) => simulatedMessage(one, playground.nowMs)) ?? recordedMessages();
+  return all.filter(isAwaited).slice(-MAX_MESSAGES);
 }
 
-function recordedMessages(shown: ShownRun, moment: number): readonly MessageNow[] {
-  const [ofKind, twins] = [new Map<string, number>(), new Map<string, number>()];
-  return shown.run.messagesBetween(moment, moment).flatMap((drawn) => {
-    const { from, to, message, sentIn, endedIn } = drawn.flight;
+/** What a live cluster has just sent. Heartbeats are too many to be drawn: their links are darker. */
+export function liveMessages(): readonly MessageNow[] {
+  return run.value
+    .messagesBetween(firstLiveMoment(), shownMoment.value)
+    .filter(({ kind, flight }) => kind !== 'heartbeat' && isAwaited(flight) && !isCutAtOnce(flight))
+    .slice(-MAX_LIVE_MESSAGES)
+    .map(({ flight, entries }, place) => {
+      const key = `${flight.sentIn} ${flight.to} ${flight.message.type} ${entries[0] ?? place}`;
+      return { ...flight, key, entries, part: 0.5 };
+    });
+}
+
+const isCutAtOnce = ({ from, to, sentIn }: Flight) =>
+  sentIn === null || timeline.value.isCutAt(sentIn, from, to);
+
+function recordedMessages(): readonly MessageNow[] {
+  const moment = shownMoment.value;
+  const counts = new Map<string, number>();
+  const countOf = (key: string) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key);
+  return run.value.messagesBetween(moment, moment).flatMap(({ flight, entries }) => {
+    const { from, to, message, sentIn, endedIn } = flight;
     if (sentIn === null || sentIn > moment || (endedIn !== null && endedIn <= moment)) return [];
     const kind = `${from}->${to} ${message.type}`;
-    const place = countIn(ofKind, kind);
-    const twin = countIn(twins, `${kind} ${sentIn}`);
-    if (isLost(shown, drawn, moment)) return [];
-    return [
-      {
-        ...{ from, to, type: message.type, term: message.term ?? 0, isRefusal: drawn.isRefusal },
-        key: `${kind} ${sentIn} ${twin}`,
-        entries: drawn.entries,
-        part: partOf(shown, drawn, moment),
-        selection: place === 1 ? kind : `${kind} ${place}`,
-        isHeld: false,
-        isLive: false,
-      },
-    ];
+    const [place, twin] = [countOf(kind), countOf(`${kind} ${sentIn}`)];
+    if (isCutAtOnce(flight) || (endedIn === null && isOverdue(to, sentIn))) return [];
+    const part = endedIn === null ? 0.5 : partOf(sentIn, endedIn);
+    const selection = place === 1 ? kind : `${kind} ${place}`;
+    return [{ key: `${kind} ${sentIn} ${twin}`, from, to, message, entries, part, selection }];
   });
-}
-
-function countIn(counts: Map<string, number>, key: string): number {
-  const count = (counts.get(key) ?? 0) + 1;
-  counts.set(key, count);
-  return count;
 }
 
 /** A live message without an arrival is lost after this time. */
 const MAX_FLIGHT_MS = 1000;
 
+const msBetween = (first: number, last: number) => run.value.timeAt(last) - run.value.timeAt(first);
+
 /** Traces of live servers do not contain losses. A paused server receives its messages later. */
-function isLost({ timeline, source }: ShownRun, { flight }: DrawnMessage, moment: number): boolean {
-  const { from, to, sentIn, endedIn } = flight;
-  if (sentIn === null || timeline.isCutAt(sentIn, from, to)) return true;
-  if (source?.kind !== 'live' || endedIn !== null || timeline.isPausedAt(to, moment)) return false;
-  return timeMs(timeline, moment) - timeMs(timeline, sentIn) > MAX_FLIGHT_MS;
-}
+const isOverdue = (to: string, sentIn: number) =>
+  source.value?.kind === 'live' &&
+  !timeline.value.isPausedAt(to, shownMoment.value) &&
+  msBetween(sentIn, shownMoment.value) > MAX_FLIGHT_MS;
 
 /** The times of a simulation are exact. In another recording, a message moves with each step. */
-function partOf({ timeline, source }: ShownRun, { flight }: DrawnMessage, moment: number): number {
-  const { sentIn, endedIn } = flight;
-  if (sentIn === null || endedIn === null) return 0.5;
-  if (source?.kind !== 'simulation') return (moment - sentIn + 1) / (endedIn - sentIn + 1);
-  const sentMs = timeMs(timeline, sentIn);
-  const wholeMs = timeMs(timeline, endedIn) - sentMs;
-  return wholeMs === 0 ? 0.5 : (timeMs(timeline, moment) - sentMs) / wholeMs;
+function partOf(sentIn: number, endedIn: number): number {
+  if (source.value?.kind !== 'simulation') return (shownMoment.value - sentIn + 1) / (endedIn - sentIn + 1);
+  const wholeMs = msBetween(sentIn, endedIn);
+  return wholeMs === 0 ? 0.5 : msBetween(sentIn, shownMoment.value) / wholeMs;
 }
-
-const timeMs = (timeline: Timeline, moment: number) => timeline.moment(moment)?.timeMs ?? 0;
 
 /** A message of a simulation at its present moment. Its position is exact. */
-function simulatedMessage(one: PlaygroundMessage, nowMs: number, run: RunHistory): MessageNow {
-  const { id, from, to, message, selection, isHeld, sentMs, arrivesMs } = one;
-  const passed = (nowMs - sentMs) / Math.max(1, (arrivesMs ?? nowMs) - sentMs);
+function simulatedMessage(simulated: PlaygroundMessage, nowMs: number): MessageNow {
+  const { id, from, message, sentMs, arrivesMs } = simulated;
+  const entries = 'entries' in message ? message.entries : [];
   return {
-    ...{ from, to, selection, isHeld },
+    ...simulated,
     key: `simulated ${id}`,
-    type: message.type,
-    term: message.term,
-    isRefusal: isRefusal(message),
-    entries:
-      'entries' in message ? message.entries.map((entry) => run.entryOf(from, entry)?.text ?? '?') : [],
-    isLive: false,
-    part: isHeld ? 0.5 : Math.max(0, Math.min(1, passed)),
+    message: sentMessage({ ...message }).brief,
+    entries: entries.map((entry) => run.value.entryOf(from, entry)?.text ?? '?'),
+    part: arrivesMs === null ? 0.5 : Math.min(1, (nowMs - sentMs) / Math.max(1, arrivesMs - sentMs)),
   };
 }
-
-const isRefusal = (message: ServerMessage) =>
-  ('voteGranted' in message && !message.voteGranted) || ('success' in message && !message.success);

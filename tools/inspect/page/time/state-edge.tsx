@@ -7,15 +7,13 @@ import { laneOf } from '../lanes/frame.ts';
 import { pixels } from '../lanes/pixels.ts';
 import { entryMark } from '../lanes/rows.tsx';
 import { shownDrawing } from '../lanes/shown-drawing.ts';
-import { appliedValues } from '../now/client-now.ts';
-import { clusterAt, type ServerNow } from '../now/cluster-now.ts';
+import { appliedValues } from '../now/client.tsx';
+import { type ServerNow, serverNow } from '../now/cluster-now.ts';
 import { run } from '../run-state.ts';
-import { chosenActor, shownMoment, timeline } from '../view-state.ts';
+import { chosenActor, shownMoment } from '../view-state.ts';
 
 export const StateEdge = () => (
-  <div class="state-edge">
-    {clusterAt(timeline.value, shownMoment.value, shownDrawing.value.layout.servers).servers.map(stateOf)}
-  </div>
+  <div class="state-edge">{shownDrawing.value.layout.servers.map(serverNow).map(stateOf)}</div>
 );
 
 function stateOf(server: ServerNow) {
@@ -36,7 +34,7 @@ function stateOf(server: ServerNow) {
       {view !== null && (
         <p>
           <small>applied</small>
-          <span class="values">{appliedValues(timeline.value, id, shownMoment.value).join(' ') || 'nothing'}</span>
+          <span class="values">{appliedValues(id, shownMoment.value).join(' ') || 'nothing'}</span>
           <small>{`vote: ${view.votedFor ?? 'none'}`}</small>
         </p>
       )}
@@ -48,8 +46,7 @@ function stateOf(server: ServerNow) {
 const SHOWN_ENTRIES = 8;
 
 /** The newest entry comes first: the style sheet turns the row, and hides the oldest ones without space. */
-function logEndOf({ last, view }: ServerNow) {
-  const lastIndex = view?.lastLogIndex ?? 0;
+function logEndOf({ last, lastIndex }: ServerNow) {
   const marks = lastEntries(last, SHOWN_ENTRIES).map((entry) => {
     const isCommitted = (run.value.commitOf(entry) ?? Number.POSITIVE_INFINITY) <= shownMoment.value;
     return entryMark({ ...entry, text: entryText(entry) }, isCommitted);

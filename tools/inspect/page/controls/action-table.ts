@@ -1,0 +1,85 @@
+/** The actions on the selected server. Buttons, keys and help are made from this table. */
+
+import { actorInView, shownMoment, source, timeline } from '../view-state.ts';
+import { cutOff, isCutOff, restoreLinks } from './cut-off.ts';
+import { marked, markedOr } from './marked.ts';
+import { perform } from './perform.ts';
+
+export interface Action {
+  readonly name: string;
+  readonly key?: string;
+  readonly does: string;
+  /** True: its button is behind "More". */
+  readonly isRare?: boolean;
+  /** False disables the button. The key still sends the command, whose error says why it fails. */
+  isPossible?(): boolean;
+  act(): void;
+  /** It takes the place of the action while it is due. */
+  readonly undo?: { readonly name: string; isDue(): boolean; act(): void };
+}
+
+const server = () => actorInView.value ?? '';
+const availability = () => timeline.value.availabilityAt(server(), shownMoment.value);
+const isUp = () => availability() === 'up';
+const isDown = () => availability() === 'down';
+const command = (verb: string) => () => perform(`${verb} ${server()}`);
+/** A rare command for a server that takes steps. */
+const rare = (verb: string) => ({ isRare: true, isPossible: isUp, act: command(verb) });
+
+export const serverActions: readonly Action[] = [
+  {
+    name: 'Kill',
+    key: 'x',
+    does: 'stop its process at once, or start it from its disk',
+    act: command('crash'),
+    undo: { name: 'Start', isDue: isDown, act: command('restart') },
+  },
+  {
+    name: 'Pause',
+    key: 'z',
+    does: 'pause it, so that messages to it wait, or resume it',
+    isPossible: () => !isDown(),
+    act: command('pause'),
+    undo: { name: 'Resume', isDue: () => availability() === 'paused', act: command('resume') },
+  },
+  { name: 'Time out now', key: 'e', does: 'start an election now', isPossible: isUp, act: command('elect') },
+  { name: 'Read', key: 'r', does: 'a client reads through it', ...rare('read') },
+  { name: 'Send heartbeat', key: 'v', does: 'send heartbeats now', ...rare('heartbeat') },
+  { name: 'Transfer leadership', key: 't', does: 'hand over to the most complete log', ...rare('transfer') },
+  { name: 'Take snapshot', does: 'shorten its log', ...rare('snapshot') },
+  {
+    name: 'Power off with lost writes',
+    key: 'X',
+    does: 'its power fails: unsynced writes are lost (only in a simulation)',
+    isRare: true,
+    // The operating system keeps the writes of a killed process.
+    isPossible: () => !isDown() && source.value?.kind !== 'live',
+    act: () => perform(isDown() ? `restart ${server()}` : `crash ${server()} losing unsynced`),
+  },
+];
+
+export const linkActions: readonly Action[] = [
+  {
+    get name() {
+      return ['Cut off', ...marked.value].join(' ');
+    },
+    key: 'i',
+    does: 'cut off the selected server, or reconnect it',
+    act: () => cutOff(markedOr(server())),
+    undo: {
+      name: 'Reconnect',
+      isDue: () => marked.value.length === 0 && isCutOff(server()),
+      act: () => restoreLinks((link) => link.includes(server())),
+    },
+  },
+  {
+    name: 'Restore all links',
+    key: 'h',
+    does: 'restore all links',
+    isRare: true,
+    act: () => perform('heal'),
+  },
+];
+
+/** The action, or else its opposite if that is due. */
+export const dueOf = (action: Action) => (action.undo?.isDue() === true ? action.undo : action);

@@ -1,0 +1,79 @@
+/** The client, beside the cluster: its last request, and then the answer. */
+
+import './client.css';
+import { computed } from '@preact/signals';
+import { entryText } from '../../run/entry-text.ts';
+import type { ClientRequest } from '../../run/what-happened.ts';
+import { lastEntries } from '../../timeline/traced-log.ts';
+import { run } from '../run-state.ts';
+import { shownMoment, source, timeline } from '../view-state.ts';
+import { cluster } from './cluster-now.ts';
+import { pathOf, placeOf, stage, styleAt } from './stage.ts';
+
+export function Client() {
+  const { client, isSlim } = stage.value;
+  const { server, text, isWaiting } = clientNow.value ?? {};
+  if (cluster.value.servers.every(({ view }) => view === null)) return null;
+  const asked = server === undefined ? client : placeOf(server);
+  // The link goes around the servers on the left side.
+  const corner = { x: isSlim && server !== undefined ? client.x - 16 : client.x, y: asked.y };
+  return (
+    <>
+      <svg class="lines" aria-hidden="true">
+        <path d={pathOf([client, corner, asked])} stroke={isWaiting ? 'var(--edge)' : undefined} />
+      </svg>
+      <div class="client" style={styleAt(client)}>
+        client
+        {/* The link to a lower server would cross the words below the box. */}
+        <small style={{ [asked.y > client.y + 1 ? 'bottom' : 'top']: '100%' }}>{text}</small>
+      </div>
+    </>
+  );
+}
+
+/** An answer stays visible for so long, in the time of the run. */
+const shownMs = { simulated: 400, real: 5000 };
+
+/** The server that the client has asked, and its request in words. Null: there is none, or its answer is old. */
+export const clientNow = computed(() => {
+  const moment = shownMoment.value;
+  const request = run.value.requests.findLast(({ askedIn }) => askedIn <= moment);
+  if (request === undefined) return null;
+  const { server, answeredIn } = request;
+  if (answeredIn === null || answeredIn > moment) {
+    const isWaiting = timeline.value.isRunningAt(server, moment);
+    return { server, text: `${askedText(request)}, ${isWaiting ? 'waits' : 'no answer'}`, isWaiting };
+  }
+  const ageMs = run.value.timeAt(moment) - run.value.timeAt(answeredIn);
+  if (ageMs > (source.value?.playground == null ? shownMs.real : shownMs.simulated)) return null;
+  return { server, text: answerText(request), isWaiting: false };
+});
+
+const askedText = ({ kind, text }: ClientRequest) =>
+  kind === 'read' ? 'wants to read' : `has ${kind === 'put' ? 'put' : 'asked to'} ${text}`;
+
+const MAX_KEYS = 3;
+
+function answerText({ server, kind, outcome, text, answeredIn }: ClientRequest): string {
+  const name = kind === 'read' ? 'the read' : text;
+  if (outcome === 'refused') return `${name} is refused`;
+  if (outcome === 'unknown') return `${name}: the outcome is unknown`;
+  if (kind !== 'read') return `${name}: done`;
+  const values = appliedValues(server, answeredIn ?? 0).slice(0, MAX_KEYS);
+  return values.length === 0 ? 'has read: no values yet' : `has read ${values.reverse().join(' ')}`;
+}
+
+/** Enough to find the last value of each key that still fits. */
+const READ_ENTRIES = 60;
+
+/** The last values that the server had applied, the newest first: 'x=9', 'y=2'. */
+export function appliedValues(server: string, moment: number): string[] {
+  const applied = timeline.value.snapshotAt(server, moment)?.view?.lastApplied ?? 0;
+  const values = new Map<string, string>();
+  for (const entry of lastEntries(timeline.value.logAt(server, moment), READ_ENTRIES).toReversed()) {
+    const text = entryText(entry);
+    const [key = ''] = text.split('=');
+    if (entry.index <= applied && entry.kind === 'command' && !values.has(key)) values.set(key, text);
+  }
+  return [...values.values()];
+}

@@ -1,9 +1,11 @@
 /** The start, the end and the error messages of a single server process. */
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { text as textOf } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
@@ -191,13 +193,11 @@ describe('a server refuses', () => {
     );
   });
 
-  it('to start with `ulimit -n 28`, and names that limit', async () => {
+  it('to start with `ulimit -n 28`, and names that limit', async ({ signal }) => {
     const { words } = await aloneFlags();
 
-    const { status, stderr } = spawnSync('sh', withFileLimit(28, words), {
-      encoding: 'utf8',
-      timeout: 20_000,
-    });
+    const server = spawn('sh', withFileLimit(28, words), { signal });
+    const [stderr, [status]] = await Promise.all([textOf(server.stderr), once(server, 'exit')]);
 
     expect(stderr).toMatch(/^raftchart: Cannot .*\bulimit -n\b.*\n$/);
     expect(status).toBe(1);

@@ -43,6 +43,11 @@ export class RangeFollower {
     this.#begin();
   }
 
+  /** Whether the reader has got all pairs, and now gets changes. */
+  get hasReadPairs(): boolean {
+    return this.#watcher !== null;
+  }
+
   /** Whether the reader has got all pairs, and all changes up to this revision. */
   hasRead(revision: number): boolean {
     const { through } = this.#dependencies.localStore.watchers;

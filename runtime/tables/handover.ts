@@ -4,10 +4,12 @@
  */
 
 import { MapChanges } from '../shared/maps/map-changes.ts';
+import type { RangeFollower } from '../shared/range-follower.ts';
 import type { SharedStore } from '../shared/shared-store.ts';
 import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, DeleteRangeRequest, Operation } from '../store/requests.ts';
+import { CopyPace, MOST_WRITES } from './copy-pace.ts';
 import {
   beginPart,
   changeIf,
@@ -26,16 +28,15 @@ import type { Handover, Places } from './table-record.ts';
 /** A write to the new part has at most so many changes. The store takes 128 in one transaction. */
 const CHANGES_PER_WRITE = 100;
 const BYTES_PER_WRITE = 256 * 1024;
-/** They are for different keys, so their order does not matter. */
-const WRITES_AT_A_TIME = 8;
+/** A round has no more writes after so many bytes. */
+const BYTES_PER_ROUND = 4 * 1024 * 1024;
 /**
- * The old part stops to answer when so few changes are left to copy. The new part then gets them in the
- * command with which it begins to answer, so writers wait for two commits.
+ * The new part gets up to so many bytes of the last changes in the command with which it begins to answer.
+ * Writers then wait for two commits.
  */
-const LAST_CHANGES = 200;
 const LAST_BYTES = 1024 * 1024;
 /** The old part deletes so many rows with one command. */
-const ROWS_AT_A_TIME = 1000;
+const ROWS_AT_A_TIME = 250;
 /** The pause before the next look for changes. */
 const PAUSE_MS = 2;
 
@@ -91,30 +92,60 @@ async function dropRows(
   }
 }
 
+/** The rows of the old part, and their changes, on their way to the new one. */
+interface Copying {
+  /** Holds while no later leader copies. */
+  readonly isOurs: Comparison;
+  readonly changes: MapChanges;
+  readonly follower: RangeFollower;
+}
+
 async function copyAndServe(run: HandoverRun, before: KnownState, stamp: Uint8Array): Promise<boolean> {
-  const { order, source, target, isOver, pause } = run;
-  const isOurs = hasValue(INCOMING, stamp);
   if (!(await beginCopy(run, before, stamp))) return false;
   const changes = new MapChanges();
-  const follower = source.follow(rowsOf(order.places), changes);
+  const follower = run.source.follow(rowsOf(run.order.places), changes);
+  const copying = { isOurs: hasValue(INCOMING, stamp), changes, follower };
   try {
-    /** The last revision of the old part at which it has answered for the places; null while it answers. */
-    let sealedAt: number | null = null;
-    while (!isOver()) {
-      const isComplete = sealedAt !== null && follower.hasRead(sealedAt);
-      // Changes that are read in a moment can be copied with the others.
-      const writes = sealedAt === null || isComplete ? takeWrites(changes) : [];
-      if (isComplete && changes.count === 0 && bytesOf(writes) <= LAST_BYTES)
-        return await serve(run, before, { isOurs, writes });
-      if (!(await copy(target, { isOurs, writes }))) return false;
-      if (writes.length === 0) await pause(PAUSE_MS);
-      if (sealedAt === null && follower.hasRead(0) && changes.count <= LAST_CHANGES)
-        sealedAt = await seal(source, order);
-    }
-    return false;
+    const sealedAt = await copyAndSeal(run, copying);
+    const writes = sealedAt === null ? null : await lastWrites(run, copying, sealedAt);
+    return writes !== null && (await serve(run, before, { isOurs: copying.isOurs, writes }));
   } finally {
     follower.close();
   }
+}
+
+/** Resolves with the last revision at which the old part has answered. Null: another leader continues. */
+async function copyAndSeal(run: HandoverRun, { isOurs, changes, follower }: Copying): Promise<number | null> {
+  const pace = new CopyPace();
+  while (!run.isOver()) {
+    const { hasReadPairs } = follower;
+    const before = changes.count;
+    const writes = takeWrites(changes, pace.writes);
+    const left = changes.count;
+    if (!(await copy(run.target, { isOurs, writes }))) return null;
+    if (writes.length === 0) await run.pause(PAUSE_MS);
+    if (hasReadPairs) pace.note({ before, left, after: changes.count });
+    const sealedAt = pace.isAtEnd ? await seal(run.source, run.order) : null;
+    if (sealedAt !== null) return sealedAt;
+  }
+  return null;
+}
+
+/** Copies until the rest fits into one command, and resolves with it. Null: another leader continues. */
+async function lastWrites(
+  run: HandoverRun,
+  { isOurs, changes, follower }: Copying,
+  sealedAt: number,
+): Promise<readonly Write[] | null> {
+  while (!run.isOver()) {
+    const isComplete = follower.hasRead(sealedAt);
+    // Changes that are read in a moment can be copied with the others.
+    const writes = isComplete ? takeWrites(changes, MOST_WRITES) : [];
+    if (isComplete && changes.count === 0 && bytesOf(writes) <= LAST_BYTES) return writes;
+    if (!(await copy(run.target, { isOurs, writes }))) return null;
+    if (writes.length === 0) await run.pause(PAUSE_MS);
+  }
+  return null;
 }
 
 /**
@@ -140,9 +171,7 @@ async function seal(source: SharedStore, { number, places }: Handover): Promise<
   return succeeded ? revision : null;
 }
 
-interface Copied {
-  /** Holds while no later leader copies. */
-  readonly isOurs: Comparison;
+interface Copied extends Pick<Copying, 'isOurs'> {
   readonly writes: readonly Write[];
 }
 
@@ -175,9 +204,11 @@ interface Write {
   readonly bytes: number;
 }
 
-function takeWrites(changes: MapChanges): readonly Write[] {
+/** They are for different keys, so their order does not matter. */
+function takeWrites(changes: MapChanges, most: number): readonly Write[] {
   const writes: Write[] = [];
-  while (changes.count > 0 && writes.length < WRITES_AT_A_TIME) writes.push(takeWrite(changes));
+  while (changes.count > 0 && writes.length < most && bytesOf(writes) < BYTES_PER_ROUND)
+    writes.push(takeWrite(changes));
   return writes;
 }
 

@@ -110,8 +110,10 @@ it('succeeds if two leaders run it at the same time, while clients write', async
   const parts = await openParts();
   const written: string[] = [];
   let number = 1;
-  const until = async (from: SharedStore, to: SharedStore) => {
-    while (!(await handOver({ order: orderOf(number), source: from, target: to, isOver, pause })));
+  // Each attempt ends that of the other leader, until the former one learns that it no longer leads.
+  const until = async (source: SharedStore, target: SharedStore, attempts = Number.POSITIVE_INFINITY) => {
+    for (let left = attempts; left > 0; left -= 1)
+      if (await handOver({ order: orderOf(number), source, target, isOver, pause })) return;
   };
 
   for (; number <= 6; number += 1) {
@@ -126,7 +128,7 @@ it('succeeds if two leaders run it at the same time, while clients write', async
       }
     };
     const writing = client();
-    await Promise.all([until(from, to), until(from, to)]);
+    await Promise.all([until(from, to, number), until(from, to)]);
     isDone = true;
     await writing;
 
@@ -199,9 +201,36 @@ it('lets writers wait for one command of each part', async () => {
   );
 
   expect(commands.slice(0, 3)).toEqual(['source', 'target', 'source']);
-  expect(deleted).toEqual([1000, 250]);
+  expect(deleted).toEqual([250, 250, 250, 250, 250]);
   expect((await stateOf(target)).places).toEqual(places);
   expect(await rowsIn(target)).toHaveLength(1250);
+});
+
+it.each([
+  { changed: 30, rounds: 'stay small', most: 1 },
+  { changed: 300, rounds: 'grow', most: 3 },
+  { changed: 1800, rounds: 'cannot keep up', most: 16 },
+])('ends if clients change $changed rows in each round: the rounds $rounds', async ({ changed, most }) => {
+  const [source, target] = await openParts();
+  const rows = manyRows('row', Math.max(900, changed));
+  await writeRows(source, rows);
+  const writes = { open: 0, most: 0, count: 0 };
+  let changing: Promise<unknown> = Promise.resolve();
+  const busy = replacingChange(target, async (command) => {
+    if (writes.count++ > 200) throw new Error('The old part never stops to answer.');
+    const isFirst = writes.open++ === 0;
+    writes.most = Math.max(writes.most, writes.open);
+    const changeRows = async () =>
+      (await stateOf(source)).places && writeRows(source, rows.slice(0, changed));
+    if (isFirst) changing = changeRows();
+    await changing;
+    return await target.change(command).finally(() => writes.open--);
+  });
+
+  expect(await handOver({ order: orderOf(1), isOver, pause, source, target: busy })).toBe(true);
+
+  expect(writes.most).toBe(most);
+  expect(await rowsIn(target)).toHaveLength(rows.length);
 });
 
 it('copies values that are too large for one command together', async () => {

@@ -15,9 +15,8 @@ import {
 import { decodeAnswer } from '../store/answer-encoding.ts';
 import type { KvAnswer } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
-import { isTxn } from '../store/operation-encoding.ts';
-import { decodeCommand } from '../store/request-encoding.ts';
-import type { KvCommand } from '../store/requests.ts';
+import { comparisonsIn } from '../store/operation-encoding.ts';
+import type { Comparison } from '../store/requests.ts';
 
 /** A process that has failed to change a key. */
 interface Loser {
@@ -170,10 +169,10 @@ interface KeyAttempt {
 /** The bytes of a value that count. */
 const COMPARED_BYTES = 4096;
 
-/** The key that the command changes only if it has a certain value or revision; undefined if it does not. */
-export function comparedKey(command: KvCommand): ByteString | undefined {
-  if (command.kind !== 'txn' || command.comparisons.length !== 1) return undefined;
-  const [comparison] = command.comparisons;
+/** The key that a transaction changes only if it has a certain value or revision; else undefined. */
+export function comparedKey(comparisons: readonly Comparison[]): ByteString | undefined {
+  if (comparisons.length !== 1) return undefined;
+  const [comparison] = comparisons;
   const isOfOneKey = comparison?.rangeEnd === '' && comparison.result === 'equal';
   return isOfOneKey ? comparison.key : undefined;
 }
@@ -181,13 +180,13 @@ export function comparedKey(command: KvCommand): ByteString | undefined {
 /** `command` and `answer` are those of a SessionMachine. Undefined if the command is no such attempt. */
 export function attemptIn(command: Uint8Array, answer: Uint8Array): KeyAttempt | undefined {
   const call = decodeSessionCommand(command);
-  if (call?.kind !== 'call' || !isTxn(call.payload)) return undefined;
-  const request = decodeCommand(call.payload);
-  const key = request && comparedKey(request);
-  if (request?.kind !== 'txn' || key === undefined) return undefined;
+  if (call?.kind !== 'call') return undefined;
+  const comparisons = comparisonsIn(call.payload);
+  const key = comparedKey(comparisons);
+  if (key === undefined) return undefined;
   const answered = decodeAnswer(decodeSessionAnswer(answer).payload);
   if (answered?.kind !== 'txn') return undefined;
-  const { value } = request.comparisons[0] ?? { value: 0 };
+  const { value } = comparisons[0] ?? { value: 0 };
   const expected =
     typeof value === 'object' ? crc32(value, 0, Math.min(value.length, COMPARED_BYTES)) : Number(value);
   return { key, session: call.session, expected, succeeded: answered.succeeded };

@@ -70,7 +70,7 @@ export class SharedStore {
   /** The command takes effect exactly once. Rejects with a RaftError, as `propose` of a session does. */
   async change(command: KvCommand): Promise<KvAnswer> {
     const payload = encodeRequest(command);
-    const key = comparedKey(command);
+    const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
     for (;;) {
       const opening = this.#openSession();
       const session = await opening;

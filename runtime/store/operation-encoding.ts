@@ -2,7 +2,7 @@
  * The encoding of operations: a kind, flags, then the fields in order. The log contains the kinds, so they
  * never change; only add new ones.
  */
-import type { ByteReader } from './byte-reader.ts';
+import { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import type {
   Comparison,
@@ -20,9 +20,6 @@ export const PUT = 1;
 const DELETE_RANGE = 2;
 const RANGE = 3;
 const TXN = 4;
-
-/** Whether the bytes of a request are those of a transaction. */
-export const isTxn = (request: Uint8Array): boolean => request[0] === TXN;
 
 /** Valid requests are never nested more deeply, and the limit protects the stack from invalid ones. */
 const MAX_DEPTH = 200;
@@ -45,6 +42,14 @@ export function readOperation(reader: ByteReader, kind: number, depth = 0): Oper
   if (kind === DELETE_RANGE) return readDeleteRange(reader);
   if (kind === RANGE) return readRange(reader);
   return kind === TXN && depth < MAX_DEPTH ? readTxn(reader, depth) : undefined;
+}
+
+/** Decodes only the comparisons of a request. It has none unless it is a transaction. */
+export function comparisonsIn(request: Uint8Array): readonly Comparison[] {
+  if (request[0] !== TXN) return [];
+  const reader = new ByteReader(request);
+  reader.byte();
+  return readList(reader, () => readComparison(reader)) ?? [];
 }
 
 function writePut(writer: ByteWriter, request: PutRequest): void {
@@ -180,8 +185,9 @@ function readComparison(reader: ByteReader): Comparison | undefined {
   const result = RESULTS[reader.byte()];
   const target = TARGETS[reader.byte()];
   if (result === undefined || target === undefined) return undefined;
-  const common = { result, key: reader.key(), rangeEnd: reader.key() };
-  if (target === 'value') return { ...common, target, value: reader.value() };
-  if (target === 'lease') return { ...common, target, value: reader.int64() };
-  return { ...common, target, value: reader.integer() };
+  const key = reader.key();
+  const rangeEnd = reader.key();
+  if (target === 'value') return { result, key, rangeEnd, target, value: reader.value() };
+  if (target === 'lease') return { result, key, rangeEnd, target, value: reader.int64() };
+  return { result, key, rangeEnd, target, value: reader.integer() };
 }

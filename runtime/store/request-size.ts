@@ -1,6 +1,7 @@
 /** Decides which requests are small enough to run at once, without the cost of slices. */
 import { atLeast, type TypesOf } from '../raft/option-checks.ts';
 import type { KvAnswer } from './answers.ts';
+import { onlyKey } from './build-requests.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { fetchLimit } from './range-arrangement.ts';
 import type {
@@ -8,6 +9,7 @@ import type {
   DeleteRangeRequest,
   KeyRange,
   Operation,
+  PutRequest,
   RangeRequest,
   RevokeLeaseRequest,
   TxnRequest,
@@ -128,8 +130,8 @@ function bytesCompared(store: KeyValueStore, comparison: Comparison): number {
   return comparison.target === 'value' && comparison.rangeEnd !== '' ? storedBytes(store, comparison) : 0;
 }
 
-function storedBytes(store: KeyValueStore, range: Partial<KeyRange> & Pick<KeyRange, 'key'>): number {
-  return store.valueBytes({ rangeEnd: '', ...range } as KeyRange);
+function storedBytes(store: KeyValueStore, range: KeyRange | PutRequest): number {
+  return store.valueBytes('rangeEnd' in range ? range : onlyKey(range.key));
 }
 
 function putBytes(operation: Operation): number {

@@ -103,9 +103,12 @@ export class ForwardHandler {
     return true;
   }
 
-  #respond({ from, incarnation, requestId }: ForwardRequest, result: Result): void {
-    const answered = { from: this.#dependencies.id, incarnation, requestId };
-    this.#responses.push({ to: from, response: { type: 'ForwardResponse', ...answered, ...result } });
+  #respond({ from: to, incarnation, requestId }: ForwardRequest, { outcome, index, payload }: Result): void {
+    const from = this.#dependencies.id;
+    this.#responses.push({
+      to,
+      response: { type: 'ForwardResponse', from, incarnation, requestId, outcome, index, payload },
+    });
     this.#dependencies.planTurn();
   }
 }

@@ -53,7 +53,7 @@ export class ClientSession {
   readonly session: number;
   private readonly node: ProposingNode;
   private nextSequence = 1;
-  /** The sequence numbers of calls without an answer. */
+  /** The sequence numbers of calls without an answer, the lowest first. */
   private readonly open = new Set<number>();
 
   constructor(node: ProposingNode, session: number) {
@@ -100,8 +100,7 @@ export class ClientSession {
   }
 
   private envelope(sequence: number, payload: Uint8Array): Uint8Array {
-    let oldest = sequence;
-    for (const open of this.open) if (open < oldest) oldest = open;
+    const [oldest = sequence] = this.open;
     return encodeCommand({
       kind: 'call',
       session: this.session,

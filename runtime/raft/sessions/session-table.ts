@@ -118,10 +118,13 @@ export class SessionTable {
   }
 
   #forget(session: Session, acknowledged: number): void {
-    if (acknowledged <= session.acknowledged) return;
+    const { acknowledged: before, answers } = session;
+    if (acknowledged <= before) return;
     session.acknowledged = acknowledged;
-    for (const sequence of session.answers.keys())
-      if (sequence <= acknowledged) session.answers.delete(sequence);
+    // A client may have thousands of open calls, or may acknowledge calls that it never made.
+    if (acknowledged - before <= answers.size)
+      for (let sequence = before + 1; sequence <= acknowledged; sequence += 1) answers.delete(sequence);
+    else for (const sequence of answers.keys()) if (sequence <= acknowledged) answers.delete(sequence);
   }
 }
 

@@ -144,7 +144,8 @@ class ChartTimer {
  * All timers of one chart. `delays` are their lengths, as its setup() declares them; `lengthMs` converts them.
  */
 export class TimersOfChart<Name extends string> {
-  readonly #timers: ReadonlyMap<Name, ChartTimer>;
+  /** Not a Map: with many groups in a process, its table is rarely in a cache. */
+  readonly #timers: Partial<Record<Name, ChartTimer>> = {};
   readonly #delays: Readonly<Record<Name, number>>;
   readonly #lengthMs: (delay: number, timer: Name) => number;
 
@@ -154,27 +155,30 @@ export class TimersOfChart<Name extends string> {
     lengthMs: (delay: number, timer: Name) => number,
     expire: (timer: Name) => void,
   ) {
-    const names = Object.keys(delays) as Name[];
-    this.#timers = new Map(names.map((name) => [name, new ChartTimer(clock, () => expire(name))]));
     this.#delays = delays;
     this.#lengthMs = lengthMs;
+    for (const name of this.#names) this.#timers[name] = new ChartTimer(clock, () => expire(name));
   }
 
   /** In the order of the chart. */
   get running(): readonly Name[] {
-    return [...this.#timers].flatMap(([name, timer]) => (timer.isRunning ? [name] : []));
+    return this.#names.filter((name) => this.#timers[name]?.isRunning);
   }
 
   start(timer: Name): void {
-    this.#timers.get(timer)?.start(this.#lengthMs(this.#delays[timer], timer));
+    this.#timers[timer]?.start(this.#lengthMs(this.#delays[timer], timer));
   }
 
   cancel(timer: Name): void {
-    this.#timers.get(timer)?.cancel();
+    this.#timers[timer]?.cancel();
   }
 
   /** Cancels all timers. None must be started again. */
   close(): void {
-    for (const timer of this.#timers.values()) timer.close();
+    for (const name of this.#names) this.#timers[name]?.close();
+  }
+
+  get #names(): readonly Name[] {
+    return Object.keys(this.#delays) as Name[];
   }
 }

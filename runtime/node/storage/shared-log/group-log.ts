@@ -74,7 +74,7 @@ export class GroupLog {
     }
     if (logStart !== null) this.#begin(logStart);
     if (part === null) return;
-    this.#truncate(part.first);
+    if (part.first <= this.lastIndex) this.#truncate(part.first);
     this.lastIndex = part.last;
     if (part.first > this.before) this.#parts.push(part);
     else if (part.last > this.before) this.#parts.push(part.within(this.before + 1, part.last));

@@ -59,6 +59,8 @@ export interface SealedEntries {
 }
 
 const BUFFER_BYTES = 64 * 1024;
+/** A record begins in a new buffer if less room is left. For a larger record, the buffer grows. */
+const RECORD_BYTES = 4096;
 
 /** Successive records share a buffer, because one for each would cost more than the encoding. */
 const writer = new ByteWriter(BUFFER_BYTES);
@@ -138,7 +140,7 @@ export function decodeRecord(bytes: Uint8Array): GroupRecord | null {
 }
 
 function begin(kind: GroupRecord['kind'], group: number): void {
-  if (writer.length > BUFFER_BYTES / 2) writer.release();
+  if (writer.length > BUFFER_BYTES - RECORD_BYTES) writer.release();
   recordStart = writer.length;
   writer.u8(KINDS.indexOf(kind));
   writer.integer(group);

@@ -84,7 +84,7 @@ export class StoredPart {
     const source = new StoredRecord(this.record, this.#codec);
     let start = this.#entries.start;
     for (const entry of entries) {
-      const next = start + this.#codec.sealed(entry).length;
+      const next = start + (this.#codec.sealedLength?.(entry) ?? this.#codec.sealed(entry).length);
       if (entry instanceof LogRecord && !entry.isOnDisk) entry.keepSeal(source, start);
       start = next;
     }

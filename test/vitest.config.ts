@@ -4,6 +4,13 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Tests that start servers. */
 const processFiles = ['test/{command-line,process,torture,upgrade}/**/*.test.ts'];
 const browserFiles = ['test/browser/**/*.test.ts'];
+/**
+ * Tests that create many buffers. V8 looks at all objects of a process whenever 64 MiB of new buffers exist,
+ * so these files do not share their processes with the compiler and with graphs of states.
+ */
+const runtimeFiles = [
+  'test/{api,auth,contracts,fuzz,groups,http2,kv,runtime,storage,thread,tls}/**/*.test.ts',
+];
 const everything = ['test/**/*.test.ts'];
 /** An edit of the spec may change what these expect: see tools/edit/verify/differences. */
 const protocolFiles = ['test/paper/**/*.test.ts', 'test/scenarios/**/*.test.ts'];
@@ -62,12 +69,13 @@ export default defineConfig({
           globalSetup: './test/process/bundle-program.ts',
         },
       },
+      { extends: true, test: { name: 'runtime', include: runtimeFiles } },
       {
         extends: true,
         test: {
           name: 'together',
           include: everything,
-          exclude: [...processFiles, ...browserFiles, ...protocolFiles],
+          exclude: [...processFiles, ...runtimeFiles, ...browserFiles, ...protocolFiles],
         },
       },
       {

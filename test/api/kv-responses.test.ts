@@ -4,6 +4,7 @@
  */
 import { request as httpRequest } from 'node:http';
 import { connect as http2Connect } from 'node:http2';
+import { isDeepStrictEqual } from 'node:util';
 import { create, toBinary, toJson } from '@bufbuild/protobuf';
 import { type Client, createClient } from '@connectrpc/connect';
 import {
@@ -166,7 +167,9 @@ describe('a range of many keys is answered', () => {
     expect(answer).toMatchObject({ count: BigInt(pairs), header: { revision: BigInt(pairs + 1) } });
     expect(answer.kvs.map((pair) => Buffer.from(pair.key).toString()).at(-1)).toBe('k12999');
     expect(answer.kvs.every((pair) => value.equals(pair.value))).toBe(true);
-    expect(responses[0]?.response).toMatchObject({ case: 'responseRange', value: { kvs: answer.kvs } });
+    const nested = responses[0]?.response;
+    // `toEqual` compares byte by byte, which takes seconds.
+    expect(nested?.case === 'responseRange' && isDeepStrictEqual(nested.value.kvs, answer.kvs)).toBe(true);
   });
 
   it('over the gateway', async () => {

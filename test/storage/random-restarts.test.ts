@@ -124,7 +124,7 @@ async function runOnce(random: SeededRandom, disk: MemoryDisk, possible: readonl
     let content = contentOf(image);
     expect(possible.map(textOf)).toContain(textOf(content));
     if (image.snapshot !== null)
-      expect(wholeSnapshot(storage)).toEqual(Buffer.from(snapshotData(700, content.begin.index)));
+      expect(wholeSnapshot(storage).equals(snapshotData(700, content.begin.index))).toBe(true);
     outcomes = [content];
     for (let count = random.below(30); count > 0; count -= 1) {
       const isLong = lastIndexOf(content) - content.begin.index > 12;

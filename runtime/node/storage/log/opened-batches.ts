@@ -99,8 +99,8 @@ export class OpenedBatches {
   }
 
   #readPart(file: number, from: number, byteLength: number): Buffer {
-    if (this.#memory.length === 0) this.#memory = Buffer.allocUnsafeSlow(WINDOW_BYTES);
     const isLarge = byteLength > WINDOW_BYTES;
+    if (!isLarge && byteLength > this.#memory.length) this.#memory = Buffer.allocUnsafeSlow(byteLength);
     const bytes = isLarge ? Buffer.allocUnsafeSlow(byteLength) : this.#memory.subarray(0, byteLength);
     return bytes.subarray(0, readFullySync(this.#files, file, bytes, from));
   }

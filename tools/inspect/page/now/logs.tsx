@@ -99,7 +99,7 @@ function logOf(server: ServerNow, indexes: readonly number[]) {
   );
 }
 
-/** The attributes of a sign that explains itself: see `showTips`. */
+/** The attributes of a sign that explains itself: see `tip.tsx`. */
 const sign = (label: string, about: string) =>
   ({ role: 'img', 'aria-label': label, 'data-about': about, ...roving('entries') }) as const;
 

@@ -47,7 +47,7 @@ export function NowView() {
             <Logs />
             <Client />
             <Links />
-            {/* The browser computes all styles in an element again when a message comes or goes. */}
+            {/* The menus of the messages must not get the position of a layer. */}
             <div>
               <Messages />
             </div>

@@ -36,6 +36,17 @@ it('finds out why an entry of an old term is not committed by counting copies', 
   expect(errors).toEqual([]);
 });
 
+it('reads the rule of an answer in the view Time, where the answer hides the causes', async () => {
+  const address = `${pages.address}#tour=figure-8&step=4&view=time`;
+  const { page, errors } = await openPage(pages.browser, address, { reducedMotion: 'reduce' });
+
+  await answer(page).getByRole('button', { name: 'majorityHoldsNewEntry' }).click();
+
+  await eventually(() => page.locator('dialog[open]').isVisible()).toBe(true);
+  expect(await page.locator('[aria-label=Causes]').isVisible()).toBe(false);
+  expect(errors).toEqual([]);
+});
+
 it('finds out why a client in a minority gets no answer, with the keyboard', async () => {
   const { page, errors } = await openPage(pages.browser, `${pages.address}#tour=leader-in-minority&step=3`);
 

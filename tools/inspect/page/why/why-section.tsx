@@ -22,10 +22,10 @@ export function WhySection() {
   const moment = useRestingMoment();
   return (
     <section class="why-section" aria-label="Why" data-explained={moment ?? undefined}>
+      <RuleDialog />
       <OpenQuestions moment={moment} />
       <h2>Why?</h2>
       <div class="why-causes">{moment === null ? <MovingStep /> : <Explained selected={moment} />}</div>
-      <RuleDialog />
     </section>
   );
 }

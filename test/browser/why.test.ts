@@ -108,6 +108,19 @@ it('shows the active role and the last transition, and none for a server that is
   expect([...errors, ...crashed.errors]).toEqual([]);
 });
 
+it('tells a screen reader the chart and the guards in sentences', async () => {
+  const { page, errors } = await open(refusal);
+
+  await page.click('button:text-is("Why does n3 refuse?")');
+
+  const guard = 'logIsUpToDate does not hold. The message says 1 in term 1, n3 has 2 in term 1';
+  await eventually(() => page.getByRole('row', { name: guard }).count()).toBe(1);
+  expect(await page.getAttribute('.role-chart', 'aria-label')).toBe(
+    'n3 is a follower. The selected step handles RequestVoteRequest, and keeps the role.',
+  );
+  expect(errors).toEqual([]);
+});
+
 it('asks why a transition was not taken, with the keyboard', async () => {
   const { page, errors } = await open(refusal);
   await page.click('[data-server=n5]');

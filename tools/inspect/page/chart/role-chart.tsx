@@ -30,7 +30,8 @@ export function RoleChart({ server }: { readonly server: string }) {
   const loop = isPlaying.value ? undefined : stay;
   const status = `${server} ${isRunning ? `has ${roleOf(path)}` : 'is down'}`;
   const how = change === undefined ? '' : ` It was a ${change.from} before. ${change.branch.why}`;
-  const words = active === undefined ? `${status}.` : `${server} is a ${active}.${how}`;
+  const step = loop === undefined ? '' : ` The selected step handles ${loop.branch.on}, and keeps the role.`;
+  const words = active === undefined ? `${status}.` : `${server} is a ${active}.${how}${step}`;
   return (
     <div class="role-chart" role="img" aria-label={words}>
       {edges.map((edge) => {

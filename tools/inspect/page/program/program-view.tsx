@@ -79,7 +79,8 @@ function ActorButton({ id, parent }: Pick<Actor, 'id' | 'parent'>) {
         data-actor={id}
         onClick={setting(chosenActor, id)}
       >
-        <b>{id}</b> {stateText(value)} {status !== 'active' && `(${status})`}
+        <b>{id}</b> {value && <span class="visually-hidden">is in the state </span>}
+        {stateText(value)} {status !== 'active' && `(${status})`}
       </Button>
     </li>
   );

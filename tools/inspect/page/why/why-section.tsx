@@ -90,7 +90,7 @@ function Causes({ path }: { readonly path: Path }) {
                 <Button
                   class="bare"
                   aria-expanded={moment === open}
-                  aria-label={`Guards: ${text}`}
+                  aria-label={`Show the guards of the step: ${text}.`}
                   onClick={toggle}
                 >
                   ›

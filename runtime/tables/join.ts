@@ -6,7 +6,7 @@ import { NotLeaderError, RaftError } from '../raft/errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
 
-const DIRECTORY = `${OWN_GROUPS}tables`;
+export const DIRECTORY = `${OWN_GROUPS}tables`;
 const RETRY_MS = 100;
 
 interface NewHost {

@@ -8,7 +8,7 @@ import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { settled } from '../paper/settled-leader.ts';
 import { eventually } from '../process/eventually.ts';
-import { Journal, proposeFirst, proposeText } from '../process/opened-nodes.ts';
+import { Journal, proposeText } from '../process/opened-nodes.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 describe('a clock that rests', () => {
@@ -99,22 +99,6 @@ describe('a group that is not used', () => {
     expect(await proposeText(two, 'after')).toBe('2');
     expect(hosts.host('h1').isResting('orders')).toBe(false);
     await untilAllRest(hosts, ['orders']);
-  });
-
-  it('gets another leader if its leader stops, also without a request', async () => {
-    const hosts = await OpenedHosts.open();
-    const names = ['a', 'b', 'c', 'd', 'e', 'f'];
-    const groups = await Promise.all(names.map((name) => hosts.group(name, { priorities: { h3: 1 } })));
-    await Promise.all(groups.map((nodes) => proposeFirst(nodes[0] as RaftNode, 'one')));
-    const leaders = () => groups.map((nodes) => nodes[0]?.status().leaderId);
-    await eventually('h3 leads', () => leaders().every((leader) => leader === 'h3'));
-    await untilAllRest(hosts, names);
-
-    await hosts.stop('h3');
-
-    await eventually('other hosts lead', () =>
-      leaders().every((leader) => leader === 'h1' || leader === 'h2'),
-    );
   });
 
   it('brings a host up to date that comes back, also without a request, as a voter and as a learner', async () => {

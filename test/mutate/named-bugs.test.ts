@@ -1,7 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { inexpressibleBugs, injectableBugs, namedBugs } from '../../tools/cluster/bugs/all-bugs.ts';
+import {
+  inexpressibleBugs,
+  injectableBugs,
+  injectableHostBugs,
+  namedBugs,
+} from '../../tools/cluster/bugs/all-bugs.ts';
 import { allMutants, namedMutants } from '../../tools/edit/mutate/all-mutants.ts';
 import { equivalents } from '../../tools/edit/mutate/equivalents.ts';
 
@@ -9,7 +14,7 @@ const root = join(import.meta.dirname, '../..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
 test('every known bug can be made in the current sources', () => {
-  const bugs = [...new Set([...namedBugs, ...injectableBugs.values()])];
+  const bugs = [...new Set([...namedBugs, ...injectableBugs.values(), ...injectableHostBugs.values()])];
 
   const mutants = namedMutants(bugs, read);
 

@@ -3,6 +3,7 @@
 import { candidacyBugs } from './candidacy-bugs.ts';
 import { clientBugs } from './client-bugs.ts';
 import { electionBugs } from './election-bugs.ts';
+import { hostBugs } from './host-bugs.ts';
 import type { KnownBug } from './known-bug.ts';
 import { leaseBugs } from './lease-bugs.ts';
 import { membershipBugs } from './membership-bugs.ts';
@@ -28,6 +29,11 @@ export const injectableBugs: ReadonlyMap<string, KnownBug> = new Map(
   [...namedBugs, ...unlistedBugs].flatMap((bug) =>
     bug.injectAs === undefined ? [] : [[bug.injectAs, bug] as const],
   ),
+);
+
+/** The bugs that the simulator is tested with when it runs hosts. */
+export const injectableHostBugs: ReadonlyMap<string, KnownBug> = new Map(
+  hostBugs.map((bug) => [bug.id, bug]),
 );
 
 /** Bugs of the same list that cannot be made in this code. */

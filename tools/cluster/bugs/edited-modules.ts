@@ -19,14 +19,23 @@ const unedited = new Map<string, Promise<CompiledModule>>();
 
 const requirePackage = createRequire(join(repository, 'package.json'));
 
+/** Evaluated modules, by path. */
+export type LoadedModules = Map<string, { exports: object }>;
+
 /**
  * The exports of these modules, together. Each call evaluates all modules anew, so that no two edits share
- * state.
+ * state. Calls with the same `kept` share the modules that depend on no edit, which V8 has optimized by then.
  */
-export async function loadEdited(overlay: Overlay, entries: readonly string[]): Promise<object> {
+export async function loadEdited(
+  overlay: Overlay,
+  entries: readonly string[],
+  kept: LoadedModules = new Map(),
+): Promise<object> {
   const compiled = await compileAll(overlay, entries);
-  const loaded = new Map<string, { exports: object }>();
+  const affected = dependentsOf(Object.keys(overlay), compiled);
+  const own: LoadedModules = new Map();
   const load = (path: string): object => {
+    const loaded = affected.has(path) ? own : kept;
     const known = loaded.get(path);
     if (known !== undefined) return known.exports;
     const module = { exports: {} };
@@ -39,6 +48,14 @@ export async function loadEdited(overlay: Overlay, entries: readonly string[]): 
     return module.exports;
   };
   return Object.assign({}, ...entries.map(load));
+}
+
+/** These modules, and all that import one of them, also through others. */
+function dependentsOf(paths: readonly string[], compiled: ReadonlyMap<string, CompiledModule>): Set<string> {
+  const found = new Set(paths);
+  for (const path of found)
+    for (const [importer, { imports }] of compiled) if (imports.includes(path)) found.add(importer);
+  return found;
 }
 
 /** The entries and everything that they import. */

@@ -4,8 +4,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ServerChanges } from '../../../spec/server-changes.ts';
 import { repository } from '../../build/repository.ts';
+import type { simulateHosts } from '../simulate/hosts/host-simulation.ts';
 import type { simulate } from '../simulate/simulation.ts';
-import { loadEdited } from './edited-modules.ts';
+import { type LoadedModules, loadEdited } from './edited-modules.ts';
 import { type KnownBug, textsWith } from './known-bug.ts';
 import { touchesChart, withGenerated } from './regenerate.ts';
 
@@ -15,10 +16,26 @@ export interface EditedSimulator {
   readonly ServerChanges: typeof ServerChanges;
 }
 
-const entries = ['tools/cluster/simulate/simulation.ts', 'spec/server-changes.ts'];
+export interface EditedHostSimulator {
+  readonly simulateHosts: typeof simulateHosts;
+}
 
 export async function editSimulator(bug: KnownBug): Promise<EditedSimulator> {
+  const entries = ['tools/cluster/simulate/simulation.ts', 'spec/server-changes.ts'];
+  return (await loadWith(bug, entries)) as EditedSimulator;
+}
+
+const keptForHosts: LoadedModules = new Map();
+
+export async function editHostSimulator(bug: KnownBug): Promise<EditedHostSimulator> {
+  return (await loadWith(
+    bug,
+    ['tools/cluster/simulate/hosts/host-simulation.ts'],
+    keptForHosts,
+  )) as EditedHostSimulator;
+}
+
+async function loadWith(bug: KnownBug, entries: readonly string[], kept?: LoadedModules): Promise<object> {
   const texts = textsWith(bug, (path) => readFileSync(join(repository, path), 'utf8'));
-  const overlay = touchesChart(texts) ? await withGenerated(texts) : texts;
-  return (await loadEdited(overlay, entries)) as EditedSimulator;
+  return loadEdited(touchesChart(texts) ? await withGenerated(texts) : texts, entries, kept);
 }

@@ -1,12 +1,15 @@
 /** Runs many seeds on several processes. The number of processes does not change the results. */
 
 import { type ChildProcess, fork } from 'node:child_process';
-import { injectableBugs } from '../bugs/all-bugs.ts';
+import { injectableBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
+import type { EditedHostSimulator, EditedSimulator } from '../bugs/edited-simulator.ts';
 import type { KnownBug } from '../bugs/known-bug.ts';
 import type { Settings } from './command-line.ts';
+import { simulateHosts } from './hosts/host-simulation.ts';
+import { drawHostsPlan } from './hosts/hosts-plan.ts';
 import { drawPlan } from './plan.ts';
 import { simulate } from './simulation.ts';
-import type { Failure } from './world.ts';
+import type { Failure, TraceSink } from './world.ts';
 
 /** One run of one seed. */
 export interface Task {
@@ -28,35 +31,60 @@ export interface SeedResult extends Task {
   readonly processorSeconds: number;
 }
 
-const edited = new Map<string, Promise<typeof simulate>>();
+const edited = new Map<string, Promise<object>>();
 
-/** The simulator with the sources of a known bug, or the usual one. Each is made once. */
-export function simulatorWith(injectedBug: string | null): Promise<typeof simulate> {
-  if (injectedBug === null) return Promise.resolve(simulate);
-  const known = edited.get(injectedBug) ?? editedSimulator(injectableBugs.get(injectedBug) as KnownBug);
-  edited.set(injectedBug, known);
+/** The simulator with the sources of a known bug, or the usual one. */
+export async function simulatorWith(injectedBug: string | null): Promise<typeof simulate> {
+  if (injectedBug === null) return simulate;
+  return ((await editedOnce(injectedBug, 'editSimulator')) as EditedSimulator).simulate;
+}
+
+async function hostSimulatorWith(injectedBug: string | null): Promise<typeof simulateHosts> {
+  if (injectedBug === null) return simulateHosts;
+  return ((await editedOnce(injectedBug, 'editHostSimulator')) as EditedHostSimulator).simulateHosts;
+}
+
+type Edit = 'editSimulator' | 'editHostSimulator';
+
+function editedOnce(name: string, edit: Edit): Promise<object> {
+  const bug = (injectableBugs.get(name) ?? injectableHostBugs.get(name)) as KnownBug;
+  const known = edited.get(`${edit} ${name}`) ?? editedSimulator(bug, edit);
+  edited.set(`${edit} ${name}`, known);
   return known;
 }
 
 /** Loads the generator and the bundler only now, because that takes long. */
-async function editedSimulator(bug: KnownBug): Promise<typeof simulate> {
+async function editedSimulator(bug: KnownBug, edit: Edit): Promise<object> {
   const { register } = await import('tsx/esm/api');
   // The generator imports the edited charts.
   const unregister = register();
-  const { editSimulator } = await import('../bugs/edited-simulator.ts');
-  const simulator = await editSimulator(bug);
+  const simulator = await (await import('../bugs/edited-simulator.ts'))[edit](bug);
   await unregister();
-  return simulator.simulate;
+  return simulator;
+}
+
+type TaskSettings = Pick<Settings, 'ticks' | 'limits'> & Partial<Pick<Settings, 'tracedGroup'>>;
+
+/** Returns the function that runs the seed, so that loading an edited simulator is not measured. */
+async function prepared({ seed, injectedBug }: Task, settings: TaskSettings, trace: TraceSink) {
+  const { ticks, limits, tracedGroup = null } = settings;
+  if (limits.hosts === undefined) {
+    const run = await simulatorWith(injectedBug);
+    return () => run(drawPlan(seed, ticks, limits), { trace });
+  }
+  const run = await hostSimulatorWith(injectedBug);
+  return () => run(drawHostsPlan(seed, ticks, limits), { trace, tracedGroup });
 }
 
 export async function runTask(
-  { seed, injectedBug }: Task,
-  { ticks, limits }: Pick<Settings, 'ticks' | 'limits'>,
-  trace: ((line: string) => void) | null = null,
+  task: Task,
+  settings: TaskSettings,
+  trace: TraceSink = null,
 ): Promise<SeedResult> {
-  const run = await simulatorWith(injectedBug);
+  const { injectedBug } = task;
+  const run = await prepared(task, settings, trace);
   const before = process.cpuUsage();
-  const outcome = await run(drawPlan(seed, ticks, limits), { trace });
+  const outcome = await run();
   const { user, system } = process.cpuUsage(before);
   const { history, branchCounts, ...rest } = outcome;
   return {

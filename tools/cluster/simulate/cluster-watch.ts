@@ -23,7 +23,7 @@ import { allBranches } from '../all-branches.ts';
 import { ConfigurationCheck } from './configuration-check.ts';
 import { LeaseCheck, type LeasingServer } from './lease-check.ts';
 import { Stickiness } from './stickiness.ts';
-import type { World } from './world.ts';
+import type { BasicPlan, World } from './world.ts';
 
 /** The parts of a server that the checks read. */
 export interface WatchedServer extends ServerView, LeasingServer {
@@ -31,6 +31,8 @@ export interface WatchedServer extends ServerView, LeasingServer {
   readonly state: Readonly<ServerState>;
   readonly disk: DiskView;
 }
+
+type WatchedWorld = Pick<World<BasicPlan>, 'plan' | 'timeline' | 'fail'>;
 
 /** The prime of the FNV hash. */
 const prime = 0x0100_0193;
@@ -49,7 +51,7 @@ export class ClusterWatch {
   /** A hash of the whole run. Two runs with the same digest took the same steps. */
   digest = 0;
   readonly branchCounts = new Int32Array(allBranches.length);
-  readonly #world: World;
+  readonly #world: WatchedWorld;
   readonly #watch: InvariantChecker;
   readonly #stickiness = new Stickiness();
   readonly #leaseCheck = new LeaseCheck();
@@ -60,7 +62,7 @@ export class ClusterWatch {
   /** The messages, applied entries and timers of each server since its last step. */
   readonly #pending = new Map<NodeId, Step>();
 
-  constructor(world: World) {
+  constructor(world: WatchedWorld) {
     this.#world = world;
     this.#watch = new InvariantChecker(invariants.filter(({ isHarm }) => isHarm || !world.plan.onlyHarm));
   }
@@ -85,6 +87,11 @@ export class ClusterWatch {
 
   onBranch(branch: number): void {
     this.branchCounts[branch] = (this.branchCounts[branch] as number) + 1;
+  }
+
+  /** All entries that a server has known to be committed, in log order. */
+  get committed(): readonly CommittedEntry[] {
+    return this.#watch.committed;
   }
 
   /** All committed configurations, in log order. */

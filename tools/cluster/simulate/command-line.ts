@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import { scriptCommand } from '../../build/script-command.ts';
-import { injectableBugs } from '../bugs/all-bugs.ts';
+import { injectableBugs, injectableHostBugs } from '../bugs/all-bugs.ts';
 import { type FaultClass, faultClasses } from './faults.ts';
 import type { PlanLimits } from './plan.ts';
 
@@ -17,6 +17,8 @@ export interface Settings {
   readonly json: boolean;
   readonly shrink: boolean;
   readonly trace: string | null;
+  /** With hosts, the group whose steps the trace has; null for the default. */
+  readonly tracedGroup: string | null;
   /** Runs every injected bug with every seed, and counts the seeds that find it. */
   readonly measureInjectedBugs: boolean;
   readonly workers: number;
@@ -26,17 +28,23 @@ export interface Settings {
   readonly isWorker: boolean;
 }
 
+const bugNames = [...injectableBugs.keys(), ...injectableHostBugs.keys()];
+const notWithHosts = ['shrink', 'without'];
+
 export function simulateCommand(): Command {
   return scriptCommand('simulate')
     .description('Runs whole clusters in simulated time, with faults, and checks all invariants.')
     .option('--seed <N>', 'the first seed (1)')
     .option('--runs <N>', 'the number of seeds (100; 1 with --trace)')
-    .option('--ticks <N>', 'how long faults happen, in simulated milliseconds (10000); then all faults end')
+    .option('--ticks <N>', 'how long faults happen, in simulated milliseconds (10000; 30000 with hosts)')
+    .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
+    .addOption(new Option('--tables', 'run hosts with many groups and a table').conflicts(notWithHosts))
     .option('--json', 'print one JSON object instead of text')
     .option('--shrink', 'make the first failure as small as possible')
     .option('--trace <file>', 'write a trace of one seed')
+    .option('--trace-group <name>', 'with hosts, the group to trace (raftchart/tables, or the first one)')
     .option('--workers <N>', 'the number of processes (one per core)')
-    .option('--inject-bug <name>', `run with a known bug: ${[...injectableBugs.keys()].join(', ')}`)
+    .option('--inject-bug <name>', `run with a known bug: ${bugNames.join(', ')}`)
     .option('--measure-injected-bugs', 'count the seeds that find each of these bugs')
     .option('--only <N,N>', 'of the scheduled faults only these, by their numbers in the trace')
     .option('--without <A,B>', `without these classes of faults: ${faultClasses.join(', ')}`)
@@ -59,28 +67,38 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   const number = (name: string, standard: number) =>
     flags[name] === undefined ? standard : wholeNumber(`--${name}`, flags[name]);
   const injectedBug = flags.injectBug ?? flags.plant ?? null;
-  if (injectedBug !== null && !injectableBugs.has(injectedBug))
+  if (injectedBug !== null && !bugNames.includes(injectedBug))
     throw new Error(`--inject-bug has no bug "${injectedBug}". Choose one from the list below.`);
-  const { only, without } = flags;
+  const hosts = (['tables', 'groups'] as const).find((name) => switches[name] === true);
+  if (hosts === undefined && injectableHostBugs.has(injectedBug ?? ''))
+    throw new Error(`${injectedBug} is a bug of hosts. Add --tables.`);
   return {
     seed: number('seed', 1),
     runs: number('runs', flags.trace === undefined ? 100 : 1),
-    ticks: number('ticks', 10_000),
-    limits: {
-      ...(only === undefined ? {} : { only: listOf(only).map((one) => wholeNumber('--only', one)) }),
-      ...(without === undefined ? {} : { without: listOf(without).map(faultClass) }),
-      ...(flags.clients === undefined ? {} : { clients: number('clients', 1) }),
-      ...(flags.servers === undefined ? {} : { servers: serverCount(number('servers', 1)) }),
-      ...(switches.onlyHarm === true ? { onlyHarm: true } : {}),
-    },
+    ticks: number('ticks', hosts === undefined ? 10_000 : 30_000),
+    limits: { ...limitsOf(flags, switches), ...(hosts === undefined ? {} : { hosts }) },
     injectedBug,
     json: switches.json ?? false,
     shrink: switches.shrink ?? false,
     trace: flags.trace ?? null,
+    tracedGroup: flags.traceGroup ?? null,
     workers: number('workers', availableParallelism()),
     isWorker: switches.worker ?? false,
     measureInjectedBugs: switches.measureInjectedBugs ?? switches.measurePlants ?? false,
     given,
+  };
+}
+
+function limitsOf({ only, without, clients, servers }: Flags, switches: Switches): PlanLimits {
+  const leastServers = switches.tables === true || switches.groups === true ? 3 : 1;
+  return {
+    ...(only === undefined ? {} : { only: listOf(only).map((one) => wholeNumber('--only', one)) }),
+    ...(without === undefined ? {} : { without: listOf(without).map(faultClass) }),
+    ...(clients === undefined ? {} : { clients: wholeNumber('--clients', clients) }),
+    ...(servers === undefined
+      ? {}
+      : { servers: serverCount(wholeNumber('--servers', servers), leastServers) }),
+    ...(switches.onlyHarm === true ? { onlyHarm: true } : {}),
   };
 }
 
@@ -92,6 +110,7 @@ export function replayLine(
   injectedBug: string | null,
 ): string {
   const parts = [`npm run simulate -- --seed ${seed} --runs 1 --ticks ${ticks}`];
+  if (limits.hosts !== undefined) parts.push(`--${limits.hosts}`);
   if (limits.only !== undefined) parts.push(`--only '${limits.only.join(',')}'`);
   if (limits.without !== undefined && limits.without.length > 0)
     parts.push(`--without ${limits.without.join(',')}`);
@@ -110,9 +129,9 @@ function wholeNumber(name: string, text: string): number {
   throw new Error(`${name} takes a whole number, and not "${text}".`);
 }
 
-function serverCount(count: number): number {
-  if (count >= 1 && count <= 31) return count;
-  throw new Error(`--servers takes a number from 1 to 31, and not ${count}.`);
+function serverCount(count: number, least: number): number {
+  if (count >= least && count <= 31) return count;
+  throw new Error(`--servers takes a number from ${least} to 31, and not ${count}.`);
 }
 
 function faultClass(text: string): FaultClass {

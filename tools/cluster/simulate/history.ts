@@ -1,6 +1,7 @@
 /** The calls of all clients with their answers and times. */
 
 import { judge } from '../../judge/judge.ts';
+import type { Model } from '../../judge/model.ts';
 import {
   type KeyValueInput,
   type KeyValueOutput,
@@ -84,14 +85,22 @@ function judgedOf(operation: Judgeable): JudgedOperation {
   return { client, input, call: invoked, output, return: answered };
 }
 
+/** As `refuteOperations`. If the steps are not enough, the revisions have still been checked. */
+export function refuteHistory(operations: readonly Operation[], steps?: number): string | null {
+  return refuteOperations(operations.filter(isJudged).map(judgedOf), keyValueStore, steps);
+}
+
 /**
  * Returns why the history is not linearizable, or null. It also returns null if `steps` are not enough to
- * decide; the revisions have been checked by then. A limit in steps, and not in time, gives the same result
- * on every machine.
+ * decide. A limit in steps, and not in time, gives the same result on every machine.
  */
-export function refuteHistory(operations: readonly Operation[], steps = 2_000_000): string | null {
+export function refuteOperations<State, Input, Output>(
+  operations: readonly Judged<Input, Output>[],
+  model: Model<State, Input, Output>,
+  steps = 2_000_000,
+): string | null {
   const limits = { steps, milliseconds: Number.POSITIVE_INFINITY, shrinkMilliseconds: 0 };
-  const verdict = judge(operations.filter(isJudged).map(judgedOf), keyValueStore, limits);
+  const verdict = judge(operations, model, limits);
   if (verdict.verdict !== 'illegal') return null;
   const { client, input, output, call } = verdict.unplaceable;
   return (

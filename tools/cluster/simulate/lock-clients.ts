@@ -113,18 +113,25 @@ export class LockClients {
   }
 }
 
+/** A process, or a job in it. */
+interface Holder {
+  readonly id: string;
+}
+
+type Held = Pick<Lock, 'token' | 'isHeld'>;
+
 /** Checks that no two processes rely on the same lock at the same time. */
-class LockCheck {
-  readonly #world: World;
+export class LockCheck {
+  readonly #world: Pick<World, 'fail'>;
   /** The locks of running jobs. */
-  readonly #locks = new Map<SimulatedServer, Lock>();
+  readonly #locks = new Map<Holder, Held>();
   #latestToken = 0;
 
-  constructor(world: World) {
+  constructor(world: Pick<World, 'fail'>) {
     this.#world = world;
   }
 
-  begin(server: SimulatedServer, lock: Lock): void {
+  begin(server: Holder, lock: Held): void {
     this.#locks.set(server, lock);
     if (lock.token <= this.#latestToken)
       this.#fail(server, `A job began with token ${lock.token}, after one with token ${this.#latestToken}.`);
@@ -133,22 +140,22 @@ class LockCheck {
   }
 
   /** Called when a job acts. It asks first whether it has the lock. */
-  act(server: SimulatedServer): void {
+  act(server: Holder): void {
     if (!this.#relies(server)) return;
     const other = [...this.#locks.keys()].find((one) => one !== server && this.#relies(one));
     if (other !== undefined) this.#fail(server, `${server.id} and ${other.id} have the same lock.`);
   }
 
   /** Called when a job or its process has ended. */
-  end(server: SimulatedServer): void {
+  end(server: Holder): void {
     this.#locks.delete(server);
   }
 
-  #relies(server: SimulatedServer): boolean {
+  #relies(server: Holder): boolean {
     return this.#locks.get(server)?.isHeld() === true;
   }
 
-  #fail(server: SimulatedServer, seen: string): void {
+  #fail(server: Holder, seen: string): void {
     this.#world.fail('lock', server.id, seen);
   }
 }

@@ -148,6 +148,8 @@ export interface PlanLimits {
   readonly servers?: number;
   /** As in Plan; false if absent. */
   readonly onlyHarm?: boolean;
+  /** Runs hosts with many groups instead of one cluster, and with `tables` also a table. */
+  readonly hosts?: 'groups' | 'tables';
 }
 
 /** These are drawn separately, so the seeds did not change when they were added. */

@@ -4,7 +4,7 @@ import type { Clock, RunningTimer } from '../../../runtime/raft/clock/clock.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import type { Life } from './life.ts';
 import type { Plan } from './plan.ts';
-import type { World } from './world.ts';
+import type { BasicPlan, World } from './world.ts';
 
 /** The errors of a clock. They continue after a crash. */
 export class ClockFault {
@@ -30,12 +30,12 @@ export class ClockFault {
 }
 
 export class SimulatedClock implements Clock {
-  readonly #world: World;
+  readonly #world: World<BasicPlan>;
   readonly #life: Life;
   readonly #fault: ClockFault;
   readonly #random: SeededRandom;
 
-  constructor(world: World, life: Life, fault: ClockFault, random: SeededRandom) {
+  constructor(world: World<BasicPlan>, life: Life, fault: ClockFault, random: SeededRandom) {
     this.#world = world;
     this.#life = life;
     this.#fault = fault;

@@ -14,7 +14,7 @@ import type { DiskImage, LogStart, SaveBatch } from '../../../runtime/raft/stora
 import type { DiskView } from '../../../spec/cluster-view.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { DiskIdentity } from './disk-identity.ts';
-import type { World } from './world.ts';
+import type { BasicPlan, World } from './world.ts';
 
 /** The smallest unit that a crash keeps or loses: the term and vote, the start of the log, or one entry. */
 type Record = NonNullable<SaveBatch['termAndVote']> | LogStart | LogEntry;
@@ -29,7 +29,7 @@ export interface DiskCopy {
 }
 
 /** A new disk without any content. */
-export const emptyDisk = (world: World): DiskCopy => new SimulatedDisk(world, 'new').copy();
+export const emptyDisk = (world: World<BasicPlan>): DiskCopy => new SimulatedDisk(world, 'new').copy();
 
 export class SimulatedDisk implements DiskView {
   identity: DiskIdentity;
@@ -49,7 +49,7 @@ export class SimulatedDisk implements DiskView {
   syncFails = false;
   /** Counts the changes of the durable content. */
   changes = 0;
-  readonly #world: World;
+  readonly #world: World<BasicPlan>;
   readonly #random: SeededRandom;
   #underWay: Record[] = [];
   #whole: WholeSnapshot | null = null;
@@ -58,7 +58,7 @@ export class SimulatedDisk implements DiskView {
   #held = MemoryLog.of({ log: [], snapshot: null });
   #start = nowhere;
 
-  constructor(world: World, name: string) {
+  constructor(world: World<BasicPlan>, name: string) {
     this.#world = world;
     this.#random = world.random.fork(`disk/${name}`);
     this.identity = DiskIdentity.draw(this.#random.fork('identity'));

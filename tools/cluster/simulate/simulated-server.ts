@@ -24,13 +24,13 @@ import type { AppliedCommands } from './applied-commands.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
 import { Life } from './life.ts';
 import { type CoreObserver, observedCore } from './observed-core.ts';
+import { PausableProcess } from './pausable-process.ts';
 import { ClockFault, SimulatedClock } from './simulated-clock.ts';
 import { type DiskCopy, SimulatedDisk } from './simulated-disk.ts';
 import type { Port, SimulatedNetwork } from './simulated-network.ts';
 import { SimulatedStorage } from './simulated-storage.ts';
 import { SimulatedTransport } from './simulated-transport.ts';
 import { simulatedExpiry } from './store-leases/simulated-expiry.ts';
-import type { Task } from './timeline.ts';
 import { WatchedMachine } from './watched-machine.ts';
 import type { World } from './world.ts';
 
@@ -61,7 +61,7 @@ const mayStop = [StorageFailedError, DamagedStorageError, DiskFullError];
 /** The name of the directory in errors. */
 const DATA_DIR = 'the simulated disk';
 
-export class SimulatedServer implements Port {
+export class SimulatedServer extends PausableProcess implements Port {
   readonly number: number;
   /** Changes only when another machine replaces this one. */
   id: NodeId;
@@ -85,11 +85,10 @@ export class SimulatedServer implements Port {
   #transport: SimulatedTransport | null = null;
   #occasions = { isSaving: false, isChanging: false };
   #lives = 0;
-  #pausedUntilTick = 0;
-  #backlog: Task[] = [];
 
   constructor(number: number, dependencies: ServerDependencies) {
     const { world, voters } = dependencies;
+    super(world.timeline);
     this.number = number;
     this.id = dependencies.names[number] as NodeId;
     this.#voters = voters.includes(this.id) ? voters : [];
@@ -107,10 +106,6 @@ export class SimulatedServer implements Port {
 
   get listening(): Life | null {
     return this.#transport?.events === null ? null : this.life;
-  }
-
-  get isPaused(): boolean {
-    return this.#pausedUntilTick > this.#dependencies.world.timeline.tick;
   }
 
   start(): void {
@@ -204,24 +199,6 @@ export class SimulatedServer implements Port {
     return `n${this.number + 1}-${this.#replacedDisks + 2}` as NodeId;
   }
 
-  pause(ticks: number): void {
-    const { world } = this.#dependencies;
-    this.#pausedUntilTick = Math.max(this.#pausedUntilTick, world.timeline.tick + ticks);
-    world.timeline.at(this.#pausedUntilTick, null, () => this.#resume());
-  }
-
-  /** Ends every pause. The waiting tasks run now, in order. */
-  resumeNow(): void {
-    this.#pausedUntilTick = 0;
-    this.#resume();
-  }
-
-  mayRun(task: Task): boolean {
-    if (!this.isPaused) return true;
-    this.#backlog.push(task);
-    return false;
-  }
-
   deliver(message: Parameters<Port['deliver']>[0]): void {
     this.#transport?.events?.onMessage(message);
   }
@@ -229,12 +206,6 @@ export class SimulatedServer implements Port {
   reach(peer: NodeId, reachable: boolean): void {
     if (!reachable) this.disk.identity.memory.noticeLost(peer, this.#status);
     this.#transport?.events?.onReachable(peer, reachable);
-  }
-
-  #resume(): void {
-    if (this.isPaused) return;
-    for (const task of this.#backlog) this.#dependencies.world.timeline.again(task);
-    this.#backlog = [];
   }
 
   #stateOnDisk(): ServerState {
@@ -358,7 +329,7 @@ export class SimulatedServer implements Port {
     this.expiry = null;
     this.#transport = null;
     this.role = 'down';
-    this.#backlog = [];
+    this.dropBacklog();
     this.disk.loseUnsynced();
     this.state = this.#stateOnDisk();
     const { network, watch, onDeath } = this.#dependencies;

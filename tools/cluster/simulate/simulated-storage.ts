@@ -11,7 +11,7 @@ import {
 } from '../../../runtime/raft/storage/storage-errors.ts';
 import type { Life } from './life.ts';
 import type { SimulatedDisk } from './simulated-disk.ts';
-import type { World } from './world.ts';
+import type { BasicPlan, World } from './world.ts';
 
 const damage = { path: 'log', offset: 0, expected: 'a checksum', actual: 'another one' };
 /**
@@ -24,10 +24,10 @@ const full = (what: string) => new DiskFullError('the simulated disk', what, 'no
 export class SimulatedStorage implements Storage {
   readonly #disk: SimulatedDisk;
   readonly #life: Life;
-  readonly #world: World;
+  readonly #world: World<BasicPlan>;
   #writer: SnapshotWriter | null = null;
 
-  constructor(disk: SimulatedDisk, life: Life, world: World) {
+  constructor(disk: SimulatedDisk, life: Life, world: World<BasicPlan>) {
     this.#disk = disk;
     this.#life = life;
     this.#world = world;

@@ -22,12 +22,17 @@ const mostHops = 6;
 /** Waiting for the same promise again takes as long as waiting for a new one, and creates no object. */
 const settled = Promise.resolve();
 
+/** Within a microtask, `nextTick` calls back when no other microtask is left. */
+const afterMicrotasks = (resolve: (_: unknown) => void) => queueMicrotask(() => process.nextTick(resolve));
+
 /** The maximum number of rounds in one tick. More are a livelock. */
 const mostRounds = 1000;
 
 export class Timeline {
   /** One tick is a millisecond of a clock without drift and jumps. */
   tick = 0;
+  /** True if each round waits for chains of promises of any length, as Node.js does. That takes longer. */
+  settlesAllPromises = false;
   readonly #buckets: (Task[] | undefined)[] = [];
   #deferred: Task[] = [];
   #today: Task[] = [];
@@ -79,17 +84,20 @@ export class Timeline {
    * per tick. Returns false if the tasks never end.
    */
   async finishTick(eagerly: boolean, isOver: () => boolean): Promise<boolean> {
+    const settlesEachTask = eagerly && this.settlesAllPromises;
     for (let round = 0; round < mostRounds; round += 1) {
       while (this.#done < this.#today.length && !isOver()) {
         const task = this.#today[this.#done] as Task;
         this.#done += 1;
         runTask(task);
         if (eagerly) this.#runDeferred();
+        if (settlesEachTask) await new Promise(afterMicrotasks);
       }
       this.#runDeferred();
       for (let hop = 0; hop < this.#hops; hop += 1) await settled;
+      if (this.settlesAllPromises) await new Promise(afterMicrotasks);
       this.#hops = usualHops;
-      if (isOver() || (this.#done === this.#today.length && this.#deferred.length === 0)) return true;
+      if (isOver() || this.#hasRunAll) return true;
     }
     return false;
   }
@@ -99,6 +107,10 @@ export class Timeline {
     this.#today = this.#buckets[this.tick] ?? [];
     this.#buckets[this.tick] = undefined;
     this.#done = 0;
+  }
+
+  get #hasRunAll(): boolean {
+    return this.#done === this.#today.length && this.#deferred.length === 0;
   }
 
   #runDeferred(): void {

@@ -20,8 +20,11 @@ export interface Failure {
 /** Receives the lines of a trace; null if no trace is written. */
 export type TraceSink = ((line: string) => void) | null;
 
-export class World {
-  readonly plan: Plan;
+/** The part of a plan that disks, clocks and checks read. */
+export type BasicPlan = Pick<Plan, 'seed' | 'onlyHarm' | 'faultRates'>;
+
+export class World<OwnPlan extends BasicPlan = Plan> {
+  readonly plan: OwnPlan;
   readonly timeline = new Timeline();
   readonly random: SeededRandom;
   /** The first failure, or null. */
@@ -33,7 +36,7 @@ export class World {
   /** Creates the core for each life of a server. Tests may replace it. */
   makeCore: () => ServerCore = () => generatedCore;
 
-  constructor(plan: Plan, sink: TraceSink) {
+  constructor(plan: OwnPlan, sink: TraceSink) {
     this.plan = plan;
     this.random = new SeededRandom(plan.seed, 'world');
     const nowMs = () => this.timeline.tick;

@@ -1,0 +1,131 @@
+/** Short runs of three hosts, each with only the groups and faults that one promise is about. */
+
+import {
+  drawHostsPlan,
+  type HostFault,
+  type HostsPlan,
+  type PlannedGroup,
+  type TablePlan,
+} from '../../tools/cluster/simulate/hosts/hosts-plan.ts';
+
+interface Story {
+  readonly promise: string;
+  /** This bug breaks the promise, and this check finds it. */
+  readonly bug: string;
+  readonly check: string;
+  /** A seed that finds it. If it no longer does, the next ones are tried. Default: 1. */
+  readonly firstSeed?: number;
+  readonly planOf: (seed: number) => HostsPlan;
+}
+
+function story(seed: number, changes: Partial<HostsPlan>): HostsPlan {
+  const drawn = drawHostsPlan(seed, changes.ticks ?? 0, { hosts: 'groups', servers: 3 });
+  const faultRates = { ...drawn.faultRates, drop: 0, mostDrift: 0, mostWriteTicks: 3, mostDelayTicks: 5 };
+  return { ...drawn, groups: [], schedule: [], outageTicks: 0, usualDelayTicks: 1, faultRates, ...changes };
+}
+
+const members = ['h1', 'h2', 'h3'];
+const group = (use: PlannedGroup['use']) => ({ groups: [{ name: use, members, use }] });
+
+function fault(kind: HostFault['kind'], atTick = 0, ticks = 0): HostFault {
+  const cut = { shape: 'isolate', server: 0, other: 1, sides: 0 } as const;
+  return { ...cut, number: 0, kind, atTick, ticks, aimsAtHandover: true, effects: 0 };
+}
+
+const isolated = (server: number) => ({ ...fault('partition', 0, 500), server, aimsAtHandover: false });
+
+const atRest = (kind: HostFault['kind']) => (seed: number) =>
+  story(seed, { ...group('idle'), faultAtRest: fault(kind) });
+
+/** Its parts are split, united and moved all the time. */
+function table(ticks: number, changes: Partial<TablePlan> = {}): Partial<HostsPlan> {
+  const options = { splitBy: 'range', keepTogether: '/' } as const;
+  const usual = { options, clients: 3, families: 2, width: 2, mostThinkTicks: 20, mostOperatorTicks: 100 };
+  return { ticks, busyTicks: ticks, table: { ...usual, ...changes } };
+}
+
+export const stories: readonly Story[] = [
+  {
+    promise: 'a resting group replaces a leader whose process is paused, without a request',
+    ...{ bug: 'lost-connection-wakes-no-group', check: 'L1' },
+    planOf: atRest('pause'),
+  },
+  {
+    promise: 'a resting group replaces a leader that its program has closed, without a request',
+    ...{ bug: 'closed-group-wakes-no-member', check: 'L1' },
+    planOf: atRest('closedGroups'),
+  },
+  {
+    promise: 'the leader of a resting group steps down if it is cut off (thesis §6.2)',
+    ...{ bug: 'rests-without-majority', check: 'L1' },
+    // The hosts connect late, so the leader looks at its groups soon after it has missed an answer.
+    planOf: (seed) => ({ ...atRest('partition')(seed), ticks: 500, schedule: [0, 1].map(isolated) }),
+  },
+  {
+    promise: 'a group rests although an answer takes longer than a heartbeat interval',
+    ...{ bug: 'last-answer-ends-rest', check: 'rest' },
+    planOf: (seed) => ({ ...atRest('crash')(seed), usualDelayTicks: 30, workTicks: 1000 }),
+  },
+  {
+    promise: 'a job keeps its lock in a group that is not used otherwise',
+    ...{ bug: 'rests-with-lock', check: 'use' },
+    planOf: (seed) => story(seed, { ...group('locks'), faultAtRest: fault('crash') }),
+  },
+  {
+    promise: 'the job of a paused leader knows that another one may run (thesis §6.4.1)',
+    ...{ bug: 'job-trusts-its-timer', check: 'lock', firstSeed: 4 },
+    planOf: (seed) =>
+      story(seed, {
+        ...group('rivals'),
+        ticks: 4000,
+        schedule: [{ ...fault('pause', 2000, 2000), aimsAtHandover: false }],
+      }),
+  },
+  {
+    promise: 'a handover loses no write',
+    ...{ bug: 'serves-before-last-changes', check: 'I15' },
+    planOf: (seed) => story(seed, table(1500)),
+  },
+  {
+    promise: 'a former leader that goes on with a handover overwrites nothing',
+    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 17 },
+    planOf: (seed) =>
+      story(seed, {
+        ...table(4000, { families: 4, mostOperatorTicks: 1500 }),
+        eagerTurns: true,
+        schedule: [{ ...fault('pause', 1200, 1400), sides: 1 }],
+      }),
+  },
+  {
+    promise: 'at most one part answers for a place',
+    ...{ bug: 'old-part-keeps-places', check: 'two parts' },
+    planOf: (seed) => story(seed, table(1500, { clients: 0 })),
+  },
+  {
+    promise: 'the next leader ends a handover after the old part has given up its places',
+    ...{ bug: 'sealed-handover-not-continued', check: 'L2', firstSeed: 9 },
+    planOf: (seed) =>
+      story(seed, {
+        ...table(1500, { clients: 0 }),
+        schedule: [{ ...fault('crash', 1000, 300), sides: seed }],
+        workTicks: 1000,
+      }),
+  },
+  {
+    promise: 'a host that starts a minute before the others keeps its parts',
+    ...{ bug: 'removes-before-records-are-known', check: 'removal', firstSeed: 3 },
+    planOf: (seed) =>
+      story(seed, { ...table(1500, { clients: 0, mostOperatorTicks: 1e6 }), outageTicks: 60_500 }),
+  },
+  {
+    promise: 'a part that was given up is removed, also if the directory did not answer at first',
+    ...{ bug: 'removal-not-repeated', check: 'removal', firstSeed: 2 },
+    planOf: (seed) =>
+      story(seed, { ...table(1500, { clients: 0 }), outageTicks: 66_000, awaitsRemoval: true }),
+  },
+  {
+    promise: 'readers see all changes of changeAll, or none',
+    ...{ bug: 'changes-one-by-one', check: 'changeAll' },
+    planOf: (seed) => story(seed, table(1500, { mostOperatorTicks: 1e6 })),
+  },
+];

@@ -1,0 +1,91 @@
+/** Programs that use locks, `whileLeading` and maps in the groups, so seldom that the groups rest between. */
+
+import type { Leadership } from '../../../../runtime/raft/leadership/job-run.ts';
+import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
+import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
+import type { SeededRandom } from '../../../explore/seeded-random.ts';
+import { LockCheck } from '../lock-clients.ts';
+import type { HostProgram } from './host-program.ts';
+import type { PlannedGroup } from './hosts-plan.ts';
+import type { Workload } from './workload.ts';
+
+const MOST_THINK_TICKS = 5000;
+/** The least time limit of a lock, and the default. The second is renewed only after seconds. */
+export const LOCK_TTLS_MS = [1200, 10_000] as const;
+/** A job asks so often whether it is still the only one. */
+const ACT_TICKS = 100;
+
+interface Job {
+  readonly program: HostProgram;
+  readonly node: RaftNode;
+  readonly check: LockCheck;
+  readonly ticks: number;
+}
+
+export class GroupClients {
+  readonly #workload: Workload;
+  /** By the name of the group. */
+  readonly #checks = new Map<string, LockCheck>();
+
+  constructor(workload: Workload) {
+    const { world } = workload;
+    this.#workload = workload;
+    for (const group of world.plan.groups) {
+      const fail = (id: string, host: string | null, seen: string) =>
+        world.fail(id, host, `${group.name}: ${seen}`);
+      this.#checks.set(group.name, new LockCheck({ fail }));
+      const thinkTicks = group.use === 'rivals' ? MOST_THINK_TICKS / 10 : MOST_THINK_TICKS;
+      workload.repeat(group.name, thinkTicks, (program, random) => this.#use(group, program, random));
+    }
+  }
+
+  /** Holds a lock for longer than its time limit. Resolves with true if it was held all the time. */
+  async keepLock(name: string, program: HostProgram): Promise<boolean> {
+    const [, ttlMs] = LOCK_TTLS_MS;
+    const outcome = await this.#lock(this.#jobIn(name, program, 1.2 * ttlMs), ttlMs);
+    return typeof outcome !== 'string' && outcome.result;
+  }
+
+  async #use({ name, use }: PlannedGroup, program: HostProgram, random: SeededRandom): Promise<void> {
+    if (!program.nodes.has(name)) return;
+    const job = this.#jobIn(name, program, random.between(1, random.pick([300, 3000])));
+    const { node } = job;
+    if (use === 'locks') await this.#lock(job, random.pick(LOCK_TTLS_MS));
+    else if (use === 'map') await program.call('set', () => openMap(node, 'map').set('key', job.ticks));
+    else if (use !== 'idle') this.#lead(job, use === 'rivals');
+  }
+
+  #jobIn(name: string, program: HostProgram, ticks: number): Job {
+    const [node, check] = [program.nodes.get(name) as RaftNode, this.#checks.get(name) as LockCheck];
+    return { program, node, check, ticks };
+  }
+
+  #lock(job: Job, ttlMs: number) {
+    const request = () => job.node.locks.request('job', { ttlMs }, (lock) => this.#work(job, lock));
+    return job.program.call('lock', request);
+  }
+
+  /** A job on a follower may wait for ever, so its call is not awaited. Its group then does not rest. */
+  #lead(job: Job, mayWait: boolean): void {
+    const { node, program } = job;
+    void program.call('whileLeading', async () => {
+      if (node.hasLeaderJobs || !(mayWait || node.status().leaderId === node.id)) return;
+      void node.whileLeading((leadership) => this.#work(job, leadership));
+    });
+  }
+
+  /** Resolves with true if the job was the holder all the time. */
+  async #work({ program, check, ticks }: Job, held: Leadership): Promise<boolean> {
+    const { timeline } = this.#workload.world;
+    const holder = { id: program.host.id };
+    const isHeld = () => program.life.isAlive && held.isHeld();
+    const endTick = timeline.tick + ticks;
+    check.begin(holder, { token: held.token, isHeld });
+    while (timeline.tick < endTick && !held.signal.aborted && isHeld()) {
+      await program.sleep(ACT_TICKS);
+      check.act(holder);
+    }
+    check.end(holder);
+    return timeline.tick >= endTick && isHeld();
+  }
+}

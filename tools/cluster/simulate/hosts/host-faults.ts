@@ -1,0 +1,129 @@
+/** Carries out the scheduled faults of a run with hosts, and ends them. */
+
+import { PART } from '../../../../runtime/tables/host-tables.ts';
+import type { HostFault } from './hosts-plan.ts';
+import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
+
+/** A host that has too few effects crashes after this time. */
+const MOST_CRASH_TICKS = 100;
+/** A fault waits for one of so many steps of a handover, but not for longer than this. */
+const HANDOVER_STEPS = 4;
+const MOST_WAIT_TICKS = 1000;
+
+export class HostFaults {
+  readonly #dependencies: HostDependencies;
+  /** For each fault that lasts, the function that ends it. */
+  readonly #lasting = new Set<() => void>();
+  /** The faults that wait for a handover, with the number of its steps that they let pass. */
+  readonly #waiting = new Map<HostFault, number>();
+
+  constructor(dependencies: HostDependencies) {
+    const { timeline, plan } = dependencies.world;
+    this.#dependencies = dependencies;
+    for (const fault of plan.schedule) timeline.at(fault.atTick, null, () => this.#schedule(fault));
+  }
+
+  /** Called within the step of a server. The faults that have waited for it begin after that step. */
+  noticeHandoverStep(): void {
+    for (const [fault, steps] of this.#waiting) {
+      if (steps > 0) this.#waiting.set(fault, steps - 1);
+      else this.#endWait(fault, 0);
+    }
+  }
+
+  #schedule(fault: HostFault): void {
+    if (!fault.aimsAtHandover || this.#dependencies.world.plan.table === null) return this.begin(fault);
+    this.#waiting.set(fault, fault.sides % HANDOVER_STEPS);
+    this.#endWait(fault, MOST_WAIT_TICKS);
+  }
+
+  #endWait(fault: HostFault, ticks: number): void {
+    const { timeline } = this.#dependencies.world;
+    timeline.after(ticks, null, () => this.#waiting.delete(fault) && this.begin(this.#aimed(fault)));
+  }
+
+  begin(fault: HostFault): void {
+    const { world } = this.#dependencies;
+    world.note('fault', { ...fault }, `${fault.kind} of h${fault.server + 1} for ${fault.ticks} ms`);
+    const undo = this.#carryOut(fault);
+    const end = () => this.#lasting.delete(end) && undo();
+    this.#lasting.add(end);
+    world.timeline.after(fault.ticks, null, end);
+  }
+
+  /** Ends all faults, also those that happen by chance, and starts all hosts. */
+  heal(): void {
+    const { world, hosts } = this.#dependencies;
+    world.healed = true;
+    this.#waiting.clear();
+    for (const end of this.#lasting) end();
+    for (const host of hosts) {
+      host.resumeNow();
+      host.start();
+      for (const { disk } of host.replicas) disk.stalledUntilTick = 0;
+    }
+  }
+
+  /** Returns the function that ends the fault. */
+  #carryOut(fault: HostFault): () => void {
+    const { world, hosts, cuts } = this.#dependencies;
+    const host = hosts[fault.server] as SimulatedHost;
+    switch (fault.kind) {
+      case 'crash':
+      case 'powerLoss':
+        return this.#crash([host], fault);
+      case 'crashAll':
+        return this.#crash(hosts, fault);
+      case 'damage':
+        return this.#damage(host, fault);
+      case 'partition':
+        cuts.change(fault, 1);
+        return () => cuts.change(fault, -1);
+      case 'closedGroups':
+        host.program?.closeGroups();
+        return () => host.program?.openGroups();
+      case 'pause':
+        host.pause(fault.ticks);
+        break;
+      case 'lostConnection':
+        host.link?.lose((hosts[fault.other] as SimulatedHost).id);
+        break;
+      case 'stall':
+        for (const { disk } of host.replicas) disk.stalledUntilTick = world.timeline.tick + fault.ticks;
+    }
+    return () => undefined;
+  }
+
+  #crash(hosts: readonly SimulatedHost[], { kind, effects, ticks }: HostFault): () => void {
+    const { timeline } = this.#dependencies.world;
+    const crashes = hosts.map((host) => {
+      const { program } = host;
+      if (program !== null) program.life.effectsLeft = effects;
+      if (kind === 'powerLoss') host.hasPower = false;
+      return () => host.program === program && host.crash();
+    });
+    const crashAll = () => crashes.map((crash) => crash());
+    timeline.after(Math.min(ticks, MOST_CRASH_TICKS), null, crashAll);
+    return () => {
+      crashAll();
+      for (const host of hosts) host.start();
+    };
+  }
+
+  #damage(host: SimulatedHost, { effects }: HostFault): () => void {
+    host.crash();
+    const parts = host.replicas.filter(({ name }) => name.startsWith(PART));
+    const part = parts.at(-1 - (effects % parts.length));
+    if (part !== undefined) part.disk.isDamaged = true;
+    return () => host.start();
+  }
+
+  #aimed(fault: HostFault): HostFault {
+    const { hosts, groups } = this.#dependencies;
+    const [handover] = hosts.flatMap(({ program }) => program?.record?.underWay ?? []);
+    const replicas = groups.byName.get(`${PART}${handover?.from}`)?.replicas ?? [];
+    const server = replicas.findIndex(({ role }) => role.startsWith('leader'));
+    if (server === -1) return fault;
+    return { ...fault, server, other: fault.other === server ? fault.server : fault.other };
+  }
+}

@@ -1,0 +1,194 @@
+/** Draws the plan of a run with hosts from its seed: groups, a table, their use, and the faults. */
+
+import type { CompactionLimits } from '../../../../generated/vocabulary.ts';
+import type { TableOptions } from '../../../../runtime/tables/table.ts';
+import { SeededRandom } from '../../../explore/seeded-random.ts';
+import { partitionShapes } from '../faults.ts';
+import type { Cut } from '../partition.ts';
+import type { FaultRates, PlanLimits } from '../plan.ts';
+import type { BasicPlan } from '../world.ts';
+
+/**
+ * `crash`: the system closes the connections of the process. `powerLoss`: the other hosts hear nothing.
+ * `closedGroups`: the program closes its groups, and the host goes on. `damage`: a crash, after which the copy
+ * of a part cannot be read.
+ */
+const faultKinds = [
+  'crash',
+  'powerLoss',
+  'crashAll',
+  'pause',
+  'partition',
+  'lostConnection',
+  'stall',
+  'closedGroups',
+  'damage',
+] as const;
+
+/** `server` and `other` are the numbers of hosts. Each kind uses only some of the fields. */
+export interface HostFault extends Cut {
+  /** The position in the schedule as it was drawn. */
+  readonly number: number;
+  readonly atTick: number;
+  readonly kind: (typeof faultKinds)[number];
+  /** The fault waits for one of the next steps of a handover, and affects the host that runs it. */
+  readonly aimsAtHandover: boolean;
+  /** The duration. For a crash, the time until the host starts again. */
+  readonly ticks: number;
+  /** For a crash, the number of effects that are still carried out. */
+  readonly effects: number;
+}
+
+export interface PlannedGroup {
+  readonly name: string;
+  readonly members: readonly string[];
+  /** Its programs use locks, a map, nothing, or `whileLeading`: on the leader, or as `rivals` on all members. */
+  readonly use: 'locks' | 'jobs' | 'rivals' | 'map' | 'idle';
+}
+
+export interface TablePlan {
+  readonly options: TableOptions;
+  readonly clients: number;
+  /** The number of beginnings of keys. Keys with the same one are kept together. */
+  readonly families: number;
+  /** The number of keys that a `changeAll` changes. */
+  readonly width: number;
+  /** Maximum ticks between two calls of a client, and between two orders of the operator. */
+  readonly mostThinkTicks: number;
+  readonly mostOperatorTicks: number;
+}
+
+export interface HostsPlan extends BasicPlan {
+  /** Faults begin until this tick. */
+  readonly ticks: number;
+  readonly hosts: readonly string[];
+  /** The tick at which the last host joins the others; null if it is there from the beginning. */
+  readonly joinTick: number | null;
+  readonly groups: readonly PlannedGroup[];
+  readonly table: TablePlan | null;
+  /** The table is used for this time, and then not for the same time, in turn. Its groups then rest. */
+  readonly busyTicks: number;
+  readonly compactionLimits: CompactionLimits;
+  /** True if a cut loses packets. Otherwise they arrive when it ends, as with TCP. */
+  readonly cutsLosePackets: boolean;
+  /** The time of a packet when the faults have ended. */
+  readonly usualDelayTicks: number;
+  readonly eagerTurns: boolean;
+  readonly schedule: readonly HostFault[];
+  /** After the other faults all hosts crash, and only one of them runs for this time. 0 in most seeds. */
+  readonly outageTicks: number;
+  /** The time that hosts may need to end their work when the faults have ended, and then to rest. */
+  readonly workTicks: number;
+  /** This fault affects a leader when all groups rest, and lasts until the others have replaced it. */
+  readonly faultAtRest: HostFault;
+  /** True if the run lasts until the parts that were given up are removed. */
+  readonly awaitsRemoval: boolean;
+}
+
+export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
+  const random = new SeededRandom(seed, 'hosts');
+  const drawnCount = random.between(3, 5);
+  const hosts = Array.from({ length: limits.servers ?? drawnCount }, (_, at) => `h${at + 1}`);
+  const hasTable = limits.hosts === 'tables';
+  const joins = random.chance(0.3) && hasTable && hosts.length > 3;
+  const schedule = drawSchedule(random.fork('schedule'), hosts.length, ticks);
+  return {
+    ...{ seed, ticks, hosts, onlyHarm: limits.onlyHarm ?? false },
+    joinTick: joins ? random.fork('join').below(ticks) : null,
+    groups: drawGroups(random.fork('groups'), joins ? hosts.slice(0, -1) : hosts, hasTable ? 2 : 6),
+    table: hasTable ? drawTable(random.fork('table'), limits) : null,
+    busyTicks: random.pick([3000, 6000, ticks]),
+    compactionLimits: {
+      maxEntries: random.pick([20, 100, 1_000_000]),
+      maxBytes: Number.MAX_SAFE_INTEGER,
+      keptEntries: random.pick([0, 5, 50]),
+      pieceBytes: random.pick([4096, 1 << 18]),
+    },
+    cutsLosePackets: random.chance(0.5),
+    usualDelayTicks: random.fork('delay').pick([1, 1, 30]),
+    eagerTurns: random.chance(0.5),
+    faultRates: drawFaultRates(random.fork('luck')),
+    schedule: schedule.filter(({ number }) => limits.only?.includes(number) ?? true),
+    outageTicks: random.chance(0.1) ? random.between(55_000, 65_000) : 0,
+    // Each lock of a host that has crashed must expire, and a damaged part may wait a minute for its turn.
+    workTicks: 120_000,
+    faultAtRest: {
+      ...drawFault(random.fork('at rest'), hosts.length),
+      kind: random.pick(['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'] as const),
+      shape: random.pick(['isolate', 'deaf', 'mute'] as const),
+    },
+    awaitsRemoval: random.chance(0.2) && hasTable,
+  };
+}
+
+function drawGroups(random: SeededRandom, hosts: readonly string[], most: number): readonly PlannedGroup[] {
+  return Array.from({ length: random.between(most / 2, most) }, (_, at) => {
+    const use = random.pick(['locks', 'locks', 'jobs', 'rivals', 'map', 'idle'] as const);
+    const members = random.chance(0.5) ? hosts : someOf(random, hosts, 3);
+    return { name: `${use}-${at + 1}`, members, use };
+  });
+}
+
+/** So many of the items, in a random order; all if there are fewer. */
+export function someOf<Item>(random: SeededRandom, items: readonly Item[], count: number): readonly Item[] {
+  const left = [...items];
+  return items.slice(0, count).flatMap(() => left.splice(random.below(left.length), 1));
+}
+
+/** All rows fit into one answer of `entries`, and wide ones need several writes of a handover. */
+function drawTable(random: SeededRandom, limits: PlanLimits): TablePlan {
+  const clients = random.between(2, 6);
+  return {
+    options: {
+      splitBy: random.chance(0.15) ? 'hash' : 'range',
+      keepTogether: '/',
+      partBytes: random.pick([8192, 1 << 26]),
+    },
+    clients: Math.min(clients, limits.clients ?? clients),
+    families: random.between(2, 8),
+    width: random.pick([2, 2, 2, 60]),
+    mostThinkTicks: clients * random.pick([10, 40, 150]),
+    mostOperatorTicks: random.pick([300, 1000, 3000]),
+  };
+}
+
+/** Each rate is 0 in some seeds. The clocks keep within the drift that locks allow. */
+function drawFaultRates(random: SeededRandom): FaultRates {
+  return {
+    ...{ duplicate: 0, mostEchoTicks: 0, reorder: 0, stale: 0 },
+    drop: random.pick([0, 0, 0.002, 0.03]),
+    mostDelayTicks: random.pick([1, 5, 40]),
+    mostWriteTicks: random.pick([0, 3, 20, 80]),
+    lostWrites: random.pick(['all', 'any', 'any', 'none'] as const),
+    mostLateTicks: random.pick([0, 0, 10]),
+    mostDrift: random.pick([0, 0.05]),
+  };
+}
+
+/** Each kind is off in two of five seeds. Only one host has damage, so each part keeps a majority. */
+function drawSchedule(random: SeededRandom, hosts: number, ticks: number): readonly HostFault[] {
+  const kinds = faultKinds.filter((kind) => random.chance(kind === 'damage' ? 0.2 : 0.6));
+  const mostGapTicks = random.pick([1500, 4000, 10_000]);
+  const damaged = { server: random.below(hosts), aimsAtHandover: false };
+  const faults: HostFault[] = [];
+  for (let atTick = random.below(mostGapTicks); atTick < ticks && kinds.length > 0; ) {
+    const fault = { ...drawFault(random, hosts), number: faults.length, atTick, kind: random.pick(kinds) };
+    faults.push(fault.kind === 'damage' ? { ...fault, ...damaged } : fault);
+    atTick += random.between(1, mostGapTicks);
+  }
+  return faults;
+}
+
+/** The durations are around an election timeout, and around the silence that closes a connection. */
+function drawFault(random: SeededRandom, hosts: number): HostFault {
+  const server = random.below(hosts);
+  return {
+    ...{ number: 0, atTick: 0, kind: 'crash', server },
+    other: (server + random.between(1, hosts - 1)) % hosts,
+    aimsAtHandover: random.chance(0.5),
+    ticks: random.between(1, random.pick([300, 1500, 1500, 9000])),
+    effects: random.below(8),
+    shape: random.pick(partitionShapes),
+    sides: random.below(2 ** hosts),
+  };
+}

@@ -1,0 +1,150 @@
+/** The copy of one group on one host: its disk, and its server while the group is open there. */
+
+import type { Server } from '../../../../generated/server/role.ts';
+import {
+  bootServerState,
+  type NodeId,
+  type ServerState,
+  simpleConfiguration,
+} from '../../../../generated/vocabulary.ts';
+import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
+import type { Storage } from '../../../../runtime/raft/storage/storage.ts';
+import type { ClusterTrace } from '../../../../runtime/raft/trace/cluster-trace.ts';
+import type { ClusterWatch, WatchedServer } from '../cluster-watch.ts';
+import { Life } from '../life.ts';
+import { type CoreObserver, observedCore } from '../observed-core.ts';
+import type { ClockFault } from '../simulated-clock.ts';
+import { SimulatedDisk } from '../simulated-disk.ts';
+import { SimulatedStorage } from '../simulated-storage.ts';
+import type { World } from '../world.ts';
+import type { HostsPlan } from './hosts-plan.ts';
+
+export interface ReplicaHost {
+  readonly id: NodeId;
+  readonly clockFault: ClockFault;
+}
+
+interface ReplicaDependencies {
+  readonly world: World<HostsPlan>;
+  readonly name: string;
+  readonly watch: ClusterWatch;
+  /** Null if this group is not traced. */
+  readonly trace: ClusterTrace | null;
+  readonly onStep: () => void;
+}
+
+/** A server that is down has no limits that a check reads. */
+const noLimits = {
+  batchLimits: { maxBatchBytes: 1, maxBatchEntries: 1 },
+  flowLimits: { maxInFlightMessages: 1, maxInFlightBytes: 1, maxUncommittedBytes: 1 },
+};
+
+export class Replica implements WatchedServer {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly clockFault: ClockFault;
+  readonly disk: SimulatedDisk;
+  /** While the group is not open, the state that it would start with. */
+  state: ServerState;
+  role = 'unseen';
+  /** Undefined until the host has opened the group, and after its removal. */
+  initialVoters: readonly string[] | undefined;
+  /** The checks keep the disk, because earlier majorities have counted on it. */
+  isRemoved = false;
+  readonly #voters: readonly NodeId[];
+  readonly #dependencies: ReplicaDependencies;
+  #life: Life | null = null;
+
+  constructor(host: ReplicaHost, voters: readonly string[], dependencies: ReplicaDependencies) {
+    this.id = host.id;
+    this.name = dependencies.name;
+    this.clockFault = host.clockFault;
+    this.#voters = voters.toSorted() as NodeId[];
+    this.#dependencies = dependencies;
+    this.disk = new SimulatedDisk(dependencies.world, `${host.id}/${dependencies.name}`);
+    this.state = this.#stateOnDisk();
+  }
+
+  get running(): boolean {
+    return this.#life !== null && this.role !== 'booting';
+  }
+
+  /** The storage for one opening of the group. Closing it loses unsynced writes, as a crash does. */
+  open(hostLife: Life, onClosed: () => void): Storage {
+    const life = new GroupLife(hostLife);
+    this.#life = life;
+    this.role = 'booting';
+    const close = async () => {
+      if (this.#life === life) this.end();
+      onClosed();
+    };
+    return Object.assign(new SimulatedStorage(this.disk, life, this.#dependencies.world), { close });
+  }
+
+  /** The core for the next opening. */
+  core(): ServerCore {
+    const { trace } = this.#dependencies;
+    return observedCore(this.#observer(), trace?.coreOf() ?? generatedCore);
+  }
+
+  /** Called when the group is closed, or its host has crashed. */
+  end(): void {
+    if (this.#life === null) return;
+    const { watch, trace } = this.#dependencies;
+    if (this.running) trace?.add({ kind: 'crash', server: this.id, text: 'stops' });
+    this.#life.isAlive = false;
+    this.#life = null;
+    this.role = 'down';
+    this.disk.loseUnsynced();
+    this.state = this.#stateOnDisk();
+    watch.onStep(this, null);
+  }
+
+  #observer(): CoreObserver {
+    const { watch, onStep } = this.#dependencies;
+    let life: Life | null = null;
+    return {
+      isAlive: () => {
+        life ??= this.#life;
+        return life?.isAlive === true;
+      },
+      onBoot: (server: Server) => {
+        this.state = server;
+        this.role = server.role;
+        watch.onStep(this, null);
+      },
+      onStep: (event) => {
+        this.role = (this.state as Server).role;
+        watch.onStep(this, event);
+        onStep();
+      },
+      onApply: watch.onApply.bind(watch, this),
+      onTimer: watch.onTimer.bind(watch, this),
+      onBranch: watch.onBranch.bind(watch),
+      onSnapshot: () => undefined,
+      onConfiguration: () => undefined,
+    };
+  }
+
+  #stateOnDisk(): ServerState {
+    const { currentTerm, votedFor, snapshot, log } = this.disk;
+    const { compactionLimits } = this.#dependencies.world.plan;
+    const configuration = simpleConfiguration(this.#voters);
+    const image = { currentTerm, votedFor, snapshot, log };
+    return bootServerState({ id: this.id, configuration, compactionLimits, ...noLimits, ...image });
+  }
+}
+
+/** The time for which a group is open. Its effects count towards the crash of its host. */
+class GroupLife extends Life {
+  readonly #host: Life;
+
+  constructor(host: Life) {
+    super(host.number, host, () => undefined);
+    this.#host = host;
+  }
+
+  override survives(): boolean {
+    return this.isAlive && this.#host.survives();
+  }
+}

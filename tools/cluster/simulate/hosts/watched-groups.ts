@@ -1,0 +1,91 @@
+/** The groups of a run. Each is checked as a cluster of its own, with all invariants after every step. */
+
+import type { LogEntry, NodeId, PeerMessage } from '../../../../generated/vocabulary.ts';
+import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
+import { allBranches } from '../../all-branches.ts';
+import { ClusterWatch } from '../cluster-watch.ts';
+import type { World } from '../world.ts';
+import type { HostsPlan } from './hosts-plan.ts';
+import { Replica, type ReplicaHost } from './replica.ts';
+
+export class WatchedGroup {
+  readonly name: string;
+  readonly watch: ClusterWatch;
+  /** One for each host, member or not. */
+  readonly replicas: readonly Replica[];
+  /** Called with each entry, after the step that commits it. */
+  onCommit: (entry: LogEntry) => void = () => undefined;
+  #committedCount = 0;
+
+  constructor(name: string, voters: readonly string[], { world, hosts, tracedGroup }: GroupsDependencies) {
+    const { plan, timeline } = world;
+    const fail = (id: string, host: string | null, seen: string) => world.fail(id, host, `${name}: ${seen}`);
+    this.name = name;
+    this.watch = new ClusterWatch({ plan, timeline, fail });
+    const trace = name === tracedGroup ? world.trace : null;
+    const dependencies = { world, name, watch: this.watch, trace, onStep: () => this.#noticeCommits() };
+    this.replicas = hosts.map(
+      (host) => new Replica(host, voters.includes(host.id) ? voters : [], dependencies),
+    );
+    for (const replica of this.replicas) this.watch.add(replica);
+  }
+
+  #noticeCommits(): void {
+    const { committed } = this.watch;
+    for (const { entry } of committed.slice(this.#committedCount)) this.onCommit(entry);
+    this.#committedCount = committed.length;
+  }
+}
+
+export interface GroupsDependencies {
+  readonly world: World<HostsPlan>;
+  readonly hosts: readonly ReplicaHost[];
+  /** The group whose steps are written to the trace. */
+  readonly tracedGroup: string;
+  readonly onGroup: (group: WatchedGroup) => void;
+}
+
+export class WatchedGroups {
+  readonly byName = new Map<string, WatchedGroup>();
+  readonly #byLabel = new Map<number, WatchedGroup>();
+  readonly #dependencies: GroupsDependencies;
+
+  constructor(dependencies: GroupsDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** The voters count only for a new group. */
+  named(name: string, voters: readonly string[]): WatchedGroup {
+    const known = this.byName.get(name);
+    if (known !== undefined) return known;
+    const group = new WatchedGroup(name, voters, this.#dependencies);
+    this.byName.set(name, group);
+    this.#byLabel.set(labelOf(name, []).group, group);
+    this.#dependencies.onGroup(group);
+    return group;
+  }
+
+  /** The copies of all groups on a host, with those that it has no data of. */
+  replicasOn(host: number): readonly Replica[] {
+    return [...this.byName.values()].map(({ replicas }) => replicas[host] as Replica);
+  }
+
+  noticeSend(sender: { readonly host: number; readonly label: number }, to: NodeId, message: PeerMessage) {
+    if (message.type === 'ForwardRequest' || message.type === 'ForwardResponse') return;
+    const group = this.#byLabel.get(sender.label);
+    group?.watch.onSend(group.replicas[sender.host] as Replica, to, message);
+  }
+
+  /** The figures of all groups together. */
+  totals() {
+    const watches = [...this.byName.values()].map(({ watch }) => watch);
+    const sum = (figure: (watch: ClusterWatch) => number) =>
+      watches.reduce((total, watch) => total + figure(watch), 0);
+    return {
+      steps: sum(({ steps }) => steps),
+      commands: sum(({ committed }) => committed.filter(({ entry }) => entry.kind === 'command').length),
+      digest: watches.reduce((all, { digest }) => Math.imul(all ^ digest, 0x0100_0193), 0),
+      branchCounts: Int32Array.from(allBranches, (_, at) => sum(({ branchCounts }) => branchCounts[at] ?? 0)),
+    };
+  }
+}

@@ -109,7 +109,7 @@ describe('the verdict on groups', () => {
     expect(otherProblems(samples)).toEqual([]);
     expect(eventsIn(samples).map(({ text, effect }) => `${text}: ${effect}`)).toEqual([
       'h5 stopped: 2 groups without a leader',
-      'h2 stopped: a majority goes on',
+      'h2 stopped: the others went on',
     ]);
     expect(rows[0]).toMatchObject({ hosts: named('125'), missing: named('25'), names: ['carts', 'events'] });
     expect(samples.filter(({ groups }) => groups?.details !== null)).toHaveLength(1);

@@ -19,7 +19,7 @@ describe('the verdict on a cluster', () => {
     expect(judge(...times(3))).toMatchObject({
       severity: 'well',
       headline: 'All is well.',
-      more: 'n1 leads.',
+      more: 'n1 leads. Any one member can fail without harm.',
     });
   });
 
@@ -40,6 +40,45 @@ describe('the verdict on a cluster', () => {
 
   it('names the network if a majority runs without a leader', () => {
     expect(judge({}, ...times(4, { leader: null })).help?.toDo).toContain('Check the network');
+  });
+
+  it('does not say that writes fail if the inspector itself may be cut off', () => {
+    const silent = (reason: string) =>
+      times(4, { leader: null, down: ['n1', 'n2', 'n3'], changes: { reason } });
+
+    expect(judge({}, ...silent('no answer within 1.5 s'))).toMatchObject({
+      severity: 'unknown',
+      headline: 'No member has answered for 6 s.',
+    });
+    expect(judge({}, ...silent('connection refused')).severity).toBe('bad');
+  });
+
+  it('says what clients saw when the leader changed', () => {
+    const stopped = { term: 2, down: ['n1'] };
+
+    const { headline, help } = judge(
+      {},
+      { ...stopped, leader: null, failedWrites: 6 },
+      { ...stopped, leader: 'n2' },
+      { leader: 'n2', term: 2 },
+    );
+
+    expect(headline).toBe('All is well again.');
+    expect(help?.clientsSee).toContain('(up to 4 s without a leader), and 12 failed');
+    expect(help?.toDo).toContain('The log of n1 may say why it stopped.');
+  });
+
+  it('gives the commands for a full store, with its revision', () => {
+    expect(judge({ isStoreFull: true, revision: 812 }).help?.command).toBe(
+      'etcdctl --endpoints=n1:2379 compact 812\netcdctl --endpoints=n1:2379 alarm disarm',
+    );
+  });
+
+  it('does not blame a disk that takes a small part of the time of a write', () => {
+    expect(judge(...times(17, { answerMs: 350, changes: { diskMs: 14 } }))).toMatchObject({
+      headline: 'Writes take 350 ms.',
+      more: '',
+    });
   });
 
   it('warns of a member that is down, because no other may fail', () => {

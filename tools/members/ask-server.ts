@@ -22,6 +22,8 @@ export interface ServerAnswer {
   readonly term: number;
   readonly commitIndex: number;
   readonly lastApplied: number;
+  /** Of the store. */
+  readonly revision?: number;
   readonly members: readonly ListedMember[];
   /** Empty if the server has no page with metrics. */
   readonly metrics: Metrics;
@@ -40,7 +42,7 @@ const long = z.union([z.string().regex(/^\d+$/), z.number()]).default('0');
 const id = long.transform((text) => BigInt(text).toString(16));
 const index = long.transform(Number);
 const status = z.object({
-  header: z.object({ cluster_id: id, member_id: id }),
+  header: z.object({ cluster_id: id, member_id: id, revision: index }),
   leader: id,
   raftTerm: index,
   raftIndex: index,
@@ -110,6 +112,7 @@ function answerOf(
     term: raftTerm,
     commitIndex: raftIndex,
     lastApplied: raftAppliedIndex,
+    revision: header.revision,
     members: members.map(({ ID, name, clientURLs, peerURLs, isLearner }) => ({
       id: ID,
       name,

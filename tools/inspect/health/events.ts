@@ -11,7 +11,7 @@ export interface HealthEvent {
   readonly effect: string;
 }
 
-const GOES_ON = 'a majority goes on';
+const GOES_ON = 'the others went on';
 
 /** The page asks every second, also if there is no new sample. */
 const known = new WeakMap<readonly HealthSample[], readonly HealthEvent[]>();
@@ -76,10 +76,12 @@ function stopsAt(samples: readonly HealthSample[], at: number): readonly HealthE
   return stopped.map(({ name }) => {
     const answered = samples.slice(0, at).findLastIndex((sample) => !isSilent(memberOf(sample, name)));
     const wasLeader = memberOf(samples[answered], name)?.role === 'leader';
-    const verb = answered === -1 ? 'was down already' : 'stopped';
+    // A member that is only slow, or cut off from the inspector, gives no answer either.
+    const isLate = memberOf(samples[at], name)?.reason?.startsWith('no answer') === true;
+    const verb = answered === -1 ? 'was down already' : isLate ? 'stopped answering' : 'stopped';
     return {
       timeMs: (samples[answered + 1] as HealthSample).timeMs,
-      text: wasLeader ? `${name}, the leader, stopped` : `${name} ${verb}`,
+      text: wasLeader ? `${name}, the leader, ${verb}` : `${name} ${verb}`,
       effect: effectOnGroups(samples, answered, at) ?? effectBetween(samples, answered + 1, at),
     };
   });

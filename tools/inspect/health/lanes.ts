@@ -2,7 +2,7 @@
 
 import type { HealthSample, MemberRole } from './sample.ts';
 
-export const PERIODS_MS = [60_000, 5 * 60_000, 15 * 60_000, 60 * 60_000] as const;
+export const PERIODS_MS = [60_000, 2 * 60_000, 5 * 60_000, 15 * 60_000, 60 * 60_000] as const;
 const HIGH_MS = 30_000;
 
 export interface Period {

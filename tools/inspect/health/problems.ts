@@ -2,7 +2,14 @@
 
 import { beganAt, type HealthEvent, sinceWhen } from './events.ts';
 import { riskOf, withClosedCopies, withLeaderlessGroups } from './group-problems.ts';
-import { type HealthSample, LEADERLESS_MS, LIMITS, type MemberSample, type Resource } from './sample.ts';
+import {
+  type HealthSample,
+  LEADERLESS_MS,
+  LIMITS,
+  type MemberSample,
+  REFUSED,
+  type Resource,
+} from './sample.ts';
 import { dateAndTime, duration, shortTime } from './time-words.ts';
 import { inWords } from './words.ts';
 
@@ -45,6 +52,8 @@ const NEARLY_USED_UP = 0.9;
 export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[] {
   const last = samples.at(-1);
   if (last === undefined) return [];
+  const silence = withoutAnswers(samples, last);
+  if (silence !== null) return [silence];
   const { groups } = last;
   const leaderless =
     groups === undefined ? withoutLeader(samples, last) : withLeaderlessGroups(samples, groups);
@@ -64,6 +73,25 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
   return all
     .filter((problem) => problem !== null)
     .sort((one, other) => Number(other.severity === 'bad') - Number(one.severity === 'bad'));
+}
+
+/** The inspector itself may be cut off, so it cannot tell what clients see. */
+function withoutAnswers(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
+  const since = sinceWhen(samples, ({ members }) => members.every(({ reason }) => reason !== null));
+  const haveEnded = last.members.filter(({ reason }) => reason === REFUSED).length > last.members.length / 2;
+  if (since === null || haveEnded) return null;
+  return {
+    severity: 'unknown',
+    headline: `No ${last.groups === undefined ? 'member' : 'host'} has answered for ${duration(last.timeMs - since)}.`,
+    more: '',
+    help: {
+      clientsSee: 'Not known. If they get no answers either, all requests fail.',
+      toDo: 'Check the network between the inspector and the cluster. Then check that its machines run, and are not overloaded.',
+      command: null,
+      began: [],
+    },
+    sinceMs: since,
+  };
 }
 
 function withoutLeader(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
@@ -101,8 +129,8 @@ function withFullStore(samples: readonly HealthSample[], last: HealthSample): Ve
     more: '',
     help: {
       clientsSee: 'Puts fail with "database space exceeded". Reads and deletions work.',
-      toDo: 'Delete keys that are not needed. Then remove the old versions of all keys, which cannot be undone, and allow puts again. No defragmentation is needed.',
-      command: `${compaction(last)} && etcdctl alarm disarm`,
+      toDo: 'Remove the old versions of all keys, which cannot be undone, and allow puts again. If the store stays full, delete keys and repeat this, or raise --quota-backend-bytes.',
+      command: `${compaction(last)}\n${etcdctl(last, 'alarm disarm')}`,
       began: beganAt(samples, since),
     },
     sinceMs: since,
@@ -118,7 +146,8 @@ function withSlowWrites(samples: readonly HealthSample[], last: HealthSample): V
   const since = sinceWhen(samples, isSlow);
   if (since === null || last.answerMs === null || last.timeMs - since < SLOW_FOR_MS) return null;
   const leader = last.members.find(({ name }) => name === last.leader);
-  const isDisk = (leader?.diskMs ?? 0) > LIMITS.diskMs;
+  // A write waits for at most two writes of the disk, and the buckets of both times are coarse.
+  const isDisk = (leader?.diskMs ?? 0) > Math.max(LIMITS.diskMs, last.answerMs / 8);
   const other = last.members.find(
     (member) => member.role === 'follower' && (member.diskMs ?? 0) <= LIMITS.diskMs,
   );
@@ -128,12 +157,12 @@ function withSlowWrites(samples: readonly HealthSample[], last: HealthSample): V
     headline: `Writes take ${shortTime(last.answerMs)}.`,
     more: isDisk ? `The disk of ${leader?.name}, the leader, is slow.` : '',
     help: {
-      clientsSee: `Every write takes ${shortTime(last.answerMs)}${usual === null || 2 * usual > last.answerMs ? '' : ` instead of ${shortTime(usual)}`}. None fails for this reason.`,
+      clientsSee: `Writes take up to ${shortTime(last.answerMs)}${usual === null || 2 * usual > last.answerMs ? '' : ` instead of ${shortTime(usual)}`}. None fails for this reason.`,
       toDo: canMove
         ? `Let ${other.name} lead: its disk is fast. Then see what else uses the disk of ${leader?.name}, for example with iostat -x 2.`
         : 'Compare the disks, the network and the processors of the members below.',
       command: canMove ? etcdctl(last, `move-leader ${other.id}`, leader) : null,
-      began: beganAt(samples, since),
+      began: [{ timeMs: since, text: 'writes became slow', effect: '' }],
     },
     sinceMs: since,
   };
@@ -180,7 +209,7 @@ function withoutMember(samples: readonly HealthSample[], last: HealthSample): Ve
   // The first of them that stopped. It is known to be down some seconds later.
   const since = Math.min(...down.map(({ name }) => silentSince(samples, name)));
   const spare = spareMembers(last);
-  const hasEnded = first.reason === 'connection refused';
+  const hasEnded = first.reason === REFUSED;
   const canReplace = !hasEnded && last.groups === undefined;
   const replace = 'If its disk is lost, remove the member, and add it again with an empty directory:';
   const more =
@@ -190,9 +219,9 @@ function withoutMember(samples: readonly HealthSample[], last: HealthSample): Ve
     headline: `${listOf(down, 'and')} ${down.length === 1 ? 'has' : 'have'} been down for ${duration(last.timeMs - since)}.`,
     more: last.groups === undefined ? more : riskOf(last.groups),
     help: {
-      clientsSee: 'They notice nothing.',
+      clientsSee: `Nothing: a majority runs. Only clients that ask ${listOf(down, 'or')} alone get no answer.`,
       toDo: hasEnded
-        ? `The process of ${first.name} has ended. Look at its log, and start it again with its data.`
+        ? `Start ${first.name} again with its data; it catches up by itself. Its process has ended, and its log may say why.`
         : `${first.name}: ${first.reason}. Check its process, its machine and its network.${canReplace ? ` ${replace}` : ''}`,
       command: canReplace ? etcdctl(last, `member remove ${first.id}`) : null,
       began: beganAt(samples, since),
@@ -241,7 +270,7 @@ function withOldCertificates({ members, timeMs }: HealthSample): Verdict | null 
     headline: `${whose} ${verb}${isOver ? '' : ` in ${duration(leftMs(first))}`}.`,
     more: isOver ? `It was valid until ${end}.` : `Until ${end}, clients notice nothing.`,
     help: {
-      clientsSee: `${isOver ? 'No' : 'From then on, no'} new connection succeeds. Connections that are open continue.`,
+      clientsSee: `${isOver ? 'No' : `Nothing yet. From ${end} on, no`} new connection succeeds. Connections that are open continue.`,
       toDo: 'Write a new certificate to the same path, on each of these members. No restart is needed. Then this shows the new end:',
       command: `openssl s_client -connect ${first.address} </dev/null 2>/dev/null | openssl x509 -noout -enddate`,
       began: [],
@@ -294,8 +323,7 @@ export function etcdctl(last: HealthSample, words: string, member?: MemberSample
 }
 
 function compaction(last: HealthSample): string {
-  const revision = `etcdctl endpoint status -w json | grep -o '"revision":[0-9]*' | head -1 | cut -d: -f2`;
-  return `export ETCDCTL_ENDPOINTS=${addressIn(last)}; etcdctl compact $(${revision})`;
+  return etcdctl(last, `compact ${last.revision ?? 'REVISION'}`);
 }
 
 function addressIn({ members }: HealthSample): string {
@@ -303,7 +331,7 @@ function addressIn({ members }: HealthSample): string {
 }
 
 /** How many more members may fail. Negative: so many are missing for a majority. */
-function spareMembers({ members }: HealthSample): number {
+export function spareMembers({ members }: HealthSample): number {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const running = voters.filter(({ role }) => role !== 'down');
   return running.length - (Math.floor(voters.length / 2) + 1);

@@ -16,6 +16,8 @@ export interface HealthSample {
   readonly resources: readonly Resource[];
   /** True while the alarm NOSPACE is raised. */
   readonly isStoreFull: boolean;
+  /** The revision of the store, if a member has answered. */
+  readonly revision?: number;
   /** Only for hosts with many groups. The members are then hosts, without a common term or leader. */
   readonly groups?: GroupsSample;
 }
@@ -113,6 +115,9 @@ export const DOWN_MS = 5000;
 
 /** An election takes less than a second. */
 export const LEADERLESS_MS = 2000;
+
+/** Why a member is down, if its machine answers: the process has ended. */
+export const REFUSED = 'connection refused';
 
 /** Why a member is down, if only the others can tell. */
 export const NO_CONNECTION = 'no connection';

@@ -75,6 +75,7 @@ export class Sampler {
       ),
       resources: resourcesOf(members.map(({ id, name }) => [name, answers.get(id)?.metrics ?? new Map()])),
       isStoreFull,
+      ...revisionIn(answers),
     };
     this.#before = new Map([...answers].map(([id, { metrics }]) => [id, metrics]));
     this.#beforeMs = timeMs;
@@ -150,6 +151,11 @@ export class Sampler {
     const share = (index - before.index) / (after.index - before.index);
     return timeMs - (before.timeMs + share * (after.timeMs - before.timeMs));
   }
+}
+
+function revisionIn(answers: Poll['answers']): Pick<HealthSample, 'revision'> {
+  const all = [...answers.values()].flatMap(({ revision }) => revision ?? []);
+  return all.length === 0 ? {} : { revision: Math.max(...all) };
 }
 
 /** A member that has never started has no name yet, but an address. */

@@ -17,6 +17,8 @@ export class ServerPoller implements Poller {
   /** Of a member that has answered the latest poll. */
   #endpoint: string | undefined;
   #isFirst = true;
+  /** The last answer holds while no member gives one. */
+  #isStoreFull = false;
 
   /** @param user As `name:password`, if the cluster has users. */
   constructor(endpoints: readonly string[], user: string | null) {
@@ -35,12 +37,13 @@ export class ServerPoller implements Poller {
 
   async poll(): Promise<readonly HealthSample[]> {
     this.#answers.clear();
-    const alarm = this.#endpoint === undefined ? false : hasNoSpace(this.#endpoint);
+    const alarm = this.#endpoint === undefined ? null : hasNoSpace(this.#endpoint);
     const status = await this.#watcher.poll();
     if (!('members' in status)) return [];
     const endpoints = status.members.flatMap(({ own, endpoint }) => (own === null ? [] : (endpoint ?? [])));
     this.#endpoint = endpoints[0];
-    const isStoreFull = await alarm;
+    const isStoreFull = (await alarm) ?? this.#isStoreFull;
+    this.#isStoreFull = isStoreFull;
     this.#certificates.ask(endpoints);
     const certificates = this.#certificates.endsMs;
     const sample = this.#sampler.take({ status, answers: this.#answers, isStoreFull, certificates });
@@ -61,14 +64,14 @@ async function recall(sample: HealthSample, { members }: ClusterStatus): Promise
   return pastSamples(sample, new Map(pasts.flat()));
 }
 
-/** The page /health needs no user, unlike the list of alarms. */
-async function hasNoSpace(endpoint: string): Promise<boolean> {
+/** The page /health needs no user, unlike the list of alarms. Null: the member does not answer. */
+async function hasNoSpace(endpoint: string): Promise<boolean | null> {
   try {
     const response = await fetch(`${endpoint}/health?serializable=true`, {
       signal: AbortSignal.timeout(ANSWER_MS),
     });
     return (await response.text()).includes('NOSPACE');
   } catch {
-    return false;
+    return null;
   }
 }

@@ -2,7 +2,7 @@
 
 import { eventsIn, type HealthEvent } from './events.ts';
 import { OLD_MS } from './lanes.ts';
-import { etcdctl, type Help, listOf, problemsOf, type Verdict } from './problems.ts';
+import { etcdctl, type Help, problemsOf, spareMembers, type Verdict } from './problems.ts';
 import { type HealthSample, LIMITS, type MemberSample } from './sample.ts';
 import { clockTime, duration } from './time-words.ts';
 import { counted } from './words.ts';
@@ -48,24 +48,32 @@ function well(samples: readonly HealthSample[], last: HealthSample): Verdict {
     ({ text, timeMs }) => text.startsWith(`${last.leader} leads`) && last.timeMs - timeMs < RECENT_MS,
   );
   const calm = { severity: 'well', help: null, sinceMs: null } as const;
-  const slow = last.members.filter(({ diskMs }) => (diskMs ?? 0) > LIMITS.diskMs);
-  const disks = slow.length === 0 ? '' : ` Slow disks: ${listOf(slow, 'and')}.`;
+  const fields = Object.keys(LIMITS) as (keyof typeof LIMITS)[];
+  const isHigh = last.members.some((member) => fields.some((field) => (member[field] ?? 0) > LIMITS[field]));
+  const high = isHigh ? ' The marked values below matter only if they last.' : '';
   if (last.groups !== undefined) {
     const { count, leaderless } = last.groups;
-    const more = `${counted(count - leaderless)} of ${counted(count)} groups have a leader.${disks}`;
+    const more = `${counted(count - leaderless)} of ${counted(count)} groups have a leader.${high}`;
     return { ...calm, headline: 'All is well.', more };
   }
   if (change !== undefined && learner === undefined) {
     return {
       ...calm,
       headline: 'All is well again.',
-      more: `${last.leader} has led for ${duration(last.timeMs - change.timeMs)}, after ${change.effect}.${disks}`,
+      more: `The leader changed ${duration(last.timeMs - change.timeMs)} ago: ${last.leader} leads now.${high}`,
       help: afterChange(samples, change),
     };
   }
   if (learner !== undefined)
     return { ...calm, headline: 'All is well.', ...aboutLearner(samples, learner, last) };
-  return { ...calm, headline: 'All is well.', more: `${last.leader ?? 'A new leader'} leads.${disks}` };
+  const spare = spareMembers(last);
+  const reserve =
+    spare < 1 ? '' : ` Any ${spare === 1 ? 'one member' : `${spare} members`} can fail without harm.`;
+  return {
+    ...calm,
+    headline: 'All is well.',
+    more: `${last.leader ?? 'A new leader'} leads.${reserve}${high}`,
+  };
 }
 
 /** What the change of the leader has meant for clients. */
@@ -77,10 +85,10 @@ function afterChange(samples: readonly HealthSample[], change: HealthEvent): Hel
       sum + (failedWrites * (timeMs - (near[at - 1]?.timeMs ?? timeMs))) / 1000,
     0,
   );
-  const waited = `At ${clockTime(change.timeMs)}, writes waited for the election`;
+  const waited = `At ${clockTime(change.timeMs)}, writes waited for the election (${change.effect})`;
   const failures = failed < 0.5 ? '.' : `, and ${counted(failed)} failed; these may have taken effect.`;
   const events = eventsIn(samples);
-  const stop = events.find((event) => isNear(event) && event.text.endsWith('the leader, stopped'));
+  const stop = events.find((event) => isNear(event) && event.text.includes('the leader, stopped'));
   return {
     clientsSee: `Nothing now. ${waited}${failures}`,
     toDo:
@@ -106,7 +114,7 @@ function aboutLearner(
   return {
     more: role === 'down' ? stopped : hasAll ? `${name} has caught up, and does not vote yet.` : progress,
     help: {
-      clientsSee: 'Nothing. A learner does not vote, so it does not count when another member fails.',
+      clientsSee: `Nothing. ${name} is a learner: a new member that gets the data, and does not vote yet.`,
       toDo:
         role === 'down'
           ? `Start ${name}, for the first time with --initial-cluster-state existing.`

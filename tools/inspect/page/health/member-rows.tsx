@@ -27,7 +27,7 @@ export function MemberRows({ last }: { readonly last: HealthSample }) {
         <h3 class="name">{last.groups === undefined ? 'Members' : 'Hosts'}</h3>
         <div class="track" />
         <div class="now">
-          <span>{last.groups === undefined ? '' : 'groups that it leads'}</span>
+          <span>{last.groups === undefined ? '' : 'groups'}</span>
           {valuesOf(last).map(([name, , limit]) => (
             <div key={name}>
               {name}
@@ -47,7 +47,8 @@ export function MemberRows({ last }: { readonly last: HealthSample }) {
           >
             <Lane {...member} />
           </Row>
-          <MemberCharts {...member} />
+          {/* The groups need the space. */}
+          {last.groups === undefined ? <MemberCharts {...member} /> : null}
         </Fragment>
       ))}
     </>
@@ -91,7 +92,7 @@ function Lane({ id, name }: MemberSample) {
   return laneOf(samples.value, id).map(({ role, term, led, fromMs, toMs }) => (
     <span
       key={fromMs}
-      class={`period is-new ${role}`}
+      class={`period ${role}${role === 'down' ? ' is-new' : ''}`}
       style={{ ...placeOf(fromMs, toMs, 0.002), ...termStyle(term), ...(role === 'host' && half(led)) }}
     >
       <span>

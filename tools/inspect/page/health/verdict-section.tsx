@@ -58,7 +58,7 @@ function HelpParts({ help: { clientsSee, toDo, command, began, groups } }: { rea
       <div>
         <h3 class="quiet">What clients see</h3>
         <p>{clientsSee}</p>
-        {groups === undefined ? null : (
+        {groups === undefined || groups.length < 5 ? null : (
           <details>
             <summary>Which groups?</summary>
             <p>{groups.join(', ')}</p>
@@ -87,7 +87,7 @@ function Beginning({ events }: { readonly events: readonly HealthEvent[] }) {
       <ol>
         {events.map(({ timeMs, text, effect }) => (
           <li key={`${timeMs} ${text}`}>
-            <TimeLink timeMs={timeMs} /> {text} <small>{effect}</small>
+            <TimeLink timeMs={timeMs} /> {text} <small>{effect && `(${effect})`}</small>
           </li>
         ))}
       </ol>

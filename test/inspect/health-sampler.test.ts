@@ -80,3 +80,17 @@ it('marks the time since the last sample if it is old', () => {
   expect(gapsIn(samples, periodOf(samples, lastMs + 2000))).toEqual([]);
   expect(gapsIn(samples, periodOf(samples, nowMs))).toEqual([{ fromMs: lastMs, toMs: nowMs }]);
 });
+
+it('a new learner without an address for clients is not down while the leader reaches it', () => {
+  const silence = { silentMs: 60_000, hasAnswered: false, reason: 'its address is unknown' };
+  const learner = { ...member('n2', 36), isLearner: true, endpoint: null, own: null, silence };
+  const sampler = new Sampler();
+
+  const roles = [1, 1, 1, 0].map((isReached, at) => {
+    const polled = poll(2000 * (at + 1), [100, 0], [`raftchart_peer_reachable{member="n2"} ${isReached}`]);
+    const status = { ...polled.status, members: [member('n1', null), learner] };
+    return sampler.take({ ...polled, status }).members[1]?.role;
+  });
+
+  expect(roles).toEqual(['learner', 'learner', 'learner', 'down']);
+});

@@ -79,7 +79,7 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
 function withoutAnswers(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
   const since = sinceWhen(samples, ({ members }) => members.every(({ reason }) => reason !== null));
   const haveEnded = last.members.filter(({ reason }) => reason === REFUSED).length > last.members.length / 2;
-  if (since === null || haveEnded) return null;
+  if (since === null || haveEnded || last.timeMs - since < LEADERLESS_MS) return null;
   return {
     severity: 'unknown',
     headline: `No ${last.groups === undefined ? 'member' : 'host'} has answered for ${duration(last.timeMs - since)}.`,
@@ -271,7 +271,7 @@ function withOldCertificates({ members, timeMs }: HealthSample): Verdict | null 
     more: isOver ? `It was valid until ${end}.` : `Until ${end}, clients notice nothing.`,
     help: {
       clientsSee: `${isOver ? 'No' : `Nothing yet. From ${end} on, no`} new connection succeeds. Connections that are open continue.`,
-      toDo: 'Write a new certificate to the same path, on each of these members. No restart is needed. Then this shows the new end:',
+      toDo: 'Write a new certificate to the same path, on each of these members. No restart is needed. Then check the new date:',
       command: `openssl s_client -connect ${first.address} </dev/null 2>/dev/null | openssl x509 -noout -enddate`,
       began: [],
     },

@@ -92,14 +92,17 @@ export class Sampler {
     const before = this.#before.get(id);
     const readings = after === undefined || before === undefined ? null : { before, after };
     const leaderId = status.members.find((each) => each.name === status.leader)?.id ?? '';
+    // A new learner has no address for clients until it has caught up. The leader knows whether it runs.
+    const peers = answers.get(leaderId)?.metrics.get('raftchart_peer_reachable') ?? [];
+    const isLearning = isLearner && peers.some(({ labels, value }) => labels.member === id && value === 1);
     return {
       name: nameOf(member, answers),
       id,
       address: member.endpoint?.replace(/^https?:\/\//, '') ?? '',
-      role: this.#isDown(member) ? 'down' : roleOf(member, status.leader),
+      role: this.#isDown(member) && !isLearning ? 'down' : roleOf(member, status.leader),
       isLearner,
       term: own?.term ?? status.term,
-      reason: silence?.reason ?? null,
+      reason: isLearning ? null : (silence?.reason ?? null),
       behindMs: this.#behindMs(member, status),
       learned: isLearner && lag !== null && last > 0 ? 1 - lag / last : null,
       diskMs: readings && ninetyNinthMs(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')),

@@ -327,7 +327,8 @@ function compaction(last: HealthSample): string {
 }
 
 function addressIn({ members }: HealthSample): string {
-  return (members.find(({ role }) => role !== 'down') ?? members[0])?.address ?? '';
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  return (voters.find(({ role }) => role !== 'down') ?? voters[0])?.address ?? '';
 }
 
 /** How many more members may fail. Negative: so many are missing for a majority. */

@@ -187,6 +187,43 @@ describe('a shared log', () => {
     }
   });
 
+  it('keeps idle groups, and no removed one, if the power fails while their records are copied', async () => {
+    const disk = new MemoryDisk('/data');
+    disk.remembersFlushes = true;
+    const host = await hostOn(disk, 6000);
+    const idleLog = entries(1, 12, { bytes: 100 });
+    for (const name of ['idle', 'other', 'removed']) {
+      const idle = host.group(name);
+      await idle.open();
+      for (const first of [0, 6]) await idle.write(voting(vote(3, 'n2'), idleLog.slice(first, first + 6)));
+    }
+    await host.log.remove('removed');
+    const busy = host.group('busy');
+    await busy.open();
+    await busy.write(voting(vote(1, null)));
+    const firstSegment = [...disk.files().keys()].find((name) => name.endsWith('.segment')) as string;
+    const afterFailures: ReadonlyMap<string, Buffer>[] = [];
+    disk.beforeCall = (call, path) => {
+      if (call === 'open' || path.includes('/group-')) return;
+      afterFailures.push(disk.filesWithoutWrittenBlocks(), disk.files());
+    };
+
+    for (let index = 1; index <= 12; index += 1) {
+      await busy.write(saving(entries(index, 1, { bytes: 3000 })));
+      await takeSnapshot(busy, mark(index, 1), new Uint8Array(10));
+      await busy.write(starting(index, 1, { keepsRest: true }));
+    }
+
+    expect(disk.files().has(firstSegment)).toBe(false);
+    for (const files of afterFailures) {
+      const restarted = await hostOn(new MemoryDisk('/data', files));
+      expect([...restarted.log.groups.keys()].sort()).toEqual(['busy', 'idle', 'other']);
+      for (const name of ['idle', 'other'])
+        expect(legible(await imageOf(restarted, name))).toEqual(legible({ ...vote(3, 'n2'), log: idleLog }));
+      await restarted.log.close();
+    }
+  });
+
   it('refuses the name of a removed group, also after its records are gone', async () => {
     const disk = new MemoryDisk('/data');
     const host = await hostOn(disk, 2000);

@@ -51,7 +51,7 @@ const signs = {
   down: 'This server is down.',
   committed: 'A filled entry is committed: a leader has it on a majority, and it is never replaced.',
   open: 'An entry that is not committed is outlined. It may still be replaced.',
-  arrows: 'A filled arrow is a request, a hollow one a response.',
+  arrows: 'A filled arrow is a request, a hollow one a response. A cross means no. Red marks the selection.',
   noop: 'A no-op is an entry without a command. A leader begins its term with it.',
 };
 const inSigns: Readonly<Record<string, string>> = {

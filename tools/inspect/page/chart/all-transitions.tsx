@@ -116,6 +116,7 @@ function TransitionList({ branches, taken, chosen, onChoose }: ListProps) {
             />
             <span>
               <b>{on}</b> {guard && `[${guard}]`} {actions.join(', ')} {target && `→ ${target}`}
+              {!target && actions.length === 0 && 'is ignored'}
             </span>
           </label>
         </div>

@@ -69,7 +69,8 @@ export class GroupClients {
   #lead(job: Job, mayWait: boolean): void {
     const { node, program } = job;
     void program.call('whileLeading', async () => {
-      if (node.hasLeaderJobs || !(mayWait || node.status().leaderId === node.id)) return;
+      if (node.isStopped || node.hasLeaderJobs) return;
+      if (!(mayWait || node.status().leaderId === node.id)) return;
       void node.whileLeading((leadership) => this.#work(job, leadership));
     });
   }

@@ -6,6 +6,7 @@ import type { HostStorage } from '../../../../runtime/groups/host-storage.ts';
 import { HostTransport } from '../../../../runtime/groups/host-transport.ts';
 import { type HostParts, type OpenGroupOptions, RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
+import { InvalidOptionsError } from '../../../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../../../runtime/shared/raft-node.ts';
 import { Life } from '../life.ts';
 import type { Cuts } from '../partition.ts';
@@ -113,16 +114,18 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
   }
 
   #storageOf(life: Life): HostStorage {
-    const { world, groups, onRemove } = this.#dependencies;
+    const { groups, onRemove } = this.#dependencies;
     const replicaOf = (name: string) => groups.byName.get(name)?.replicas[this.number] as Replica;
     return {
       groupNames: () => this.replicas.map(({ name }) => name),
       initialVotersOf: (name) => replicaOf(name).initialVoters,
       storageOf: (name, initialVoters, onClosed) => {
         const replica = replicaOf(name);
-        if (replica.isRemoved) world.fail('removal', this.id, `${name} is opened after its removal.`);
+        const storage = replica.open(life, onClosed);
+        const refuse = () => Promise.reject(new InvalidOptionsError(`${name} was removed from this host.`));
+        if (replica.isRemoved) return Object.assign(storage, { open: refuse });
         replica.initialVoters = initialVoters;
-        return replica.open(life, onClosed);
+        return storage;
       },
       remove: async (name) => {
         if (!life.survives()) return;

@@ -1,6 +1,6 @@
 /**
- * Calls from one host to another, for groups that the caller has no copy of. They use the messages with which
- * servers forward requests, in a group of their own.
+ * Calls from one host to another: to rest or wake a group, to join, and to use a part without a local copy.
+ * They use the messages with which servers forward requests, in a group of their own.
  */
 
 import type {

@@ -35,7 +35,7 @@ interface RestRequest extends RestPoint {
 }
 
 /** The hosts that do not expect messages of a server, because it has rested with them. */
-interface Companions {
+interface RestingPeers {
   readonly name: string;
   readonly hosts: Set<NodeId>;
 }
@@ -49,8 +49,9 @@ export class RestingGroups {
   readonly #clock: Clock;
   /** The last index of each group at the last look. */
   readonly #seen = new WeakMap<OpenGroup, number>();
-  /** A stopped node stays here until all of them know it. */
-  readonly #companions = new Map<RaftNode, Companions>();
+  readonly #restingPeers = new Map<RaftNode, RestingPeers>();
+  /** Those of stopped nodes, until all of them are awake. A host may never answer again. */
+  readonly #toWake = new Set<RestingPeers>();
   #timer: RunningTimer | null = null;
 
   constructor(groups: ReadonlyMap<string, OpenGroup>, links: Links, clock: Clock) {
@@ -77,7 +78,9 @@ export class RestingGroups {
   #plan(): void {
     this.#timer = this.#clock.startTimer(LOOK_EVERY_MS, () => {
       for (const [name, group] of this.#groups) if (!group.clock.isResting) this.#look(name, group);
-      for (const [node, companions] of this.#companions) if (node.isStopped) this.#wake(node, companions);
+      for (const [node, peers] of this.#restingPeers)
+        if (node.isStopped && this.#restingPeers.delete(node)) this.#toWake.add(peers);
+      for (const peers of this.#toWake) this.#wake(peers);
       this.#plan();
     });
   }
@@ -98,7 +101,7 @@ export class RestingGroups {
     connected: readonly NodeId[],
   ): Promise<void> {
     clock.rest();
-    this.#companions.set(node, { name, hosts: new Set(state.followers.keys()) });
+    this.#restingPeers.set(node, { name, hosts: new Set(state.followers.keys()) });
     const request: RestRequest = {
       ...{ name, leaderId: state.id },
       ...{ term: state.currentTerm, lastIndex: lastLogIndex(state) },
@@ -114,13 +117,14 @@ export class RestingGroups {
     const state = group?.node.unusedState ?? null;
     if (group === undefined || state === null || !followerMayRest(state, request)) return NO;
     group.clock.rest();
-    this.#companions.set(group.node, { name, hosts: new Set([leaderId]) });
+    this.#restingPeers.set(group.node, { name, hosts: new Set([leaderId]) });
     return YES;
   }
 
   /** The host goes on, so no lost connection tells the other members that this server has stopped. */
-  #wake(node: RaftNode, { name, hosts }: Companions): void {
-    if (hosts.size === 0) this.#companions.delete(node);
+  #wake(peers: RestingPeers): void {
+    const { name, hosts } = peers;
+    if (hosts.size === 0) this.#toWake.delete(peers);
     for (const host of hosts) {
       if (!this.#links.isReachable(host)) continue;
       this.#links.calls.call(host, 'wake', bytesOfText(name)).then(

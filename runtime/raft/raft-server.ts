@@ -228,6 +228,11 @@ export class RaftServer {
     return this.stopReason !== null;
   }
 
+  /** @internal True from the end of `start` until the server stops. */
+  get isRunning(): boolean {
+    return this.running !== null;
+  }
+
   /** @internal True while a job of `whileLeading` runs or waits. */
   get hasLeaderJobs(): boolean {
     return this.jobs.isUsed;

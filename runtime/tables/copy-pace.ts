@@ -1,9 +1,9 @@
 /**
- * Decides how much a handover copies in each round, and when the old part stops to answer. Clients wait
+ * Decides how much a handover copies in each round, and when the old part stops answering. Clients wait
  * behind each round, so the rounds grow only if clients change rows about as fast as they are copied.
  */
 
-/** The last writes are one transaction. Their number and the changes of each are at most 128 together. */
+/** The last writes are one transaction. Their number plus the changes in one must not exceed 128. */
 export const MOST_WRITES = 16;
 /** So few changes fit into the command with which the new part begins to answer. */
 const LAST_CHANGES = 200;

@@ -28,6 +28,8 @@ const RETIRED_MS = 60_000;
 /** How often `allAnswer` looks. */
 const LOOK_EVERY_MS = 10;
 
+const noCopy = () => null;
+
 const tablesOfHosts = new WeakMap<RaftHost, Promise<HostTables>>();
 /** The records that each host knows, by the name of the table. A host without tables has none. */
 export const recordsOfHosts = new WeakMap<RaftHost, ReadonlyMap<string, TableRecord>>();
@@ -38,7 +40,7 @@ export class HostTables implements Directory {
   readonly #map: SharedMap<TableRecord>;
   readonly #lastIds: SharedMap<number>;
   readonly #records = new Map<string, TableRecord>();
-  /** The parts that this host has a copy of. Null: the copy is damaged. */
+  /** The parts that this host has a copy of. Null: the copy is damaged, or was removed. */
   readonly #local = new Map<number, Promise<OpenPart | null>>();
   readonly #remote = new Map<number, OpenPart>();
   readonly #waiting = new Set<() => void>();
@@ -216,6 +218,8 @@ export class HostTables implements Directory {
       },
       (cause: unknown) => {
         if (cause instanceof DamagedStorageError) return onDamage(cause);
+        // This host has removed the part. After a start, it learns the older records first.
+        if (cause instanceof InvalidOptionsError) return this.#readRecords().then(noCopy, noCopy);
         throw cause;
       },
     );
@@ -234,9 +238,13 @@ export class HostTables implements Directory {
   async #remove(id: number): Promise<void> {
     const name = `${PART}${id}`;
     if (!this.#host.groupNames.includes(name)) return;
-    for (const [table, record] of await this.#map.entries()) this.#learn(table, record);
+    await this.#readRecords();
     if (this.#isUsed(id)) return;
     this.#local.delete(id);
     await this.#host.removeGroup(name);
+  }
+
+  async #readRecords(): Promise<void> {
+    for (const [table, record] of await this.#map.entries()) this.#learn(table, record);
   }
 }

@@ -324,8 +324,9 @@ export class Table<Value> {
     const record = this.#record;
     const handover = record.underWay.find(({ places }) => includes(places, place));
     const { client: from } = await this.#tables.part(partAt(record, place).id);
-    if (handover === undefined) return [from];
-    const { client: to } = await this.#tables.part(handover.to);
+    const to = handover && (await this.#tables.part(handover.to)).client;
+    if (this.#record !== record) return await this.#partsWith(place);
+    if (handover === undefined || to === undefined) return [from];
     return from.isAfter(handover.number) || to.has(place) ? [to] : [from, to];
   }
 

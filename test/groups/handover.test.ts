@@ -217,7 +217,7 @@ it.each([
   const writes = { open: 0, most: 0, count: 0 };
   let changing: Promise<unknown> = Promise.resolve();
   const busy = replacingChange(target, async (command) => {
-    if (writes.count++ > 200) throw new Error('The old part never stops to answer.');
+    if (writes.count++ > 200) throw new Error('The old part never stops answering.');
     const isFirst = writes.open++ === 0;
     writes.most = Math.max(writes.most, writes.open);
     const changeRows = async () =>

@@ -19,6 +19,9 @@ describe('three hosts', () => {
     await hosts.reopen();
 
     const again = await Promise.all(names.map((name) => hosts.group(name)));
+    await eventually('all groups have leaders', () =>
+      again.flat().every((node) => node.status().leaderId !== null),
+    );
     const texts = await Promise.all(again.map((nodes, at) => readText(nodes[(at + 1) % 3] as RaftNode)));
     expect(texts).toEqual(names.map((_, at) => `put ${at}`));
     expect(hosts.host('h1').groupNames).toEqual([...names].sort());
@@ -74,8 +77,10 @@ describe('three hosts', () => {
     const groups = await Promise.all(['orders', 'a "new" one'].map((name) => hosts.group(name)));
     await Promise.all(groups.map((nodes) => proposeText(first(nodes), 'one')));
 
-    const lines = (await hostMetrics(hosts.host('h1'))).split('\n');
     const few = (await hostMetrics(hosts.host('h1'), { maxGroups: 1 })).split('\n');
+    const opening = hosts.host('h1').openGroup('not open yet');
+    const lines = (await hostMetrics(hosts.host('h1'))).split('\n');
+    await opening;
 
     expect(lines).toContain('etcd_server_has_leader{group="orders"} 1');
     expect(lines).toContain('etcd_server_has_leader{group="a \\"new\\" one"} 1');

@@ -119,6 +119,18 @@ describe('a table', () => {
     expect(await one.get('pear')).toBe(3);
   });
 
+  it('can be used on a host that has removed a part which its record names', async () => {
+    const hosts = await OpenedHosts.open();
+    const [, two] = await hosts.table<number>('orders', { splitBy: 'range' });
+    await two.set('pear', 1);
+    await hosts.host('h3').removeGroup('raftchart/part/1');
+    await hosts.stop('h3');
+
+    const three = await openTable<number>(await hosts.start('h3'), 'orders', { splitBy: 'range' });
+
+    expect(await three.get('pear')).toBe(1);
+  });
+
   it('is split while another part waits for a host that does not run', async () => {
     const hosts = await OpenedHosts.open();
     const [one, two] = await hosts.table<number>('orders', { splitBy: 'range' });

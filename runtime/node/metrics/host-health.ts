@@ -3,9 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { RaftHost } from '../../groups/raft-host.ts';
-import type { NodeStatus } from '../../raft/node-status.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
-import type { RaftNode } from '../../shared/raft-node.ts';
 import { textOfKey } from '../../shared/store-keys.ts';
 import { PART, recordsOfHosts } from '../../tables/host-tables.ts';
 import type { Places, TableRecord } from '../../tables/table-record.ts';
@@ -61,17 +59,15 @@ const GROUPS_IN_A_TURN = 100;
 export async function hostHealth(host: RaftHost): Promise<string> {
   const options = optionsOfHosts.get(host);
   if (options === undefined)
-    throw invalidArgument(
-      'Cannot tell the health of this value: it is no host. Pass the result of openHost.',
-    );
+    throw invalidArgument('Cannot report health: the argument is not a host. Pass the result of openHost.');
   const { clusterToken: cluster, dataDir } = options;
   const others = new Set(Object.keys(host.peers));
   const groups: GroupHealth[] = [];
   let isDiskFull = false;
   for (const [at, [name, node]] of [...host.openNodes].entries()) {
     if (at % GROUPS_IN_A_TURN === 0) await nextTurn();
-    const status = statusOf(node);
-    if (status === null) continue;
+    if (!node.isRunning) continue;
+    const status = node.status();
     const { configuration, currentTerm: term, leaderId, commitIndex, openRequests } = status;
     const voters = [configuration.voters, configuration.oldVoters].filter((list) => list.length > 0);
     const hasLeader = leaderId === host.id || (leaderId !== null && node.isReachable(leaderId));
@@ -86,15 +82,6 @@ export async function hostHealth(host: RaftHost): Promise<string> {
   const { id } = host;
   const health: HostHealth = { ...HOST_HEALTH, id, cluster, hosts, groups, parts, isDiskFull, metrics };
   return JSON.stringify(health);
-}
-
-/** Null while the group is being opened, and when it has stopped. */
-function statusOf(node: RaftNode): NodeStatus | null {
-  try {
-    return node.status();
-  } catch {
-    return null;
-  }
 }
 
 /** A new part that gets its places by a handover is among them. */

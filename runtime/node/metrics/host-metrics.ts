@@ -26,7 +26,9 @@ type GroupState = (typeof STATES)[number];
 export async function hostMetrics(host: RaftHost, options: HostMetricsOptions = {}): Promise<string> {
   refuseOptions('hostMetrics', options, hostMetricsOptions);
   const { maxGroups = 100 } = options;
-  const groups = [...host.openNodes].map(([name, node]) => ({
+  // Groups that are being opened have no status yet.
+  const opened = [...host.openNodes].filter(([, node]) => node.isRunning || node.isStopped);
+  const groups = opened.map(([name, node]) => ({
     name,
     node,
     state: stateOf(host, name, node),

@@ -23,7 +23,7 @@ export class Recovery {
   }
 
   /**
-   * Each group has a leader that a majority follows, and no other server takes itself for one. A host that is
+   * Each group has a leader that a majority follows, and no other server leads. A host that is
    * still broken counts only for the latter, unless it is paused.
    */
   missingLeader(broken: SimulatedHost | null): string | null {

@@ -4,7 +4,7 @@ import type { GroupRow } from '../sample.ts';
 import { type Group, spareOf } from './groups.ts';
 import { labelOf } from './keys.ts';
 
-/** Five hosts with three copies of each group have so many. */
+/** Five hosts with three copies of each group give ten combinations. */
 const MOST_ROWS = 10;
 /** If a row has more groups, all rows only count theirs. */
 const MOST_NAMED = 4;

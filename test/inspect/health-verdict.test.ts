@@ -38,6 +38,10 @@ describe('the verdict on a cluster', () => {
     expect(verdict.help?.toDo).toContain('Start n1 or n3 again with its data: one is enough.');
   });
 
+  it('does not call writes slow that time out without a leader', () => {
+    expect(judge({}, ...times(17, { leader: null, answerMs: 9900, down: ['n1', 'n3'] })).others).toEqual([]);
+  });
+
   it('names the network if a majority runs without a leader', () => {
     expect(judge({}, ...times(4, { leader: null })).help?.toDo).toContain('Check the network');
   });

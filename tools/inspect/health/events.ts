@@ -99,7 +99,7 @@ function changesOfStore(
   { isStoreFull: was }: HealthSample,
   { isStoreFull: is }: HealthSample,
 ): readonly Change[] {
-  if (is && !was) return [['the store was full', 'puts were refused']];
+  if (is && !was) return [['the store became full', 'puts were refused']];
   return was && !is ? [['the store has room again', 'puts are accepted']] : [];
 }
 

@@ -57,7 +57,8 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
   const { groups } = last;
   const leaderless =
     groups === undefined ? withoutLeader(samples, last) : withLeaderlessGroups(samples, groups);
-  const slowWrites = withSlowWrites(samples, last);
+  // Writes that time out are not slow ones.
+  const slowWrites = leaderless === null ? withSlowWrites(samples, last) : null;
   const all = [
     leaderless,
     withFullStore(samples, last),

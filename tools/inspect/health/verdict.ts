@@ -118,7 +118,7 @@ function aboutLearner(
       toDo:
         role === 'down'
           ? `Start ${name}, for the first time with --initial-cluster-state existing.`
-          : `Let ${name} vote${hasAll ? ':' : ' when it has caught up. Before, this is refused:'}`,
+          : `Let ${name} vote${hasAll ? ':' : ' when it has caught up. Until then, the command is refused:'}`,
       command: role === 'down' ? null : etcdctl(last, `member promote ${id}`),
       began: eventsIn(samples).filter(({ text }) => text.startsWith(`${name} was added`)),
     },

@@ -48,7 +48,7 @@ export function ClientRows({ last }: { readonly last: HealthSample }) {
           now={<strong class="big">{answer}</strong>}
           note={usual === null ? '' : `usually ${shortTime(usual)}`}
         >
-          <Curve heightOf={(sample) => heightOfMs(sample.answerMs)} />
+          <Curve heightOf={(sample) => heightOfMs(sample.doneWrites === 0 ? null : sample.answerMs)} />
         </Row>
       ) : null}
       {last.isStoreFull ||

@@ -49,5 +49,5 @@ export function GroupTable({ last: { members, groups } }: { readonly last: Healt
 
 function stateOf({ count, leaderless, spare }: GroupRow): string {
   if (leaderless > 0) return leaderless < count ? `${counted(leaderless)} have no leader` : 'no leader';
-  return spare > 0 ? `works; ${spare} more may fail` : 'works; no more may fail';
+  return spare > 0 ? `works; ${spare} more may fail` : 'works, without a spare';
 }

@@ -37,7 +37,9 @@ export function HealthFoot({ last }: { readonly last: HealthSample }) {
       <section>
         <h3>What happened</h3>
         {events.length === 0 ? (
-          <p class="quiet">Nothing since {clockTime(samples.value[0]?.timeMs ?? 0)}.</p>
+          <p class="quiet">
+            No change of leader, members or alarms since {clockTime(samples.value[0]?.timeMs ?? 0)}.
+          </p>
         ) : null}
         <table>
           {events.map(({ timeMs, text, effect }) => (

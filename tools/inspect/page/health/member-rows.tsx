@@ -31,7 +31,7 @@ export function MemberRows({ last }: { readonly last: HealthSample }) {
           {valuesOf(last).map(([name, , limit]) => (
             <div key={name}>
               {name}
-              <div class="quiet">{`under ${limit}`}</div>
+              <div class="quiet">{`limit ${limit}`}</div>
             </div>
           ))}
         </div>

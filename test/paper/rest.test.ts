@@ -68,6 +68,10 @@ describe('a follower', () => {
     expect(followerMayRest(server, { ...point, ...asked } as RestPoint)).toBe(false);
   });
 
+  test('that is the only voter does not rest, because its timer makes it the leader (§5.2)', () => {
+    expect(leaderMayRest(follower({ voters: ['n1'] }).server, ids())).toBe(false);
+  });
+
   test('never asks the others to rest (§5.2)', () => {
     expect(leaderMayRest(following(2), ids('n2', 'n3'))).toBe(false);
   });

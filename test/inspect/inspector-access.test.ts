@@ -121,6 +121,7 @@ describe('the command line of the inspector', () => {
     expect(readCommandLine([])).toEqual({
       traces: [],
       endpoints: ['http://127.0.0.1:2379', 'http://127.0.0.1:2381', 'http://127.0.0.1:2383'],
+      hosts: [],
       user: null,
       certificates: null,
       port: 2390,

@@ -18,8 +18,8 @@ beforeAll(async () => {
   watch = await SpecWatch.start(spec.folder);
 });
 
-afterAll(() => {
-  void watch.close();
+afterAll(async () => {
+  await watch.close();
   spec.remove();
   rmSync(modules, { recursive: true, force: true });
 });

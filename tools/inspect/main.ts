@@ -40,7 +40,7 @@ async function main(words: readonly string[]): Promise<void> {
   const [kind, addresses] =
     settings.hosts.length > 0 ? ['Hosts', settings.hosts] : ['Servers', settings.endpoints];
   console.log(`${kind}: ${addresses.join(', ') || 'none'}. Press Ctrl-C to stop.`);
-  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.once(signal, () => {
       void Promise.all([spec?.close(), server.close()]).then(() => process.exit(0));
     });

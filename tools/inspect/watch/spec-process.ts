@@ -3,15 +3,17 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { repository } from '../../build/repository.ts';
 
 const loader = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
 
 export function startProcess(program: string): ChildProcess {
-  const child = fork(join(repository, 'tools/inspect/watch', program), {
+  const child = fork(resolve(repository, 'tools/inspect/watch', program), {
     cwd: repository,
+    // In a process group of its own, which Windows does not have.
+    detached: process.platform !== 'win32',
     execArgv: ['--import', loader],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
@@ -19,9 +21,13 @@ export function startProcess(program: string): ChildProcess {
   return child;
 }
 
-/** Resolves when the process has ended. */
+/** Also ends the compiler that it has started, which would go on writing files. Resolves after its end. */
 export async function endProcess(child: ChildProcess | null): Promise<void> {
-  if (child === null || child.exitCode !== null || child.signalCode !== null) return;
-  child.kill('SIGKILL');
+  if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
+  try {
+    process.kill(-child.pid, 'SIGKILL');
+  } catch {
+    child.kill('SIGKILL');
+  }
   await once(child, 'exit');
 }

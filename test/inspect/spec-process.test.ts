@@ -1,0 +1,37 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { endProcess, startProcess } from '../../tools/inspect/watch/spec-process.ts';
+
+/** A program that starts another one, which returns all that it receives from this port. */
+function programWithChild(port: number): string {
+  const folder = mkdtempSync(join(tmpdir(), 'raftchart-spec-process-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const echo = `const socket = net.connect(${port}, '127.0.0.1'); socket.pipe(socket);`;
+  const path = join(folder, 'program.cjs');
+  writeFileSync(path, `require('node:child_process').execFile(process.execPath, ['-e', "${echo}"]);`);
+  return path;
+}
+
+const isAnswering = (socket: Socket) =>
+  new Promise<boolean>((resolve) => {
+    socket.once('data', () => resolve(true));
+    socket.once('close', () => resolve(false)).on('error', () => undefined);
+    socket.write('?');
+  });
+
+it('a process ends together with those that it has started, such as the compiler', async () => {
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const child = startProcess(programWithChild((server.address() as AddressInfo).port));
+  const [socket] = await once(server, 'connection');
+  onTestFinished(() => void socket.destroy());
+
+  await endProcess(child);
+
+  expect(await isAnswering(socket.resume())).toBe(false);
+});

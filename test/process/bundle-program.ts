@@ -1,7 +1,7 @@
 /**
  * Bundles `raftchart` before the tests of real processes. Servers then start in a third of the time, and
- * the tests start about three hundred. test/command-line/log-output.test.ts and test/torture start servers
- * from the separate files, which are shipped.
+ * the tests start about three hundred. test/command-line/log-output.test.ts and the first test of
+ * test/torture/torture.test.ts start servers from the separate files, which are shipped.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

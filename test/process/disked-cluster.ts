@@ -10,6 +10,7 @@ import { awaitProgress, differences } from '../../tools/processes/torture/final-
 import { TortureCluster } from '../../tools/processes/torture/torture-cluster.ts';
 import type { TortureServer } from '../../tools/processes/torture/torture-server.ts';
 import { eventually, HUNG_MS } from './eventually.ts';
+import { PROGRAM } from './server-process.ts';
 
 const CALL_TIMEOUT_MS = 1500;
 const MAX_THINK_MS = 10;
@@ -48,6 +49,7 @@ export class DiskedCluster {
       directory,
       serverCount: 3,
       traces: false,
+      program: PROGRAM,
       onUnexpectedExit,
     });
     const disked = new DiskedCluster(directory, cluster, unexpectedExits);

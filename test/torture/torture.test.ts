@@ -12,6 +12,7 @@ import {
   torture,
   writeEvidence,
 } from '../../tools/processes/torture/torture.ts';
+import { PROGRAM } from '../process/server-process.ts';
 
 function fault(
   kind: ScheduledFault['kind'],
@@ -39,6 +40,7 @@ function optionsFor(schedule: readonly ScheduledFault[], injectedBug: InjectedBu
     memoryCheckMs: 0,
     injectedBug,
     traces: injectedBug === null,
+    ...(injectedBug !== null && { program: PROGRAM }),
     directory,
     printProgress: () => undefined,
     signal: new AbortController().signal,

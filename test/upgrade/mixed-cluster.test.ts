@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ScheduledFault } from '../../tools/processes/torture/schedule.ts';
 import { torture } from '../../tools/processes/torture/torture.ts';
+import { PROGRAM } from '../process/server-process.ts';
 import { releasedSource } from './released-source.ts';
 
 const changes = (kind: ScheduledFault['kind'], atMs: number, draw: number): ScheduledFault => {
@@ -26,6 +27,7 @@ it('a cluster of commit 81d82b8 is upgraded server by server, and loses no write
     memoryCheckMs: 0,
     injectedBug: null,
     traces: false,
+    program: PROGRAM,
     from: releasedSource,
     directory,
     printProgress: () => undefined,

@@ -2,6 +2,7 @@
 
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import { membersFrom, serverNames } from '../../../runtime/server/command-line/start/members.ts';
+import { COMMAND_LINE } from '../../build/built-program.ts';
 import { Network } from './network.ts';
 import { TortureServer } from './torture-server.ts';
 
@@ -11,6 +12,8 @@ export interface ClusterOptions {
   readonly traces: boolean;
   /** If true, the servers use TLS between them. */
   readonly usesTls?: boolean;
+  /** The program `raftchart`. Default: the one in dist/. */
+  readonly program?: string;
   /** As in TortureServerOptions. */
   readonly releasedProgram?: string | null;
   /** Called with a sentence if a server exits by itself although its disk works. */
@@ -39,6 +42,7 @@ export class TortureCluster {
     serverCount,
     traces,
     usesTls = false,
+    program = COMMAND_LINE,
     releasedProgram = null,
     onUnexpectedExit,
   }: ClusterOptions): Promise<TortureCluster> {
@@ -56,7 +60,7 @@ export class TortureCluster {
       const joinsLater = position === serverCount;
       const initialMembers = joinsLater ? members : members.slice(0, serverCount);
       const proxyPorts = network.proxyPortsFor(member.name);
-      const settings = { joinsLater, traces, releasedProgram, onUnexpectedExit };
+      const settings = { joinsLater, traces, program, releasedProgram, onUnexpectedExit };
       return new TortureServer({ member, initialMembers, directory, proxyPorts, ...settings });
     });
     return new TortureCluster(servers, network);

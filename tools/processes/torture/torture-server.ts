@@ -9,7 +9,7 @@ import type { ServerReport } from '../../../runtime/server/command-line/serve/pa
 import { LocalServer } from '../../../runtime/server/command-line/start/local-server.ts';
 import { type Member, memberFlags, wordsOf } from '../../../runtime/server/command-line/start/members.ts';
 import { type ServerExit, ServerProcess } from '../../../runtime/server/command-line/start/server-process.ts';
-import { COMMAND_LINE, DISK_PRELOAD, LINK_PRELOAD } from '../../build/built-program.ts';
+import { DISK_PRELOAD, LINK_PRELOAD } from '../../build/built-program.ts';
 import {
   DISK_DIRECTORY,
   DISK_FAULTS,
@@ -30,6 +30,8 @@ export interface TortureServerOptions {
   readonly joinsLater: boolean;
   /** If true, the server writes a trace of its steps. */
   readonly traces: boolean;
+  /** The program `raftchart` of the present version. */
+  readonly program: string;
   /** The program of an earlier version, with which the server starts. Null: only the present version runs. */
   readonly releasedProgram: string | null;
   /** Called with a sentence if the process exits by itself although its disk works. */
@@ -85,7 +87,7 @@ export class TortureServer extends LocalServer {
     this.dataDir = join(directory, this.name);
     this.#diskFaultsPath = join(directory, `${this.name}.disk`);
     this.#options = options;
-    this.#program = options.releasedProgram ?? COMMAND_LINE;
+    this.#program = options.releasedProgram ?? options.program;
     writeDiskFaults(this.#diskFaultsPath, noDiskFaults);
   }
 
@@ -104,13 +106,14 @@ export class TortureServer extends LocalServer {
 
   /** True if the server runs an earlier version. */
   get isReleased(): boolean {
-    return this.#program !== COMMAND_LINE;
+    return this.#program !== this.#options.program;
   }
 
   /** Stops the server as an operator does, and starts the other version in the same directory. */
   async changeVersion(): Promise<void> {
     await this.stop();
-    this.#program = this.isReleased ? COMMAND_LINE : (this.#options.releasedProgram ?? COMMAND_LINE);
+    const { program, releasedProgram } = this.#options;
+    this.#program = this.isReleased ? program : (releasedProgram ?? program);
     this.start();
   }
 

@@ -37,6 +37,8 @@ export interface TortureOptions {
   readonly traces: boolean;
   /** If true, the servers use TLS between them. */
   readonly usesTls?: boolean;
+  /** The program `raftchart`. Default: the one in dist/. */
+  readonly program?: string;
   /** The commit of an earlier version, with which all servers start. Null: only the present version runs. */
   readonly from?: string | null;
   /** For data, server logs and the files that explain a failure. It is created if necessary. */

@@ -4,6 +4,8 @@
  */
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repository } from '../../build/repository.ts';
 import { type CoverageRow, counted, isMissed, summaryOf } from '../report.ts';
 import { html, Markup } from './markup.ts';
 
@@ -31,7 +33,7 @@ const showMiddle = new Markup(
 );
 
 export function coveragePage(charts: readonly ChartOfPage[]): string {
-  const style = new Markup(readFileSync(new URL('coverage-page.css', import.meta.url), 'utf8'));
+  const style = new Markup(readFileSync(join(repository, 'tools/paths/page/coverage-page.css'), 'utf8'));
   const page = html`<!doctype html>
 <html lang="en">
 <head>

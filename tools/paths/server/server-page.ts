@@ -1,9 +1,11 @@
 /** The page about the charts of a server. */
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { BootImage } from '../../../spec/boot.ts';
 import { followerProgressMachine } from '../../../spec/machines/follower-progress.machine.ts';
 import { serverMachine } from '../../../spec/machines/server.machine.ts';
+import { repository } from '../../build/repository.ts';
 import { derivePaths, shortestBeginnings } from '../derive-paths.ts';
 import { coveragePage, type PageRow } from '../page/coverage-page.ts';
 import type { CoverageRow } from '../report.ts';
@@ -24,7 +26,7 @@ export function serverPage(
     rows: rows
       .filter(({ transition }) => transition.child === (root.meta?.childOf?.one ?? ''))
       .map((row) => pageRow(row, shortest.get(row.transition.key), inspector)),
-    picture: readFileSync(new URL(`../../../generated/${id}.svg`, import.meta.url), 'utf8'),
+    picture: readFileSync(join(repository, `generated/${id}.svg`), 'utf8'),
   }));
   return coveragePage(charts);
 }

@@ -1,4 +1,6 @@
-import { defineConfig } from 'vitest/config';
+import { execFileSync } from 'node:child_process';
+import { posix } from 'node:path';
+import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Tests that start servers. */
@@ -45,16 +47,55 @@ class LongFilesFirst extends BaseSequencer {
   }
 }
 
+const root = posix.dirname(import.meta.dirname.replaceAll('\\', '/'));
+/** `tsc -b` writes no code for the page, and the others import TypeScript while they run. */
+const onlyAsSource = /^tools\/(inspect\/(page|watch)|generate|edit|project|cluster\/bugs)\//;
+
+/**
+ * With `--mode compiled`, tests import what `tsc -b` has written to dist/, as users do. From the sources, vitest
+ * compiles each module again for each project, and reads each imported name through a getter.
+ */
+const compiledModules: Plugin = {
+  name: 'compiled-modules',
+  enforce: 'pre',
+  resolveId(name, importer = '') {
+    // The generator imports spec/ as source, and must find the same rules in the machines.
+    if (!/^\..*\.ts$/.test(name) || !/^(test|tools)\//.test(posix.relative(root, importer))) return null;
+    const path = posix.relative(root, posix.join(importer, '..', name));
+    if (!/^(spec|generated|runtime|tools)\//.test(path) || onlyAsSource.test(path)) return null;
+    return `${root}/dist/${path.replace(/ts$/, 'js')}`;
+  },
+};
+
+/** Each version of V8 has other options, and Node does not start with an unknown one. */
+function knownToV8(options: readonly string[]): string[] {
+  const known = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });
+  return options.filter((option) => known.includes(`${option.split('=')[0]} (`));
+}
+
+const v8Options = knownToV8([
+  // Tests create many objects and buffers. With more room for them, V8 collects less often.
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=1024',
+  '--external-memory-accounted-in-global-limit',
+  // Most code of tests runs too briefly to repay its optimization.
+  '--interrupt-budget=700000',
+  '--invocation-count-for-turbofan=30000',
+]);
+
 // biome-ignore lint/style/noDefaultExport: vitest reads the default export.
-export default defineConfig({
+export default defineConfig(({ mode }) => ({
+  plugins: mode === 'compiled' ? [compiledModules] : [],
   test: {
     reporters: ['default', ['json', { outputFile: '.cache/test-report.json' }]],
     // Only what hangs is ended: how fast a test is, is no claim of it.
     testTimeout: 900_000,
     hookTimeout: 900_000,
     pool: 'forks',
-    // Tests create many short-lived objects. More room for them saves a tenth of the processor time.
-    execArgv: ['--max-semi-space-size=64'],
+    execArgv: v8Options,
+    // Each process would read these certificates when it starts. The tests bring their own.
+    env: { NODE_EXTRA_CA_CERTS: '' },
+    server: { deps: { external: [/\/dist\/(spec|generated|runtime|tools)\//] } },
     // Files share processes, because reading the same modules anew takes longer than most of their tests.
     isolate: false,
     // Twice the processors of a small machine, because tests of real processes often wait.
@@ -69,13 +110,17 @@ export default defineConfig({
           globalSetup: './test/process/bundle-program.ts',
         },
       },
-      { extends: true, test: { name: 'runtime', include: runtimeFiles } },
+      {
+        extends: true,
+        test: { name: 'runtime', include: runtimeFiles, globalSetup: './test/thread/bundle-thread.ts' },
+      },
       {
         extends: true,
         test: {
           name: 'together',
           include: everything,
           exclude: [...processFiles, ...runtimeFiles, ...browserFiles, ...protocolFiles],
+          globalSetup: './test/thread/bundle-thread.ts',
         },
       },
       {
@@ -96,4 +141,4 @@ export default defineConfig({
       },
     ],
   },
-});
+}));

@@ -9,7 +9,10 @@ import type { HostedNode } from '../../runtime/node/thread/hosted-node.ts';
 import { type OpenNodeInThreadOptions, openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
 import type { OpenedNode } from '../../runtime/node/thread/opened-node.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import { JOURNAL_MACHINE, NODE_THREAD } from '../../tools/build/built-program.ts';
+import { JOURNAL_MACHINE } from '../../tools/build/built-program.ts';
+
+/** The thread that `openNodeInThread` starts, from bundle-thread.ts. */
+const NODE_THREAD = join(import.meta.dirname, '../../dist/tools/bundled/node-thread.mjs');
 
 export const bytesOf = (text: string) => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);

@@ -23,8 +23,6 @@ export const LEADER_JOB_WORKER = join(built, 'tools/processes/torture/leadership
 export const TABLES_HOST = join(built, 'tools/processes/bench/tables-host.js');
 /** A host with a table, in `npm run torture -- --tables`. */
 export const TABLE_WORKER = join(built, 'tools/processes/torture/tables/worker.js');
-/** The thread that `openNodeInThread` starts. */
-export const NODE_THREAD = join(built, 'runtime/node/thread/node-thread.js');
 /** A state machine for tests of `openNodeInThread`. */
 export const JOURNAL_MACHINE = join(built, 'test/thread/journal-machine.js');
 /** A program whose job blocks its thread, for tests of `openNodeInThread`. */

@@ -1,0 +1,11 @@
+/**
+ * Bundles the thread of a node before the tests, which start about a hundred: each would read 250 modules.
+ * test/packaging and stopped-process.test.ts start threads from the separate files, which are shipped.
+ */
+
+import { repository } from '../../tools/build/repository.ts';
+import { bundleProgram } from '../../tools/processes/torture/released-program.ts';
+
+export async function setup(): Promise<void> {
+  await bundleProgram(repository, 'runtime/node/thread/node-thread.ts');
+}

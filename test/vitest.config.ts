@@ -93,8 +93,12 @@ export default defineConfig(({ mode }) => ({
     hookTimeout: 900_000,
     pool: 'forks',
     execArgv: v8Options,
-    // Each process would read these certificates when it starts. The tests bring their own.
-    env: { NODE_EXTRA_CA_CERTS: '' },
+    env: {
+      // Each process would read these certificates when it starts. The tests bring their own.
+      NODE_EXTRA_CA_CERTS: '',
+      // The compiler and esbuild, which are written in Go, collect less often, too.
+      GOGC: '400',
+    },
     server: { deps: { external: [/\/dist\/(spec|generated|runtime|tools)\//] } },
     // Files share processes, because reading the same modules anew takes longer than most of their tests.
     isolate: false,

@@ -108,6 +108,7 @@ export default defineConfig(({ mode }) => ({
     projects: [
       {
         extends: true,
+        mode,
         test: {
           name: 'processes',
           include: processFiles,
@@ -116,10 +117,12 @@ export default defineConfig(({ mode }) => ({
       },
       {
         extends: true,
+        mode,
         test: { name: 'runtime', include: runtimeFiles, globalSetup: './test/thread/bundle-thread.ts' },
       },
       {
         extends: true,
+        mode,
         test: {
           name: 'together',
           include: everything,
@@ -137,6 +140,7 @@ export default defineConfig(({ mode }) => ({
       },
       {
         extends: true,
+        mode,
         test: {
           name: 'browser',
           include: browserFiles,

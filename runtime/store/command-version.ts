@@ -7,6 +7,7 @@ export const COMMAND_VERSION: number = 1;
 
 /**
  * The latest version of the key-value store of `raftchart serve`. Version 2 adds users and roles. The log
- * raises it when all servers support it, so that all change at the same command.
+ * raises it when all servers support it, so that all change at the same command. Servers send a message
+ * field with `@since N` from version N on.
  */
 export const STORE_VERSION = 2;

@@ -84,13 +84,21 @@ export const nodeFileSystem: FileSystem = {
  */
 export function makeDirectory(path: string): void {
   try {
+    makeUnlessPresent(path);
+  } catch (cause) {
+    const parent = dirname(resolve(path));
+    if (!isMissing(cause) || parent === resolve(path)) throw cause;
+    // Another server may have created it meanwhile.
+    makeDirectory(parent);
+    makeUnlessPresent(path);
+  }
+}
+
+function makeUnlessPresent(path: string): void {
+  try {
     fs.mkdirSync(path);
   } catch (cause) {
-    if (fs.statSync(path, { throwIfNoEntry: false })?.isDirectory()) return;
-    const parent = dirname(resolve(path));
-    if (!isMissing(cause) || fs.existsSync(parent)) throw cause;
-    makeDirectory(parent);
-    makeDirectory(path);
+    if (!fs.statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw cause;
   }
 }
 

@@ -1,3 +1,4 @@
+import { createHook } from 'node:async_hooks';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -128,10 +129,20 @@ it('a reset closes both ends of a connection, and new connections work', async (
   await nextListener.receives('again');
 });
 
+/** Counts the open ones among the sockets that are created from now on. Other files share this process. */
+function countNewSockets(): () => number {
+  const handles: { hasRef(): boolean }[] = [];
+  const hook = createHook({
+    init(...[, type, , handle]) {
+      if (type === 'TCPWRAP') handles.push(handle as (typeof handles)[number]);
+    },
+  }).enable();
+  onTestFinished(() => void hook.disable());
+  return () => handles.filter((handle) => handle.hasRef()).length;
+}
+
 it('a reset leaves no open socket, not even of a connection that is ending', async () => {
-  const openSockets = () =>
-    process.getActiveResourcesInfo().filter((kind) => kind === 'TCPSocketWrap').length;
-  await eventually('the sockets of other tests are closed', () => openSockets() === 0);
+  const openSockets = countNewSockets();
   const [dialer, listener] = await connection();
   proxy.cut('outbound');
   dialer.socket.end();

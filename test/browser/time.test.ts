@@ -13,9 +13,11 @@ beforeAll(async () => {
 const shownMoment = (page: Page) => page.getAttribute('output[data-moment]', 'data-moment');
 const wordsOf = (page: Page) => page.locator('.time-view .moment-text').textContent();
 
-/** Opens a tour with the whole run in full size. */
+/** Opens a tour with the whole run in full size. With motion, it would still be playing its first events. */
 async function openRun(tour: string): Promise<Page> {
-  const { page } = await openPage(pages.browser, `${pages.address}#tour=${tour}`);
+  const { page } = await openPage(pages.browser, `${pages.address}#tour=${tour}`, {
+    reducedMotion: 'reduce',
+  });
   await page.click('button.view-edge');
   await page.waitForSelector('.time-main .lane-name');
   return page;

@@ -15,8 +15,9 @@ const isInstallHere = (command === 'ci' || command === 'install') && !packed;
 if (!isInstallHere) {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   const typescript = dirname(createRequire(import.meta.url).resolve('typescript/package.json'));
-  // `npm run check` checks the types. Without that, the same files take half the time.
-  const words = [join(typescript, 'bin/tsc'), '-b', 'tools', '--noCheck'];
-  const { status } = spawnSync(process.execPath, words, { cwd: root, stdio: 'inherit' });
+  const { status } = spawnSync(process.execPath, [join(typescript, 'bin/tsc'), '-b', 'tools'], {
+    cwd: root,
+    stdio: 'inherit',
+  });
   process.exitCode = status ?? 1;
 }

@@ -144,6 +144,8 @@ function countNewSockets(): () => number {
 it('a reset leaves no open socket, not even of a connection that is ending', async () => {
   const openSockets = countNewSockets();
   const [dialer, listener] = await connection();
+  // Both ends, and the two sockets of the proxy.
+  expect(openSockets()).toBeGreaterThanOrEqual(4);
   proxy.cut('outbound');
   dialer.socket.end();
   await eventually('the proxy has ended its side, too', () => dialer.socket.readableEnded);

@@ -105,6 +105,7 @@ export default defineConfig(({ mode }) => ({
     // Twice the processors of a small machine, because tests of real processes often wait.
     maxWorkers: 4,
     sequence: { sequencer: LongFilesFirst },
+    // Each project reads this file anew, and needs the mode for that. `protocol` always imports the sources.
     projects: [
       {
         extends: true,

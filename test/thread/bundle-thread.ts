@@ -1,5 +1,5 @@
 /**
- * Bundles the thread of a node before the tests, which start about a hundred: each would read 250 modules.
+ * Bundles the thread of a node before the tests, because each thread would read all modules anew.
  * test/packaging and stopped-process.test.ts start threads from the separate files, which are shipped.
  */
 

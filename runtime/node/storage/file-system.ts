@@ -88,7 +88,7 @@ export function makeDirectory(path: string): void {
   } catch (cause) {
     const parent = dirname(resolve(path));
     if (!isMissing(cause) || parent === resolve(path)) throw cause;
-    // Another server may have created it meanwhile.
+    // Another server may have created the parent meanwhile.
     makeDirectory(parent);
     makeUnlessPresent(path);
   }

@@ -21,12 +21,13 @@ export function startProcess(program: string): ChildProcess {
   return child;
 }
 
-/** Also ends the compiler that it has started, which would go on writing files. Resolves after its end. */
+/** Kills the process and its compiler, which would still write files. Resolves when the process has ended. */
 export async function endProcess(child: ChildProcess | null): Promise<void> {
   if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
   try {
     process.kill(-child.pid, 'SIGKILL');
   } catch {
+    // The process has no group.
     child.kill('SIGKILL');
   }
   await once(child, 'exit');

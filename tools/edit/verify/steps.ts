@@ -21,7 +21,7 @@ const lint: Step = {
 };
 const unusedCode: Step = {
   name: 'unused code',
-  question: 'Is every file, export and dependency used?',
+  question: 'Is every file, export and dependency used, and does no import form a cycle?',
   command: ['knip', '--cache', '--cache-location', '.cache/knip'],
 };
 

@@ -17,7 +17,10 @@ afterEach(() => cluster.destroy());
 async function growToSeven(load: RecordedLoad): Promise<void> {
   for (const [place, name] of names.entries()) {
     if (place === 0) continue;
-    await cluster.grow(name, names[place - 1] as string, names.slice(0, place + 1));
+    const at = names[place - 1] as string;
+    await cluster.add(name, at);
+    await load.holdUntil(cluster.launch(name, 'existing', names.slice(0, place + 1)).listening());
+    await cluster.promoted(name, at);
     await load.progress(putsPerStep);
   }
 }

@@ -6,6 +6,8 @@ import { RecordedLoad } from './recorded-load.ts';
 import { type Choose, oneOf, printedSeed, seededRandom } from './seeded-random.ts';
 
 const ROUNDS = 30;
+const MISSED_PUTS = 20;
+const PUTS_WHILE_CATCHING_UP = 10;
 
 const cluster = await ProcessCluster.prepare();
 afterEach(() => cluster.destroy());
@@ -24,9 +26,13 @@ async function serversOf(target: Target, choose: Choose): Promise<string[]> {
 async function killAndRestart(names: readonly string[], load: RecordedLoad): Promise<number> {
   await cluster.kill(names);
   const killedMs = performance.now();
-  if (names.length === cluster.names.length) await cluster.start(names);
+  if (names.length === cluster.names.length) await load.holdUntil(cluster.start(names));
   const recoveryMs = await load.recoveryMs(killedMs);
-  if (names.length < cluster.names.length) await cluster.start(names);
+  if (names.length < cluster.names.length) {
+    await load.progress(MISSED_PUTS);
+    await load.holdUntil(cluster.start(names));
+    await load.progress(PUTS_WHILE_CATCHING_UP);
+  }
   return recoveryMs;
 }
 

@@ -135,6 +135,11 @@ export class MemberCluster {
   async grow(name: string, at: string, listed: readonly string[]): Promise<void> {
     await this.add(name, at);
     await this.launch(name, 'existing', listed).listening();
+    await this.promoted(name, at);
+  }
+
+  /** Waits until `at` lists the server as a voter. */
+  async promoted(name: string, at: string): Promise<void> {
     await this.until(`${name} votes`, async () =>
       (await this.members(at)).some((member) => member.name === name && member.isLearner !== true),
     );

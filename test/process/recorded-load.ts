@@ -29,6 +29,7 @@ export class RecordedLoad {
   readonly #calls = new Map<string, AbortController>();
   readonly #histories: readonly PutHistory[];
   #writers: Promise<unknown> = Promise.resolve();
+  #held: Promise<void> = Promise.resolve();
   #isRunning = false;
   /** The first acknowledged put that was sent after `sinceMs`. */
   #recovery = { sinceMs: Number.POSITIVE_INFINITY, answeredMs: Number.NaN };
@@ -49,6 +50,15 @@ export class RecordedLoad {
   async stop(): Promise<void> {
     this.#isRunning = false;
     await this.#writers;
+  }
+
+  /**
+   * Begins no put until the server listens. Writers would use the processors that Node needs to load the
+   * program, and could not meet that server yet.
+   */
+  async holdUntil(listening: Promise<void>): Promise<void> {
+    this.#held = listening.catch(() => undefined);
+    await listening;
   }
 
   /** Aborts the calls to this server, and makes no new ones until `useAgain`. Their outcomes are unknown. */
@@ -107,6 +117,7 @@ export class RecordedLoad {
       history.record(outcome);
       this.#count(outcome, sentMs);
       if (outcome.kind === 'refused') await pause(REFUSED_PAUSE_MS);
+      await this.#held;
     }
   }
 

@@ -2,20 +2,22 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Etcd3, type Watcher } from 'etcd3';
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { eventually } from './eventually.ts';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { eventually, pollPause } from './eventually.ts';
 import { keysBelow, putForSure } from './gateway-client.ts';
 import { isEtcdctlInstalled } from './key-value-clients.ts';
+import { MemberCluster } from './member-cluster.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
 const PUTS = 300;
 
+/** Each test has its own keys, and leaves all servers running. */
 let cluster: ProcessCluster;
-beforeEach(async () => {
+beforeAll(async () => {
   cluster = await ProcessCluster.prepare();
   await cluster.start();
 });
-afterEach(() => cluster.destroy());
+afterAll(() => cluster.destroy());
 
 /** The events of a watcher, as texts in their order. */
 function recorded(watcher: Watcher): string[] {
@@ -85,9 +87,10 @@ test('a watcher of etcd3 can start at an earlier revision', async () => {
 test('etcdctl watches keys and prefixes, and copies a store to another one', async () => {
   if (!(await isEtcdctlInstalled())) return console.info('No etcdctl is installed.');
   const [endpoint = ''] = cluster.endpoints;
-  const other = await ProcessCluster.prepare();
+  const other = await MemberCluster.prepare(['mirror']);
   onTestFinished(() => other.destroy());
-  await other.start();
+  await other.launch('mirror', 'new', ['mirror']).listening();
+  const mirror = other.endpointOf('mirror');
   for (const [key, value] of [
     ['a/1', 'one'],
     ['a/2', 'two'],
@@ -97,24 +100,20 @@ test('etcdctl watches keys and prefixes, and copies a store to another one', asy
 
   const history = following(endpoint, ['watch', 'a/', '--prefix', '--rev=1', '--prev-kv']);
   const entered = following(endpoint, ['watch', '-i'], 'watch a/2 --rev=1\nwatch a/1 --rev=1\n');
-  following(endpoint, [
-    'make-mirror',
-    ...other.endpoints.slice(0, 1).map((url) => url.replace('http://', '')),
-  ]);
+  following(endpoint, ['make-mirror', mirror.replace('http://', '')]);
 
-  const copies = async () =>
-    (await keysBelow(other.endpoints[0] ?? '', 'a/')).map(({ key, value }) => [key, value]);
+  const copies = async () => (await keysBelow(mirror, 'a/')).map(({ key, value }) => [key, value]);
   const first = [
     ['a/1', 'three'],
     ['a/2', 'two'],
   ];
-  while ((await copies()).length < first.length) await new Promise(setImmediate);
+  while ((await copies()).length < first.length) await pollPause();
   expect(await copies()).toEqual(first);
   await putForSure(endpoint, 'a/2', 'four');
   await eventually('both print the last put', () =>
     [history, entered].every(({ text }) => text.includes('four')),
   );
-  while ((await copies())[1]?.[1] !== 'four') await new Promise(setImmediate);
+  while ((await copies())[1]?.[1] !== 'four') await pollPause();
 
   expect(history.text).toBe(
     'PUT\na/1\none\nPUT\na/2\ntwo\nPUT\na/1\none\na/1\nthree\nPUT\na/2\ntwo\na/2\nfour\n',

@@ -21,7 +21,6 @@ import { PROGRAM } from './server-process.ts';
 
 const folder = join(PROGRAM, '..');
 const programPath = join(folder, 'program.js');
-const cachePath = join(folder, 'program.cache');
 
 const options: BuildOptions = { bundle: true, platform: 'node', format: 'cjs', logLevel: 'warning' };
 const asText = (values: Readonly<Record<string, string>>) =>
@@ -51,13 +50,14 @@ async function bundleProgram(): Promise<void> {
     ...options,
     entryPoints: [join(import.meta.dirname, 'run-program.ts')],
     outfile: PROGRAM,
-    define: asText({ programPath, cachePath }),
+    define: asText({ programPath }),
   });
-  await recordCodeCache();
+  // The second list is that of the torture test.
+  await Promise.all([[], ['--expose-gc']].map(recordCodeCache));
 }
 
 /** Starts a server, so that the cache has the functions that servers need. */
-async function recordCodeCache(): Promise<void> {
+async function recordCodeCache(execArgv: string[]): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-bundle-'));
   const members = membersFrom(await freePortRun(2), serverNames(1));
   const flags = members.flatMap((member) => wordsOf(memberFlags(member, members, directory)));
@@ -65,7 +65,7 @@ async function recordCodeCache(): Promise<void> {
     entryPoint: PROGRAM,
     flags,
     logPath: join(directory, 'log'),
-    execArgv: [],
+    execArgv,
     env: { RECORD_CODE_CACHE: 'true' },
     onReport: ({ kind }) => kind === 'leader' && server.signal('SIGTERM'),
   });

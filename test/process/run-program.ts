@@ -4,13 +4,15 @@
  */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cachedDataVersionTag } from 'node:v8';
 import { constants, Script } from 'node:vm';
 
 declare const programPath: string;
-declare const cachePath: string;
 
+/** V8 accepts a cache only with the flags that it was recorded with. */
+const cachePath = `${programPath}.${cachedDataVersionTag()}.cache`;
 const isRecording = process.env.RECORD_CODE_CACHE === 'true';
-// The cache is valid only for the same flags, and a server changes some when it starts.
+// A server changes some flags when it starts.
 if (isRecording) require('node:v8').setFlagsFromString = () => undefined;
 
 const script = new Script(readFileSync(programPath, 'utf8'), {

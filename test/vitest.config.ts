@@ -18,17 +18,15 @@ const everything = ['test/**/*.test.ts'];
 const protocolFiles = ['test/paper/**/*.test.ts', 'test/scenarios/**/*.test.ts'];
 
 /**
- * Files that take more than 15 seconds, the longest first. A processor would have nothing to do at the end if
- * one of them began last.
+ * Long files of the project that runs last, the longest first. A processor would have nothing to do at the end
+ * if one of them began last.
  */
 const longFiles = [
   ...['variants/variants', 'model/server/graphs', 'inspect/spec-watch', 'project/new-projects'],
   ...['packaging/packed-package', 'model/server/cluster-sizes', 'simulate/injected-bugs'],
-  ...['groups/tables', 'fuzz/exhaustive', 'verify/self-check', 'generator/single-mistakes'],
-  ...['inspect/variants-differ', 'thread/hosted-jobs', 'mutate/explored-bugs'],
-  ...['storage/lock-namespaces', 'simulate/sample', 'explore/closed', 'mutate/layers', 'api/kv-responses'],
-  ...['storage/random-restarts', 'model/server/random-walks', 'search/search', 'simulate/new-messages'],
-  ...['trace/simulated', 'contracts/storage', 'thread/hosted-locks', 'storage/log-damage'],
+  ...['verify/self-check', 'generator/single-mistakes', 'inspect/variants-differ', 'mutate/explored-bugs'],
+  ...['simulate/sample', 'explore/closed', 'mutate/layers', 'model/server/random-walks', 'search/search'],
+  ...['simulate/new-messages', 'trace/simulated'],
 ];
 
 /** Files that are not listed keep their order behind the others. */
@@ -67,10 +65,19 @@ const compiledModules: Plugin = {
   },
 };
 
+/** Node imports these itself, which is faster. For edited copies of spec/, it must read TypeScript. */
+const external = [
+  /\/dist\/(spec|generated|runtime|tools)\//,
+  ...(Reflect.get(process.features, 'typescript') ? [/\/\.cache\/[^/]+\/(chart-\w+\/)?spec\/.*\.ts$/] : []),
+];
+
+/** Each project reads this file anew, in the same process. */
+const shared = globalThis as { helpOfV8?: string };
+
 /** Each version of V8 has other options, and Node does not start with an unknown one. */
 function knownToV8(options: readonly string[]): string[] {
-  const known = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });
-  return options.filter((option) => known.includes(`${option.split('=')[0]} (`));
+  shared.helpOfV8 ??= execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });
+  return options.filter((option) => shared.helpOfV8?.includes(`${option.split('=')[0]} (`));
 }
 
 const v8Options = knownToV8([
@@ -99,7 +106,7 @@ export default defineConfig(({ mode }) => ({
       // The compiler and esbuild, which are written in Go, collect less often, too.
       GOGC: '400',
     },
-    server: { deps: { external: [/\/dist\/(spec|generated|runtime|tools)\//] } },
+    server: { deps: { external } },
     // Files share processes, because reading the same modules anew takes longer than most of their tests.
     isolate: false,
     // Twice the processors of a small machine, because tests of real processes often wait.

@@ -64,8 +64,33 @@ export async function openPage(
   return { page, errors };
 }
 
+/**
+ * Runs in the page before its own code. A run that plays asks for each frame in the one before, and takes a
+ * whole processor to draw 60 in a second. From the third frame on, such a chain pauses before each. The run
+ * keeps its pace, because the page plays up to 100 ms in a frame.
+ */
+const FEWER_FRAMES_SCRIPT = `{
+  const [request, cancel] = [requestAnimationFrame, cancelAnimationFrame];
+  let framesInChain = 0;
+  window.framePauseMs = 80;
+  window.requestAnimationFrame = (draw) => {
+    const before = framesInChain;
+    const drawFrame = (nowMs = performance.now()) => {
+      framesInChain = before + 1;
+      try {
+        draw(nowMs);
+      } finally {
+        framesInChain = 0;
+      }
+    };
+    return before < 2 || framePauseMs === 0 ? request(drawFrame) : -setTimeout(drawFrame, framePauseMs);
+  };
+  window.cancelAnimationFrame = (id) => (id < 0 ? clearTimeout(-id) : cancel(id));
+}`;
+
 async function newPage(browser: Browser) {
   const page = await browser.newPage();
+  await page.addInitScript(FEWER_FRAMES_SCRIPT);
   page.setDefaultTimeout(HUNG_MS);
   const opened = { page, errors: [] as string[] };
   page.on('console', (said) => {

@@ -20,8 +20,9 @@ const sentenceIn = (page: Page) => page.locator('.tour .story').textContent();
 const roleOf = (page: Page, id: string) => page.getAttribute(`[data-server=${id}]`, 'data-role');
 const taskOf = (page: Page) => page.getAttribute('.tour', 'data-task');
 
-/** Runs in the page: notes the moment that each frame shows. */
+/** Runs in the page: draws all frames, and notes the moment that each one shows. */
 const RECORD_MOMENTS_SCRIPT = `
+  framePauseMs = 0;
   shownMoments = new Set();
   (function note() {
     shownMoments.add(document.querySelector('output[data-moment]').dataset.moment);

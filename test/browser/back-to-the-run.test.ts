@@ -49,15 +49,12 @@ beforeEach(async () => {
   await page.waitForSelector('[data-server=n3]');
   await eventually(() => edits.pages).toBe(1);
   return async () => {
-    await page.close();
+    await leavePage(browser);
     await eventually(() => edits.pages).toBe(0);
   };
 });
 
-afterAll(async () => {
-  await leavePage(browser);
-  await server.close();
-});
+afterAll(() => server.close());
 
 const bar = () => page.locator('.edit-bar [role=status]').textContent();
 

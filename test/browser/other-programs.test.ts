@@ -12,7 +12,7 @@ import { factory, factoryEvents, WORKERS } from '../inspect/programs/factory.ts'
 import { player } from '../inspect/programs/player.ts';
 import { orders, shop } from '../inspect/programs/shop.ts';
 import { eventually } from './eventually.ts';
-import { openPage, sharedBrowser } from './opened-page.ts';
+import { leavePage, openPage, sharedBrowser } from './opened-page.ts';
 
 let browser: Browser;
 
@@ -37,7 +37,7 @@ async function openInspector(...endpoints: readonly string[]) {
   const server = await InspectorServer.start({ port: 0, servers, isAlwaysOn: true, stately: false });
   const { page, errors } = await openPage(browser, server.url);
   onTestFinished(async () => {
-    await page.close();
+    await leavePage(browser);
     await server.close();
   });
   return { page, errors, url: server.url };

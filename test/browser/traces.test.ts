@@ -9,7 +9,7 @@ import { counterexampleLines } from '../inspect/counterexample.ts';
 import { tracesOf } from '../inspect/server-traces.ts';
 import { simulated } from '../terminal/drawn-trace.ts';
 import { eventually } from './eventually.ts';
-import { openPage } from './opened-page.ts';
+import { leavePage, openPage } from './opened-page.ts';
 import { SimulatedPages } from './simulated-page.ts';
 
 let pages: SimulatedPages;
@@ -93,7 +93,7 @@ it('the page opens the trace file of the command line at its violation', async (
   await eventually(() => page.locator('.moment-text').textContent()).toContain('n2 violates I8');
   expect(await page.locator('header .title').textContent()).toBe('found it.ndjson');
   expect(errors).toEqual([]);
-  await page.close();
+  await leavePage(pages.browser);
 });
 
 it('a trace of the simulator is shown with its servers, and missing information is marked', async () => {

@@ -39,6 +39,12 @@ export async function leavePage(browser: Browser): Promise<void> {
 /** The page of each browser, and the errors since its last address was opened. */
 const openedPages = new WeakMap<Browser, { readonly page: Page; errors: string[] }>();
 
+/** Changes the address, too, because another fragment of the same one would not load the page anew. */
+const FORGET_SCRIPT = `if (origin !== 'null') {
+  localStorage.clear();
+  history.replaceState(null, '', '?left');
+}`;
+
 /**
  * Loads the address in the page that all tests of a browser share, because a new page takes twice as long to
  * show it. What an earlier test has stored is deleted. A test that changes anything else, such as the clock,
@@ -50,16 +56,17 @@ export async function openPage(
   display: Display = {},
 ): Promise<OpenedPage> {
   const { viewport = { width: 1280, height: 800 }, colorScheme = null, reducedMotion = null } = display;
-  let opened = openedPages.get(browser);
-  if (opened === undefined || opened.page.isClosed()) {
-    opened = await newPage(browser);
-    openedPages.set(browser, opened);
-  } else await leave(opened.page);
+  const last = openedPages.get(browser);
+  const opened = last?.page.isClosed() === false ? last : await newPage(browser);
+  openedPages.set(browser, opened);
   const { page } = opened;
+  await page.evaluate(FORGET_SCRIPT);
+  await page.mouse.move(-1, -1);
   await page.setViewportSize(viewport);
   await page.emulateMedia({ colorScheme, reducedMotion });
   const errors: string[] = [];
-  opened.errors = errors;
+  // Until then, errors are those of the last address.
+  page.once('framenavigated', () => (opened.errors = errors));
   await page.goto(address);
   return { page, errors };
 }
@@ -98,11 +105,4 @@ async function newPage(browser: Browser) {
   });
   page.on('pageerror', (error) => opened.errors.push(String(error)));
   return opened;
-}
-
-async function leave(page: Page): Promise<void> {
-  await page.evaluate('if (origin !== "null") localStorage.clear()');
-  // Another fragment of the same address would not load the page anew.
-  await page.goto('about:blank');
-  await page.mouse.move(-1, -1);
 }

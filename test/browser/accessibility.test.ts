@@ -57,7 +57,7 @@ const shown: readonly Shown[] = [
     viewport: phone,
     async act(page) {
       await page.keyboard.press('?');
-      await page.waitForSelector('dialog[open]');
+      await page.locator('dialog[open]').waitFor();
     },
   },
   {
@@ -79,7 +79,7 @@ describe.each(shown)('$name', ({ address, viewport, act }) => {
     const display = { viewport, reducedMotion: 'reduce' } as const;
     ({ page } = await openPage(pages.browser, pages.address + address, display));
     // The explanation loads last.
-    await page.waitForSelector('.why-section li', { state: 'attached' });
+    await page.locator('.why-section li').first().waitFor({ state: 'attached' });
     await act?.(page);
     await page.evaluate(axe);
   });

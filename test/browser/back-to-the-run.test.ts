@@ -46,7 +46,7 @@ beforeAll(async () => {
 
 beforeEach(async () => {
   ({ page } = await openPage(browser, `${server.url}/#simulation`));
-  await page.waitForSelector('[data-server=n3]');
+  await page.locator('[data-server=n3]').waitFor();
   await eventually(() => edits.pages).toBe(1);
   return async () => {
     await leavePage(browser);

@@ -32,7 +32,7 @@ const barOf = (page: Page) => page.locator('.edit-bar [role=status]').textConten
 
 it('an edit that grants every vote is announced, and shown with its source, its effect and both runs', async () => {
   const { page, errors } = await openPage(browser, `${server.url}/#simulation`);
-  await page.waitForSelector('[data-server=n3]');
+  await page.locator('[data-server=n3]').waitFor();
 
   believeEveryLog(spec);
 
@@ -61,7 +61,7 @@ it('an edit that grants every vote is announced, and shown with its source, its 
 
 it('a rule with an endless loop is stopped and reported, and the page still works', async () => {
   const { page, errors } = await openPage(browser, `${server.url}/#simulation`);
-  await page.waitForSelector('[data-server=n3]');
+  await page.locator('[data-server=n3]').waitFor();
 
   const comparison = 'return event.lastLogTerm > ownTerm';
   spec.edit('spec/rules/election-restriction.ts', comparison, `while (ownTerm >= 0);\n  ${comparison}`);
@@ -77,7 +77,7 @@ it('a rule with an endless loop is stopped and reported, and the page still work
 
 it('a mistake is shown with its place, and ends when the edit is undone', async () => {
   const { page, errors } = await openPage(browser, `${server.url}/#simulation`);
-  await page.waitForSelector('[data-server=n3]');
+  await page.locator('[data-server=n3]').waitFor();
 
   spec.edit('spec/machines/candidates.ts', "entry: 'requestVotes' ", "entry: 'askForNothing' ");
 

@@ -91,7 +91,7 @@ it('cuts off one server after the other, and reconnects one', async () => {
   for (const id of ['n1', 'n2']) {
     await page.click(`[data-server=${id}]`);
     await page.click('button:text-is("Cut off")');
-    await page.waitForSelector('button:text-is("Reconnect")');
+    await page.locator('button:text-is("Reconnect")').waitFor();
   }
   expect(await cuts(page)).toBe(7);
   await page.click('button:text-is("Reconnect")');

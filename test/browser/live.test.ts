@@ -47,7 +47,7 @@ describe('the view Health', () => {
 
   it('is one of three views, and keeps its sign when another is shown', async () => {
     const { page, errors } = await cluster.openHealth();
-    await page.waitForSelector('.verdict');
+    await page.locator('.verdict').waitFor();
 
     await page.keyboard.press('1');
 
@@ -72,7 +72,7 @@ describe('the page of a running cluster', () => {
 
   it('shows a put as an entry, as committed, and as an answer to the client', async () => {
     const { page, errors } = await cluster.open();
-    await page.waitForSelector('[data-log] .entry.committed');
+    await page.locator('[data-log] .entry.committed').first().waitFor();
 
     await putKey(cluster.endpoint, 'seen', 'today');
 

@@ -85,11 +85,11 @@ describe('a long log', () => {
 it('only its panels scroll in windows of 1280, 1440 and 1920 pixels', async () => {
   const { page, errors } = await pages.open(...electedLeader);
   // What is said to screen readers lies below the page.
-  await page.waitForSelector('body > [role=status]', { state: 'attached' });
+  await page.locator('body > [role=status]').first().waitFor({ state: 'attached' });
 
   for (const [key, view] of Object.entries({ 1: '.strip', 2: '.time-main' })) {
     await page.keyboard.press(key);
-    await page.waitForSelector(view);
+    await page.locator(view).first().waitFor();
     for (const width of [1280, 1440, 1920]) {
       await page.setViewportSize({ width, height: 900 });
       await eventually(() => page.evaluate('document.documentElement.scrollHeight')).toBe(900);
@@ -160,7 +160,7 @@ it('keeps the play buttons of a phone in their places, on the first screen', asy
     ...['cluster n1 n2 n3 n4 n5', 'elect n1', 'settle', 'propose n1 "x=1"', 'settle'],
   );
   await page.setViewportSize({ width: 390, height: 844 });
-  await page.waitForSelector('.moment .why-link');
+  await page.locator('.moment .why-link').first().waitFor();
   const places = new Set<unknown>();
 
   for (let count = 0; count < 20; count += 1) {
@@ -254,7 +254,7 @@ it.each([3, 5, 7])('keeps messages of %d servers apart on a phone', async (count
   );
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.setViewportSize({ width: 390, height: 844 });
-  await page.waitForSelector('.is-slim .message');
+  await page.locator('.is-slim .message').first().waitFor();
   let most = 0;
 
   for (let step = 0; step < 25; step += 1) {

@@ -31,8 +31,8 @@ export class SimulatedPages {
   /** Opens a cluster in which these commands have run. It stands still until a test acts. */
   async open(...commands: readonly string[]) {
     const { page, errors } = await openPage(this.browser, this.address + runWith(...commands));
-    await page.waitForSelector('[data-server]');
-    await page.waitForSelector('.actions');
+    await page.locator('[data-server]').first().waitFor();
+    await page.locator('.actions').waitFor();
     return { page, errors };
   }
 }

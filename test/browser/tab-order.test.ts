@@ -29,7 +29,7 @@ async function nextStops(page: Page, count: number): Promise<readonly (string | 
 
 it('has one tab stop for servers, links, entries and messages each; arrow keys move within', async () => {
   const { page, errors } = await pages.open(...electedLeader, 'heartbeat n1');
-  await page.waitForSelector('[data-flight]');
+  await page.locator('[data-flight]').first().waitFor();
   await page.focus('button:text-is("Help")');
   expect(await nextStops(page, 11)).toEqual([
     'n1, leader, term 1, voted for itself',
@@ -54,8 +54,8 @@ it('has one tab stop for servers, links, entries and messages each; arrow keys m
 
 it.each(['now', 'time'])('the first tab stop leads to the servers, in the view %s', async (view) => {
   const { page, errors } = await openPage(pages.browser, `${pages.address}#tour=leader-crash&view=${view}`);
-  await page.waitForSelector('.actions');
-  await page.waitForSelector('[data-server], .server-state');
+  await page.locator('.actions').waitFor();
+  await page.locator('[data-server], .server-state').first().waitFor();
 
   expect(await nextStops(page, 1)).toEqual(['Skip to the servers']);
   await page.keyboard.press('Enter');

@@ -19,7 +19,7 @@ async function openRun(tour: string): Promise<Page> {
     reducedMotion: 'reduce',
   });
   await page.click('button.view-edge');
-  await page.waitForSelector('.time-main .lane-name');
+  await page.locator('.time-main .lane-name').first().waitFor();
   return page;
 }
 
@@ -30,14 +30,14 @@ async function selectMoment(page: Page, moment: number): Promise<void> {
 
 it('dragging the timeline up shows the whole run, and the moment stays', async () => {
   const { page, errors } = await openPage(pages.browser, `${pages.address}#tour=leader-crash`);
-  await page.waitForSelector('[data-server=n3]');
+  await page.locator('[data-server=n3]').waitFor();
   await selectMoment(page, 30);
 
   await dragEdge(page, -150);
-  await page.waitForSelector('.time-main .lane-name');
+  await page.locator('.time-main .lane-name').first().waitFor();
   const inTime = await shownMoment(page);
   await dragEdge(page, 150);
-  await page.waitForSelector('[data-server=n3]');
+  await page.locator('[data-server=n3]').waitFor();
 
   expect([inTime, await shownMoment(page)]).toEqual(['30', '30']);
   expect(errors).toEqual([]);
@@ -112,7 +112,7 @@ it('a finger drags the timeline up on a phone', async () => {
     });
   await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
 
-  await page.waitForSelector('.time-main .period');
+  await page.locator('.time-main .period').first().waitFor();
   expect(box?.height).toBeGreaterThanOrEqual(40);
   await page.close();
 });

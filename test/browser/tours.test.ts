@@ -103,7 +103,7 @@ describe('a tour', () => {
   it('stops playing when the user selects the moment that is shown', async () => {
     const { page } = await openPage(pages.browser, `${pages.address}#tour=leader-crash&step=3`);
     await eventually(() => roleOf(page, 'n4')).toBe('preCandidate');
-    await page.waitForSelector('[aria-label=Moment]');
+    await page.locator('[aria-label=Moment]').waitFor();
     await page.clock.install();
     await page.keyboard.press('ArrowRight');
     await page.clock.runFor(300);
@@ -243,7 +243,7 @@ describe('a link that is followed in an open page', () => {
 
   beforeAll(async () => {
     opened = await openStill('#simulation');
-    await opened.page.waitForSelector('[data-server=n3]');
+    await opened.page.locator('[data-server=n3]').waitFor();
   });
 
   it.each(guidedTours)('opens the tour %s, which plays to its task', async (name) => {

@@ -23,7 +23,7 @@ async function choose(
   page: Page,
   files: Readonly<Record<string, readonly string[] | Buffer>>,
 ): Promise<void> {
-  await page.waitForSelector('[data-server=n3]');
+  await page.locator('[data-server=n3]').waitFor();
   const chosen = Object.entries(files).map(([name, content]) => {
     const buffer = Buffer.isBuffer(content) ? content : Buffer.from(content.join('\n'));
     return { name, mimeType: 'text/plain', buffer };

@@ -68,7 +68,7 @@ it('while a long trace loads on a phone, the whole run shows what has been read'
   const page = await pages.browser.newPage({ viewport: { width: 390, height: 844 } });
   await page.addInitScript(WORKER_THAT_STOPS);
   await page.goto(`${pages.address}#simulation`);
-  await page.waitForSelector('[data-server=n3]');
+  await page.locator('[data-server=n3]').waitFor();
 
   const lines = Array.from({ length: 10_000 }, (_, place) =>
     simulated(20 * place, 'n1', 'Timeout heartbeatInterval', { role: 'leader', last: place, ...restOfState }),

@@ -65,7 +65,7 @@ it('keeps an answer closed that was closed while the step of a tour was played',
   // A click would wait until nothing moves.
   await page.dispatchEvent('button:text-is("Why does the client get no answer?")', 'click');
   await page.dispatchEvent('button[aria-label="Close the answer"]', 'click');
-  await page.waitForSelector('.tour:not([data-playing])');
+  await page.locator('.tour:not([data-playing])').waitFor();
   await twoFrames(page);
 
   expect(await answer(page).count()).toBe(0);

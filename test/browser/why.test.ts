@@ -32,7 +32,7 @@ const causes = (page: Page) => page.locator('[aria-label=Causes]');
 
 it('finds out why n4 leads, back to the crash of the old leader', async () => {
   const { page, errors } = await openPage(pages.browser, `${pages.address}#tour=leader-crash`);
-  await page.waitForSelector('[data-server=n4]');
+  await page.locator('[data-server=n4]').waitFor();
   await page.keyboard.press('End');
 
   await page.click('button:text-is("Why does n4 lead term 2?")');
@@ -93,7 +93,7 @@ it('explains the last step of the server that is selected, and that of the step 
 
 it('shows the active role and the last transition, and none for a server that is down', async () => {
   const { page, errors } = await openPage(pages.browser, `${pages.address}#tour=leader-crash`);
-  await page.waitForSelector('[data-server=n4]');
+  await page.locator('[data-server=n4]').waitFor();
   await page.keyboard.press('End');
 
   await page.click('[data-server=n4]');
@@ -125,7 +125,7 @@ it('asks why a transition was not taken, with the keyboard', async () => {
   const { page, errors } = await open(refusal);
   await page.click('[data-server=n5]');
   await page.click('button:text-is("all transitions")');
-  await page.waitForSelector('dialog[open] [data-branch]');
+  await page.locator('dialog[open] [data-branch]').first().waitFor();
 
   await page.getByRole('button', { name: 'Close' }).focus();
   while ((await page.locator('[name=branch]:focus').count()) === 0) await page.keyboard.press('Tab');

@@ -1,7 +1,7 @@
 /** The user edits the specification and sees the effect in the browser. */
 
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { InspectorServer } from '../../tools/inspect/serve/inspector-server.ts';
 import { SpecWatch } from '../../tools/inspect/watch/spec-watch.ts';
 import { believeEveryLog, CopiedSpec } from '../inspect/copied-spec.ts';
@@ -60,11 +60,20 @@ it('an edit that grants every vote is announced, and shown with its source, its 
 });
 
 it('a rule with an endless loop is stopped and reported, and the page still works', async () => {
-  const { page, errors } = await openPage(browser, `${server.url}/#simulation`);
+  const { page, errors } = await openPage(browser, 'about:blank');
+  onTestFinished(() => page.close());
+  // Before the page starts a timer, because this clock could not clear it.
+  await page.clock.install();
+  await page.goto(`${server.url}/#simulation`);
   await page.locator('[data-server=n3]').waitFor();
+  const loopHasBegun = page.waitForEvent('console', (said) => said.text() === 'endless');
 
   const comparison = 'return event.lastLogTerm > ownTerm';
-  spec.edit('spec/rules/election-restriction.ts', comparison, `while (ownTerm >= 0);\n  ${comparison}`);
+  const loop = "for (Reflect.get(globalThis, 'console').info('endless'); ownTerm >= 0; );";
+  spec.edit('spec/rules/election-restriction.ts', comparison, `${loop}\n  ${comparison}`);
+  await loopHasBegun;
+  // The loop takes a whole processor while the page waits for it.
+  await page.clock.runFor(10_000);
 
   await eventually(() => barOf(page)).toContain('a step never ends');
   await page.click('.edit-bar button:text-is("Show")');

@@ -19,6 +19,16 @@ interface Display {
   readonly reducedMotion?: 'reduce';
 }
 
+/** A browser ignores the options that its V8 does not know. */
+const v8Options = [
+  // A page of a test lives too briefly to repay the optimization of most of its code.
+  '--invocation-count-for-maglev=10000',
+  '--invocation-count-for-turbofan=30000',
+  // With more room for objects, V8 collects less often.
+  '--min-semi-space-size=32',
+  '--initial-old-space-size=256',
+];
+
 let shared: Promise<Browser> | undefined;
 
 /**
@@ -26,7 +36,7 @@ let shared: Promise<Browser> | undefined;
  * take two seconds of processor time. It ends with the process.
  */
 export function sharedBrowser(): Promise<Browser> {
-  shared ??= openBrowser();
+  shared ??= openBrowser([`--js-flags=${v8Options.join()}`]);
   return shared;
 }
 

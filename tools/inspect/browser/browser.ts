@@ -16,20 +16,21 @@ const knownToPlaywright: readonly LaunchOptions[] = [{}, { channel: 'chrome' }, 
 /** Longer than a page takes on a busy machine. */
 const HUNG_MS = 240_000;
 
-export async function openBrowser(): Promise<Browser> {
-  const browser = await openInstalled();
+/** `flags` are added to the command line of the browser. */
+export async function openBrowser(flags: readonly string[] = []): Promise<Browser> {
+  const browser = await openInstalled(flags);
   if (browser !== undefined) return browser;
   await installBrowser();
-  return (await openInstalled()) ?? (await launch({}));
+  return (await openInstalled(flags)) ?? (await launch({}, flags));
 }
 
 /** The variable `CHROME_PATH` may name the program. */
-async function openInstalled(): Promise<Browser | undefined> {
+async function openInstalled(flags: readonly string[]): Promise<Browser | undefined> {
   const executablePath = process.env.CHROME_PATH ?? programOnPath();
-  if (executablePath !== undefined) return await launch({ executablePath });
+  if (executablePath !== undefined) return await launch({ executablePath }, flags);
   for (const place of knownToPlaywright) {
     try {
-      return await launch(place);
+      return await launch(place, flags);
     } catch (error) {
       if (!/Executable doesn't exist|is not found/.test((error as Error).message)) throw error;
     }
@@ -42,10 +43,10 @@ function programOnPath(): string | undefined {
   return programNames.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
 }
 
-const launch = (place: LaunchOptions) =>
+const launch = (place: LaunchOptions, flags: readonly string[]) =>
   chromium.launch({
     ...place,
-    args: ['--disable-gpu'],
+    args: ['--disable-gpu', ...flags],
     // Chromium sets this variable in one thread while others read the environment. That can end the process,
     // unless the variable exists already.
     env: { ...process.env, FC_FONTATIONS: '1' },

@@ -16,9 +16,12 @@ describe('the view Health', () => {
   it('shows a member that does not answer, until it is back', async () => {
     const { page, errors } = await cluster.openHealth();
     const headline = page.locator('.verdict h2');
-    const stopped = Number(cluster.pidsOf('n3').at(-1));
+    const returns = page.getByRole('cell', { name: 'n3 is back' });
 
     await eventually(() => headline.textContent()).toContain('All is well');
+    // If n3 has started after the others, they remember it as down.
+    const returnsBefore = await returns.count();
+    const stopped = Number(cluster.pidsOf('n3').at(-1));
     process.kill(stopped, 'SIGSTOP');
     await eventually(() => headline.textContent()).toContain('n3 has been down for');
     expect(await page.title()).toMatch(/^! /);
@@ -26,7 +29,7 @@ describe('the view Health', () => {
     process.kill(stopped, 'SIGCONT');
     await eventually(() => headline.textContent()).toContain('All is well');
 
-    expect(await page.getByRole('cell', { name: 'n3 is back' }).count()).toBe(1);
+    expect(await returns.count()).toBe(returnsBefore + 1);
     expect(errors).toEqual([]);
   });
 

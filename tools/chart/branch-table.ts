@@ -77,9 +77,10 @@ export class BranchTable {
    * parents. For null, those without an event.
    */
   candidates(snapshot: AnyMachineSnapshot, event: EventObject | null): readonly ChartBranch[] {
-    return [...snapshot._nodes]
-      .sort((one, other) => other.order - one.order)
-      .flatMap((node) => this.#branchesOf(node, event?.type ?? ''));
+    const branches: ChartBranch[] = [];
+    for (const node of snapshot._nodes.toSorted((one, other) => other.order - one.order))
+      branches.push(...this.#branchesOf(node, event?.type ?? ''));
+    return branches;
   }
 
   #branchesOf(node: AnyStateNode, type: string): readonly ChartBranch[] {

@@ -35,8 +35,9 @@ export interface Graph<State, Image> {
   readonly bounds: Bounds<State>;
 }
 
-/** An edge as it is found; those that are the first to a state make the shortest walks. */
+/** An edge as it is found. */
 export interface FoundEdge<Image> extends Edge<Image> {
+  /** The first edge to a state whose events are tried. These edges make the shortest walks. */
   readonly isFirst: boolean;
   /** The number of steps from the beginning, without those into passing states. */
   readonly depth: number;
@@ -55,20 +56,23 @@ export function* explore<State, Image>(
   const oracle = new ChartOracle(model.machine, model.table.numberOf, observe);
   const { events, stopWhen, serializeState } = traversalOf(model, bounds);
   const known = new Set<string>(['']);
+  const isNew = (before: Traced, after: Traced) => {
+    if (after.role === before.role && after.at?.context === before.at?.context) return false;
+    const { size } = known;
+    return known.add(serializeState(after)).size > size;
+  };
   const open: Traced[] = [beforeBoot];
   const depths = new Map<Traced, number>();
   let place = 0;
   for (const before of open) {
     place += 1;
-    if (stopWhen(before)) continue;
     for (const event of events(before)) {
       const after = take(oracle, before, event);
-      const key = serializeState(after);
-      const isFirst = !known.has(key);
+      // Most states are beyond the bounds, and only their keys are kept.
+      const isFirst = isNew(before, after) && !stopWhen(after);
       const isPassing = after.at !== null && bounds.isPassing?.(after.at.context as State) === true;
       const depth = (depths.get(before) ?? 0) + (isPassing ? 0 : 1);
       if (isFirst) {
-        known.add(key);
         depths.set(after, depth);
         if (isPassing) open.splice(place, 0, after);
         else open.push(after);

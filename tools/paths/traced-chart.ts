@@ -53,9 +53,20 @@ function traced({ snapshot, trace }: ChartStep): Traced {
   return tracedOf(snapshot, roleOf(snapshot), trace);
 }
 
-/** Titles of `@xstate/test` are made of JSON: the role is what a reader wants to see there. */
 function tracedOf(at: AnyMachineSnapshot | null, role: string, trace: readonly Order[]): Traced {
-  const toJSON = () => role;
-  const snapshot: Traced = { status: 'active', output: undefined, error: undefined, at, role, trace };
-  return Object.defineProperty(snapshot, 'toJSON', { value: toJSON });
+  const snapshot = {
+    status: 'active',
+    output: undefined,
+    error: undefined,
+    at,
+    role,
+    trace,
+    toJSON,
+  } as const;
+  return snapshot;
+}
+
+/** Titles of `@xstate/test` are made of JSON: the role is what a reader wants to see there. */
+function toJSON(this: Traced): string {
+  return this.role;
 }

@@ -54,8 +54,7 @@ const progressFields: ReadonlySet<string> = new Set<keyof Progress>([
 /** Fields that an edit of the specification has added: two states that differ there are told apart. */
 function keyOfOthers(fields: object, described: ReadonlySet<string>): string {
   let key = '';
-  for (const [name, value] of Object.entries(fields))
-    if (!described.has(name)) key += `${name}=${show(value)};`;
+  for (const name in fields) if (!described.has(name)) key += `${name}=${show(Reflect.get(fields, name))};`;
   return key;
 }
 
@@ -90,12 +89,18 @@ function peersOf(state: ServerState): readonly NodeId[] {
 function viewOf(state: ServerState, peer: NodeId): string {
   const { votedFor, leaderId, votesGranted, recentlyActive, followers } = state;
   const { voters, oldVoters, learners, futureVoters } = state.configuration;
-  const places = [voters, oldVoters, learners, futureVoters].map((list) => list.includes(peer));
-  const flags = [votedFor === peer, leaderId === peer, votesGranted.has(peer), recentlyActive.has(peer)];
-  const known = [...flags, ...places].map(Number).join('');
+  const places = bitsOf([voters, oldVoters, learners, futureVoters].map((list) => list.includes(peer)));
+  const flags = bitsOf([
+    votedFor === peer,
+    leaderId === peer,
+    votesGranted.has(peer),
+    recentlyActive.has(peer),
+  ]);
   const progress = followers.get(peer);
-  return progress === undefined ? known : `${known}${keyOfProgress(progress)}`;
+  return `${flags},${places}${progress === undefined ? '' : keyOfProgress(progress)}`;
 }
+
+const bitsOf = (flags: readonly boolean[]) => flags.reduce((bits, flag) => 2 * bits + Number(flag), 0);
 
 type Progress = ServerState['followers'] extends ReadonlyMap<unknown, infer One> ? One : never;
 

@@ -43,7 +43,7 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'log-replayed-twice-after-snapshot': 3,
   'commit-index-starts-below-snapshot': 2,
   'proposals-outlive-leadership': 8,
-  'lease-counts-from-the-answer': 17,
+  'lease-counts-from-the-answer': 20,
   'lease-outlives-a-transfer': 5,
   'leads-without-disk': 137,
   'failed-write-ignored': 2,

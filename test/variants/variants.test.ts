@@ -58,7 +58,7 @@ it('the rules of every variant compile', async () => {
 /** Seeds that find the harm after a few hundred phases. Default: 1. */
 const seeds: Readonly<Record<string, number>> = {
   'commit-old-terms': 6,
-  'exercises/acknowledge-own-log': 25,
+  'exercises/acknowledge-own-log': 37,
   'exercises/commit-own-log': 5,
   'exercises/count-every-vote': 3,
   'exercises/first-configuration': 7,
@@ -84,6 +84,7 @@ describe('the generator accepts the variant, and the verdict of the pages is rig
     const { harm } = search({
       seed: seeds[edit.id] ?? 1,
       phasesAfterStandstill: 0,
+      shortens: false,
       mayContinue: (taken) => taken < phases,
     });
 

@@ -67,11 +67,11 @@ describe('the search soon finds', () => {
   it.each([
     ['B05', 24],
     ['B10', 1],
-    ['B21', 1],
-    ['B12', 4],
+    ['B21', 27],
+    ['B12', 33],
     ['B35', 1],
-    ['B41', 3],
-    ['B42', 2],
+    ['B41', 36],
+    ['B42', 26],
     ['B53', 3],
     ['B60', 1],
     ['B63', 6],
@@ -79,7 +79,12 @@ describe('the search soon finds', () => {
   ] as const)('%s', async (id, seed) => {
     const search = await planter.plant(editOf(id));
 
-    const { harm } = search({ seed, phasesAfterStandstill: 0, mayContinue: (phases) => phases < PHASES });
+    const { harm } = search({
+      seed,
+      phasesAfterStandstill: 0,
+      shortens: false,
+      mayContinue: (phases) => phases < PHASES,
+    });
 
     expect(harm).not.toBeNull();
   });

@@ -1,7 +1,7 @@
 /** A copy of the specification with a history of its own, in which one edit after the other is made. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repository } from '../../build/repository.ts';
 import type { Overlay } from './bundle.ts';
@@ -9,6 +9,8 @@ import type { Overlay } from './bundle.ts';
 export class SpecCopy {
   /** Inside the repository, so that the copy finds its packages. Its last commit has no edit. */
   readonly folder: string;
+  /** The files that differ from the last commit. */
+  readonly #edited = new Set<string>();
 
   constructor() {
     const cache = join(repository, '.cache');
@@ -25,13 +27,15 @@ export class SpecCopy {
    * Error if the patch does not fit.
    */
   apply(path: string): Overlay {
-    this.#git('apply', join(repository, path));
-    const paths = this.#git('ls-files', '--modified', '--others', '--', 'spec').trim().split('\n');
+    const counts = this.#git('apply', '--numstat', '--apply', join(repository, path));
+    const paths = counts.match(/(?<=\t)spec\/.*/g) ?? [];
+    for (const one of paths) this.#edited.add(one);
     return Object.fromEntries(paths.map((one) => [one, readFileSync(join(this.folder, one), 'utf8')]));
   }
 
   write(texts: Overlay): void {
     for (const [path, text] of Object.entries(texts)) {
+      this.#edited.add(path);
       mkdirSync(dirname(join(this.folder, path)), { recursive: true });
       writeFileSync(join(this.folder, path), text);
     }
@@ -39,8 +43,12 @@ export class SpecCopy {
 
   /** Undoes all edits. */
   restore(): void {
-    this.#git('reset', '--quiet', '--hard');
-    this.#git('clean', '--quiet', '--force', '-d', '--', 'spec');
+    for (const path of this.#edited) {
+      const [original, copy] = [join(repository, path), join(this.folder, path)];
+      if (existsSync(original)) cpSync(original, copy);
+      else rmSync(copy);
+    }
+    this.#edited.clear();
   }
 
   remove(): void {

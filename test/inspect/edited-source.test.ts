@@ -3,9 +3,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { BundledSource } from '../../tools/generate/bundled-source.ts';
 import { translate } from '../../tools/generate/generate.ts';
 import { SpecSource } from '../../tools/generate/source.ts';
-import { BundledSource } from '../../tools/inspect/watch/bundled-source.ts';
 import { changesBetween, isOfMachines, textsIn } from '../../tools/inspect/watch/spec-texts.ts';
 import { CopiedSpec } from './copied-spec.ts';
 

@@ -78,6 +78,7 @@ const withLimitsByText = new Map<string, string>();
 /** Cached, because most files are the same in all bundles. */
 function withLimits(path: string, text: string): string {
   if (!/^(spec\/rules|spec\/state|generated\/(server|follower-progress))\b/.test(path)) return text;
+  if (!/\b(for|while)\s*(await\s*)?\(/.test(text) && !path.endsWith('/step.ts')) return text;
   const known = withLimitsByText.get(text);
   if (known !== undefined) return known;
   const limited = withLoopLimits(path, text);
@@ -96,7 +97,7 @@ const steps: ReadonlySet<string> = new Set(['start', 'step']);
 /** Adds a limit to every loop. Each step counts from zero. */
 function withLoopLimits(path: string, text: string): string {
   const source = new Source(path, text);
-  const edits = [...nodesIn(source.tree)].flatMap((node) => [...limitsAt(source, node)]);
+  const edits = nodesIn(source.tree).flatMap((node) => [...limitsAt(source, node)]);
   if (edits.length === 0) return text;
   return `import * as $loopLimit from '${posix.relative(posix.dirname(path), loopLimit)}';\n${source.with(edits)}`;
 }

@@ -16,6 +16,8 @@ interface CompiledModule {
 
 /** Modules without edits, by path. Each is compiled once, because most are the same for all bugs. */
 const unedited = new Map<string, Promise<CompiledModule>>();
+/** The last edit of each module. Most generated files are the same for all edits of the charts. */
+const lastEdited = new Map<string, { readonly text: string; readonly module: Promise<CompiledModule> }>();
 
 const requirePackage = createRequire(join(repository, 'package.json'));
 
@@ -75,7 +77,12 @@ async function compileAll(overlay: Overlay, entries: readonly string[]) {
 
 function compiledModule(overlay: Overlay, path: string): Promise<CompiledModule> {
   const edited = overlay[path];
-  if (edited !== undefined) return compile(path, edited);
+  if (edited !== undefined) {
+    const last = lastEdited.get(path);
+    const module = last?.text === edited ? last.module : compile(path, edited);
+    lastEdited.set(path, { text: edited, module });
+    return module;
+  }
   const known = unedited.get(path) ?? compile(path, readFileSync(join(repository, path), 'utf8'));
   unedited.set(path, known);
   return known;

@@ -1,17 +1,9 @@
 /** Runs the generator on an edited specification, in a folder of its own. */
 
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../../build/repository.ts';
+import { BundledSource } from '../../generate/bundled-source.ts';
 import { translate } from '../../generate/generate.ts';
 import type { GeneratedFile } from '../../generate/printer.ts';
 import { ChartRefused } from '../../generate/refusal.ts';
@@ -41,7 +33,7 @@ export async function withGenerated(texts: Overlay): Promise<Overlay> {
   }
 }
 
-/** `folder` must be inside the repository, so that the copy finds its packages. */
+/** `folder` must be inside the repository, so that the copy finds its packages. One call at a time. */
 export async function regenerate(root: string, texts: Overlay, folder: string): Promise<Regenerated> {
   try {
     const files = await translated(root, texts, folder);
@@ -77,14 +69,11 @@ async function translatedCopy(
 ): Promise<readonly GeneratedFile[]> {
   const copy = mkdtempSync(join(folder, 'chart-'));
   try {
-    const others = changesOnlyCharts(texts) ? specAt(root) : undefined;
-    if (others === undefined)
-      cpSync(join(root, 'spec'), join(copy, 'spec'), { recursive: true, filter: isText });
-    else linkSpec(root, copy);
+    cpSync(join(root, 'spec'), join(copy, 'spec'), { recursive: true, filter: isText });
     for (const [path, text] of Object.entries(texts)) {
       if (path.startsWith('spec/')) writeFileSync(join(copy, path), text);
     }
-    return await translate(new SpecSource(copy, others));
+    return await translate(sourceIn(copy, root, texts));
   } finally {
     rmSync(copy, { recursive: true });
   }
@@ -92,25 +81,19 @@ async function translatedCopy(
 
 const isText = (path: string) => !path.endsWith('tsconfig.json');
 
-const changesOnlyCharts = (texts: Overlay) =>
-  Object.keys(texts).every((path) => path.startsWith('spec/machines/') || !path.startsWith('spec/'));
+/** For each root, the last source, and the files other than the machines that were edited in it. */
+const lastRead = new Map<string, { readonly source: SpecSource; readonly paths: readonly string[] }>();
 
-/** Copies the machines and links the other files, so that Node.js loads those only once. */
-function linkSpec(root: string, copy: string): void {
-  mkdirSync(join(copy, 'spec'));
-  for (const name of readdirSync(join(root, 'spec')).filter(isText)) {
-    const [from, to] = [join(root, 'spec', name), join(copy, 'spec', name)];
-    if (name === 'machines') cpSync(from, to, { recursive: true, filter: isText });
-    else symlinkSync(from, to);
-  }
-}
-
-const unchanged = new Map<string, SpecSource>();
-
-/** Most edits share the rules and types, and reading them takes longer than reading a chart. */
-function specAt(root: string): SpecSource {
-  const source = unchanged.get(root) ?? new SpecSource(root);
-  unchanged.set(root, source);
+/** Reads only the machines and the edited files, because most edits share the other rules and types. */
+function sourceIn(copy: string, root: string, texts: Overlay): SpecSource {
+  const last = lastRead.get(root) ?? { source: new SpecSource(root), paths: [] };
+  // If reading fails, the next edit starts from the beginning.
+  lastRead.delete(root);
+  const paths = Object.keys(texts).filter((path) => /^spec\/(?!machines\/).*\.ts$/.test(path));
+  const textOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8') : null);
+  const edits = new Map([...last.paths, ...paths].map((path) => [path, textOf(join(copy, path))]));
+  const source = new BundledSource(copy, last.source, edits);
+  lastRead.set(root, { source, paths });
   return source;
 }
 
@@ -122,7 +105,7 @@ function unusedNamesIn({ refusals }: ChartRefused): ReadonlySet<string> | null {
 
 function withoutDeclared(path: string, text: string, names: ReadonlySet<string>): string {
   const source = new Source(path, text);
-  const edits = [...nodesIn(source.tree)]
+  const edits = nodesIn(source.tree)
     .filter(ts.isObjectLiteralExpression)
     .flatMap(({ properties }) =>
       properties.flatMap((property, place) =>

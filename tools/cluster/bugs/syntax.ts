@@ -60,11 +60,14 @@ export function withEdits(text: string, edits: readonly Edit[]): string {
 }
 
 /** The node and all nodes below it, in the order of the text. */
-export function* nodesIn(node: ts.Node): Generator<ts.Node> {
-  yield node;
-  const children: ts.Node[] = [];
-  ts.forEachChild(node, (child) => void children.push(child));
-  for (const child of children) yield* nodesIn(child);
+export function nodesIn(root: ts.Node): readonly ts.Node[] {
+  const nodes: ts.Node[] = [];
+  const visit = (node: ts.Node): void => {
+    nodes.push(node);
+    ts.forEachChild(node, visit);
+  };
+  visit(root);
+  return nodes;
 }
 
 export function propertyOf(object: ts.ObjectLiteralExpression, name: string) {

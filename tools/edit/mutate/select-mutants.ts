@@ -96,7 +96,7 @@ function rulesIn(root: string, { path, from, through }: Hunk): readonly string[]
 }
 
 function names(rule: ts.Node, wanted: ReadonlySet<string>): boolean {
-  return [...nodesIn(rule)].some((node) => ts.isIdentifier(node) && wanted.has(node.text));
+  return nodesIn(rule).some((node) => ts.isIdentifier(node) && wanted.has(node.text));
 }
 
 function textOf(path: string): string {

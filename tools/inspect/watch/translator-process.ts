@@ -4,13 +4,13 @@
  * new folder, because an imported module never changes.
  */
 
+import { BundledSource } from '../../generate/bundled-source.ts';
 import { translate } from '../../generate/generate.ts';
 import { syntaxRefused } from '../../generate/mistakes/syntax.ts';
 import { mismatches, namesRefused } from '../../generate/mistakes/type-mistakes.ts';
 import { ChartRefused, type Refusal } from '../../generate/refusal.ts';
 import type { SpecSource } from '../../generate/source.ts';
 import type { TypeProblem } from '../../generate/type-check.ts';
-import { BundledSource } from './bundled-source.ts';
 import type { GeneratorResult } from './generator.ts';
 import { mistakesOf } from './mistakes.ts';
 import { changesBetween, isOfMachines, type Texts, textsIn } from './spec-texts.ts';

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import { type SourceFile, SpecSource } from '../../generate/source.ts';
+import { type SourceFile, SpecSource } from './source.ts';
 
 export class BundledSource extends SpecSource {
   #built: Promise<unknown> | null = null;

@@ -1,12 +1,11 @@
 /** Each patch of spec/variants changes the protocol, so the comparison must show what it changes. */
 
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { beforeAll, expect, it } from 'vitest';
-import { translate } from '../../tools/generate/generate.ts';
-import { SpecSource } from '../../tools/generate/source.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { touchesChart, withGenerated } from '../../tools/cluster/bugs/regenerate.ts';
+import { SpecCopy } from '../../tools/cluster/bugs/spec-copy.ts';
 import {
   findDifferentRun,
   type KnownRuns,
@@ -14,8 +13,7 @@ import {
   type Run,
 } from '../../tools/inspect/compare/played-run.ts';
 import { EditedSpec } from '../../tools/inspect/watch/edited-spec.ts';
-import { type Texts, textsIn } from '../../tools/inspect/watch/spec-texts.ts';
-import { CopiedSpec } from './copied-spec.ts';
+import { textsIn } from '../../tools/inspect/watch/spec-texts.ts';
 import { readTours } from './read-tours.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -64,36 +62,34 @@ function scenarioRuns(): readonly Run[] {
   }));
 }
 
+const copy = new SpecCopy();
+/** It stays between the patches, as between the edits of a user. */
+const spec = new EditedSpec(root);
+
 /** Null: the specification without a patch. */
 async function moduleOf(name: string | null): Promise<Player> {
-  const copy = new CopiedSpec();
-  const patch = join(folder, `${name}.patch`);
-  if (name !== null)
-    execFileSync('git', ['apply', `--directory=${relative(root, copy.folder)}`, patch], { cwd: root });
-  const spec = new EditedSpec(copy.folder);
-  try {
-    // Rules need no translation.
-    if (name !== null && readFileSync(patch, 'utf8').includes('+++ b/spec/machines/'))
-      spec.update('generated', await translated(spec.folder));
-    const built = await spec.bundle();
-    if ('mistakes' in built) throw new Error(JSON.stringify(built.mistakes));
-    const file = join(copy.folder, 'player.mjs');
-    writeFileSync(file, built.player);
-    return (await import(/* @vite-ignore */ pathToFileURL(file).href)) as Player;
-  } finally {
-    await spec.close();
-    copy.remove();
+  const edited = name === null ? {} : copy.apply(`spec/variants/${name}.patch`);
+  copy.restore();
+  // Rules need no translation.
+  const texts = Object.entries(touchesChart(edited) ? await withGenerated(edited) : edited);
+  for (const part of ['spec', 'generated'] as const) {
+    const own = texts.filter(([path]) => path.startsWith(`${part}/`) && path.endsWith('.ts'));
+    spec.update(part, new Map([...textsIn(root, part), ...own]));
   }
-}
-
-async function translated(root: string): Promise<Texts> {
-  const files = await translate(new SpecSource(root));
-  const texts = files.map(({ path, text }) => [`generated/${path}`, text] as const);
-  return new Map([...textsIn(root, 'generated'), ...texts.filter(([path]) => path.endsWith('.ts'))]);
+  const built = await spec.bundle();
+  if ('mistakes' in built) throw new Error(JSON.stringify(built.mistakes));
+  const file = join(spec.folder, `${basename(name ?? 'baseline')}.mjs`);
+  writeFileSync(file, built.player);
+  return (await import(/* @vite-ignore */ pathToFileURL(file).href)) as Player;
 }
 
 beforeAll(async () => {
   baseline = await moduleOf(null);
+});
+
+afterAll(async () => {
+  await spec.close();
+  copy.remove();
 });
 
 it('the table has every patch', () => {

@@ -2,15 +2,17 @@
 
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
+import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { BundledSource } from '../../tools/generate/bundled-source.ts';
 import { emitCodec } from '../../tools/generate/codec/emit-codec.ts';
 import { emitEventFields } from '../../tools/generate/emit/emit-event-fields.ts';
 import { emitVocabularies } from '../../tools/generate/emit/emit-vocabulary.ts';
 import { type Emitter, translate } from '../../tools/generate/generate.ts';
-import { SpecSource } from '../../tools/generate/source.ts';
 import { writeFiles } from '../../tools/generate/write-files.ts';
 import { Workshop } from '../generator/workshop.ts';
 import { commitQueryEdits, commitQueryRules } from './commit-query.ts';
+import type { tools as uneditedTools } from './tools-of-messages.ts';
 
 const emitters: readonly Emitter[] = [
   async (source) => emitCodec(source),
@@ -18,12 +20,12 @@ const emitters: readonly Emitter[] = [
 ];
 
 const edited = new Workshop();
-
-/** A module of the edited copy. */
-const load = <Module>(path: string) => edited.load(path) as Promise<Module>;
+const entry = 'test/simulate/tools-of-messages.ts';
+/** Of the edited copy. */
+let tools: typeof uneditedTools;
 
 beforeAll(async () => {
-  for (const folder of ['spec', 'runtime', 'tools']) {
+  for (const folder of ['spec', 'runtime', 'tools', entry]) {
     cpSync(join(import.meta.dirname, '../..', folder), join(edited.root, folder), {
       recursive: true,
       filter: (path) => !path.endsWith('tsconfig.json'),
@@ -31,7 +33,13 @@ beforeAll(async () => {
   }
   for (const edit of commitQueryEdits) edited.plant(...edit);
   edited.write(commitQueryRules);
-  writeFiles(join(edited.root, 'generated'), await translate(new SpecSource(edited.root), emitters));
+  writeFiles(join(edited.root, 'generated'), await translate(new BundledSource(edited.root), emitters));
+  // vitest would compile hundreds of modules one by one.
+  await build({
+    ...{ absWorkingDir: edited.root, entryPoints: [entry], outfile: 'tools/build/bundle.mjs' },
+    ...{ bundle: true, packages: 'external', platform: 'node', format: 'esm' },
+  });
+  tools = (await edited.load('tools/build/bundle.mjs')).tools as typeof tools;
 });
 
 afterAll(() => edited.remove());
@@ -40,12 +48,7 @@ const newTypes = ['FreshnessRequested', 'CommitQueryRequest', 'CommitQueryRespon
 
 /** The lines of a simulation in which all messages are encoded. */
 async function simulatedTrace(): Promise<readonly string[]> {
-  const { drawPlan } = await load<typeof import('../../tools/cluster/simulate/plan.ts')>(
-    'tools/cluster/simulate/plan.ts',
-  );
-  const { simulate } = await load<typeof import('../../tools/cluster/simulate/simulation.ts')>(
-    'tools/cluster/simulate/simulation.ts',
-  );
+  const { drawPlan, simulate } = tools;
   const lines: string[] = [];
   const { failure } = await simulate(
     { ...drawPlan(4, 500), encoded: true },
@@ -63,15 +66,7 @@ it('the simulator offers a new event to servers, and delivers new messages', asy
 });
 
 it('a trace with new events can be validated on the chart, and drawn', async () => {
-  const { TraceValidator } = await load<typeof import('../../tools/trace/trace-validator.ts')>(
-    'tools/trace/trace-validator.ts',
-  );
-  const { ClusterCheck } = await load<typeof import('../../tools/trace/cluster-check.ts')>(
-    'tools/trace/cluster-check.ts',
-  );
-  const { describeEvent } = await load<typeof import('../../tools/trace/drawing/traced-event.ts')>(
-    'tools/trace/drawing/traced-event.ts',
-  );
+  const { TraceValidator, ClusterCheck, describeEvent } = tools;
   const values = (await simulatedTrace()).map((line) => JSON.parse(line));
 
   const validator = new TraceValidator('simulated', new ClusterCheck());
@@ -91,15 +86,7 @@ it('a trace with new events can be validated on the chart, and drawn', async () 
 });
 
 it('the fuzzer damages new messages', async () => {
-  const { targets } = await load<typeof import('../../tools/cluster/fuzz/targets/peer-messages.ts')>(
-    'tools/cluster/fuzz/targets/peer-messages.ts',
-  );
-  const { fuzzTarget } = await load<typeof import('../../tools/cluster/fuzz/fuzz-target.ts')>(
-    'tools/cluster/fuzz/fuzz-target.ts',
-  );
-  const { sampleMessages } = await load<typeof import('../../tools/chart/sample-messages.ts')>(
-    'tools/chart/sample-messages.ts',
-  );
+  const { targets, fuzzTarget, sampleMessages } = tools;
 
   const reports = await Promise.all(targets.map((target) => fuzzTarget(target, { seed: 1, runs: 200 })));
 
@@ -108,12 +95,7 @@ it('the fuzzer damages new messages', async () => {
 });
 
 it('the path tests take every transition on new events, and agree with generated code there', async () => {
-  const { newEventGraphs } = await load<typeof import('../../tools/paths/server/graphs.ts')>(
-    'tools/paths/server/graphs.ts',
-  );
-  const { Survey } = await load<typeof import('../../tools/paths/server/survey.ts')>(
-    'tools/paths/server/survey.ts',
-  );
+  const { newEventGraphs, Survey } = tools;
   const survey = new Survey({ isChecking: true });
 
   const surveyed = newEventGraphs.map((graph) => survey.of(graph));

@@ -15,9 +15,8 @@ const isInstallHere = (command === 'ci' || command === 'install') && !packed;
 if (!isInstallHere) {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   const typescript = dirname(createRequire(import.meta.url).resolve('typescript/package.json'));
-  const { status } = spawnSync(process.execPath, [join(typescript, 'bin/tsc'), '-b', 'tools'], {
-    cwd: root,
-    stdio: 'inherit',
-  });
+  // The package has only a few of the tools.
+  const words = [join(typescript, 'bin/tsc'), '-b', 'tools/build/package.tsconfig.json'];
+  const { status } = spawnSync(process.execPath, words, { cwd: root, stdio: 'inherit' });
   process.exitCode = status ?? 1;
 }

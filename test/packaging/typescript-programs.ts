@@ -56,6 +56,12 @@ export const projects = {
   commonjs: { files: { 'program.cts': commonJs }, options: { module: 'commonjs', target: 'es2022' } },
 };
 
+/** The words for Node that start a compiler. The V8 options of the tests also suit the oldest one. */
+export function compilerWords(compiler: string): readonly string[] {
+  const v8Options = process.execArgv.filter((word) => /^--[\w-]+=\d+$/.test(word));
+  return [...v8Options, join(repository, 'node_modules', compiler, 'bin/tsc')];
+}
+
 /**
  * Compiles the projects in one run, which reads the package once. `installed` has the package installed. The
  * types of all dependencies are checked, too, but not those that belong to the compiler. Returns what the
@@ -74,7 +80,13 @@ export function compile(
     const settings = JSON.stringify({ compilerOptions, files: Object.keys(files) });
     writeFileSync(join(folder, 'tsconfig.json'), settings);
   }
-  const tsc = join(repository, 'node_modules', compiler, 'bin/tsc');
-  const words = [tsc, '--build', '--force', '--pretty', 'false', ...Object.keys(compiled)];
+  const words = [
+    ...compilerWords(compiler),
+    '--build',
+    '--force',
+    '--pretty',
+    'false',
+    ...Object.keys(compiled),
+  ];
   return spawnSync(process.execPath, words, { cwd: installed, encoding: 'utf8' }).stdout;
 }

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
+import { compilerWords } from '../packaging/typescript-programs.ts';
 import { putForSure } from '../process/gateway-client.ts';
 import { LaunchedCluster } from '../process/launched-cluster.ts';
 import { KitProcess } from './kit-process.ts';
@@ -144,7 +145,7 @@ describe('the guide', () => {
     // Without those of Node, it takes half the time.
     edit(join(corrected, 'tsconfig.json'), '"types": ["node"]', '"types": []');
 
-    const { text } = run(corrected, join(repository, 'node_modules', compiler, 'bin/tsc'));
+    const { text } = run(corrected, ...compilerWords(compiler));
 
     expect(text).toBe('');
   });

@@ -65,12 +65,6 @@ const compiledModules: Plugin = {
   },
 };
 
-/** Node imports these itself, which is faster. For edited copies of spec/, it must read TypeScript. */
-const external = [
-  /\/dist\/(spec|generated|runtime|tools)\//,
-  ...(Reflect.get(process.features, 'typescript') ? [/\/\.cache\/[^/]+\/(chart-\w+\/)?spec\/.*\.ts$/] : []),
-];
-
 /** Each project reads this file anew, in the same process. */
 const shared = globalThis as { helpOfV8?: string };
 
@@ -106,7 +100,8 @@ export default defineConfig(({ mode }) => ({
       // The compiler and esbuild, which are written in Go, collect less often, too.
       GOGC: '400',
     },
-    server: { deps: { external } },
+    // Node imports compiled modules and bundles itself, which is faster.
+    server: { deps: { external: [/\/dist\/(spec|generated|runtime|tools)\//, /\.mjs$/] } },
     // Files share processes, because reading the same modules anew takes longer than most of their tests.
     isolate: false,
     // Twice the processors of a small machine, because tests of real processes often wait.

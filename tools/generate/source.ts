@@ -175,7 +175,10 @@ export class SpecSource implements ChartSource {
   }
 
   place(node: Node): Place {
-    return `${this.pathOf(node.getSourceFile())}:${node.getStartLineNumber()}`;
+    const file = node.getSourceFile();
+    // ts-morph would count the lines again for each node.
+    const { line } = file.compilerNode.getLineAndCharacterOfPosition(node.getStart());
+    return `${this.pathOf(file)}:${line + 1}`;
   }
 }
 
@@ -294,7 +297,8 @@ export function stringLiterals(type: Type): readonly string[] | undefined {
 /** All functions whose names occur in a node. */
 export function functionsNamedIn(node: Node): readonly FunctionDeclaration[] {
   const names = functionNamesOf(node.getSourceFile());
-  const identifiers = Node.isIdentifier(node) ? [node] : node.getDescendantsOfKind(ts.SyntaxKind.Identifier);
+  // `getDescendantsOfKind` would create an object for every token.
+  const identifiers = [node, ...node.forEachDescendantAsArray()].filter(Node.isIdentifier);
   return identifiers.flatMap((each) => {
     // To look up the symbols of all identifiers takes seconds.
     if (names !== null && !names.has(each.getText())) return [];

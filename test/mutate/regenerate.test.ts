@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Overlay } from '../../tools/cluster/bugs/bundle.ts';
 import { regenerate } from '../../tools/cluster/bugs/regenerate.ts';
+import { SpecCopy } from '../../tools/cluster/bugs/spec-copy.ts';
 import { allMutants } from '../../tools/edit/mutate/all-mutants.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -20,10 +21,10 @@ function textsOf(id: string): Overlay {
   return mutant.texts;
 }
 
-/** A changed rule makes the generator read the whole specification again. */
-function withRule(texts: Overlay): Overlay {
-  const path = 'spec/rules/reads.ts';
-  return { ...texts, [path]: readFileSync(join(root, path), 'utf8') };
+/** The generator has read no specification in a new copy. */
+async function regenerateInCopy(texts: Overlay) {
+  const copy = new SpecCopy();
+  return await regenerate(copy.folder, texts, folder).finally(() => copy.remove());
 }
 
 test.each([
@@ -36,10 +37,22 @@ test.each([
     const texts = textsOf(id);
 
     const cached = await regenerate(root, texts, folder);
-    const readAgain = await regenerate(root, withRule(texts), folder);
 
-    expect('overlay' in cached ? withRule(cached.overlay) : cached).toEqual(
-      'overlay' in readAgain ? readAgain.overlay : readAgain,
-    );
+    expect(cached).toEqual(await regenerateInCopy(texts));
   },
 );
+
+test('an edited rule does not stay for the next edit', async () => {
+  const path = 'spec/rules/elections.ts';
+  const renamed = readFileSync(join(root, path), 'utf8').replaceAll(
+    'export function ',
+    'export function re_',
+  );
+
+  const broken = await regenerate(root, { [path]: renamed }, folder);
+  const next = await regenerate(root, {}, folder);
+
+  expect(broken).toHaveProperty('refusal');
+  expect(next).toHaveProperty('overlay');
+  expect(next).toEqual(await regenerateInCopy({}));
+});

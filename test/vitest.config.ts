@@ -18,8 +18,8 @@ const everything = ['test/**/*.test.ts'];
 const protocolFiles = ['test/paper/**/*.test.ts', 'test/scenarios/**/*.test.ts'];
 
 /**
- * Long files of the project that runs last, the longest first. A processor would have nothing to do at the end
- * if one of them began last.
+ * Long files of the project that runs last, the longest first. A processor would have nothing to do at the
+ * end if one of them began last.
  */
 const longFiles = [
   ...['variants/variants', 'model/server/graphs', 'inspect/spec-watch', 'project/new-projects'],

@@ -130,10 +130,11 @@ it('a server of commit 81d82b8, or one that is down, is named in the refusal', a
   const [one, other] = await Promise.all([serve(cluster, 'n1'), serve(cluster, 'n2')]);
   await old.read(new Uint8Array(1));
 
-  const refusals = [one, other].map(({ requireVersion }) => requireVersion(2));
+  const refusals = [one, other].map(({ requireVersion }) =>
+    expect(requireVersion(2)).rejects.toThrow(/^\[failed_precondition\] .* replace the program of n3/),
+  );
 
-  for (const refusal of refusals)
-    await expect(refusal).rejects.toThrow(/^\[failed_precondition\] .* replace the program of n3/);
+  await Promise.all(refusals);
   expect(one.node.status().machineVersion).toBe(1);
   await old.stop();
   await expect(one.requireVersion(2)).rejects.toThrow(

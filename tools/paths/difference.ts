@@ -1,7 +1,7 @@
 /** Where two values part: the first place that a reader should look at, or null if they are the same. */
 
 export function firstDifference(left: unknown, right: unknown, place = ''): string | null {
-  if (isSame(left, right)) return null;
+  if (Object.is(left, right)) return null;
   if (left instanceof Map && right instanceof Map) return firstDifference([...left], [...right], place);
   if (left instanceof Set && right instanceof Set) return firstDifference([...left], [...right], place);
   if (!isObject(left) || !isObject(right) || !areAlike(left, right)) {
@@ -12,27 +12,6 @@ export function firstDifference(left: unknown, right: unknown, place = ''): stri
     if (found !== null) return found;
   }
   return null;
-}
-
-/** Faster than the search for a place, and nearly all compared values are the same. */
-function isSame(left: unknown, right: unknown): boolean {
-  if (Object.is(left, right)) return true;
-  if (!isObject(left) || !isObject(right) || left.constructor !== right.constructor) return false;
-  if (Array.isArray(left) && Array.isArray(right)) return haveSameItems(left, right);
-  if (left instanceof Map || left instanceof Set)
-    return haveSameItems([...left], [...(right as unknown as Iterable<unknown>)]);
-  let keyCount = 0;
-  for (const key in left) {
-    if (!(key in right) || !isSame(left[key], right[key])) return false;
-    keyCount += 1;
-  }
-  return keyCount === Object.keys(right).length;
-}
-
-function haveSameItems(left: readonly unknown[], right: readonly unknown[]): boolean {
-  if (left.length !== right.length) return false;
-  for (let place = 0; place < left.length; place += 1) if (!isSame(left[place], right[place])) return false;
-  return true;
 }
 
 /** Of one kind and with the same keys. */

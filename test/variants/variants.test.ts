@@ -84,7 +84,6 @@ describe('the generator accepts the variant, and the verdict of the pages is rig
     const { harm } = search({
       seed: seeds[edit.id] ?? 1,
       phasesAfterStandstill: 0,
-      shortens: false,
       mayContinue: (taken) => taken < phases,
     });
 

@@ -79,12 +79,7 @@ describe('the search soon finds', () => {
   ] as const)('%s', async (id, seed) => {
     const search = await planter.plant(editOf(id));
 
-    const { harm } = search({
-      seed,
-      phasesAfterStandstill: 0,
-      shortens: false,
-      mayContinue: (phases) => phases < PHASES,
-    });
+    const { harm } = search({ seed, phasesAfterStandstill: 0, mayContinue: (phases) => phases < PHASES });
 
     expect(harm).not.toBeNull();
   });

@@ -45,8 +45,6 @@ export interface SearchOptions {
   readonly attackRuns?: number;
   /** The search begins with these runs, see known-runs.ts. */
   readonly knownRuns?: readonly Pick<Finding, 'settings' | 'actions'>[];
-  /** False: the runs are returned as they were found, which is faster. Default: true. */
-  readonly shortens?: boolean;
 }
 
 export interface SearchResult {
@@ -146,12 +144,9 @@ class Search {
     let harm: SearchResult['harm'] = this.#repeatKnownRuns() ?? this.#searchWithAttacks();
     while (harm === null && this.#mayContinue()) harm = this.#searchLocks() ?? this.#searchRound();
     harm ??= this.#standstill;
-    const { shortens = true } = this.#options;
     return {
-      harm: shortens && harm?.kind === 'cluster' ? this.#simplest(harm) : harm,
-      brokenRules: [...this.#rules.broken.values()].map((rule) =>
-        shortens ? this.#shortenRule(rule) : rule,
-      ),
+      harm: harm?.kind === 'cluster' ? this.#simplest(harm) : harm,
+      brokenRules: [...this.#rules.broken.values()].map((rule) => this.#shortenRule(rule)),
       phases: this.#phases,
       branches: this.#taken,
       affectedCount: this.#affectedCount,

@@ -9,7 +9,7 @@ import { findEditedBranches } from '../safety/edited-branches.ts';
 import type { PlantedEdit } from './planted-edits.ts';
 
 type SearchEdit = (
-  options: Pick<SearchOptions, 'seed' | 'attackRuns' | 'mayContinue' | 'phasesAfterStandstill' | 'shortens'>,
+  options: Pick<SearchOptions, 'seed' | 'attackRuns' | 'mayContinue' | 'phasesAfterStandstill'>,
 ) => SearchResult;
 
 export class EditPlanter {

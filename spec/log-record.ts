@@ -50,7 +50,7 @@ export class LogRecord implements LogEntry {
   static commandOf(record: LogRecord): Uint8Array {
     const source = record.#source;
     const start = record.#start;
-    if (!(source instanceof Uint8Array)) return source.commandAt(start);
+    if (!ArrayBuffer.isView(source)) return source.commandAt(start);
     if (start === -1) return source;
     const low = (source[start] as number) | ((source[start + 1] as number) << 8);
     const end = start + SEAL_BYTES + low + ((source[start + 2] as number) << 16);
@@ -60,7 +60,7 @@ export class LogRecord implements LogEntry {
 
   /** True if the command is read from the disk. */
   get isOnDisk(): boolean {
-    return !(this.#source instanceof Uint8Array);
+    return !ArrayBuffer.isView(this.#source);
   }
 
   /** The bytes that contain the encoded entry; null if it was not encoded yet. */

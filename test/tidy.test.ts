@@ -67,6 +67,8 @@ describe('a planted violation is found:', () => {
     ['runtime/node/a.ts', 'const a = 1;\n'.repeat(501)],
     ['generated/server/a.ts', 'const a = 1;\n'.repeat(601)],
     ['runtime/node/a.ts', `const a = ${'1 + '.repeat(40)}1;`],
+    ['runtime/node/a.ts', 'const isFailure = cause instanceof Error;'],
+    ['spec/a.ts', 'const isInMemory = source instanceof Uint8Array;'],
     ['runtime/node/utils.ts', ''],
     ['runtime/node/string-helpers.ts', ''],
     ['runtime/node/a.ts', 'const idx = 1;'],

@@ -79,7 +79,7 @@ export function isSealed(record: object): boolean {
 /** The bytes that contain the seal of a sealed record. */
 function bytesAround(record: object): Uint8Array {
   const source = Seal.sourceOf(record) as SealSource;
-  return source instanceof Uint8Array ? source : source.read();
+  return ArrayBuffer.isView(source) ? source : source.read();
 }
 
 /** The size of the seal that begins at `start`. */

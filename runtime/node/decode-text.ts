@@ -1,6 +1,7 @@
 /** Decodes text files that people have written. */
 
 import { RaftError } from '../raft/errors.ts';
+import { isError } from '../raft/value-kinds.ts';
 
 /** The bytes do not match the encoding that the file declares. The encoding is never guessed. */
 export class NotUtf8Error extends RaftError {
@@ -55,7 +56,7 @@ export function decodeAs(encoding: TextEncoding, bytes: Uint8Array, firstLine: n
   } catch (cause) {
     const zeroAt = encoding === 'utf-8' ? bytes.indexOf(0) : -1;
     if (zeroAt >= 0) throw new NotUtf8Error(firstLine + lineFeedsBefore(bytes, zeroAt), 'a zero byte');
-    if (!(cause instanceof TypeError)) throw new TextTooLongError(bytes.length, cause);
+    if (!isError(cause) || cause.name !== 'TypeError') throw new TextTooLongError(bytes.length, cause);
     if (encoding !== 'utf-8') {
       throw new NotUtf8Error(firstLine, `a byte-order mark of ${encoding}, and damaged text`);
     }

@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
+import { codeOf, messageOf } from '../raft/value-kinds.ts';
 import { nodeFileSystem as files } from './storage/file-system.ts';
 import { replaceFileSync } from './storage/replace-file.ts';
 
@@ -31,7 +32,7 @@ export function readIdentity(dataDir: string): Identity | null {
   try {
     content = JSON.parse(files.readAll(path).toString('utf8'));
   } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return null;
+    if (codeOf(cause) === 'ENOENT') return null;
     throw unusable(path, cause);
   }
   if (isIdentityFile(content)) return { id: content.id, initialVoters: content.founders };
@@ -74,8 +75,10 @@ function isIdentityFile(content: unknown): content is IdentityFile {
 }
 
 function unusable(path: string, cause: unknown): StorageFailedError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
-  return new StorageFailedError(`Cannot use ${path}, which names the server of this directory: ${reason}.`, {
-    cause,
-  });
+  return new StorageFailedError(
+    `Cannot use ${path}, which names the server of this directory: ${messageOf(cause)}.`,
+    {
+      cause,
+    },
+  );
 }

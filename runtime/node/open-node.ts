@@ -4,7 +4,6 @@ import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import { InvalidOptionsError } from '../raft/errors.ts';
-import { kindOf } from '../raft/format-value.ts';
 import { guardedCallback } from '../raft/node-problem.ts';
 import { refuseOptions } from '../raft/option-checks.ts';
 import { commonOptions, definedOptions } from '../raft/passed-options.ts';
@@ -13,6 +12,7 @@ import type { StateMachine } from '../raft/state-machine.ts';
 import { sealedEntryCodec } from '../raft/storage/entry-codec.ts';
 import type { DiskImage, SaveBatch } from '../raft/storage/storage.ts';
 import { type Transport, TransportFailedError } from '../raft/transport/transport.ts';
+import { kindOf } from '../raft/value-kinds.ts';
 import { RaftNode } from '../shared/raft-node.ts';
 import { clusterIdOf, initialVotersId } from './cluster-id.ts';
 import { ClusterVersion } from './cluster-version.ts';
@@ -121,7 +121,7 @@ export async function openNode(givenOptions: OpenNodeOptions): Promise<RaftNode>
   refuseEmptyPath(options.dataDir);
   peersOf(options);
   const settled = settleForcedCluster(options);
-  const forced = settled instanceof Promise ? await settled : settled;
+  const forced = settled !== null && 'then' in settled ? await settled : settled;
   const { storage, transport, tcp, initialVoters, register, versions } = createDependencies(options, forced);
   const node = new RaftNode({
     ...definedOptions(options, [...passedOptions, 'onLeader', 'onProblem']),

@@ -1,5 +1,6 @@
 /** Recognizes packed files by their first bytes. Only gzip is unpacked. */
 import { RaftError } from '../raft/errors.ts';
+import { codeOf } from '../raft/value-kinds.ts';
 
 /** The file is damaged, or only other programs can unpack it. */
 export class PackedFileError extends RaftError {
@@ -43,7 +44,7 @@ export function refusePackedTwice(start: Uint8Array): void {
 
 /** Translates an error of zlib. */
 export function gzipDamage(cause: unknown): PackedFileError {
-  const isCut = cause instanceof Error && 'code' in cause && cause.code === 'Z_BUF_ERROR';
+  const isCut = codeOf(cause) === 'Z_BUF_ERROR';
   const state = isCut ? 'incomplete' : 'damaged';
   return new PackedFileError(`it is packed with gzip, and ${state}. Copy it again`, { cause });
 }

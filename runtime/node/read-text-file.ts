@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, gunzipSync } from 'node:zlib';
+import { codeOf } from '../raft/value-kinds.ts';
 import { decodeText, TextTooLongError } from './decode-text.ts';
 import { gzipDamage, isGzip, refusePacked, refusePackedTwice, START_BYTES } from './packed-files.ts';
 
@@ -25,7 +26,7 @@ function unzipped(bytes: Uint8Array): Uint8Array {
   try {
     return gunzipSync(bytes, { maxOutputLength: constants.MAX_STRING_LENGTH });
   } catch (cause) {
-    const isTooLong = cause instanceof Error && 'code' in cause && cause.code === 'ERR_BUFFER_TOO_LARGE';
+    const isTooLong = codeOf(cause) === 'ERR_BUFFER_TOO_LARGE';
     throw isTooLong ? new TextTooLongError(null, cause) : gzipDamage(cause);
   }
 }
@@ -61,8 +62,7 @@ async function* unzippedChunks(packed: AsyncIterable<Buffer>): AsyncGenerator<Bu
   }
 }
 
-const isOfZlib = (cause: unknown) =>
-  cause instanceof Error && 'code' in cause && /^Z_/.test(String(cause.code));
+const isOfZlib = (cause: unknown) => codeOf(cause).startsWith('Z_');
 
 /** Returns the first bytes, which may come in small pieces, and all bytes. */
 async function beginningOf(iterator: AsyncIterator<Buffer>): Promise<[Buffer, AsyncGenerator<Buffer>]> {

@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
+import { messageOf } from '../raft/value-kinds.ts';
 import { nodeFileSystem as files } from './storage/file-system.ts';
 import { replaceFileSync } from './storage/replace-file.ts';
 
@@ -49,10 +50,12 @@ export class VersionFile {
     try {
       this.#write({ ...(this.#record as VersionRecord), isHeld: true });
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      throw new StorageFailedError(`Cannot write ${this.#path}: ${reason}. Correct that, then try again.`, {
-        cause,
-      });
+      throw new StorageFailedError(
+        `Cannot write ${this.#path}: ${messageOf(cause)}. Correct that, then try again.`,
+        {
+          cause,
+        },
+      );
     }
   }
 

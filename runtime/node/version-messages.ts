@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { RaftError } from '../raft/errors.ts';
+import { isError } from '../raft/value-kinds.ts';
 import { QueryRefusedError } from './transport/peer-query.ts';
 
 type VersionQuery =
@@ -44,7 +45,7 @@ export async function supportIn(answer: Promise<Uint8Array>): Promise<SupportedV
     const value = parsed(await answer);
     return isSupport(value) ? value : NO_ANSWER;
   } catch (thrown) {
-    const cause = thrown instanceof Error ? thrown.cause : null;
+    const cause = isError(thrown) ? thrown.cause : null;
     // The first releases do not know the query, and answer like this.
     return cause instanceof QueryRefusedError && cause.refusal === 'wrongVersion' ? FIRST : NO_ANSWER;
   }

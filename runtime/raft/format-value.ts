@@ -1,6 +1,7 @@
 /** Formats values of users for messages: on one line, shortened, and without control characters. */
 
 import { readUtf8 } from '../../generated/messages/utf8.ts';
+import { isError, kindOf } from './value-kinds.ts';
 
 const MAX_TEXT_LENGTH = 300;
 const MAX_TEXT_BYTES = 80;
@@ -42,18 +43,9 @@ export function formatThrown(thrown: unknown): string {
   return quoted(shortened).slice(1, -1).replaceAll('\\"', '"');
 }
 
-/** The type of a value in one word: 'String', 'Null', 'Uint16Array'. */
-export function kindOf(value: unknown): string {
-  try {
-    return Object.prototype.toString.call(value).slice('[object '.length, -1);
-  } catch {
-    return 'Object';
-  }
-}
-
 function textOf(thrown: unknown): string {
   try {
-    return thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown);
+    return isError(thrown) ? `${thrown.name}: ${thrown.message}` : String(thrown);
   } catch {
     return `a value without a text (${kindOf(thrown)})`;
   }

@@ -1,9 +1,9 @@
 /** Refuses options that do not exist, and values of a wrong type. */
 
 import { closestName } from './closest-name.ts';
-import { isBytes } from './effects/machine-answer.ts';
 import { InvalidOptionsError } from './errors.ts';
-import { formatValue, kindOf } from './format-value.ts';
+import { formatValue } from './format-value.ts';
+import { isBytes, kindOf } from './value-kinds.ts';
 
 /** The numbers that an option accepts. */
 export interface Range {

@@ -14,7 +14,7 @@ import type { Clock, Random } from './clock/clock.ts';
 import type { TimerLengths } from './effects/chart-timers.ts';
 import type { WatchedMachine } from './effects/machine-watch.ts';
 import { InvalidOptionsError, type NodeStoppedError } from './errors.ts';
-import { formatValue, kindOf } from './format-value.ts';
+import { formatValue } from './format-value.ts';
 import type { VersionedMachine } from './machine-version.ts';
 import { guardedCallback, type ReportProblem } from './node-problem.ts';
 import { refuseOptions, type TypesOf, withDefaults } from './option-checks.ts';
@@ -32,6 +32,7 @@ import { generatedCore, type ServerCore } from './server-core.ts';
 import type { StateMachine } from './state-machine.ts';
 import type { Storage } from './storage/storage.ts';
 import type { Transport } from './transport/transport.ts';
+import { kindOf } from './value-kinds.ts';
 
 /** Events that an operator or a test may trigger. */
 export type NodeTrigger = Extract<

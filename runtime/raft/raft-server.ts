@@ -6,7 +6,6 @@ import type { Answer, NodeId, PeerMessage, ServerEvent, Term } from '../../gener
 import { bootServer, type RunningServer } from './boot-server.ts';
 import { settledWithin } from './clock/clock.ts';
 import { restoreStateMachine } from './effects/guarded-snapshots.ts';
-import { isBytes } from './effects/machine-answer.ts';
 import { MachineScheduler } from './effects/machine-scheduler.ts';
 import { MachineWatch } from './effects/machine-watch.ts';
 import { NodeStoppedError, OutcomeUnknownError, RaftError } from './errors.ts';
@@ -36,6 +35,7 @@ import { RequestForwarder } from './requests/request-forwarder.ts';
 import type { RequestedChange } from './requests/requested-changes.ts';
 import type { StateMachine } from './state-machine.ts';
 import type { DiskImage } from './storage/storage.ts';
+import { isBytes, isError } from './value-kinds.ts';
 
 /** The default of CloseOptions.timeoutMs. */
 const CLOSE_MS = 5000;
@@ -449,7 +449,7 @@ export class RaftServer {
   private fail(cause: unknown): void {
     if (this.running === null) return;
     const { id, transport, onFailure } = this.settings;
-    const text = cause instanceof Error ? cause.message : formatThrown(cause);
+    const text = isError(cause) ? cause.message : formatThrown(cause);
     const reason = new NodeStoppedError(`Server ${id} has stopped itself: ${text}`, { cause });
     this.end(reason);
     // The other servers stop forwarding requests to this one.

@@ -2,6 +2,7 @@
 
 import type { ServerState } from '../../generated/vocabulary.ts';
 import { Fingerprint } from './fingerprint.ts';
+import { isBytes, isMap, isSet } from './value-kinds.ts';
 
 /**
  * 16 hexadecimal digits, the same in every run and on every machine. The order in which maps and sets were
@@ -17,9 +18,9 @@ export function stateHash(state: Readonly<ServerState>): string {
 /** Two values have the same text exactly if they are equal. */
 function canonicalText(value: unknown): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'undefined';
-  if (value instanceof Uint8Array) return `<${value.join()}>`;
+  if (isBytes(value)) return `<${value.join()}>`;
   if (Array.isArray(value)) return `[${value.map(canonicalText).join()}]`;
-  if (value instanceof Set) return `{${[...value].map(canonicalText).sort().join()}}`;
-  const fields = value instanceof Map ? [...value] : Object.entries(value);
+  if (isSet(value)) return `{${[...value].map(canonicalText).sort().join()}}`;
+  const fields = isMap(value) ? [...value] : Object.entries(value);
   return `(${fields.map(canonicalText).sort().join()})`;
 }

@@ -12,6 +12,7 @@ import { UnsupportedVersionError } from '../node/version-messages.ts';
 import { OutcomeUnknownError } from '../raft/errors.ts';
 import { defaultTimers } from '../raft/raft-node-options.ts';
 import type { TransportFailedError } from '../raft/transport/transport.ts';
+import { codeOf } from '../raft/value-kinds.ts';
 import { RaftNode } from '../shared/raft-node.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { withCallbackForm } from './api/etcd/callback-proposals.ts';
@@ -152,7 +153,7 @@ async function askLeader(
     return await askPeer(node, clusterToken, leaderId, query);
   } catch (thrown) {
     const { message, cause } = thrown as TransportFailedError;
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED') return undefined;
+    if (codeOf(cause) === 'ECONNREFUSED') return undefined;
     throw new OutcomeUnknownError(`${message} It may have changed the members: look at them.`);
   }
 }

@@ -5,10 +5,10 @@
  * length of 0, and the snapshot of the program's state machine.
  */
 
-import { isBytes } from '../raft/effects/machine-answer.ts';
 import { DamagedSnapshotError } from '../raft/errors.ts';
 import { joinBytes } from '../raft/join-bytes.ts';
 import type { SnapshotSink, SnapshotSource } from '../raft/state-machine.ts';
+import { isBytes } from '../raft/value-kinds.ts';
 import { hasPrefix, mayHavePrefix, PREFIX_BYTES, prefix } from './store-prefix.ts';
 
 const LENGTH_BYTES = 4;

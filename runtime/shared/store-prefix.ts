@@ -6,7 +6,7 @@
  * command of the program that begins with it is marked, too.
  */
 
-import { isBytes } from '../raft/effects/machine-answer.ts';
+import { isBytes } from '../raft/value-kinds.ts';
 
 const PREFIX = Uint8Array.of(
   ...[0xb0, 0xef, 0xd3, 0x54, 0x30, 0x84, 0xd7, 0x1a],

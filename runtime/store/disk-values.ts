@@ -1,6 +1,7 @@
 /** Values that are in a file instead of in memory. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
+import { messageOf } from '../raft/value-kinds.ts';
 
 /** Creates files for values. The store is built again at each start, so they need not outlive the process. */
 export interface ValueFiles {
@@ -128,7 +129,7 @@ export class DiskValues {
     try {
       return (this.#file as ValueFile).read(start, byteLength);
     } catch (cause) {
-      throw failure(cause instanceof Error ? cause.message : String(cause), cause);
+      throw failure(messageOf(cause), cause);
     }
   }
 

@@ -94,7 +94,19 @@ const clearSubjects: FileRule = ({ path, text }) => {
   return found === null ? [] : [`"${found[0]}": say which server, client or person is meant`];
 };
 
+const classTest = /\binstanceof (\w+)/g;
+
+/** Under Jest, values that Node's own modules make are not instances of the global classes. */
+const anyRealm: FileRule = ({ path, text }) => {
+  const isShipped = /^(spec|generated|runtime|tools\/generate\/codec\/templates)\/.*\.ts$/.test(path);
+  if (!isShipped || path === 'runtime/raft/value-kinds.ts') return [];
+  return [...withoutComments(text).matchAll(classTest)]
+    .filter(([, name = '']) => name in globalThis)
+    .map(([found]) => `"${found}" is false for values of another realm: use runtime/raft/value-kinds.ts`);
+};
+
 const rules = [
+  anyRealm,
   purity,
   size,
   lineWidth,

@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { DiskDescription, RememberedDisk } from '../../../generated/disk-vocabulary.ts';
 import { isFullDisk, StorageFailedError } from '../../raft/storage/storage-errors.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
 import { type FileSystem, isMissing } from '../storage/file-system.ts';
 import { replaceFile, replaceFileSync } from '../storage/replace-file.ts';
 import { isRememberedDisk } from './disk-messages.ts';
@@ -51,9 +52,8 @@ export class DiskFile {
         throw cause;
       }
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
       throw new StorageFailedError(
-        `Cannot use ${this.#path}, by which the other servers recognize this directory: ${reason}. Correct that. If ` +
+        `Cannot use ${this.#path}, by which the other servers recognize this directory: ${messageOf(cause)}. Correct that. If ` +
           'this is the only server of its cluster, delete the file. Otherwise remove this server from the cluster, and ' +
           'add it under a new id, with an empty directory.',
         { cause },

@@ -18,6 +18,7 @@ import {
 } from '../../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
+import { isError } from '../../raft/value-kinds.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { addressIn } from '../endpoint.ts';
 import { FileStorage } from '../storage/file-storage.ts';
@@ -173,7 +174,7 @@ async function isAlive(text: string, { clusterId, tls }: Search): Promise<boolea
     });
     return Buffer.from(answer).toString() !== 'false';
   } catch (thrown) {
-    const cause = thrown instanceof Error ? thrown.cause : undefined;
+    const cause = isError(thrown) ? thrown.cause : undefined;
     return cause instanceof QueryRefusedError && cause.refusal !== 'wrongCluster';
   }
 }

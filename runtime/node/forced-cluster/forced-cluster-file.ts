@@ -6,6 +6,7 @@
 
 import { join } from 'node:path';
 import { StorageFailedError } from '../../raft/storage/storage-errors.ts';
+import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { nodeFileSystem as files, isMissing } from '../storage/file-system.ts';
 import { replaceFileSync } from '../storage/replace-file.ts';
 
@@ -34,7 +35,7 @@ export function readForcedCluster(dataDir: string): ForcedClusterRecord | null {
     if (isRecord(content)) return content;
     throw new Error('it does not describe a forced cluster');
   } catch (cause) {
-    const isNoDirectory = cause instanceof Error && 'code' in cause && cause.code === 'ENOTDIR';
+    const isNoDirectory = codeOf(cause) === 'ENOTDIR';
     if (isMissing(cause) || isNoDirectory) return null;
     throw unusable(path, cause);
   }
@@ -62,9 +63,8 @@ function isRecord(content: unknown): content is ForcedClusterRecord {
 }
 
 function unusable(path: string, cause: unknown): StorageFailedError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
   return new StorageFailedError(
-    `Cannot use ${path}, by which servers of the former cluster are refused: ${reason}. Correct that.`,
+    `Cannot use ${path}, by which servers of the former cluster are refused: ${messageOf(cause)}. Correct that.`,
     { cause },
   );
 }

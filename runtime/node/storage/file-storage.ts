@@ -19,6 +19,7 @@ import {
   isFullDisk,
   StorageFailedError,
 } from '../../raft/storage/storage-errors.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
 import { type FileSystem, nodeFileSystem } from './file-system.ts';
 import { DirectoryLock } from './lock/directory-lock.ts';
 import { type LogDirectory, recoverLog } from './log/log-recovery.ts';
@@ -333,7 +334,7 @@ export class FileStorage implements Storage {
 
   #failed(action: string, cause: unknown): StorageFailedError {
     const { directory } = this.#place;
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     const next = isFullDisk(cause)
       ? `Its disk is full: make room, then start the server again. ${describeNeed(this.spaceNeed())}.`
       : 'Stop the server, look at its disk.';

@@ -3,6 +3,7 @@
 import * as fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { codeOf } from '../../raft/value-kinds.ts';
 
 /**
  * All methods throw or reject with Node's errors. Files are descriptors that are open for reading and
@@ -147,5 +148,5 @@ function atLeastOne(written: number): number {
 
 /** True for Node's error ENOENT. */
 export function isMissing(cause: unknown): boolean {
-  return cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+  return codeOf(cause) === 'ENOENT';
 }

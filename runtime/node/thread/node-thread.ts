@@ -2,8 +2,9 @@
 
 import { parentPort } from 'node:worker_threads';
 import { InvalidOptionsError, NodeStoppedError } from '../../raft/errors.ts';
-import { formatThrown, kindOf } from '../../raft/format-value.ts';
+import { formatThrown } from '../../raft/format-value.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
+import { kindOf } from '../../raft/value-kinds.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { openNode } from '../open-node.ts';
 import { RemoteJobs } from './remote-jobs.ts';

@@ -4,8 +4,9 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { InvalidOptionsError } from '../../raft/errors.ts';
-import { formatValue, kindOf } from '../../raft/format-value.ts';
+import { formatValue } from '../../raft/format-value.ts';
 import { copyOptions, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { kindOf } from '../../raft/value-kinds.ts';
 import type { DeprecatedNodeOptions } from '../deprecated-options.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 import { openNodeOptions } from '../open-node-options.ts';
@@ -68,7 +69,7 @@ function threadStart(given: OpenNodeInThreadOptions): ThreadStart {
 }
 
 function urlOf(stateMachine: unknown): string {
-  if (stateMachine instanceof URL) return stateMachine.href;
+  if (kindOf(stateMachine) === 'URL') return String(stateMachine);
   const found = typeof stateMachine === 'string' ? formatValue(stateMachine) : kindOf(stateMachine);
   throw new InvalidOptionsError(
     `Cannot use ${found} as the state machine of a node in a thread: it is not a URL. Export the state machine ` +

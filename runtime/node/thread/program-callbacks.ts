@@ -1,8 +1,7 @@
 /** The callbacks of a program whose node runs in another thread. */
 
-import { isBytes } from '../../raft/effects/machine-answer.ts';
-import { kindOf } from '../../raft/format-value.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
+import { isBytes, kindOf } from '../../raft/value-kinds.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 
 export type ProgramCallbacks = Required<

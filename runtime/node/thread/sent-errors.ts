@@ -1,12 +1,12 @@
 /** Errors that cross from one thread to another, with their class and all their fields. */
 
-import { isBytes } from '../../raft/effects/machine-answer.ts';
 import * as errors from '../../raft/errors.ts';
 import * as machineErrors from '../../raft/errors.ts';
 import { formatThrown } from '../../raft/format-value.ts';
 import { NoSessionsError, SessionExpiredError } from '../../raft/sessions/client-session.ts';
 import * as storageErrors from '../../raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
+import { isBytes, isError } from '../../raft/value-kinds.ts';
 
 export type SentError = SentInstance | { readonly value: unknown };
 
@@ -27,13 +27,13 @@ const knownClasses = new Map<string, Error>(
     ...{ NoSessionsError, SessionExpiredError, TransportFailedError },
     ...{ TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError, Error },
   })
-    .filter(([, { prototype }]) => prototype === Error.prototype || prototype instanceof Error)
+    .filter(([, { prototype }]) => prototype !== undefined && 'message' in prototype)
     .map(([name, { prototype }]) => [name, prototype]),
 );
 
 /** Returns what `postMessage` can send. The value may be anything that was thrown. */
 export function errorToSend(error: unknown): SentError {
-  if (!(error instanceof Error)) return { value: canBeSent(error) ? error : formatThrown(error) };
+  if (!isError(error)) return { value: canBeSent(error) ? error : formatThrown(error) };
   const { message, stack, cause, ...others } = error;
   return {
     classes: classesOf(error),

@@ -3,7 +3,7 @@
  * in one message.
  */
 
-import { isBytes } from '../../raft/effects/machine-answer.ts';
+import { isBytes } from '../../raft/value-kinds.ts';
 import { errorToSend, receivedError, type SentError } from './sent-errors.ts';
 
 /** The functions that one thread offers to the other one. Each has at most one argument. */

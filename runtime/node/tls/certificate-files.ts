@@ -3,6 +3,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { InvalidOptionsError } from '../../raft/errors.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
 import { decodeAs, encodingOf } from '../decode-text.ts';
 import type { TlsFiles } from './tls-options.ts';
 
@@ -90,7 +91,7 @@ function readPem(path: string, role: PemFile['role']): PemFile {
   try {
     return { path, role, text: textOf(readFileSync(path)) };
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new InvalidOptionsError(
       `Cannot read the ${role} ${path}: ${reason}. Correct the path, or let this user read the file.`,
       { cause },

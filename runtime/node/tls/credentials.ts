@@ -1,5 +1,6 @@
 /** The certificates that a server uses now. A changed file is used from the next connection on. */
 
+import { messageOf } from '../../raft/value-kinds.ts';
 import { issueCertificate } from './certificate.ts';
 import { type Certificates, readCertificates, versionOfFiles } from './certificate-files.ts';
 import { isSelfSigned, type TlsOptions } from './tls-options.ts';
@@ -43,8 +44,7 @@ export class TlsCredentials {
     try {
       this.#current = readCertificates(options);
     } catch (thrown) {
-      const reason = thrown instanceof Error ? thrown.message : String(thrown);
-      this.#onProblem(`${reason} Until then the certificate from before stays in use.`);
+      this.#onProblem(`${messageOf(thrown)} Until then the certificate from before stays in use.`);
     }
     return this.#current;
   }

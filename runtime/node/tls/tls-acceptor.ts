@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
+import { codeOf } from '../../raft/value-kinds.ts';
 import type { Certificates } from './certificate-files.ts';
 import type { TlsCredentials } from './credentials.ts';
 import { explainTlsFailure, type TlsFailure } from './tls-failure.ts';
@@ -102,7 +103,7 @@ export class TlsAcceptor {
 
 /** True if the other side has gone away, as some health checks do, and no certificate was refused. */
 function isLostConnection(error: Error, { authorizationError }: TLSSocket): boolean {
-  const isReset = 'code' in error && error.code === 'ECONNRESET';
+  const isReset = codeOf(error) === 'ECONNRESET';
   return isReset && typeof (authorizationError as unknown) !== 'string';
 }
 

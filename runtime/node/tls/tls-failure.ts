@@ -3,6 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { codeOf } from '../../raft/value-kinds.ts';
 
 export interface TlsFailure {
   /** The same for all failures of a kind, also with other addresses. */
@@ -63,7 +64,7 @@ const vagueAlerts: readonly string[] = [
 
 /** True if an error of a connection comes from its TLS handshake. */
 export function isTlsFailure(error: Error): boolean {
-  const code = 'code' in error ? String(error.code) : '';
+  const code = codeOf(error);
   return code in causes || /^ERR_(SSL|TLS)_/.test(code);
 }
 
@@ -83,8 +84,6 @@ export function explainTlsFailure(error: Error | null, socket?: TLSSocket, certi
   const [reason, next] = causes[code] ?? [null, 'Check the certificates and the authorities of both sides'];
   return { cause: code, reason: reason ?? other ?? noCertificate[0], next };
 }
-
-const codeOf = (error: Error | null) => (error !== null && 'code' in error ? String(error.code) : '');
 
 /** Null if our certificate is valid, and has the name to which the other side has connected. */
 function faultOfOurs(certificate: X509Certificate, socket: TLSSocket | undefined): TlsFailure | null {

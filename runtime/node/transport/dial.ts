@@ -2,6 +2,7 @@
 
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
+import { messageOf } from '../../raft/value-kinds.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { explainTlsFailure, isTlsFailure } from '../tls/tls-failure.ts';
 import { type HostLookup, hostLookup, type LookupTurn } from './host-lookup.ts';
@@ -52,7 +53,8 @@ export function dialFailure(error: Error, note = ''): string {
     const { reason, next } = explainTlsFailure(error);
     return `${reason}${note}. ${next}`;
   }
-  if (!(error instanceof AggregateError) || error.message !== '') return `${error.message}${note}`;
-  const reasons = error.errors.map((each) => (each instanceof Error ? each.message : String(each)));
+  if (!('errors' in error && Array.isArray(error.errors)) || error.message !== '')
+    return `${error.message}${note}`;
+  const reasons = error.errors.map(messageOf);
   return `${reasons.join(', ')}${note}`;
 }

@@ -7,6 +7,7 @@
 
 import dns, { type LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
+import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 
 type Addresses = readonly LookupAddress[];
 
@@ -121,8 +122,8 @@ export class HostLookup {
       this.#failures.delete(host);
       return found;
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'ENOTFOUND';
+      const reason = messageOf(cause);
+      const code = codeOf(cause) || 'ENOTFOUND';
       const message = `the lookup of ${host} failed after ${elapsedMs(beganMs)} ms: ${reason}`;
       this.#failures.set(host, message);
       throw new LookupFailedError(host, { message, code }, cause);

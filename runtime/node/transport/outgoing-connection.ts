@@ -9,6 +9,7 @@ import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import type { NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
 import type { RunningTimer } from '../../raft/clock/clock.ts';
 import { CHECKSUM_BYTES, FrameBuilder } from '../../raft/transport/message-frame.ts';
+import { isError } from '../../raft/value-kinds.ts';
 import { hostAndPort } from '../endpoint.ts';
 import { isTlsFailure } from '../tls/tls-failure.ts';
 import type { CandidateAddress } from './address-book.ts';
@@ -280,8 +281,7 @@ export class OutgoingConnection {
         kind: 'transport',
       });
     } catch (thrown) {
-      const refusal =
-        thrown instanceof Error && thrown.cause instanceof QueryRefusedError && thrown.cause.refusal;
+      const refusal = isError(thrown) && thrown.cause instanceof QueryRefusedError && thrown.cause.refusal;
       if (refusal === 'wrongVersion' || refusal === 'noHandler') return null;
       throw thrown;
     }

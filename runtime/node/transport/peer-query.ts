@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import { ByteReader } from '../../../generated/messages/byte-reader.ts';
 import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
+import { isError } from '../../raft/value-kinds.ts';
 import { hostAndPort } from '../endpoint.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { dial, dialFailure } from './dial.ts';
@@ -128,7 +129,7 @@ export function sendPeerQuery(
     socket.on('data', (piece) => {
       const tooLarge = assembler.push(piece, (bytes, start, end) => {
         const answer = decodeAnswer(bytes, start, end);
-        if (answer instanceof Error) fail(answer.message, answer);
+        if (isError(answer)) fail(answer.message, answer);
         else resolve(answer);
         socket.destroy();
         return false;

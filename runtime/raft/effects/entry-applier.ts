@@ -6,9 +6,9 @@
 import type { EntriesApplied, LogEntry, LogIndex } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../clock/clock.ts';
 import { CommandFailedError, RaftError, UnusableAnswerError } from '../errors.ts';
-import { kindOf } from '../format-value.ts';
 import { raisesVersion, type VersionedMachine } from '../machine-version.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
+import { kindOf } from '../value-kinds.ts';
 import { quietly } from './guarded-snapshots.ts';
 import { answerOf, type MachineAnswer, unawaited } from './machine-answer.ts';
 import type { MachineWatch } from './machine-watch.ts';

@@ -3,10 +3,11 @@
 import type { NodeId, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../clock/clock.ts';
 import { InvalidOptionsError, RaftError, RestoreFailedError, SnapshotRefusedError } from '../errors.ts';
-import { formatThrown, kindOf } from '../format-value.ts';
+import { formatThrown } from '../format-value.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../state-machine.ts';
 import type { Storage } from '../storage/storage.ts';
-import { ignoreRejection, isBytes } from './machine-answer.ts';
+import { isBytes, kindOf } from '../value-kinds.ts';
+import { ignoreRejection } from './machine-answer.ts';
 import type { Stopwatch } from './machine-watch.ts';
 import { TurnBudget } from './turn-budget.ts';
 

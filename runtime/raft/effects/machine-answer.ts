@@ -1,8 +1,8 @@
 /** Checks the values that state machines return, which may be of any type. */
 
 import type { UnusableAnswerError } from '../errors.ts';
-import { kindOf } from '../format-value.ts';
 import type { StateMachine } from '../state-machine.ts';
+import { isBytes } from '../value-kinds.ts';
 
 /** The answer to a command, or the error if the machine did not return bytes. */
 export type MachineAnswer = Uint8Array | UnusableAnswerError;
@@ -28,11 +28,6 @@ export function answerOf(returned: unknown, { sharesBuffers }: Buffers): Uint8Ar
   if (returned === undefined || returned === null) return nothing;
   ignoreRejection(returned);
   return null;
-}
-
-/** Checks the tag as well as instanceof: test runners and workers have their own Uint8Array. */
-export function isBytes(value: unknown): value is Uint8Array {
-  return value instanceof Uint8Array || (ArrayBuffer.isView(value) && kindOf(value) === 'Uint8Array');
 }
 
 /** An async function returns a promise. Without a handler, its rejection would end the process. */

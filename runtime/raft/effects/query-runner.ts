@@ -6,8 +6,9 @@
 import type { LogIndex } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../clock/clock.ts';
 import { QueryFailedError } from '../errors.ts';
-import { formatThrown, kindOf } from '../format-value.ts';
+import { formatThrown } from '../format-value.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
+import { kindOf } from '../value-kinds.ts';
 import { quietly } from './guarded-snapshots.ts';
 import { answerOf } from './machine-answer.ts';
 import type { MachineWatch } from './machine-watch.ts';

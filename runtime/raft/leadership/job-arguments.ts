@@ -1,7 +1,7 @@
 /** Refuses wrong arguments of a call that runs a job, before the call has an effect on other processes. */
 
-import { kindOf } from '../format-value.ts';
 import { invalidArgument } from '../option-checks.ts';
+import { kindOf } from '../value-kinds.ts';
 
 /** Throws InvalidOptionsError. `call`: what the program has called. */
 export function refuseJob(call: string, job: unknown): void {

@@ -1,9 +1,8 @@
 /** The limits for the requests of clients, and the errors with which others are refused. */
 
-import { isBytes } from '../effects/machine-answer.ts';
 import { EmptyCommandError, QueueFullError, type RaftError, RequestTooLargeError } from '../errors.ts';
-import { kindOf } from '../format-value.ts';
 import { invalidArgument } from '../option-checks.ts';
+import { isBytes, kindOf } from '../value-kinds.ts';
 import type { RequestKind } from './client-request.ts';
 
 export interface RequestLimits {

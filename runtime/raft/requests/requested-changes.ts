@@ -2,9 +2,9 @@
 
 import { utf8Length } from '../../../generated/messages/utf8.ts';
 import type { MemberChange, NodeId } from '../../../generated/vocabulary.ts';
-import { kindOf } from '../format-value.ts';
 import { invalidArgument, refuseOptions, type TypesOf } from '../option-checks.ts';
 import { refuseName } from '../raft-node-options.ts';
+import { kindOf } from '../value-kinds.ts';
 
 /** A change of one member. */
 export interface RequestedChange {

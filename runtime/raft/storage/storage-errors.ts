@@ -2,6 +2,7 @@
 
 import type { DiskLoss } from '../../../generated/disk-vocabulary.ts';
 import { RaftError } from '../errors.ts';
+import { codeOf, messageOf } from '../value-kinds.ts';
 import { lossTexts } from './loss-texts.ts';
 
 const replacementAdvice =
@@ -138,9 +139,8 @@ export class DiskFullError extends RaftError {
   readonly path: string;
 
   constructor(path: string, what: string, cause: unknown) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
     super(
-      `Cannot write ${what} to ${path}: ${reason}. The disk is full: make room. The server then continues without a restart.`,
+      `Cannot write ${what} to ${path}: ${messageOf(cause)}. The disk is full: make room. The server then continues without a restart.`,
       { cause },
     );
     this.path = path;
@@ -149,7 +149,7 @@ export class DiskFullError extends RaftError {
 
 /** Whether the error means that the disk is full, or that the quota of the user is used up. */
 export function isFullDisk(cause: unknown): boolean {
-  return cause instanceof Error && 'code' in cause && (cause.code === 'ENOSPC' || cause.code === 'EDQUOT');
+  return ['ENOSPC', 'EDQUOT'].includes(codeOf(cause));
 }
 
 /** A write or a sync failed. The contents of the disk are unknown until a new process opens the storage. */

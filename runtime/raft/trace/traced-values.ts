@@ -1,6 +1,7 @@
 /** Events, effects and states as JSON. Validators write the steps of the chart the same way, and compare. */
 
 import type { LogEntry, ServerState } from '../../../generated/vocabulary.ts';
+import { isBytes, isMap, isSet } from '../value-kinds.ts';
 
 /** One effect of a step: the name of the method of StepEffects, and its arguments. */
 export interface TracedOrder {
@@ -73,11 +74,11 @@ export function plain(
   log: OwnLog | null = null,
 ): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  if (value instanceof Uint8Array) return bytesOf(value);
+  if (isBytes(value)) return bytesOf(value);
   if (Array.isArray(value)) return plainItems(value, bytesOf, log);
-  if (value instanceof Set) return plainItems([...value], bytesOf, log);
+  if (isSet(value)) return plainItems([...value], bytesOf, log);
   const object: Record<string, unknown> = {};
-  if (value instanceof Map) for (const [name, each] of value) object[name] = plain(each, bytesOf, log);
+  if (isMap(value)) for (const [name, each] of value) object[String(name)] = plain(each, bytesOf, log);
   else
     for (const name of Object.keys(value))
       object[name] = plain((value as Readonly<Record<string, unknown>>)[name], bytesOf, log);

@@ -9,6 +9,7 @@ import type { LogEntry, LogPosition, ServerEvent, ServerState } from '../../../g
 import { InvalidOptionsError } from '../errors.ts';
 import { atLeast, refuseOptions, type TypesOf } from '../option-checks.ts';
 import { generatedCore, type ServerCore } from '../server-core.ts';
+import { messageOf } from '../value-kinds.ts';
 import { EffectRecorder } from './effect-recorder.ts';
 import * as lines from './trace-lines.ts';
 import { changesBetween, type TraceView, viewOf } from './trace-view.ts';
@@ -122,7 +123,7 @@ export class TracingCore implements ServerCore {
     try {
       this.core.step(server, event, this.recorder.effects);
     } catch (cause) {
-      this.note(server, event, cause instanceof Error ? cause.message : String(cause));
+      this.note(server, event, messageOf(cause));
       throw cause;
     }
     this.note(server, event);

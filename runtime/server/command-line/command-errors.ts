@@ -1,6 +1,7 @@
 /** Errors of the command line: a message for a person and an exit code for a script. */
 
 import { RaftError } from '../../raft/errors.ts';
+import { isError } from '../../raft/value-kinds.ts';
 
 /** EX_SOFTWARE of sysexits.h: a bug of this program, not a mistake of its user. */
 export const EXIT_BUG = 70;
@@ -36,7 +37,7 @@ export function reportFailure(thrown: unknown): number {
     say(thrown.message);
     return thrown instanceof ServerRemovedError ? EXIT_REMOVED : EXIT_REFUSED;
   }
-  const stack = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
+  const stack = isError(thrown) ? (thrown.stack ?? thrown.message) : String(thrown);
   say(`This is a bug in raftchart, please report it: ${stack}`);
   return EXIT_BUG;
 }

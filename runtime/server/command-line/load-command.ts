@@ -1,5 +1,6 @@
 /** Loads the code of a command when it is used, so that other commands start faster and open fewer files. */
 
+import { codeOf } from '../../raft/value-kinds.ts';
 import { CommandRefusedError } from './command-errors.ts';
 
 /**
@@ -10,7 +11,7 @@ export async function loadForCommand<Module>(load: () => Promise<Module>): Promi
   try {
     return await load();
   } catch (cause) {
-    const isLimit = cause instanceof Error && 'code' in cause && cause.code === 'EMFILE';
+    const isLimit = codeOf(cause) === 'EMFILE';
     if (!isLimit) throw cause;
     throw new CommandRefusedError(
       'Cannot start: this process may not open as many files as it needs. Start it with a higher limit, 1024 or ' +

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { hostAndPort, urlOf } from '../../node/endpoint.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
 import { dataDirRefusal } from '../command-line/serve/start-failure.ts';
 import { freePortRun } from '../command-line/start/cluster-ports.ts';
@@ -112,7 +113,7 @@ async function ask({ member, server }: StartedServer, path: string, body: object
       if (response.ok) return answer;
       reason = answer.message ?? `status ${response.status}`;
     } catch (thrown) {
-      reason = thrown instanceof Error ? thrown.message : String(thrown);
+      reason = messageOf(thrown);
     }
     if (!server.isRunning) reason = server.startupOutput;
     if (!server.isRunning) break;

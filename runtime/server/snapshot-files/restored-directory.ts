@@ -12,12 +12,13 @@ import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
 import type { SnapshotSource } from '../../raft/state-machine.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { StorageFailedError } from '../../raft/storage/storage-errors.ts';
+import { codeOf } from '../../raft/value-kinds.ts';
 import { NodeSnapshotSource } from '../../shared/node-snapshot.ts';
 import { WITH_USERS } from '../../store/key-value-machine.ts';
 import { KeyValueRestoration } from '../../store/snapshot-sink.ts';
 import { KeyValueSnapshot } from '../../store/snapshot-source.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
-import { codeOf, dataDirRefusal } from '../command-line/serve/start-failure.ts';
+import { dataDirRefusal } from '../command-line/serve/start-failure.ts';
 import { shellWord } from '../command-line/shell-word.ts';
 import { readSnapshotFile, type SnapshotFile } from './snapshot-file.ts';
 

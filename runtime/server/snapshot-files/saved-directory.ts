@@ -14,13 +14,14 @@ import { raisesVersion } from '../../raft/machine-version.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import type { DiskImage } from '../../raft/storage/storage.ts';
 import { StorageFailedError, StorageLockedError } from '../../raft/storage/storage-errors.ts';
+import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 import { NodeMachine } from '../../shared/node-machine.ts';
 import { encodeAnswer } from '../../store/answer-encoding.ts';
 import { STORE_VERSION } from '../../store/command-version.ts';
 import { KeyValueMachine } from '../../store/key-value-machine.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
-import { codeOf, dataDirRefusal } from '../command-line/serve/start-failure.ts';
+import { dataDirRefusal } from '../command-line/serve/start-failure.ts';
 
 const MALFORMED = Buffer.from(encodeAnswer({ kind: 'refused', refusal: 'malformed' }));
 
@@ -96,10 +97,12 @@ async function writeSnapshot(machine: KeyValueMachine, path: string): Promise<vo
     files.flushDirectorySync(dirname(resolve(path)));
   } catch (cause) {
     rmSync(part, { force: true });
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CommandRefusedError(`Cannot write ${path}: ${reason}. Correct that, or name another file.`, {
-      cause,
-    });
+    throw new CommandRefusedError(
+      `Cannot write ${path}: ${messageOf(cause)}. Correct that, or name another file.`,
+      {
+        cause,
+      },
+    );
   }
 }
 

@@ -6,6 +6,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { DamagedSnapshotError } from '../../raft/errors.ts';
 import type { SnapshotSink } from '../../raft/state-machine.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
 
 const SECTOR_BYTES = 512;
@@ -155,7 +156,7 @@ function findingOf({ message }: DamagedSnapshotError): string {
 }
 
 function unreadable(path: string, cause: unknown): CommandRefusedError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
+  const reason = messageOf(cause);
   return new CommandRefusedError(`Cannot read ${path}: ${reason}. Correct the path or its permissions.`, {
     cause,
   });

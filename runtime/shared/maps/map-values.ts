@@ -1,8 +1,9 @@
 /** The values of maps, as bytes of JSON. */
 
 import type { InvalidOptionsError } from '../../raft/errors.ts';
-import { formatThrown, kindOf } from '../../raft/format-value.ts';
+import { formatThrown } from '../../raft/format-value.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
+import { kindOf } from '../../raft/value-kinds.ts';
 import { bytesOfText, textOfBytes } from '../store-keys.ts';
 
 /** Undefined stands for a key that does not exist. */

@@ -1,8 +1,9 @@
 /** A map that the processes of a cluster share. Keys are texts, and values are what JSON can express. */
 
-import { formatValue, kindOf } from '../../raft/format-value.ts';
+import { formatValue } from '../../raft/format-value.ts';
 import { refuseSignal } from '../../raft/leadership/job-arguments.ts';
 import { invalidArgument, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { kindOf } from '../../raft/value-kinds.ts';
 import type { KvAnswer } from '../../store/answers.ts';
 import { deletion, ifAbsent, ifEqual, onlyKey, put, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';

@@ -7,6 +7,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { codeOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, isMissing, writeAllSync } from '../file-system.ts';
 import { VOTE_FILE } from '../vote-file.ts';
 import { KernelLock, kernelLockOf } from './kernel-lock.ts';
@@ -93,7 +94,7 @@ function tryAcquire(files: FileSystem, directory: string, claim: Claim): string 
   try {
     files.link(claim.path, path);
   } catch (cause) {
-    const isTaken = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST';
+    const isTaken = codeOf(cause) === 'EEXIST';
     if (isTaken || isMissing(cause)) return null;
     throw cause;
   }

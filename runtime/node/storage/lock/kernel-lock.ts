@@ -7,6 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import module from 'node:module';
+import { codeOf } from '../../../raft/value-kinds.ts';
 
 /** The timeout, because a network file system may wait for a server that is gone. */
 const MOST_MS = 10_000;
@@ -110,7 +111,7 @@ function openedOrNull(path: string): number | null {
     try {
       return openSync(path, flags);
     } catch (cause) {
-      if (!(cause instanceof Error && 'code' in cause && cause.code === 'EISDIR')) return null;
+      if (codeOf(cause) !== 'EISDIR') return null;
     }
   }
   return null;

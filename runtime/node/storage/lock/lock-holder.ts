@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { codeOf } from '../../../raft/value-kinds.ts';
 
 /** A pid can be reused, but not with the same start time in the same boot. */
 export interface LockHolder {
@@ -51,7 +52,7 @@ export function isRunning(holder: LockHolder): boolean {
   try {
     process.kill(holder.pid, 0);
   } catch (cause) {
-    if (!(cause instanceof Error && 'code' in cause && cause.code === 'EPERM')) return false;
+    if (codeOf(cause) !== 'EPERM') return false;
   }
   const now = marksOf(holder.pid);
   if (holder.boot !== null && now.boot !== null && holder.boot !== now.boot) return false;

@@ -2,6 +2,7 @@
 
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { bodyChecksum, readBatchHeader, withoutMarkers } from './batch-format.ts';
@@ -83,8 +84,7 @@ export class OpenedBatches {
         this.#files.close(file);
       }
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      const message = `Cannot read an entry from ${path}: ${reason}. Stop the server, look at its disk.`;
+      const message = `Cannot read an entry from ${path}: ${messageOf(cause)}. Stop the server, look at its disk.`;
       throw new StorageFailedError(message, { cause });
     }
   }

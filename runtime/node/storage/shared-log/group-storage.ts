@@ -13,6 +13,7 @@ import {
   DiskFullError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
 import type { FileSystem } from '../file-system.ts';
 import type { StorageIdentity } from '../log/segment-header.ts';
 import { SnapshotDirectory } from '../snapshots/snapshot-directory.ts';
@@ -161,7 +162,7 @@ export class GroupStorage implements Storage {
   #fail(cause: unknown): RaftError {
     if (cause instanceof DiskFullError || cause instanceof BrokenInvariantError) return cause;
     const { name } = this.#options;
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     const failure =
       cause instanceof RaftError
         ? cause

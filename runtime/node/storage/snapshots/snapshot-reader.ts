@@ -9,6 +9,7 @@ import {
   ForeignStorageError,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
 import { describeIdentity, type StorageIdentity } from '../log/segment-header.ts';
 import {
@@ -137,8 +138,7 @@ export class SnapshotReader {
     try {
       return readFullySync(this.#files, this.#file, bytes, offset);
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      const message = `Cannot read ${this.path}: ${reason}. Stop the server, look at its disk.`;
+      const message = `Cannot read ${this.path}: ${messageOf(cause)}. Stop the server, look at its disk.`;
       throw new StorageFailedError(message, { cause });
     }
   }

@@ -8,6 +8,7 @@ import {
   ScalarType,
 } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
+import { isBytes, messageOf } from '../../../raft/value-kinds.ts';
 import { BASE64, decodeBase64, isComplete, placeOf, takeLongStrings } from './long-strings.ts';
 
 /** Matches the errors of the protobuf library about base64. */
@@ -42,7 +43,7 @@ async function inTurns<Result>(steps: Generator<void, Result>): Promise<Result> 
 /** Replaces the placeholders in a message, and in nested messages, by their values. */
 function putBack(holder: object, typeName: string, values: readonly (Uint8Array | undefined)[]): void {
   for (const [name, field] of Object.entries(holder)) {
-    if (field instanceof Uint8Array) {
+    if (isBytes(field)) {
       const place = placeOf(field);
       if (place !== undefined)
         Object.assign(holder, { [name]: values[place] ?? fail(holder, name, typeName) });
@@ -89,7 +90,7 @@ function withExactIntegers(json: string): string {
 }
 
 function invalidArgument(cause: unknown): ConnectError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
+  const reason = messageOf(cause);
   const text = ABOUT_BYTES.test(reason) ? `${reason}. ${BASE64_HINT}` : reason;
   return new ConnectError(text, Code.InvalidArgument, undefined, undefined, cause);
 }

@@ -1,5 +1,6 @@
 /** `/livez` and `/readyz`, the probes for Kubernetes. Each check also has a page of its own below them. */
 
+import { messageOf } from '../../../raft/value-kinds.ts';
 import { isSuspect } from '../etcd/corruption/corrupt-members.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
 import { healthRead } from '../etcd/health-read.ts';
@@ -59,7 +60,7 @@ export async function answerProbe(
 ): Promise<void> {
   const query = new URLSearchParams(url.split('?')[1]);
   const asked = Object.entries(checks).filter(([name]) => !query.getAll('exclude').includes(name));
-  const reasons = await Promise.all(asked.map(([, check]) => check(node).then(() => null, reasonOf)));
+  const reasons = await Promise.all(asked.map(([, check]) => check(node).then(() => null, messageOf)));
   const lines = asked.map(([name], at) => {
     if (reasons[at] !== null) return `[-]${name} failed: ${reasons[at]}\n`;
     return name === DISK_SPACE && asked.length > 1 ? '' : `[+]${name} ok\n`;
@@ -68,8 +69,4 @@ export async function answerProbe(
   if (response.headersSent || response.destroyed) return;
   response.writeHead(isGood ? 200 : 503, { 'content-type': 'text/plain; charset=utf-8' });
   response.end((isGood && !query.has('verbose') ? '' : lines.join('')) + (isGood ? 'ok\n' : '\n'));
-}
-
-function reasonOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
 }

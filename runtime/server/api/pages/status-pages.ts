@@ -1,5 +1,6 @@
 /** `/health` and `/version`, for load balancers, probes and clients. */
 
+import { messageOf } from '../../../raft/value-kinds.ts';
 import { hasNoSpace } from '../etcd/background/space-alarm.ts';
 import { isSuspect } from '../etcd/corruption/corrupt-members.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
@@ -40,6 +41,6 @@ async function reasonOfIllness(node: EtcdBackend, query: URLSearchParams): Promi
     await healthRead(node);
     return '';
   } catch (thrown) {
-    return `RANGE ERROR:${thrown instanceof Error ? thrown.message : String(thrown)}`;
+    return `RANGE ERROR:${messageOf(thrown)}`;
   }
 }

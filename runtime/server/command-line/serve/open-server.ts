@@ -14,6 +14,7 @@ import { type NodeTrace, openTrace } from '../../../node/trace/open-trace.ts';
 import { zlibChecksum } from '../../../node/transport/zlib-checksum.ts';
 import { valueFilesIn } from '../../../node/value-files.ts';
 import type { ServerCore } from '../../../raft/server-core.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
 import type { RaftNode } from '../../../shared/raft-node.ts';
 import { STORE_VERSION } from '../../../store/command-version.ts';
 import { KeyValueMachine, type KeyValueMachineOptions } from '../../../store/key-value-machine.ts';
@@ -198,7 +199,7 @@ async function openServerTrace(path: string, log: Logger): Promise<NodeTrace> {
   try {
     return await openTrace(path, { onProblem });
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new CommandRefusedError(
       `Cannot write the trace ${path}: ${reason}. Let this user write there, or choose another with --trace.`,
       { cause },

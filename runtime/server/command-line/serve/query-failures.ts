@@ -4,13 +4,14 @@ import type { Logger } from 'pino';
 import { isTlsFailure } from '../../../node/tls/tls-failure.ts';
 import { LookupFailedError } from '../../../node/transport/host-lookup.ts';
 import { QueryRefusedError } from '../../../node/transport/peer-query.ts';
+import { isError } from '../../../raft/value-kinds.ts';
 
 /** Waiting does not help against these. */
 const mistakes: readonly unknown[] = ['wrongCluster', 'wrongVersion', 'tlsRequired', 'untrustedCertificate'];
 
 /** Returns how the other server has refused the query; undefined if it has not answered at all. */
 export function refusalIn(thrown: unknown): QueryRefusedError['refusal'] | undefined {
-  const cause = thrown instanceof Error ? thrown.cause : undefined;
+  const cause = isError(thrown) ? thrown.cause : undefined;
   return cause instanceof QueryRefusedError ? cause.refusal : undefined;
 }
 
@@ -32,7 +33,7 @@ export function logQueryFailures(log: Logger, levelOfOthers: 'debug' | 'info'): 
       return;
     }
     const refusal = refusalIn(thrown);
-    const isTls = cause instanceof Error && isTlsFailure(cause);
+    const isTls = isError(cause) && isTlsFailure(cause);
     const isMistake = isTls || mistakes.includes(refusal);
     log[isMistake ? 'warn' : levelOfOthers]({ event: 'queryFailed', reason: refusal }, message);
   };

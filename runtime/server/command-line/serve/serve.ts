@@ -7,6 +7,7 @@ import { addressIn } from '../../../node/endpoint.ts';
 import { addressOfPeer, tlsOfNode } from '../../../node/open-node.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import type { NodeStatus } from '../../../raft/node-status.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
 import type { RaftNode } from '../../../shared/raft-node.ts';
 import { ServerRemovedError } from '../command-errors.ts';
 import { onHangUp } from '../hang-up.ts';
@@ -96,7 +97,7 @@ async function close(server: OpenServer, settings: ServeSettings, log: Logger): 
 
 async function notifySystemd(state: string, log: Logger): Promise<void> {
   await notifyServiceManager(state).catch((thrown: unknown) => {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = messageOf(thrown);
     log.warn({ event: 'notifyFailed' }, `Cannot send ${state} to systemd: ${reason}. Check NOTIFY_SOCKET`);
   });
 }
@@ -111,7 +112,7 @@ async function transferLeadership(node: RaftNode, electionTimeoutMs: number, log
   try {
     await Promise.race([node.transferLeadership(null), delay(electionTimeoutMs, undefined, { ref: false })]);
   } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = messageOf(thrown);
     log.warn({ event: 'transferFailed' }, `Leadership was not transferred before the stop: ${reason}`);
   }
 }

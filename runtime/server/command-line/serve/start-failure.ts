@@ -8,6 +8,7 @@ import {
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../../raft/transport/transport.ts';
+import { codeOf, isError, messageOf } from '../../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 
@@ -46,12 +47,8 @@ const storageSteps: Readonly<Record<string, string>> = {
   ENFILE: 'This machine has too many open files: end what is not needed, then start again.',
 };
 
-export function codeOf(thrown: unknown): string {
-  return thrown instanceof Error && 'code' in thrown ? String(thrown.code) : '';
-}
-
 export function listenReason(cause: unknown): string {
-  return listenReasons[codeOf(cause)] ?? (cause instanceof Error ? cause.message : String(cause));
+  return listenReasons[codeOf(cause)] ?? messageOf(cause);
 }
 
 function listenStep(cause: unknown): string {
@@ -111,7 +108,7 @@ export function stopText({ message, cause }: NodeStoppedError): string {
 
 /** The system refused to read or write there: `thrown` is its error, or has it as its cause. */
 export function dataDirRefusal(thrown: Error, dataDir: string): RaftError {
-  const cause = thrown.cause instanceof Error ? thrown.cause : thrown;
+  const cause = isError(thrown.cause) ? thrown.cause : thrown;
   const step = storageSteps[codeOf(cause)] ?? 'Correct that, then start again.';
   return new CommandRefusedError(`Cannot use the data directory ${dataDir}: ${cause.message}. ${step}`, {
     cause: thrown,

@@ -2,6 +2,7 @@
 
 import { Document, isScalar, parseAllDocuments } from 'yaml';
 import { readTextFile } from '../../../node/read-text-file.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 
 /** Throws CommandRefusedError if the file is missing or not text. */
@@ -9,7 +10,7 @@ export function readConfiguration(path: string): string {
   try {
     return readTextFile(path);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new CommandRefusedError(
       `Cannot read the configuration file ${path}: ${reason}. Correct --config-file, or the file.`,
       { cause },

@@ -2,8 +2,9 @@
 
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
+import { codeOf, isError } from '../../../raft/value-kinds.ts';
 import { CommandRefusedError } from '../command-errors.ts';
-import { codeOf, listenReason } from '../serve/start-failure.ts';
+import { listenReason } from '../serve/start-failure.ts';
 import type { StartSettings } from './start-settings.ts';
 
 /**
@@ -53,7 +54,7 @@ async function firstTaken(first: number, count: number): Promise<TakenPort | nul
   try {
     for (let port = first; port < first + count; port += 1) {
       const server = await hold(port).catch((cause: Error) => cause);
-      if (server instanceof Error) return { port, cause: server };
+      if (isError(server)) return { port, cause: server };
       held.push(server);
     }
     return null;

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { type Identity, readIdentity } from '../../../node/identity-file.ts';
 import { makeDirectory } from '../../../node/storage/file-system.ts';
+import { messageOf } from '../../../raft/value-kinds.ts';
 import { CommandRefusedError, EXIT_REFUSED, say } from '../command-errors.ts';
 import { onHangUp } from '../hang-up.ts';
 import { notifyServiceManager } from '../notify-systemd.ts';
@@ -145,12 +146,12 @@ function checkServerSettings(settings: StartSettings, members: readonly Member[]
 }
 
 function reportNoInspector(cause: unknown): null {
-  say(`The inspector cannot be opened: ${cause instanceof Error ? cause.message : String(cause)}`);
+  say(`The inspector cannot be opened: ${messageOf(cause)}`);
   return null;
 }
 
 function reportNotNotified(cause: unknown): void {
-  say(`Cannot notify systemd that the cluster is ready: ${cause instanceof Error ? cause.message : cause}`);
+  say(`Cannot notify systemd that the cluster is ready: ${messageOf(cause)}`);
 }
 
 function serverFailedText(name: string, reason: string): string {
@@ -161,7 +162,7 @@ function prepareDirectory(path: string, flag: '--data-dir' | '--trace'): void {
   try {
     makeDirectory(path);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new CommandRefusedError(
       `Cannot use the directory ${path}: ${reason}. ` +
         `Let this user write there, or choose another with ${flag}.`,

@@ -57,8 +57,13 @@ export function refuseText(
   return isWellFormedText(value) ? null : refuse('invalidText', field, 'A surrogate stands alone.');
 }
 
+/** Unlike instanceof, it also accepts the arrays of another realm, such as a Buffer under Jest. */
+export function isBytes(value: unknown): value is Uint8Array {
+  return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
+}
+
 export function refuseBytes(value: unknown, field: string, maxBytes: number): MessageRefusal | null {
-  if (!(value instanceof Uint8Array)) return wrongType(value, field, 'a Uint8Array');
+  if (!isBytes(value)) return wrongType(value, field, 'a Uint8Array');
   return value.length <= maxBytes ? null : refuse('tooLong', field, `More than ${maxBytes} bytes.`);
 }
 

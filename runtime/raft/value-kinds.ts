@@ -1,0 +1,33 @@
+/**
+ * Tells the type of a value from any realm. Jest runs code in a context of node:vm, where the errors and
+ * buffers of Node's own modules are not instances of the global `Error` and `Uint8Array`.
+ */
+
+export { isBytes } from '../../generated/messages/field-checks.ts';
+
+/** The type of a value in one word: 'String', 'Null', 'Uint16Array'. */
+export function kindOf(value: unknown): string {
+  try {
+    return Object.prototype.toString.call(value).slice('[object '.length, -1);
+  } catch {
+    return 'Object';
+  }
+}
+
+export function isError(value: unknown): value is Error {
+  // Only instanceof finds errors that have their own Symbol.toStringTag, or were made with Object.create.
+  return value instanceof Error || ['Error', 'DOMException'].includes(kindOf(value));
+}
+
+export const isMap = (value: unknown): value is Map<unknown, unknown> => kindOf(value) === 'Map';
+
+export const isSet = (value: unknown): value is Set<unknown> => kindOf(value) === 'Set';
+
+export function messageOf(thrown: unknown): string {
+  return isError(thrown) ? thrown.message : String(thrown);
+}
+
+/** The code of a system error, such as 'ENOENT'. Empty if there is none. */
+export function codeOf(thrown: unknown): string {
+  return isError(thrown) && 'code' in thrown ? String(thrown.code) : '';
+}

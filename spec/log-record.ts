@@ -53,7 +53,8 @@ export class LogRecord implements LogEntry {
     if (!ArrayBuffer.isView(source)) return source.commandAt(start);
     if (start === -1) return source;
     const low = (source[start] as number) | ((source[start + 1] as number) << 8);
-    const end = start + SEAL_BYTES + low + ((source[start + 2] as number) << 16);
+    const high = (source[start + 2] as number) | ((source[start + 3] as number) << 8);
+    const end = start + SEAL_BYTES + low + high * 0x1_0000;
     const byteLength = record.#commandBytes;
     return new Uint8Array(source.buffer, source.byteOffset + end - byteLength, byteLength);
   }

@@ -28,6 +28,9 @@ export class OpenedBatches {
   #openedBytes = 0;
   #openedBefore = this.#opened;
   #window: Window | null = null;
+  /** A command that holds the entries of a group is read for each of them, and must not be checked each time. */
+  #lastCommand: { readonly batch: Buffer; readonly start: number; readonly command: Uint8Array } | null =
+    null;
   /** For the next window. New memory would take longer than the reading. */
   #memory = Buffer.alloc(0);
 
@@ -54,8 +57,12 @@ export class OpenedBatches {
   /** Returns the command of the entry that begins at `start` in the batch. Throws as `read` does. */
   commandAt(place: BatchPlace, start: number): Uint8Array {
     const batch = this.read(place);
+    if (this.#lastCommand?.batch === batch && this.#lastCommand.start === start)
+      return this.#lastCommand.command;
     const opened = this.#codec.open(batch, start, batch.length);
-    return 'refusal' in opened ? changed(place, opened.refusal) : opened.entry.command;
+    const command = 'refusal' in opened ? changed(place, opened.refusal) : opened.entry.command;
+    this.#lastCommand = { batch, start, command };
+    return command;
   }
 
   #remember(sequence: number, batch: Buffer): void {

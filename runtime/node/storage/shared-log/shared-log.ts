@@ -27,18 +27,22 @@ import {
   type GroupRecord,
 } from './group-record.ts';
 import { ListedWrite } from './listed-write.ts';
+import { entriesPerRecord, withoutSizeLimit } from './record-size.ts';
 import { StoredPart } from './stored-part.ts';
 
 export interface SharedLogOptions extends FileStorageOptions {
   readonly clock: Pick<Clock, 'defer'>;
   /** The log is shortened when it has this many bytes that no group needs, and as many as they need. */
   readonly spareBytes?: number;
+  /** A larger write of a group is split into several records. Default: 1 MiB. */
+  readonly recordBytes?: number;
 }
 
 /** All records have this term, because the log of the host has no leaders. */
 const TERM = 1 as Term;
 /** One write has no more records after this many bytes. */
 const BYTES_PER_WRITE = 4 * 1024 * 1024;
+const DEFAULT_RECORD_BYTES = 1024 * 1024;
 const DEFAULT_SPARE_BYTES = 64 * 1024 * 1024;
 /** The entries of the last records stay in memory up to this size. */
 const RECENT_BYTES = 16 * 1024 * 1024;
@@ -52,6 +56,8 @@ interface Waiting {
   /** Called when the record is durable, with its entries. Null if it has none, or nothing was written. */
   readonly written: (part: StoredPart | null) => void;
   readonly failed: (cause: unknown) => void;
+  /** True if the next record belongs to the same write of the group. */
+  readonly continues: boolean;
 }
 
 /** A record with its bytes. */
@@ -104,10 +110,11 @@ export class SharedLog {
   #damage: DamagedStorageError | null = null;
 
   constructor(options: SharedLogOptions) {
-    const { clock: _, spareBytes: __, ...storage } = options;
+    const { clock: _, spareBytes: __, recordBytes: ___, ...storage } = options;
     this.#options = options;
     this.#disk = new FileStorage({
       ...storage,
+      codec: withoutSizeLimit(options.codec),
       onLostEntries: (damage) => {
         this.#damage ??= damage;
       },
@@ -203,8 +210,13 @@ export class SharedLog {
   save(log: GroupLog, batch: SaveBatch): Promise<unknown> {
     const entries = netEntries(batch.entries);
     log.refuse(batch, entries);
-    const encode = () => encodeSaved(this.#options.codec, log.group, { ...batch, entries });
-    return this.#append(encode, { entries });
+    const { codec, recordBytes = DEFAULT_RECORD_BYTES } = this.#options;
+    const runs = entriesPerRecord(entries, recordBytes);
+    const written = runs.map((run, at) => {
+      const encode = () => encodeSaved(codec, log.group, { ...(at === 0 ? batch : nothing), entries: run });
+      return this.#append(encode, { entries: run, continues: at < runs.length - 1 });
+    });
+    return Promise.all(written);
   }
 
   async close(): Promise<void> {
@@ -215,10 +227,10 @@ export class SharedLog {
 
   #append(
     encode: Waiting['encode'],
-    { entries = noEntries, queue = this.#waiting } = {},
+    { entries = noEntries, queue = this.#waiting, continues = false } = {},
   ): Promise<StoredPart | null> {
     return new Promise((written, failed) => {
-      queue.push({ encode, entries, written, failed });
+      queue.push({ encode, entries, written, failed, continues });
       this.#plan();
     });
   }
@@ -250,7 +262,8 @@ export class SharedLog {
     const taken: Taken[] = [];
     let bytes = 0;
     for (const queue of [this.#copies, this.#waiting]) {
-      while (queue.length > 0 && bytes < BYTES_PER_WRITE) {
+      // The records of one write of a group stay together, so a crash or a full disk takes all or none.
+      while (queue.length > 0 && (bytes < BYTES_PER_WRITE || taken.at(-1)?.waiting.continues === true)) {
         const next = queue.shift() as Waiting;
         const command = next.encode();
         bytes += command?.length ?? 0;

@@ -1,0 +1,96 @@
+/** Whatever the shared log writes, it can read: while it runs, and after a restart. */
+
+import { describe, expect, it } from 'vitest';
+import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
+import { type LogEntry, LogRecord } from '../../generated/vocabulary.ts';
+import { FileStorage } from '../../runtime/node/storage/file-storage.ts';
+import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';
+import { withoutSizeLimit } from '../../runtime/node/storage/shared-log/record-size.ts';
+import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
+import { systemClock } from '../../runtime/node/system-clock.ts';
+import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
+import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
+import { entry, saving, vote, voting } from './entries.ts';
+import { MemoryDisk } from './memory-disk.ts';
+
+const MEBIBYTE = 2 ** 20;
+const identity = { clusterId: 'orchard', nodeId: 'n1' };
+const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
+const place = { ...identity, directory: '/data', segmentBytes: 2 ** 16, codec };
+
+async function openGroup(files: MemoryDisk, limits: { readonly recordBytes?: number } = {}) {
+  const log = new SharedLog({ ...place, ...limits, files, clock: systemClock });
+  await log.open();
+  const group = new GroupStorage({ directory: '/data', files, identity, log, name: 'a', initialVoters: [] });
+  return { group, image: await group.open() };
+}
+
+const copyOf = (disk: MemoryDisk) => new MemoryDisk('/data', disk.files());
+const commandOf = (index: number, bytes: number) => Buffer.alloc(bytes, `command ${index} `);
+
+function entriesOf(first: number, count: number, bytes: number): LogEntry[] {
+  const indexes = Array.from({ length: count }, (_, at) => first + at);
+  return indexes.map((index) => new LogRecord(entry(index, 1), commandOf(index, bytes)));
+}
+
+function intactIndexes(entries: readonly LogEntry[], bytes: number): number[] {
+  return entries
+    .filter(({ index, command }) => commandOf(index, bytes).equals(command))
+    .map(({ index }) => index);
+}
+
+describe('a shared log', () => {
+  it.each([
+    ['many entries that are saved at once', 50, 100_000, {}],
+    ['entries of the maximum size', 2, 4 * MEBIBYTE, {}],
+    ['a record of 5 MB, as version 0.1.0 wrote it', 50, 100_000, { recordBytes: Number.POSITIVE_INFINITY }],
+    ['a record of more than 16 MiB', 2000, 10_000, { recordBytes: Number.POSITIVE_INFINITY }],
+  ])('opens again with %s', async (_, count, bytes, limits) => {
+    const disk = new MemoryDisk('/data');
+    const { group } = await openGroup(disk, limits);
+
+    await group.write(voting(vote(1, 'n1'), entriesOf(1, count, bytes)));
+
+    const { image } = await openGroup(copyOf(disk));
+    expect(image.votedFor).toBe('n1');
+    expect(intactIndexes(image.log, bytes)).toHaveLength(count);
+  });
+
+  it('reads the entries of a learner from the disk, which has caught up in large writes', async () => {
+    const { group } = await openGroup(new MemoryDisk('/data'));
+    await group.write(voting(vote(1, null)));
+    const writes = [1, 601, 1201, 1801].map((first) => entriesOf(first, 600, 10_000));
+
+    for (const entries of writes) await group.write(saving(entries));
+
+    const [oldest = []] = writes;
+    expect(oldest[0]).toHaveProperty('isOnDisk', true);
+    expect(intactIndexes(oldest, 10_000)).toHaveLength(600);
+  });
+
+  it('splits a large write into bounded records, and syncs them together', async () => {
+    const disk = new MemoryDisk('/data');
+    const { group } = await openGroup(disk);
+    let syncs = 0;
+    disk.beforeCall = (call, path) => {
+      if (call === 'flush' && path.endsWith('.segment')) syncs += 1;
+    };
+
+    await group.write(voting(vote(1, 'n1'), entriesOf(1, 100, 100_000)));
+
+    const { log } = await new FileStorage({ ...place, files: copyOf(disk) }).open();
+    expect(Math.max(...log.map(LogRecord.sizeOf))).toBeLessThanOrEqual(MEBIBYTE);
+    expect(syncs).toBe(1);
+  });
+
+  it('refuses a large record that is damaged', () => {
+    const [large] = entriesOf(1, 1, 5 * MEBIBYTE);
+    const bytes = codec.sealed(large as LogEntry).slice();
+    const open = () => withoutSizeLimit(codec).open(bytes, 0, bytes.length);
+    expect(open()).toHaveProperty('next', bytes.length);
+
+    bytes[MEBIBYTE] = 0;
+
+    expect(open()).toHaveProperty('refusal');
+  });
+});

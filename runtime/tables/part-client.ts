@@ -2,14 +2,25 @@
 
 import { revisionOf, type SharedStore } from '../shared/shared-store.ts';
 import type { KvAnswer, OperationAnswer } from '../store/answers.ts';
+import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
-import { isState, type KnownState, readState, stateIn } from './part-state.ts';
+import { isState, type KnownState, placeOfRow, readState, stateIn } from './part-state.ts';
 import { includes, type Places } from './table-record.ts';
 
 export interface PartAnswer {
   readonly answer: OperationAnswer;
   /** The places for which the part has answered. */
   readonly places: Places;
+}
+
+/** A shard owns the first key of a change, but not this one. */
+export class SeparatedKeys extends Error {
+  readonly place: ByteString;
+
+  constructor(place: ByteString) {
+    super('A shard boundary separates the keys of a change.');
+    this.place = place;
+  }
 }
 
 export class PartClient {
@@ -51,18 +62,22 @@ export class PartClient {
   }
 
   /**
-   * The operation takes effect once. Undefined if it has no effect, because the part does not have the
-   * place.
+   * Applies the operation exactly once, if this shard owns all its keys. Undefined if it does not own the
+   * shard key `place`. Rejects with SeparatedKeys if it owns that one, but not all others.
+   *
+   * The state machine compares the key range that was checked here with its current one, in the same
+   * transaction. So no row is written outside the range, even if the shard is split meanwhile.
    */
   change(place: string, operation: Operation): Promise<PartAnswer | undefined> {
-    return this.#ask(place, (isCurrent) =>
-      this.#store.change({
-        kind: 'txn',
-        comparisons: [isCurrent],
-        success: [operation],
-        failure: [readState],
-      }),
-    );
+    return this.#ask(place, async (isCurrent, owned) => {
+      const check = { kind: 'txn', comparisons: [isCurrent], success: [], failure: [readState] } as const;
+      const outside = placesIn(operation).find((each) => !includes(owned, each));
+      if (outside === undefined) return await this.#store.change({ ...check, success: [operation] });
+      // The shard may have grown since this host learned its range.
+      const answer = await this.#store.read(check);
+      if (answer.kind === 'txn' && answer.succeeded) throw new SeparatedKeys(outside);
+      return answer;
+    });
   }
 
   async #ask(
@@ -95,4 +110,11 @@ export class PartClient {
     });
     return this.#learning;
   }
+}
+
+/** The shard keys of all rows that the operation compares or changes. */
+function placesIn(operation: Operation): readonly ByteString[] {
+  if (operation.kind !== 'txn') return [placeOfRow(operation.key)];
+  const compared = operation.comparisons.map(({ key }) => placeOfRow(key));
+  return [...compared, ...[...operation.success, ...operation.failure].flatMap(placesIn)];
 }

@@ -12,7 +12,7 @@ const SLOTS = 2 ** 16;
 const SLOT_BYTES = 2;
 const PARTS_PER_HOST = 3;
 
-/** Keys with the same text are always in one part. */
+/** The prefix before the first delimiter. Keys with the same one may be changed together. */
 export function togetherWith({ keepTogether }: Arrangement, key: string): string {
   const end = keepTogether === null ? -1 : key.indexOf(keepTogether);
   return end === -1 ? key : key.slice(0, end);
@@ -30,8 +30,9 @@ export function keyAt({ splitBy }: Arrangement, place: ByteString): string {
 }
 
 /**
- * The nearest place, from this one backwards, at which the table may be split: never between keys that are
- * kept together.
+ * The nearest shard key, from this one backwards, at which the table may be split: never between keys with
+ * the same prefix and delimiter. In a table by range it may separate 'user1' from 'user1:cart': otherwise
+ * a table of numbered users could never be split.
  */
 export function splitPlace(table: Arrangement, place: ByteString): ByteString {
   if (table.splitBy === 'hash') return place.slice(0, SLOT_BYTES) as ByteString;

@@ -13,7 +13,7 @@ import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import { mergeOrder, moveOrder, type NewPart, splitOrder } from './handover-orders.ts';
 import { HostTables } from './host-tables.ts';
-import type { PartAnswer, PartClient } from './part-client.ts';
+import { type PartAnswer, type PartClient, SeparatedKeys } from './part-client.ts';
 import { placeOfRow, readState, rowKey, rowsOf } from './part-state.ts';
 import { equalParts, keyAt, leastParts, placeOf, splitPlace, togetherWith } from './places.ts';
 import {
@@ -32,8 +32,9 @@ export interface TableOptions {
    */
   readonly splitBy: 'range' | 'hash';
   /**
-   * A text, for example '/'. Keys that are the same before it are always in one part, so `changeAll` can
-   * change them together. Default: each key stands alone.
+   * A delimiter, such as '/'. Keys with the same prefix before the first delimiter stay in one shard, so
+   * `changeAll` can change them together. In a table by range, this holds only for keys that contain the
+   * delimiter: use 'ann/' instead of 'ann'. Default: each key stands alone.
    */
   readonly keepTogether?: string;
   /** The number of hosts with a copy of each part. Default: 3, or all hosts if there are fewer. */
@@ -172,21 +173,25 @@ export class Table<Value> {
   /**
    * Makes all changes together, or none. Resolves with true if all expected values were right. Rejects with
    * DifferentPartsError if the keys are not kept together, also while they share a part: a later split would
-   * separate them.
+   * separate them. In a table by range, it also does so if a split has separated a key without the delimiter
+   * from those with it.
    */
   async changeAll(changes: readonly TableChange<Value>[]): Promise<boolean> {
     for (const change of changes) refuseOptions('changeAll', change, changeOptions);
-    const [first] = changes;
-    if (first === undefined) return true;
+    const [place] = changes.map(({ key }) => this.#placeOf(key));
+    if (place === undefined) return true;
     this.#refuseSameKeys(changes);
     this.#refuseDifferentParts(changes);
-    const place = this.#placeOf(first.key);
     const success = changes.map(({ key, value }) => operationOn(rowKey(this.#placeOf(key)), value));
     const comparisons = changes.flatMap((change) =>
       'expected' in change ? [hasExpected(rowKey(this.#placeOf(change.key)), change.expected)] : [],
     );
-    const { answer } = await this.#change(place, { kind: 'txn', comparisons, success, failure: [] });
-    return (answer as TxnAnswer).succeeded;
+    try {
+      const { answer } = await this.#change(place, { kind: 'txn', comparisons, success, failure: [] });
+      return (answer as TxnAnswer).succeeded;
+    } catch (cause) {
+      throw cause instanceof SeparatedKeys ? this.#separated(place, cause.place) : cause;
+    }
   }
 
   /**
@@ -342,6 +347,17 @@ export class Table<Value> {
     if (same === undefined) return;
     throw invalidArgument(
       `Cannot change the key ${formatValue(same.key)} twice at the same time. Leave one change out.`,
+    );
+  }
+
+  /** Other keys, such as 'user10', sort between 'user1' and 'user1:cart', and a split may fall among them. */
+  #separated(...places: readonly ByteString[]): DifferentPartsError {
+    const record = this.#record;
+    const [bare = '', other] = places.toSorted().map((place) => keyAt(record, place));
+    return new DifferentPartsError(
+      `Cannot change ${formatValue(bare)} and ${formatValue(other)} of "${this.name}" together: other keys sort between ` +
+        `them, and the table was split there. Rename the first to ${formatValue(bare + record.keepTogether)}: keys that ` +
+        'contain the delimiter are never separated.',
     );
   }
 

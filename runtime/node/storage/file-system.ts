@@ -1,9 +1,12 @@
 /** The file operations of the storage. Tests replace them by failing ones. */
 
 import * as fs from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { codeOf } from '../../raft/value-kinds.ts';
+
+/** Every data directory has this file, from its first start on. */
+export const VOTE_FILE = 'term-and-vote';
 
 /**
  * All methods throw or reject with Node's errors. Files are descriptors that are open for reading and
@@ -38,6 +41,7 @@ export interface FileSystem {
   freeBytes?(directory: string): number;
 }
 
+const { O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDWR, O_TRUNC } = fs.constants;
 const write = promisify(fs.write);
 const fdatasync = promisify(fs.fdatasync);
 
@@ -47,7 +51,7 @@ export const nodeFileSystem: FileSystem = {
   readAll: (path) => fs.readFileSync(path),
   readSync: (file, bytes, position) => fs.readSync(file, bytes, 0, bytes.length, position),
   sizeOf: (file) => fs.fstatSync(file).size,
-  open: (path, mode) => fs.openSync(path, mode === 'create' ? 'w+' : 'r+', 0o600),
+  open: (path, mode) => (mode === 'create' ? openDataFile(path, O_RDWR | O_TRUNC) : fs.openSync(path, 'r+')),
   close: (file) => fs.closeSync(file),
   writeSync: (file, bytes, position) => fs.writeSync(file, bytes, 0, bytes.length, position),
   write: async (file, bytes, position) => (await write(file, bytes, 0, bytes.length, position)).bytesWritten,
@@ -79,6 +83,55 @@ export const nodeFileSystem: FileSystem = {
   },
 };
 
+/** For commands that only read. It needs no permission to write, and every write to an open file fails. */
+export const readingFileSystem: FileSystem = { ...nodeFileSystem, open: (path) => fs.openSync(path, 'r') };
+
+/** Creates a file with mode 600, whatever the umask. Fails with EEXIST if the name exists. */
+export function createPrivateFile(path: string, flags = O_RDWR): number {
+  const file = fs.openSync(path, flags | O_CREAT | O_EXCL, 0o600);
+  ifSupported(() => fs.fchmodSync(file, 0o600));
+  return file;
+}
+
+/** Opens a file in a data directory. A missing one is created, for the user of that directory alone. */
+export function openDataFile(path: string, flags: number): number {
+  try {
+    const file = createPrivateFile(path, flags);
+    ifSupported(() => inheritOwner(path, (uid, gid) => fs.fchownSync(file, uid, gid)));
+    return file;
+  } catch (cause) {
+    if (codeOf(cause) !== 'EEXIST') throw cause;
+    // Its owner stays: the name may be a link to a file that is not ours.
+    return fs.openSync(path, flags | O_CREAT, 0o600);
+  }
+}
+
+/**
+ * What root creates among the data of another user is given to that user. Otherwise one command with sudo
+ * would leave files that the service cannot open.
+ */
+function inheritOwner(path: string, setOwner: (uid: number, gid: number) => void): void {
+  if (process.geteuid?.() !== 0) return;
+  const directory = dirname(path);
+  const parent = fs.statSync(directory);
+  if ((parent.mode & STICKY) !== 0) return;
+  // The directory itself may be a volume of root on which the service may write.
+  const { uid, gid } = fs.lstatSync(join(directory, VOTE_FILE), { throwIfNoEntry: false }) ?? parent;
+  if (uid !== 0) setOwner(uid, gid);
+}
+
+/** The mode bit of directories such as /tmp, in which every user may create files. */
+const STICKY = 0o1000;
+
+/** Some file systems have no modes or owners, and root in a container may lack the capability. */
+function ifSupported(change: () => void): void {
+  try {
+    change();
+  } catch {
+    // The file is still usable, and has no more permissions than it was created with.
+  }
+}
+
 /**
  * Replaces Node's option `recursive`, which never returns for a directory such as /proc, where creating a
  * file fails with ENOENT.
@@ -97,9 +150,23 @@ export function makeDirectory(path: string): void {
 
 function makeUnlessPresent(path: string): void {
   try {
-    fs.mkdirSync(path);
+    fs.mkdirSync(path, 0o700);
   } catch (cause) {
-    if (!fs.statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw cause;
+    if (fs.statSync(path, { throwIfNoEntry: false })?.isDirectory()) return;
+    throw cause;
+  }
+  // The umask may have removed permissions of the owner.
+  if ((fs.lstatSync(path).mode & 0o700) !== 0o700) ifSupported(() => fs.chmodSync(path, 0o700));
+  ifSupported(() => inheritOwner(resolve(path), (uid, gid) => chownDirectory(path, uid, gid)));
+}
+
+/** Uses a descriptor, because the user of the parent may have replaced the directory by a link. */
+function chownDirectory(path: string, uid: number, gid: number): void {
+  const directory = fs.openSync(path, O_DIRECTORY | O_NOFOLLOW);
+  try {
+    fs.fchownSync(directory, uid, gid);
+  } finally {
+    fs.closeSync(directory);
   }
 }
 

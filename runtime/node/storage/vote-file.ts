@@ -8,11 +8,11 @@ import { crc32 } from 'node:zlib';
 import type { NodeId, Term } from '../../../generated/vocabulary.ts';
 import { DamagedStorageError, OutdatedStorageError } from '../../raft/storage/storage-errors.ts';
 import { readInteger, readText, writeInteger, writeText } from './binary-fields.ts';
-import { type FileSystem, readFullySync, writeAllSync } from './file-system.ts';
+import { type FileSystem, readFullySync, VOTE_FILE, writeAllSync } from './file-system.ts';
 import { LATEST_VOTE_VERSION, magicOf, OLDEST_VOTE_VERSION, VOTE_VERSION } from './format-version.ts';
 import type { StorageIdentity } from './log/segment-header.ts';
 
-export const VOTE_FILE = 'term-and-vote';
+export { VOTE_FILE };
 
 /** Each copy has a block of the disk, so writing one never touches the other. */
 const SLOT_BYTES = 4096;

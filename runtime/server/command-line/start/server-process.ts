@@ -1,7 +1,8 @@
 /** One process of `raftchart serve`, from its start to its end. It logs to a file. */
 
 import { type ChildProcess, fork } from 'node:child_process';
-import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, constants, fstatSync, readFileSync } from 'node:fs';
+import { openDataFile } from '../../../node/storage/file-system.ts';
 import type { ServerReport } from '../serve/parent-reports.ts';
 import type { Environment } from '../settings/environment-settings.ts';
 
@@ -39,7 +40,7 @@ export class ServerProcess {
   #leaderId: string | null = null;
 
   constructor({ entryPoint, flags, logPath, env, onReport, ...options }: ServerProcessOptions) {
-    const log = openSync(logPath, 'a');
+    const log = openDataFile(logPath, constants.O_WRONLY | constants.O_APPEND);
     this.#logPath = logPath;
     this.#logStart = fstatSync(log).size;
     const child = fork(entryPoint, ['serve', ...flags], {

@@ -1,0 +1,75 @@
+/** Fills a new data directory so that an interruption leaves nothing with which a server would start. */
+import { existsSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { nodeFileSystem as files, VOTE_FILE } from '../../node/storage/file-system.ts';
+import { snapshotPositionOf } from '../../node/storage/snapshots/snapshot-format.ts';
+import { CommandRefusedError } from '../command-line/command-errors.ts';
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+/** The staging directory inside an existing data directory. */
+const STAGING = 'restore.unfinished';
+/** What file systems, storage appliances and desktops put on an empty volume. A server ignores these, too. */
+const volumeEntry = /^(lost\+found|System Volume Information|[.@#$].*)$/;
+
+/**
+ * Lets `fill` write a staging directory, and moves its content to `path` when it is durable. Rejects with
+ * CommandRefusedError if `path` may hold data, with the errors of `fill`, and with those of the system.
+ *
+ * An existing directory is filled, not replaced: it may be a mount point, its parent may be read-only, and it
+ * has the owner that the service needs.
+ */
+export async function stageDirectory<Result>(
+  path: string,
+  fill: (staging: string) => Promise<Result>,
+): Promise<Result> {
+  const exists = existsSync(path);
+  const dataDir = exists ? realpathSync(path) : resolve(path);
+  refuseData(dataDir);
+  const staging = exists ? join(dataDir, STAGING) : `${dataDir}.unfinished`;
+  const removeStaging = () => {
+    // Without the question, newer versions of Node report a path that is too long as an unknown error.
+    if (existsSync(staging)) rmSync(staging, { recursive: true, force: true });
+  };
+  removeStaging();
+  const interrupt = (signal: NodeJS.Signals) => {
+    removeStaging();
+    process.off(signal, interrupt);
+    process.kill(process.pid, signal);
+  };
+  for (const signal of SIGNALS) process.on(signal, interrupt);
+  try {
+    const result = await fill(staging);
+    refuseData(dataDir);
+    if (exists) moveFiles(staging, dataDir);
+    else renameSync(staging, dataDir);
+    files.flushDirectorySync(exists ? dataDir : dirname(dataDir));
+    return result;
+  } finally {
+    for (const signal of SIGNALS) process.off(signal, interrupt);
+    removeStaging();
+  }
+}
+
+/**
+ * A server refuses a snapshot without a vote file. So the snapshot goes first and the vote last, and no
+ * server starts with what a crash leaves in between.
+ */
+function moveFiles(staging: string, dataDir: string): void {
+  const rank = (name: string) => (snapshotPositionOf(name) !== null ? 0 : name === VOTE_FILE ? 2 : 1);
+  for (const name of readdirSync(staging).sort((one, other) => rank(one) - rank(other))) {
+    renameSync(join(staging, name), join(dataDir, name));
+    files.flushDirectorySync(dataDir);
+  }
+}
+
+function refuseData(dataDir: string): void {
+  if (!existsSync(dataDir)) return;
+  const found = statSync(dataDir).isDirectory()
+    ? readdirSync(dataDir).find((name) => name !== STAGING && !volumeEntry.test(name))
+    : dataDir;
+  if (found === undefined) return;
+  throw new CommandRefusedError(
+    `Cannot restore into ${dataDir}: it exists and is not empty (${found}), and may hold the data of a server. Name a ` +
+      'new directory with --data-dir, or move this one away.',
+  );
+}

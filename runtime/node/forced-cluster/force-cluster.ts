@@ -18,6 +18,7 @@ import {
 } from '../../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
+import { isFullDisk } from '../../raft/storage/storage-errors.ts';
 import { isError } from '../../raft/value-kinds.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { addressIn } from '../endpoint.ts';
@@ -90,7 +91,12 @@ async function settle(
     await storage.write({ termAndVote, logStart: null, entries: [[entry]] });
   }
   const completed = { ...record, phase: phaseAfterStart(isRequested) } as const;
-  writeForcedCluster(dataDir, completed);
+  try {
+    writeForcedCluster(dataDir, completed);
+  } catch (thrown) {
+    // Only the note that the option was left out is lost. The next start writes it.
+    if (record.phase === 'begun' || !isFullDisk((thrown as Error).cause)) throw thrown;
+  }
   return completed;
 }
 

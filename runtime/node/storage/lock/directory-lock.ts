@@ -7,13 +7,14 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isFullDisk } from '../../../raft/storage/storage-errors.ts';
 import { codeOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, isMissing, writeAllSync } from '../file-system.ts';
 import { VOTE_FILE } from '../vote-file.ts';
 import { KernelLock, kernelLockOf } from './kernel-lock.ts';
 import { holderIn, type LockHolder, thisProcess } from './lock-holder.ts';
-import { answerLockProbes } from './lock-probe.ts';
-import { deletedLockError, isHeld, lockedError } from './lock-state.ts';
+import { keepLockRecord } from './lock-probe.ts';
+import { isHeld, isHeldWithoutProbe, lockedError, unknownHolderError } from './lock-state.ts';
 
 const fileName = /^lock-(\d+)$/;
 
@@ -30,7 +31,7 @@ export class DirectoryLock {
     this.#files = files;
     this.#path = path;
     this.#claim = claim;
-    this.#stopAnswering = claim.isReal ? answerLockProbes(path, claim.byteLength) : () => undefined;
+    this.#stopAnswering = claim.isReal ? keepLockRecord(path, claim.record) : () => undefined;
   }
 
   /** Throws StorageLockedError if a living process, this one included, holds the directory. */
@@ -53,42 +54,69 @@ export class DirectoryLock {
       claim = writeClaim(files, claimPath);
       path = tryAcquire(files, directory, claim);
       return path === null ? null : new DirectoryLock(files, path, claim);
+    } catch (cause) {
+      if (!isFullDisk(cause)) throw cause;
+      return DirectoryLock.#reuse(files, directory, cause);
     } finally {
       if (path === null) claim?.kernelLock?.release();
       removeIfPresent(files, claimPath);
     }
   }
 
-  /** An empty lock file is free. The claim was another name of the same file, and has been removed before. */
+  /**
+   * A full disk has no room for a claim. Then the kernel lock of the present lock file decides, which needs
+   * none. Returns null if another process was faster. Throws `diskError` if there is no kernel lock.
+   */
+  static #reuse(files: FileSystem, directory: string, diskError: unknown): DirectoryLock | null {
+    const highest = freeGeneration(files, directory, isHeld);
+    const guard = guardOf(directory, highest);
+    const kernelLock = guard === null ? null : KernelLock.take(guard);
+    if (highestGeneration(files, directory) !== highest) {
+      kernelLock?.release();
+      return null;
+    }
+    if (kernelLock === null) throw isGuarded(directory, highest) ? unknownHolderError(directory) : diskError;
+    const path = pathOf(directory, highest);
+    try {
+      emptyIfPresent(files, path);
+    } catch (cause) {
+      kernelLock.release();
+      throw cause;
+    }
+    return new DirectoryLock(files, path, { path, kernelLock, record: recordOf(true), isReal: true });
+  }
+
+  /** The claim was another name of the same file, and has been removed before. */
   release(): void {
     this.#stopAnswering();
-    // Released first, because a successor takes it as soon as the file is empty.
+    // Released first, because a successor takes them as soon as the file is empty.
     this.#second?.release();
-    try {
-      this.#files.truncate(this.#path, 0);
-    } catch (cause) {
-      if (!isMissing(cause)) throw cause;
-    } finally {
-      this.#claim.kernelLock?.release();
-    }
+    this.#claim.kernelLock?.release();
+    emptyIfPresent(this.#files, this.#path);
   }
+}
+
+/**
+ * For commands that only read. Throws StorageLockedError if a process is known to hold the directory. Writes
+ * nothing, so a holder that only a probe would find is missed.
+ */
+export function refuseIfInUse(files: FileSystem, directory: string): void {
+  freeGeneration(files, directory, isHeldWithoutProbe);
 }
 
 interface Claim {
   readonly path: string;
   /** Null if the system provides none. */
   readonly kernelLock: KernelLock | null;
-  readonly byteLength: number;
+  /** The content of the lock file. */
+  readonly record: Buffer;
   /** False for files that a test keeps in memory. */
   readonly isReal: boolean;
 }
 
 /** Returns the path of the lock, or null if another process was faster and a new attempt is needed. */
 function tryAcquire(files: FileSystem, directory: string, claim: Claim): string | null {
-  const highest = generations(files, directory).at(-1) ?? 0;
-  if (highest === 0 && claim.isReal) refuseIfLockWasDeleted(files, directory);
-  const holder = highest === 0 ? null : readHolder(files, pathOf(directory, highest));
-  if (holder !== null && isHeld(holder, pathOf(directory, highest))) throw lockedError(directory, holder);
+  const highest = freeGeneration(files, directory, isHeld);
   const own = highest + 1;
   const path = pathOf(directory, own);
   try {
@@ -98,35 +126,57 @@ function tryAcquire(files: FileSystem, directory: string, claim: Claim): string 
     if (isTaken || isMissing(cause)) return null;
     throw cause;
   }
+  // A process that reuses the old file locks it, and then looks for a higher one. Here the order is the
+  // reverse, so at least one of the two sees the other.
+  const isReused = claim.isReal && isGuarded(directory, highest);
   const present = generations(files, directory);
-  const isHighest = present.at(-1) === own;
+  const isHighest = present.at(-1) === own && !isReused;
   for (const each of isHighest ? present.slice(0, -1) : [own])
     removeIfPresent(files, pathOf(directory, each));
   return isHighest ? path : null;
 }
 
+/** Returns the number of the present lock file; 0 if there is none. Throws StorageLockedError if it is held. */
+function freeGeneration(files: FileSystem, directory: string, isAlive: typeof isHeldWithoutProbe): number {
+  const highest = highestGeneration(files, directory);
+  const holder = highest === 0 ? null : readHolder(files, pathOf(directory, highest));
+  if (holder !== null && isAlive(holder, pathOf(directory, highest))) throw lockedError(directory, holder);
+  if (holder === null && isGuarded(directory, highest)) throw unknownHolderError(directory);
+  return highest;
+}
+
 /**
- * A used directory has a lock file, unless the file was deleted or not copied. In an empty directory the lock
- * may belong to the command that started this server.
+ * The path whose kernel lock shows a holder. A used directory has a lock file, unless the file was deleted or
+ * not copied. In an empty directory the lock may belong to the command that started this server.
  */
-function refuseIfLockWasDeleted(files: FileSystem, directory: string): void {
-  if (!files.list(directory).includes(VOTE_FILE) || kernelLockOf(directory) !== 'held') return;
-  throw deletedLockError(directory);
+function guardOf(directory: string, generation: number): string | null {
+  if (generation > 0) return pathOf(directory, generation);
+  return existsSync(join(directory, VOTE_FILE)) ? directory : null;
+}
+
+function isGuarded(directory: string, generation: number): boolean {
+  const guard = guardOf(directory, generation);
+  return guard !== null && kernelLockOf(guard) === 'held';
 }
 
 /** Takes the kernel lock first, so that no process ever sees the file without it. */
 function writeClaim(files: FileSystem, path: string): Claim {
   const file = files.open(path, 'create');
+  const isReal = existsSync(path);
+  const kernelLock = isReal ? KernelLock.take(path) : null;
   try {
-    const isReal = existsSync(path);
-    const kernelLock = isReal ? KernelLock.take(path) : null;
-    const bytes = Buffer.from(JSON.stringify(thisProcess(kernelLock !== null)));
-    writeAllSync(files, { file, bytes, from: 0, to: bytes.length, position: 0 });
-    return { path, kernelLock, byteLength: bytes.length, isReal };
+    const record = recordOf(kernelLock !== null);
+    writeAllSync(files, { file, bytes: record, from: 0, to: record.length, position: 0 });
+    return { path, kernelLock, record, isReal };
+  } catch (cause) {
+    kernelLock?.release();
+    throw cause;
   } finally {
     files.close(file);
   }
 }
+
+const recordOf = (hasKernelLock: boolean) => Buffer.from(JSON.stringify(thisProcess(hasKernelLock)));
 
 function pathOf(directory: string, generation: number): string {
   return join(directory, `lock-${generation}`);
@@ -135,6 +185,18 @@ function pathOf(directory: string, generation: number): string {
 function generations(files: FileSystem, directory: string): number[] {
   const found = files.list(directory).flatMap((name) => fileName.exec(name)?.[1] ?? []);
   return found.map(Number).sort((one, other) => one - other);
+}
+
+function highestGeneration(files: FileSystem, directory: string): number {
+  return generations(files, directory).at(-1) ?? 0;
+}
+
+function emptyIfPresent(files: FileSystem, path: string): void {
+  try {
+    files.truncate(path, 0);
+  } catch (cause) {
+    if (!isMissing(cause)) throw cause;
+  }
 }
 
 function removeIfPresent(files: FileSystem, path: string): void {

@@ -7,7 +7,6 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import module from 'node:module';
-import { codeOf } from '../../../raft/value-kinds.ts';
 
 /** The timeout, because a network file system may wait for a server that is gone. */
 const MOST_MS = 10_000;
@@ -105,13 +104,13 @@ function askByProgram(file: number, kind: LockKind): KernelLockState {
   return status === 1 && stderr.length === 0 ? 'held' : 'unknown';
 }
 
-/** Opens a file for writing if it is not a directory, because NFS grants exclusive locks only then. */
+/** Opens a file for writing if possible, because NFS grants exclusive locks only then. */
 function openedOrNull(path: string): number | null {
   for (const flags of ['r+', 'r']) {
     try {
       return openSync(path, flags);
-    } catch (cause) {
-      if (codeOf(cause) !== 'EISDIR') return null;
+    } catch {
+      // A directory or a read-only file can still be locked.
     }
   }
   return null;

@@ -15,13 +15,19 @@ const LOOK_MS = 500;
 const ANSWER_TIMEOUT_MS = 5000;
 const LOOK_FOR_ANSWER_MS = 50;
 
-/** Answers probes until the returned function is called. Does not keep the process alive. */
-export function answerLockProbes(path: string, byteLength: number): () => void {
-  const timer = setInterval(() => {
+/**
+ * Keeps `record` in the lock file until the returned function is called: answers probes, and writes the record
+ * as soon as a full disk has room for it. Does not keep the process alive.
+ */
+export function keepLockRecord(path: string, record: Buffer): () => void {
+  const restore = () =>
     withFile(path, (file) => {
-      if (fstatSync(file).size > byteLength) ftruncateSync(file, byteLength);
+      const { size } = fstatSync(file);
+      if (size > record.length) ftruncateSync(file, record.length);
+      if (size < record.length) writeSync(file, record, 0, record.length, 0);
     });
-  }, LOOK_MS);
+  restore();
+  const timer = setInterval(restore, LOOK_MS);
   timer.unref();
   return () => clearInterval(timer);
 }

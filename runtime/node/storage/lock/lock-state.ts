@@ -21,6 +21,15 @@ const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
  * means that no other machine can use the volume, and no second mount hides the kernel lock.
  */
 export function isHeld(holder: LockHolder, path: string, isLocalDisk = isLocal(dirname(path))): boolean {
+  return isHeldWithoutProbe(holder, path, isLocalDisk) ?? holderAnswers(path);
+}
+
+/** Writes nothing. Returns null if only a probe could tell. */
+export function isHeldWithoutProbe(
+  holder: LockHolder,
+  path: string,
+  isLocalDisk = isLocal(dirname(path)),
+): boolean | null {
   const kernelLock = kernelLockOf(path);
   if (kernelLock === 'held') return true;
   // Released builds write no host, take no kernel lock, and answer no probes.
@@ -28,7 +37,7 @@ export function isHeld(holder: LockHolder, path: string, isLocalDisk = isLocal(d
   // A free kernel lock proves that the holder has ended, and so does a reboot.
   const isOver = !isOfThisBoot(holder) || (holder.hasKernelLock && kernelLock === 'free');
   if (isLocalDisk && isOver) return false;
-  return hasPidOfHere(holder) ? isRunning(holder) : holderAnswers(path);
+  return hasPidOfHere(holder) ? isRunning(holder) : null;
 }
 
 export function lockedError(directory: string, holder: LockHolder): StorageLockedError {
@@ -43,10 +52,10 @@ export function lockedError(directory: string, holder: LockHolder): StorageLocke
 }
 
 /** The kernel reports that a holder exists, but not which process it is. */
-export function deletedLockError(directory: string): StorageLockedError {
+export function unknownHolderError(directory: string): StorageLockedError {
   const error = new StorageLockedError(directory, 0);
   error.message =
-    `Cannot open ${directory}: a process that is alive has locked it, although its lock file was deleted. Find the ` +
+    `Cannot open ${directory}: a process that is alive has locked it, although its lock file was deleted or is empty. Find the ` +
     'process (lsof, or the other containers that mount this volume) and stop it, or give this server its own directory.';
   return error;
 }

@@ -1,0 +1,97 @@
+/** A full disk has no room for a new lock file. The directory still opens, and still only once. */
+
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type FileSystem, nodeFileSystem } from '../../runtime/node/storage/file-system.ts';
+import { thisProcess } from '../../runtime/node/storage/lock/lock-holder.ts';
+import { StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
+import { failure } from '../../tools/cluster/fuzz/memory-file-system.ts';
+import { entries, legible, vote, voting } from './entries.ts';
+import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
+
+function noRoom(): never {
+  throw failure('ENOSPC', 'disk');
+}
+
+const withoutBlocks: FileSystem = {
+  ...nodeFileSystem,
+  writeSync: (file, bytes, position) =>
+    position < nodeFileSystem.sizeOf(file) ? nodeFileSystem.writeSync(file, bytes, position) : noRoom(),
+};
+const withoutInodes: FileSystem = {
+  ...nodeFileSystem,
+  open: (path, mode) => (mode === 'create' ? noRoom() : nodeFileSystem.open(path, mode)),
+};
+
+async function usedDirectory(): Promise<string> {
+  const directory = newDirectory();
+  const storage = storageIn(directory, { segmentBytes: 65_536 });
+  await storage.open();
+  await storage.write(voting(vote(1, 'n1'), entries(1, 2)));
+  await storage.close();
+  return directory;
+}
+
+describe.each([
+  { lacks: 'blocks', files: withoutBlocks },
+  { lacks: 'inodes', files: withoutInodes },
+  { lacks: 'room for a name', files: { ...nodeFileSystem, link: noRoom } },
+])('on a disk without $lacks', ({ files }) => {
+  it.each([
+    { before: 'stopped', prepare: () => undefined },
+    { before: 'was killed', prepare: (lock: string) => writeFileSync(lock, JSON.stringify(deadHolder)) },
+    { before: 'was copied without its lock', prepare: (lock: string) => rmSync(lock) },
+  ])('a server that $before starts, votes, and keeps others out', async ({ prepare }) => {
+    const directory = await usedDirectory();
+    prepare(join(directory, 'lock-1'));
+    const storage = storageIn(directory, { files, segmentBytes: 65_536 });
+
+    await storage.open();
+    await storage.write(voting(vote(2, 'n2')));
+
+    await expect(storageIn(directory, { files }).open()).rejects.toBeInstanceOf(StorageLockedError);
+    await expect(storageIn(directory).open()).rejects.toBeInstanceOf(StorageLockedError);
+    await storage.close();
+    expect(legible(await imageIn(directory))).toEqual(legible({ ...vote(2, 'n2'), log: entries(1, 2) }));
+  });
+});
+
+const deadHolder = { ...thisProcess(true), start: '1' };
+
+it('a holder without room for its record keeps others out, and writes the record later', async () => {
+  const directory = await usedDirectory();
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const storage = storageIn(directory, { files: withoutBlocks, segmentBytes: 65_536 });
+  await storage.open();
+  truncateSync(join(directory, 'lock-1'));
+
+  await expect(storageIn(directory).open()).rejects.toBeInstanceOf(StorageLockedError);
+  vi.runOnlyPendingTimers();
+
+  expect(JSON.parse(readFileSync(join(directory, 'lock-1'), 'utf8'))).toMatchObject({ pid: process.pid });
+  await storage.close();
+});
+
+it('a process with room withdraws if one without room takes the old lock file at the same moment', async () => {
+  const directory = await usedDirectory();
+  const quicker = storageIn(directory, { files: withoutInodes, segmentBytes: 65_536 });
+  let winner: Promise<unknown> | null = null;
+  let isFirst = true;
+  const link = (from: string, to: string) => {
+    // The winner removes the claim. A real one may not have come so far.
+    const claim = readFileSync(from);
+    if (isFirst) winner = quicker.open();
+    isFirst = false;
+    writeFileSync(from, claim);
+    nodeFileSystem.link(from, to);
+  };
+
+  const opening = storageIn(directory, { files: { ...nodeFileSystem, link } }).open();
+
+  await expect(opening).rejects.toBeInstanceOf(StorageLockedError);
+  await winner;
+  expect(readdirSync(directory).filter((name) => name.startsWith('lock-'))).toEqual(['lock-1']);
+  await quicker.close();
+});

@@ -107,7 +107,7 @@ const PIECE_BYTES = 256 * 1024;
 
 export interface RestoreDependencies {
   readonly id: NodeId;
-  readonly storage: Storage;
+  readonly storage: Pick<Storage, 'readSnapshot'>;
   readonly clock: Clock;
   readonly stateMachine: StateMachine;
 }

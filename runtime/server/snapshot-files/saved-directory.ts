@@ -1,11 +1,15 @@
 /** Saves a snapshot from the data directory of a stopped server. */
-import { existsSync, rmSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import type { LogEntry, LogIndex, LogPosition, NodeId, Term } from '../../../generated/vocabulary.ts';
-import { FileStorage } from '../../node/storage/file-storage.ts';
-import { nodeFileSystem as files, writeAllSync } from '../../node/storage/file-system.ts';
-import { VOTE_FILE, VoteFile } from '../../node/storage/vote-file.ts';
+import {
+  createPrivateFile,
+  nodeFileSystem as files,
+  VOTE_FILE,
+  writeAllSync,
+} from '../../node/storage/file-system.ts';
+import { readDirectory, type StoredData } from '../../node/storage/read-directory.ts';
 import { systemClock } from '../../node/system-clock.ts';
 import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
 import { restoreStateMachine } from '../../raft/effects/guarded-snapshots.ts';
@@ -28,37 +32,34 @@ const MALFORMED = Buffer.from(encodeAnswer({ kind: 'refused', refusal: 'malforme
 /**
  * Applies the snapshot and the whole log in the directory, and writes the result to the file, which is
  * replaced as a whole. The directory does not say which of the last entries are committed, so all of them are
- * included. Rejects with a RaftError.
+ * included. Writes nothing to the directory. Rejects with a RaftError.
  */
 export async function saveDirectory(dataDir: string, path: string) {
-  if (!existsSync(join(dataDir, VOTE_FILE))) {
-    throw new CommandRefusedError(
-      `Cannot save the data in ${dataDir}: no server of raftchart was started there. Correct --data-dir.`,
-    );
-  }
   try {
-    const { clusterId, nodeId } = VoteFile.read(files, dataDir);
-    const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
-    const storage = new FileStorage({ directory: dataDir, clusterId, nodeId, codec });
-    const image = await storage.open();
-    try {
-      if (endOf(image).index === 0) throw noData(dataDir, nodeId);
-      const machine = await machineFrom(storage, image, nodeId as NodeId);
-      await writeSnapshot(machine, path);
-      // The last entry was applied, committed or not.
-      return { server: nodeId, revision: machine.readable?.revision ?? 0, last: endOf(image) };
-    } finally {
-      await storage.close();
+    if (statSync(join(dataDir, VOTE_FILE), { throwIfNoEntry: false }) === undefined) {
+      throw new CommandRefusedError(
+        `Cannot save the data in ${dataDir}: no server of raftchart was started there. Correct --data-dir.`,
+      );
     }
+    const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
+    const { machine, server, last } = await readDirectory(dataDir, codec, async (data) => {
+      // The last entry is applied, committed or not.
+      const last = endOf(data.image);
+      if (last.index === 0) throw noData(dataDir, data.nodeId);
+      return { machine: await machineFrom(data), server: data.nodeId, last };
+    });
+    await writeSnapshot(machine, path);
+    return { server, revision: machine.readable?.revision ?? 0, last };
   } catch (thrown) {
     throw refusalFor(thrown, dataDir);
   }
 }
 
-async function machineFrom(storage: FileStorage, image: DiskImage, id: NodeId): Promise<KeyValueMachine> {
+async function machineFrom(storage: StoredData): Promise<KeyValueMachine> {
   const machine = new KeyValueMachine({ checksum: zlibChecksum });
   const stateMachine = new NodeMachine(machine, systemClock, STORE_VERSION);
-  const { snapshot, log } = image;
+  const { snapshot, log } = storage.image;
+  const id = storage.nodeId as NodeId;
   if (snapshot !== null)
     await restoreStateMachine({ id, storage, clock: systemClock, stateMachine }, snapshot);
   for (const entry of log) {
@@ -81,7 +82,9 @@ function endOf({ snapshot, log }: DiskImage): LogPosition {
 async function writeSnapshot(machine: KeyValueMachine, path: string): Promise<void> {
   const part = `${path}.part`;
   try {
-    const file = files.open(part, 'create');
+    // A leftover may be readable for others.
+    rmSync(part, { force: true });
+    const file = createPrivateFile(part);
     try {
       let position = 0;
       for await (const { blob } of snapshotBlobs(machine.snapshot())) {
@@ -122,8 +125,9 @@ function foreignCommand({ index }: LogEntry): CommandRefusedError {
 
 function refusalFor(thrown: unknown, dataDir: string): unknown {
   if (thrown instanceof StorageLockedError) {
+    const holder = thrown.pid === 0 ? 'another process' : `process ${thrown.pid}`;
     return new CommandRefusedError(
-      `Cannot save the data in ${dataDir}: process ${thrown.pid} is using it. Save the snapshot of a running server with ` +
+      `Cannot save the data in ${dataDir}: ${holder} is using it. Save the snapshot of a running server with ` +
         'etcdctl snapshot save, or stop it first.',
       { cause: thrown },
     );
@@ -132,6 +136,12 @@ function refusalFor(thrown: unknown, dataDir: string): unknown {
     return new CommandRefusedError(
       `Cannot save the data in ${dataDir}: its snapshot is not one of the key-value store. The data of a program that uses ` +
         'the library can only be read by that program.',
+      { cause: thrown },
+    );
+  }
+  if (codeOf(thrown) === 'EACCES') {
+    return new CommandRefusedError(
+      `Cannot save the data in ${dataDir}: ${messageOf(thrown)}. Run this command as the user of the server, or as root.`,
       { cause: thrown },
     );
   }

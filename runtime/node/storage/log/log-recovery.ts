@@ -44,11 +44,11 @@ export interface RecoverySettings extends Omit<ReplaySettings, 'files' | 'identi
   readonly accept: (replay: LogReplay) => void;
 }
 
-/**
- * Throws DamagedStorageError before it changes anything, except for removing segments that are no longer
- * needed.
- */
-export function recoverLog(place: LogDirectory, settings: RecoverySettings): RecoveredLog {
+type LogLocation = Omit<LogDirectory, 'segmentBytes'>;
+type ReadSettings = Omit<RecoverySettings, 'syncs' | 'accept'>;
+
+/** Replays the log, and changes nothing. Throws DamagedStorageError. */
+export function readLog(place: LogLocation, settings: ReadSettings) {
   const ordinals = presentSegments(place, settings);
   const reading = new SegmentReading(place);
   const used = withoutUnusedTail(reading, ordinals);
@@ -60,6 +60,17 @@ export function recoverLog(place: LogDirectory, settings: RecoverySettings): Rec
   reading.withoutFailures(() => replay.refuseDamagedTail());
   reading.end();
   if (!replay.hasBegun) throw missingBeginning(place.directory, settings.firstSegment);
+  return { replay, replayed, ordinals, used };
+}
+
+/**
+ * Throws DamagedStorageError before it changes anything, except for removing segments that are no longer
+ * needed.
+ */
+export function recoverLog(place: LogDirectory, settings: RecoverySettings): RecoveredLog {
+  for (const ordinal of ordinalsIn(place))
+    if (ordinal < settings.firstSegment) place.files.remove(join(place.directory, segmentName(ordinal)));
+  const { replay, replayed, ordinals, used } = readLog(place, settings);
   settings.accept(replay);
   const segments = replayed
     .slice(0, replayed.findLastIndex(({ hasBatches }) => hasBatches) + 1)
@@ -72,17 +83,15 @@ export function recoverLog(place: LogDirectory, settings: RecoverySettings): Rec
   return { replay, segments, prepared: preparedSegment(place, { ordinals, next, isPrepared, syncs }) };
 }
 
+function ordinalsIn({ files, directory }: LogLocation): number[] {
+  const ordinals = files.list(directory).flatMap((name) => ordinalOf(name) ?? []);
+  return ordinals.sort((one, other) => one - other);
+}
+
 /** Returns the ordinals of the needed segments. They have no gaps, and only a new server has none. */
-function presentSegments({ files, directory }: LogDirectory, settings: RecoverySettings): number[] {
-  const { firstSegment, isNew } = settings;
-  const ordinals: number[] = [];
-  for (const name of files.list(directory)) {
-    const ordinal = ordinalOf(name);
-    if (ordinal === null) continue;
-    if (ordinal < firstSegment) files.remove(join(directory, name));
-    else ordinals.push(ordinal);
-  }
-  ordinals.sort((one, other) => one - other);
+function presentSegments(place: LogLocation, { firstSegment, isNew }: ReadSettings): number[] {
+  const { directory } = place;
+  const ordinals = ordinalsIn(place).filter((ordinal) => ordinal >= firstSegment);
   ordinals.forEach((ordinal, position) => {
     const wanted = firstSegment + position;
     if (ordinal !== wanted) throw missingSegment(directory, wanted);
@@ -108,12 +117,12 @@ function missingBeginning(directory: string, ordinal: number): DamagedStorageErr
 
 /** Reads one segment after another into the same memory. */
 class SegmentReading {
-  readonly #place: LogDirectory;
+  readonly #place: LogLocation;
   #memory = Buffer.alloc(0);
   /** Read errors by path. */
   readonly #failures = new Map<string, unknown>();
 
-  constructor(place: LogDirectory) {
+  constructor(place: LogLocation) {
     this.#place = place;
   }
 

@@ -1,0 +1,78 @@
+/** Reads the directory of a stopped server without writing there, not even a lock. */
+
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { EntryCodec } from '../../raft/storage/entry-codec.ts';
+import { continuesSnapshot } from '../../raft/storage/snapshot-continuity.ts';
+import type { DiskImage, Storage } from '../../raft/storage/storage.ts';
+import { StorageFailedError, StorageLockedError } from '../../raft/storage/storage-errors.ts';
+import { readingFileSystem as files } from './file-system.ts';
+import { refuseIfInUse } from './lock/directory-lock.ts';
+import { readLog } from './log/log-recovery.ts';
+import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
+import { VoteFile } from './vote-file.ts';
+
+export interface StoredData extends Pick<Storage, 'readSnapshot'> {
+  readonly nodeId: string;
+  /** What `FileStorage.open` would return. */
+  readonly image: DiskImage;
+}
+
+/**
+ * Passes the data to `use`, which may read the snapshot and the commands until its promise settles. Rejects
+ * with StorageLockedError if a server uses the directory before or meanwhile, with DamagedStorageError, and
+ * with the errors of the system.
+ */
+export async function readDirectory<Result>(
+  directory: string,
+  codec: EntryCodec,
+  use: (data: StoredData) => Promise<Result>,
+): Promise<Result> {
+  refuseIfInUse(files, directory);
+  const before = fingerprintOf(directory);
+  // Without a lock, a server may have written meanwhile. Neither the result nor apparent damage counts then.
+  return await readUnlocked(directory, codec, use).finally(() => {
+    if (fingerprintOf(directory) === before) return;
+    refuseIfInUse(files, directory);
+    const error = new StorageLockedError(directory, 0);
+    error.message = `Cannot read ${directory}: it changed while it was read. Stop the server that uses it.`;
+    throw error;
+  });
+}
+
+async function readUnlocked<Result>(
+  directory: string,
+  codec: EntryCodec,
+  use: (data: StoredData) => Promise<Result>,
+): Promise<Result> {
+  const { clusterId, nodeId, currentTerm, votedFor, firstSegment, sequence } = VoteFile.read(
+    files,
+    directory,
+  );
+  const place = { files, directory, identity: { clusterId, nodeId } };
+  const snapshots = new SnapshotDirectory(place, {
+    refuseIfUnusable: () => undefined,
+    fail: (cause) => new StorageFailedError(`Cannot write to ${directory}: it is only read.`, { cause }),
+  });
+  try {
+    snapshots.open();
+    const settings = { codec, currentTerm, firstSegment, isNew: sequence === 1, onLostEntries: null };
+    const { before, log } = readLog(place, settings).replay;
+    snapshots.refuseHole(before);
+    const { metadata: snapshot } = snapshots;
+    const isContinued = snapshot === null || continuesSnapshot(snapshot, { before, entries: log });
+    const image = { currentTerm, votedFor, snapshot, log: isContinued ? log : [] };
+    return await use({ nodeId, image, readSnapshot: (offset, maxBytes) => snapshots.read(offset, maxBytes) });
+  } finally {
+    await snapshots.close();
+  }
+}
+
+/** Changes with every write to a file in the directory. */
+function fingerprintOf(directory: string): string {
+  const describe = (name: string) => {
+    const stats = statSync(join(directory, name), { throwIfNoEntry: false });
+    return stats?.isFile() === true ? [`${name} ${stats.size} ${stats.mtimeMs}`] : [];
+  };
+  return files.list(directory).toSorted().flatMap(describe).join('\n');
+}

@@ -30,6 +30,7 @@ import { type LeaseReads, leaseLimitsOf } from './requests/lease-reads.ts';
 import type { RequestLimits } from './requests/request-limits.ts';
 import { generatedCore, type ServerCore } from './server-core.ts';
 import type { StateMachine } from './state-machine.ts';
+import { configurationProblem } from './storage/snapshot-metadata-bytes.ts';
 import type { Storage } from './storage/storage.ts';
 import type { Transport } from './transport/transport.ts';
 import { kindOf } from './value-kinds.ts';
@@ -214,7 +215,13 @@ export function checkedOptions(options: RaftNodeOptions) {
 
 function configurationOf({ voters, addresses }: RaftNodeOptions): Configuration {
   const simple = simpleConfiguration([...voters] as NodeId[]);
-  return { ...simple, addresses: simple.addresses.map(({ id }) => ({ id, address: addresses?.[id] ?? '' })) };
+  const listed = simple.addresses.map(({ id }) => ({ id, address: addresses?.[id] ?? '' }));
+  const configuration = { ...simple, addresses: listed };
+  const problem = configurationProblem(configuration);
+  if (problem === null) return configuration;
+  throw new InvalidOptionsError(
+    `Cannot begin a cluster with these servers: ${problem} List fewer servers, or shorter addresses.`,
+  );
 }
 
 /** Throws InvalidOptionsError if the state machine has no snapshots. */

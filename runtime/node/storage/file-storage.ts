@@ -4,6 +4,7 @@
  */
 
 import { dirname, join, resolve } from 'node:path';
+import { isWellFormedText } from '../../../generated/messages/utf8.ts';
 import type { LogEntry, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError, InvalidOptionsError, RaftError } from '../../raft/errors.ts';
 import { atLeast, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
@@ -29,7 +30,7 @@ import { repeatLastBatch } from './log/repeat-last-batch.ts';
 import { describeIdentity, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
 import { removeLeftovers } from './log/segment-supply.ts';
 import { spaceNeedOf } from './missing-space.ts';
-import { roundUpToDiskBlock, SMALLEST_SEGMENT_BYTES } from './sectors.ts';
+import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, SMALLEST_SEGMENT_BYTES } from './sectors.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { snapshotPositionOf } from './snapshots/snapshot-format.ts';
 import { SyncRecord } from './sync-record.ts';
@@ -40,7 +41,8 @@ export interface FileStorageOptions extends StorageIdentity {
   readonly directory: string;
   readonly codec: EntryCodec;
   /**
-   * The size of a log segment. Default: 16 MiB; at least 8192 bytes. A larger batch gets a larger segment.
+   * The size of a log segment. Default: 16 MiB; from 8192 bytes to 2 GiB. A larger batch gets a larger
+   * segment.
    */
   readonly segmentBytes?: number;
   /**
@@ -62,7 +64,7 @@ const fileStorageOptions: TypesOf<FileStorageOptions> = {
   nodeId: 'text',
   directory: 'text',
   codec: 'object',
-  segmentBytes: atLeast(0),
+  segmentBytes: { ...atLeast(0), most: LARGEST_SEGMENT_BYTES },
   synchronousBytes: atLeast(0),
   files: 'object',
   onLostEntries: 'unlisted',
@@ -91,12 +93,7 @@ export class FileStorage implements Storage {
   constructor(options: FileStorageOptions) {
     refuseOptions('FileStorage', options, fileStorageOptions);
     const { clusterId, nodeId, files = nodeFileSystem, segmentBytes = DEFAULT_SEGMENT_BYTES } = options;
-    for (const id of [clusterId, nodeId]) {
-      if (id.length >= 1 && id.length <= 64) continue;
-      throw new InvalidOptionsError(
-        `Cannot write "${id}" into the header of a file: it has ${id.length} characters. Choose 1 to 64.`,
-      );
-    }
+    for (const id of [clusterId, nodeId]) refuseId(id);
     this.#options = options;
     this.#files = files;
     const bytes = Math.max(SMALLEST_SEGMENT_BYTES, roundUpToDiskBlock(segmentBytes));
@@ -135,8 +132,9 @@ export class FileStorage implements Storage {
     const opened = this.#usable();
     try {
       refuseUncovered(batch.logStart, this.#snapshots.metadata);
-      if (batch.termAndVote !== null) opened.votes.save(batch.termAndVote);
-      const { logStart } = batch;
+      const { termAndVote, logStart } = batch;
+      if (typeof termAndVote?.votedFor === 'string') refuseId(termAndVote.votedFor);
+      if (termAndVote !== null) opened.votes.save(termAndVote);
       if (logStart?.keepsRest === true) this.#forgetUpTo(opened, logStart.index);
       const written = this.#writeLog(opened, logStart, netEntries(batch.entries));
       if (written === undefined) return;
@@ -340,4 +338,13 @@ export class FileStorage implements Storage {
       : 'Stop the server, look at its disk.';
     return new StorageFailedError(`Cannot ${action} ${directory}: ${reason}. ${next}`, { cause });
   }
+}
+
+/** Other ids would be cut off or changed in a header, and the next start would refuse the file. */
+function refuseId(id: string): void {
+  if (id.length >= 1 && id.length <= 64 && isWellFormedText(id)) return;
+  const reason = isWellFormedText(id)
+    ? `it has ${id.length} characters. Choose 1 to 64`
+    : 'it has half of a surrogate pair, which UTF-8 cannot encode. Choose another id';
+  throw new InvalidOptionsError(`Cannot write "${id}" into the header of a file: ${reason}.`);
 }

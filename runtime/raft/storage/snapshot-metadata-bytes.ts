@@ -4,7 +4,7 @@ import { ByteReader } from '../../../generated/messages/byte-reader.ts';
 import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { readConfiguration } from '../../../generated/messages/read-records.ts';
 import { writeConfiguration } from '../../../generated/messages/write-records.ts';
-import type { LogIndex, SnapshotMetadata, Term } from '../../../generated/vocabulary.ts';
+import type { Configuration, LogIndex, SnapshotMetadata, Term } from '../../../generated/vocabulary.ts';
 
 export function encodeSnapshotMetadata(metadata: SnapshotMetadata): Uint8Array {
   const writer = new ByteWriter();
@@ -33,4 +33,14 @@ export function decodeSnapshotMetadata(bytes: Uint8Array): SnapshotMetadata | { 
   if (lastIncludedIndex === 0 || lastIncludedTerm === 0)
     return { refusal: `a snapshot up to entry ${lastIncludedIndex} of term ${lastIncludedTerm}` };
   return { lastIncludedIndex, lastIncludedTerm, configuration, bytes: byteLength };
+}
+
+/** Returns the limit that the configuration exceeds; null if a log and a snapshot with it can be read again. */
+export function configurationProblem(configuration: Configuration): string | null {
+  const writer = new ByteWriter();
+  writeConfiguration(configuration, writer);
+  const reader = new ByteReader();
+  reader.open(writer.bytes(), 0, writer.length);
+  readConfiguration(reader);
+  return reader.refusal === null ? null : `${reader.refusal.field}: ${reader.refusal.detail}`;
 }

@@ -4,12 +4,18 @@
  */
 
 import { crc32 } from 'node:zlib';
-import type { LogEntry, LogIndex, LogPosition, Term } from '../../../../generated/vocabulary.ts';
+import {
+  type LogEntry,
+  type LogIndex,
+  type LogPosition,
+  LogRecord,
+  type Term,
+} from '../../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { readInteger, writeInteger } from '../binary-fields.ts';
 import { LOG_VERSION, magicOf, SHARED_BLOCKS_VERSION } from '../format-version.ts';
-import { roundUpToDiskBlock, roundUpToSector, SECTOR_BYTES } from '../sectors.ts';
+import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, roundUpToSector, SECTOR_BYTES } from '../sectors.ts';
 
 /** No other sector begins with 'R'. */
 const BATCH_MAGIC = magicOf('RCB', LOG_VERSION);
@@ -38,6 +44,11 @@ const REPEATS = 2;
 /** The buffer is reused. It is released if it is larger than this, and the last batch was not. */
 const RETAINED_BYTES = 4 * 1024 * 1024;
 const SMALLEST_BYTES = 64 * 1024;
+
+/** A batch must fit into a segment, with its displaced bytes and the header of the segment. */
+const LARGEST_PAYLOAD_BYTES = LARGEST_SEGMENT_BYTES - 8 * 1024 * 1024;
+/** Smaller commands are far below the limit of the codec, and too frequent to be decoded again. */
+const VERIFIED_COMMAND_BYTES = 1024 * 1024;
 
 /** The changes that a batch makes to the log. */
 export interface BatchContent {
@@ -139,9 +150,13 @@ export class BatchBuffer {
 
   #putEntries(entries: readonly LogEntry[]): number {
     refuseGaps(entries);
+    for (const entry of entries)
+      if (entry.configuration !== null || LogRecord.sizeOf(entry) > VERIFIED_COMMAND_BYTES)
+        this.#verify(entry);
     let at = HEADER_BYTES;
     const copy = (source: Uint8Array, start: number, end: number) => {
       const byteLength = end - start;
+      if (at + byteLength > LARGEST_PAYLOAD_BYTES) throw tooLargeBatch(entries);
       this.#reserve(at + byteLength);
       this.bytes.set(new Uint8Array(source.buffer, source.byteOffset + start, byteLength), at);
       at += byteLength;
@@ -157,12 +172,27 @@ export class BatchBuffer {
     return at;
   }
 
+  /** The codec encodes more than it decodes. One such entry would make every later start refuse the log. */
+  #verify(entry: LogEntry): void {
+    const sealed = this.#codec.sealed(entry);
+    const opened = this.#codec.open(sealed, 0, sealed.length);
+    if ('refusal' in opened)
+      throw new BrokenInvariantError(`Cannot save entry ${entry.index}: it would be ${opened.refusal}.`);
+  }
+
   #reserve(byteLength: number): void {
     if (byteLength <= this.bytes.length) return;
     const larger = Buffer.allocUnsafeSlow(Math.max(byteLength, SMALLEST_BYTES, 2 * this.bytes.length));
     this.bytes.copy(larger);
     this.bytes = larger;
   }
+}
+
+function tooLargeBatch({ length }: readonly LogEntry[]): BrokenInvariantError {
+  return new BrokenInvariantError(
+    `Cannot save ${length} entries at once: a batch has at most ${LARGEST_PAYLOAD_BYTES} bytes. Lower ` +
+      'flowLimits.maxUncommittedBytes.',
+  );
 }
 
 function refuseGaps(entries: readonly LogEntry[]): void {

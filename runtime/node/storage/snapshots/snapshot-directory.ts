@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { SnapshotMetadata } from '../../../../generated/vocabulary.ts';
 import { BrokenInvariantError, type RaftError } from '../../../raft/errors.ts';
+import { configurationProblem } from '../../../raft/storage/snapshot-metadata-bytes.ts';
 import type { SnapshotWriter } from '../../../raft/storage/storage.ts';
 import { DamagedStorageError, DiskFullError, isFullDisk } from '../../../raft/storage/storage-errors.ts';
 import { SnapshotFileWriter, type SnapshotLocation, type SnapshotOwner } from './snapshot-file-writer.ts';
@@ -74,6 +75,9 @@ export class SnapshotDirectory {
       throw new BrokenInvariantError(
         `Cannot begin a snapshot up to ${metadata.lastIncludedIndex}: another one is being written. Discard it first.`,
       );
+    const problem = configurationProblem(metadata.configuration);
+    if (problem !== null)
+      throw new BrokenInvariantError(`Cannot save a snapshot that could not be read again: ${problem}`);
     const writer = this.#makeWriter(metadata);
     this.#writer = writer;
     this.#unclosed.add(writer);

@@ -16,6 +16,7 @@ import { codeOf } from '../raft/value-kinds.ts';
 import { RaftNode } from '../shared/raft-node.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { withCallbackForm } from './api/etcd/callback-proposals.ts';
+import { corruptionCheck } from './api/etcd/corruption/corrupt-members.ts';
 import type {
   EtcdBackend,
   ServedMember,
@@ -54,9 +55,16 @@ export function raftBackend(
     return known?.id ?? memberId.toString(16).padStart(16, '0');
   };
   const memberId = memberIdOf(node.id);
+  let hasCaughtUp = false;
   const backend = {
     propose: proposeTo(node),
-    read: (query) => node.read(query),
+    read: async (query) => {
+      const answer = await node.read(query);
+      hasCaughtUp = true;
+      return answer;
+    },
+    hasCaughtUp: () => hasCaughtUp,
+    isCorrupt: corruptionCheck(machine, memberId),
     readLocal: (query) => node.readLocal(query),
     snapshot: () => machine.snapshot(),
     changeMembers: (change) => node.reconfigure([memberChange(change, nameOf(change.memberId))]),

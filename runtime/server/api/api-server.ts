@@ -7,7 +7,8 @@ import type { ServedFaults } from '../../node/faults.ts';
 import { TlsCredentials } from '../../node/tls/credentials.ts';
 import { type TlsOptions, tlsOptions } from '../../node/tls/tls-options.ts';
 import { atLeast, refuseOptions, type TypesOf, withDefaults } from '../../raft/option-checks.ts';
-import { concernsUsers } from '../../store/auth/admission.ts';
+import { type Rule, root } from './etcd/auth/gate.ts';
+import { ADMINISTRATION } from './etcd/auth/method-rules.ts';
 import type { TokenLife } from './etcd/auth/tokens.ts';
 import type { EtcdBackend } from './etcd/etcd-backend.ts';
 import { type Services, servicesOn } from './etcd/services/services.ts';
@@ -16,6 +17,7 @@ import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAliveOptions } from './http/con
 import { SharedPort } from './http/connections/shared-port.ts';
 import { ANY_ORIGIN, allowOrigin } from './http/cross-origin.ts';
 import { errorBody, JsonGateway, refuseMethod, sendError, sendJson } from './http/gateway/json-gateway.ts';
+import { abortedOnLoss } from './http/rpc/connect-adapter.ts';
 import { DirectCalls } from './http/rpc/direct-calls.ts';
 import { type RpcHandler, rpcHandlers } from './http/rpc/rpc-handler.ts';
 import { answerUnimplemented, isGrpc } from './http/unimplemented.ts';
@@ -24,7 +26,7 @@ import { countersOf, type ServerCounters } from './pages/metrics/server-counters
 import { answerMetrics } from './pages/metrics-page.ts';
 import { answerProbe, probeAt } from './pages/probe-pages.ts';
 import { answerHealth, answerVersion } from './pages/status-pages.ts';
-import { answerTrace, type ServedTrace } from './pages/trace-page.ts';
+import { answerTrace, gatedTrace, ruleOfTrace, type ServedTrace } from './pages/trace-page.ts';
 import { answerUpgrade } from './pages/upgrade-page.ts';
 
 /** As in etcd. */
@@ -34,6 +36,8 @@ const DEFAULT_MAX_CONNECTIONS = 10_000;
 /** As in etcd. */
 export const DEFAULT_MAX_LEARNERS = 1;
 const DEFAULT_GRACE_MS = 5000;
+/** Pages that can need the role root. Web pages of other origins cannot read them. */
+const ROOT_PAGES: ReadonlySet<string> = new Set(['/upgrade', '/faults', '/trace']);
 
 export interface ApiServerOptions {
   readonly node: EtcdBackend;
@@ -202,46 +206,39 @@ export class ApiServer {
     }
     const isGateway = this.#gateway.serves(path);
     if (!isGateway && isGrpc(request)) return answerUnimplemented(path, request, response);
-    if (this.#needsRoot(path, request) && !(await this.#admitsRoot(path, request, response))) return;
-    if (path === '/upgrade') return answerUpgrade(this.#node, request, response);
-    if (path === '/faults') return answerFaults(this.#faults, request, response);
-    if (path !== '/trace') allowOrigin(this.#corsOrigins, request, response);
+    if (ROOT_PAGES.has(path)) return this.#answerRootPage(path, request, response);
+    allowOrigin(this.#corsOrigins, request, response);
     if (isGateway && request.method !== 'OPTIONS') return this.#gateway.answer(path, request, response);
     request.resume();
-    if (path === '/trace') return answerTrace(this.#trace, url, response);
     if (request.method === 'OPTIONS') return void response.writeHead(200).end();
     if (path === '/metrics') return answerMetrics(this.#node, url, response);
     return this.#answerPage(path, request, response);
   }
 
-  /** A trace has the commands of all clients. */
-  #needsRoot(path: string, { method }: CallRequest): boolean {
-    if (path === '/upgrade') return method === 'POST';
-    return (path === '/faults' && this.#faults !== null) || (path === '/trace' && this.#trace !== null);
-  }
-
-  /**
-   * After a restart, a server knows its users only when there is a leader, and a trace is needed most while
-   * there is none. So it looks into its log, too: without users, there is nothing to protect.
-   */
-  #hasNoUsers(): boolean {
-    const isStarting = this.#node.status().hasRecovered === false;
-    if (!isStarting || this.#node.auth?.().isEnabled === true) return false;
-    return this.#trace?.commands?.().some(concernsUsers) === false;
-  }
-
-  /** Resolves with false, and answers the request, if the client needs the role `root` and does not have it. */
-  async #admitsRoot(path: string, request: CallRequest, response: CallResponse): Promise<boolean> {
-    const { admitRoot, clientOf } = this.#services;
+  async #answerRootPage(path: string, request: CallRequest, response: CallResponse): Promise<void> {
+    const { gate, clientOf } = this.#services;
+    const call = { client: clientOf({ headers: request.headers }), signal: abortedOnLoss(response) };
+    const rule = this.#ruleOfPage(path, request);
     try {
-      if (path === '/trace' && this.#hasNoUsers()) return true;
-      await admitRoot(clientOf({ headers: request.headers }));
-      return true;
+      if (rule !== undefined) await gate.admit(call, rule, undefined);
     } catch (thrown) {
       request.resume();
-      sendError(response, thrown);
-      return false;
+      return sendError(response, thrown);
     }
+    if (path === '/upgrade') return answerUpgrade(this.#node, request, response);
+    if (path === '/faults') return answerFaults(this.#faults, request, response);
+    request.resume();
+    answerTrace(this.#trace && gatedTrace(this.#trace, this.#services, call), request.url ?? '', response);
+  }
+
+  /** Undefined if the request changes nothing and shows no data, or if the page is switched off. */
+  #ruleOfPage(path: string, { method }: CallRequest): Rule | undefined {
+    if (path === '/upgrade') return method === 'POST' ? ADMINISTRATION : undefined;
+    const hasRecovered = this.#node.status().hasRecovered !== false;
+    if (path === '/trace') return this.#trace === null ? undefined : ruleOfTrace(this.#trace, hasRecovered);
+    if (this.#faults === null) return undefined;
+    // A server whose links were cut must take the order that restores them.
+    return hasRecovered ? { needs: root, freshness: 'diagnostic' } : ADMINISTRATION;
   }
 
   async #answerPage(path: string, { method, url = '' }: CallRequest, response: CallResponse): Promise<void> {

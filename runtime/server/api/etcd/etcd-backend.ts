@@ -65,6 +65,13 @@ export interface EtcdBackend {
   store?(): ReadableStore | undefined;
   /** Optional: the users and roles that this server has applied. Default: clients need no user. */
   auth?(): ReadableAuth;
+  /**
+   * Optional: false until a linearizable read has succeeded since the start. A server with an empty disk has
+   * recovered at once, but knows nothing.
+   */
+  hasCaughtUp?(): boolean;
+  /** Optional: whether the applied alarm CORRUPT names this server. Default: as `comparison` last saw it. */
+  isCorrupt?(): boolean;
   /** Optional: the reason for refusing a call about a lease, by the applied state of this server. */
   refusalOfLease?(caller: Caller, access: Access, lease: bigint): Refusal | undefined;
   /** Optional: the directory of the data, for the space that is left there. */

@@ -64,9 +64,9 @@ const ETCD_ERRORS = {
    * Not an error of etcd: after a restart, its servers accept no clients before there is a leader. After the
    * code Unavailable, Go's client would repeat the call for ever, and never show this text.
    */
-  notRecovered: [
+  noLeaderForBackup: [
     Code.FailedPrecondition,
-    'raftchart: this server has restarted, and only a leader knows whether its data is complete; start a ' +
+    'raftchart: this server has no leader, and only a leader knows whether its data and users are current; start a ' +
       'majority of the servers; if they are lost for ever, stop this one and run "raftchart snapshot save ' +
       'FILE --data-dir DIR", or start it with --force-new-cluster',
   ],
@@ -84,12 +84,20 @@ const ETCD_ERRORS = {
   ],
   /** Not an error of etcd, which accepts any number and treats the comparison as true. */
   invalidComparison: [Code.InvalidArgument, 'raftchart: a comparison has an unknown result or target'],
+  /** Not an error of etcd, which answers with success and does nothing. */
+  invalidAlarm: [Code.InvalidArgument, 'raftchart: the request has an unknown action or alarm type'],
   /** Not an error of etcd, which raises an alarm without a kind. */
   noAlarms: [Code.Unimplemented, 'raftchart: only the alarms NOSPACE and CORRUPT can be raised'],
   /** Not an error of etcd, where the whole cluster refuses writes. Clients continue on another server. */
   corrupt: [
     Code.Unavailable,
     'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one',
+  ],
+  /** For a call that no other server can answer. Go's client would retry after Unavailable for ever. */
+  corruptForGood: [
+    Code.DataLoss,
+    'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one, ' +
+      'and replace this member',
   ],
   /** Not an error of etcd: a program serves its own backend. */
   noLeases: [Code.Unimplemented, 'raftchart: this server does not measure the time of leases'],

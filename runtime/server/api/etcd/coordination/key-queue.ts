@@ -5,7 +5,6 @@ import { deletion, onlyKey, range } from '../../../../store/build-requests.ts';
 import { type ByteString, compareBytes } from '../../../../store/byte-string.ts';
 import type { TxnRequest } from '../../../../store/requests.ts';
 import { LeaseGrantRequestSchema, LeaseRevokeRequestSchema } from '../../protocol/lease_pb.ts';
-import type { Client } from '../auth/client.ts';
 import { type BackendClient, type Call, type Sending, unlessAborted } from '../backend-client.ts';
 import { connectErrorOf, isTemporary } from '../etcd-errors.ts';
 import { pause } from '../pause.ts';
@@ -71,13 +70,14 @@ export class KeyQueue {
 
   async #withOwnLease(caller: QueueCaller, call: Call): Promise<FirstKey> {
     const request = create(LeaseGrantRequestSchema, { TTL: OWN_LEASE_SECONDS });
-    const { ID } = await this.#leases.leaseGrant(request, call);
+    // Without the id, the lease of a cancelled call could not be revoked.
+    const { ID } = await this.#leases.leaseGrant(request, { client: call.client, signal: NEVER_CANCELLED });
     try {
       return await this.#untilFirst({ ...caller, lease: ID }, call);
     } catch (thrown) {
       // If this fails, the lease ends by itself.
       const revocation = this.#leases.leaseRevoke(create(LeaseRevokeRequestSchema, { ID }), {
-        ...call,
+        client: this.#backend.itself,
         signal: NEVER_CANCELLED,
       });
       revocation.catch(() => undefined);
@@ -87,6 +87,7 @@ export class KeyQueue {
 
   async #untilFirst(caller: QueueCaller, call: Call): Promise<FirstKey> {
     for (;;) {
+      if (call.signal.aborted) throw connectErrorOf(call.signal.reason);
       const queued = await this.#join(caller, call);
       const firstRevision = queued === undefined ? undefined : await this.#untilTurn(caller, queued, call);
       if (queued !== undefined && firstRevision !== undefined)
@@ -117,7 +118,7 @@ export class KeyQueue {
   /** Resolves with the revision at which the key was the first one, or with undefined if it was deleted. */
   async #untilTurn({ name }: QueueCaller, queued: QueuedKey, call: Call): Promise<number | undefined> {
     const { key, createRevision } = queued;
-    const { signal, client } = call;
+    const { signal } = call;
     const success = [range(onlyKey(key)), lastInQueueBefore(name, createRevision)];
     let mustRemove = queued.isNew;
     try {
@@ -128,32 +129,32 @@ export class KeyQueue {
         const previous = pairIn(answer, 1);
         if (previous === undefined) return answer.revision;
         mustRemove = true;
-        await this.#untilDeleted([key, previous.key], answer.revision, signal);
+        await this.#untilDeleted([key, previous.key], answer.revision, call);
       }
     } catch (thrown) {
-      if (mustRemove) void this.#remove(queued, client);
+      if (mustRemove) void this.#remove(queued);
       throw thrown;
     }
   }
 
   /** Resolves when one of the keys was deleted after the revision, or its history is compacted. */
-  async #untilDeleted(keys: readonly ByteString[], revision: number, signal: AbortSignal): Promise<void> {
+  async #untilDeleted(keys: readonly ByteString[], revision: number, call: Call): Promise<void> {
     const ranges = keys.map((key) => ({
       ...onlyKey(key),
       ...{ prevKv: false, withoutPuts: true, withoutDeletions: false },
     }));
-    for await (const { events, isCanceled } of this.#watch.follow(ranges, revision + 1, signal))
+    for await (const { events, isCanceled } of this.#watch.follow(ranges, revision + 1, call))
       if (isCanceled || events.length > 0) return;
   }
 
   /**
    * Tries until it succeeds or this server stops: a client that keeps its lease would otherwise block the
-   * queue.
+   * queue. This server does it in its own name, because the token or the permissions may have ended.
    */
-  async #remove(queued: QueuedKey, client: Client): Promise<void> {
+  async #remove(queued: QueuedKey): Promise<void> {
     for (;;) {
       try {
-        await this.#txn(ifCreatedAt(queued, deletion(queued.key)), { client });
+        await this.#txn(ifCreatedAt(queued, deletion(queued.key)), { client: this.#backend.itself });
         return;
       } catch (thrown) {
         if (!isTemporary(thrown)) return;

@@ -17,7 +17,9 @@ export async function answerAlarm(
 ): Promise<{ readonly revision: number; readonly alarms: readonly RaisedAlarm[] }> {
   const isActivation = action === AlarmRequest_AlarmAction.ACTIVATE;
   const isChange = isActivation || action === AlarmRequest_AlarmAction.DEACTIVATE;
-  if (isChange) await backend.admitRoot(call);
+  const isKnown =
+    (isChange || action === AlarmRequest_AlarmAction.GET) && Object.values(AlarmType).includes(alarm);
+  if (!isKnown) throw etcdError('invalidAlarm');
   if (isActivation && alarm === AlarmType.NONE) throw etcdError('noAlarms');
   if (isChange && alarm === AlarmType.NOSPACE) {
     const change = { kind: 'alarm', action: isActivation ? 'activate' : 'deactivate', member } as const;

@@ -86,7 +86,6 @@ export class ClusterService {
   /** Changes the members on the leader. Resolves when this server has applied the change. */
   async #changeMember(request: MemberChangeRequest, call: Call): Promise<bigint> {
     const { signal } = call;
-    await this.#backend.admitRoot(call);
     for (const deadlineMs = Date.now() + WAIT_MS; ; ) {
       const outcome = await this.#tryOnce(request, signal);
       if (outcome.kind === 'refused') throw outcome.error;

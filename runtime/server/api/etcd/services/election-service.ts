@@ -69,20 +69,19 @@ export class ElectionService {
 
   /** Yields each leader and its values. A value may be left out if a later one is there already. */
   async *observe({ name }: rpc.LeaderRequest, call: Call): AsyncGenerator<rpc.LeaderResponse> {
-    const { signal } = call;
-    await unlessAborted(this.#watch.untilCaughtUp(), signal);
+    await unlessAborted(this.#watch.untilCaughtUp(), call.signal);
     let lastSeen = 0;
     for (;;) {
       const { kvs, revision } = await this.#firstIn(keyOf(name), call);
       const [pair] = kvs;
       const leader =
         pair === undefined
-          ? await this.#firstPut(queueRange(keyOf(name)), revision, signal)
+          ? await this.#firstPut(queueRange(keyOf(name)), revision, call)
           : { pair, revision };
       if (leader === undefined) continue;
       if (leader.pair.modRevision > lastSeen) yield this.#response(leader);
       lastSeen = leader.pair.modRevision;
-      for await (const next of this.#changesOf(leader, signal)) {
+      for await (const next of this.#changesOf(leader, call)) {
         yield this.#response(next);
         lastSeen = next.pair.modRevision;
       }
@@ -94,9 +93,9 @@ export class ElectionService {
   }
 
   /** Resolves with undefined if the history since the revision is compacted. */
-  async #firstPut(range: KeyRange, revision: number, signal: AbortSignal): Promise<Leader | undefined> {
+  async #firstPut(range: KeyRange, revision: number, call: Call): Promise<Leader | undefined> {
     const watched = { ...range, prevKv: false, withoutPuts: false, withoutDeletions: true };
-    for await (const { events, isCanceled } of this.#watch.follow([watched], revision + 1, signal)) {
+    for await (const { events, isCanceled } of this.#watch.follow([watched], revision + 1, call)) {
       const [event] = events;
       if (event !== undefined) return { pair: event.pair, revision: event.pair.modRevision };
       if (isCanceled) break;
@@ -105,9 +104,9 @@ export class ElectionService {
   }
 
   /** Ends when the key is deleted, or the history is compacted. */
-  async *#changesOf({ pair, revision }: Leader, signal: AbortSignal): AsyncGenerator<Leader> {
+  async *#changesOf({ pair, revision }: Leader, call: Call): AsyncGenerator<Leader> {
     const watched = { ...onlyKey(pair.key), prevKv: false, withoutPuts: false, withoutDeletions: false };
-    for await (const answer of this.#watch.follow([watched], revision + 1, signal)) {
+    for await (const answer of this.#watch.follow([watched], revision + 1, call)) {
       for (const { kind, pair } of answer.events) {
         if (kind === 'delete') return;
         yield { pair, revision: answer.revision };

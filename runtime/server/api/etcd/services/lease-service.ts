@@ -111,10 +111,10 @@ export class LeaseService {
    * As in etcd, the header has a revision from before the renewal: a lease that was revoked later can then
    * not appear to have been renewed after that.
    */
-  async #renew(id: bigint, { signal, client }: Call): Promise<rpc.LeaseKeepAliveResponse> {
+  async #renew(id: bigint, call: Call): Promise<rpc.LeaseKeepAliveResponse> {
     this.#backend.requireLeases();
-    const { revision } = await this.#backend.askLocally('size', { kind: 'size' }, { signal });
-    if (this.#backend.auth.isEnabled) await this.#backend.admitToLease(client, 'write', id);
+    const { revision } = await this.#backend.askLocally('size', { kind: 'size' }, { signal: call.signal });
+    await this.#backend.gate.admit(call, this.#backend.renewalRule, id);
     const header = this.#backend.header(revision);
     const TTL = BigInt(await this.#renewals.renew(id));
     return create(rpc.LeaseKeepAliveResponseSchema, { header, ID: id, TTL });

@@ -74,7 +74,6 @@ export class MaintenanceService {
 
   /** Resolves when this server knows that the target leads. */
   async moveLeader(message: rpc.MoveLeaderRequest, call: Call): Promise<rpc.MoveLeaderResponse> {
-    await this.#backend.admitRoot(call);
     const { targetID } = message;
     const { leaderId, memberId, members } = this.#backend.status();
     if (leaderId !== memberId) throw etcdError('notLeader');
@@ -89,27 +88,15 @@ export class MaintenanceService {
    * everything that this server has ever acknowledged. After a restart that takes a leader.
    */
   async *snapshot(_: rpc.SnapshotRequest, call: Call): AsyncGenerator<rpc.SnapshotResponse> {
-    const { signal } = call;
-    const { revision } = await this.#recoveredSize(signal);
-    await this.#backend.admitRoot(call);
+    const { revision } = await this.#backend.ask('size', { kind: 'size' }, call);
     const header = this.#backend.header(revision);
     for await (const { blob, isLast } of snapshotBlobs(this.#backend.snapshot())) {
-      if (signal.aborted) throw connectErrorOf(signal.reason);
       yield create(rpc.SnapshotResponseSchema, {
         header,
         blob,
         remainingBytes: isLast ? 0n : 1n,
         version: ETCD_VERSION,
       });
-    }
-  }
-
-  async #recoveredSize(signal: AbortSignal): Promise<SizeAnswer> {
-    try {
-      return await this.#backend.ask('size', { kind: 'size' }, { signal });
-    } catch (thrown) {
-      const isMissingLeader = !signal.aborted && this.#backend.status().hasRecovered === false;
-      throw isMissingLeader ? etcdError('notRecovered', thrown) : thrown;
     }
   }
 

@@ -1,12 +1,19 @@
 /** Creates etcd's services for one node. */
 
+import type { DescMethod, DescService } from '@bufbuild/protobuf';
 import { MemberChanges } from '../../peers/member-changes.ts';
 import type { MemberRules } from '../../peers/member-rules.ts';
+import { Election } from '../../protocol/election_pb.ts';
+import { Lease } from '../../protocol/lease_pb.ts';
+import { Lock } from '../../protocol/lock_pb.ts';
+import { Auth, Cluster, KV, Maintenance } from '../../protocol/rpc_pb.ts';
 import { Client, type Credentials } from '../auth/client.ts';
+import { ruleOfMethod } from '../auth/method-rules.ts';
 import { DEFAULT_TOKEN_LIFE, type TokenLife, Tokens } from '../auth/tokens.ts';
-import { BackendClient, type BackendClientOptions } from '../backend-client.ts';
+import { BackendClient, type BackendClientOptions, type Call } from '../backend-client.ts';
 import { KeyQueue } from '../coordination/key-queue.ts';
-import { RequiredLeader } from '../required-leader.ts';
+import { etcdError, isTemporary } from '../etcd-errors.ts';
+import { OpenStreams } from '../open-streams.ts';
 import { ShortPuts } from '../short-calls/short-puts.ts';
 import { ShortReads } from '../short-calls/short-reads.ts';
 import { WatchService, type WatchServiceOptions } from '../watch/watch-service.ts';
@@ -47,26 +54,26 @@ export function servicesOn(
     },
   };
   const lease = new LeaseService(backend);
-  const requiredLeader = new RequiredLeader(backend, options.electionTimeoutMs);
-  const watch = new WatchService(backend, options, requiredLeader);
+  const streams = new OpenStreams(backend, options.electionTimeoutMs);
+  const watch = new WatchService(backend, options, streams);
   const queue = new KeyQueue(backend, lease, watch);
+  const gated = behindGate(backend, streams);
   return {
     /** The client of a call, for each method of the services. */
     clientOf: (credentials: Credentials) => new Client(identities, credentials),
-    /** Rejects with a ConnectError if the client needs the role `root`, and does not have it. */
-    admitRoot: (client: Client) => backend.admitRoot({ client }),
-    kv: new KvService(backend),
+    gate: backend.gate,
+    streams,
+    kv: gated(KV, new KvService(backend)),
     /** They handle the simplest calls of KV. */
     shortReads: new ShortReads(backend),
     shortPuts: new ShortPuts(backend),
-    lease,
-    cluster: new ClusterService(backend, new MemberChanges(backend, options)),
-    maintenance: new MaintenanceService(backend),
-    auth: new AuthService(backend, tokens),
+    lease: gated(Lease, lease),
+    cluster: gated(Cluster, new ClusterService(backend, new MemberChanges(backend, options))),
+    maintenance: gated(Maintenance, new MaintenanceService(backend)),
+    auth: gated(Auth, new AuthService(backend, tokens)),
     watch,
-    lock: new LockService(backend, queue),
-    election: new ElectionService(backend, queue, watch),
-    requiredLeader,
+    lock: gated(Lock, new LockService(backend, queue)),
+    election: gated(Election, new ElectionService(backend, queue, watch)),
     /**
      * Whether a call of a client that requires a leader must be refused. After its start, a server has no
      * leader yet: the call then waits for one, like all others.
@@ -75,5 +82,40 @@ export function servicesOn(
       const { leaderId, hasRecovered } = backend.status();
       return leaderId === null && hasRecovered !== false;
     },
+  };
+}
+
+type Method = (message: never, call: Call) => unknown;
+
+/** Returns a function that puts the gate in front of each method of a service, whatever protocol calls it. */
+function behindGate({ gate }: BackendClient, streams: OpenStreams) {
+  const gated = ({ parent, localName, methodKind }: DescMethod, method: Method): Method => {
+    const rule = ruleOfMethod(parent, localName);
+    const isStream = methodKind !== 'unary';
+    if (typeof rule === 'string') {
+      if (!isStream) return method;
+      return (message, call) =>
+        streams.guard(method(message, call) as AsyncIterable<unknown>, call, () => undefined);
+    }
+    if (!isStream)
+      return (message, call) => gate.admit(call, rule, message).then(() => method(message, call));
+    return async function* (message, call) {
+      await gate.admit(call, rule, message).catch((thrown: unknown) => {
+        // Go's client would retry a backup for ever.
+        throw rule.data === 'own' && isTemporary(thrown) ? etcdError('noLeaderForBackup', thrown) : thrown;
+      });
+      const recheck = () => gate.refusalOf(call.client, rule, message);
+      yield* streams.guard(method(message, call) as AsyncIterable<unknown>, call, recheck);
+    };
+  };
+  return <Service extends DescService, Methods extends Record<keyof Service['method'], Method>>(
+    { methods }: Service,
+    service: Methods,
+  ) => {
+    const entries = methods.map((each) => [
+      each.localName,
+      gated(each, service[each.localName as keyof Service['method']].bind(service)),
+    ]);
+    return Object.fromEntries(entries) as Pick<Methods, keyof Service['method']>;
   };
 }

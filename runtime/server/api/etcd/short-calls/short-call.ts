@@ -1,9 +1,9 @@
 /** Calls whose request and response are short: they need no objects for their messages. */
 import type { ShortMessage } from '../../../http2/response-sender.ts';
-import type { Client } from '../auth/client.ts';
+import type { Identity } from '../auth/client.ts';
 
 export interface ShortCall {
-  readonly client: Client;
+  readonly client: Identity;
   /** True if the client no longer waits for the response. */
   readonly isClosed: boolean;
   respond(message: ShortMessage): void;

@@ -1,6 +1,7 @@
 /** Puts of a key and a value, without options. */
-import { ANONYMOUS, type Caller, callerPrefix } from '../../../../store/auth/caller.ts';
+import { callerPrefix } from '../../../../store/auth/caller.ts';
 import { PutEncoder } from '../../../../store/plain-put.ts';
+import { USER } from '../auth/method-rules.ts';
 import { type BackendClient, lacksUser } from '../backend-client.ts';
 import type { ProposalCallbacks } from '../callback-proposals.ts';
 import { onlyPutIn } from './request-fields.ts';
@@ -21,21 +22,14 @@ export class ShortPuts {
   begin(body: Buffer, start: number, call: ShortCall): boolean {
     const put = onlyPutIn(body, start);
     if (put === undefined || !this.#backend.accepts(body.length)) return false;
-    const caller = this.#backend.auth.isEnabled ? this.#callerOf(call) : undefined;
-    if (caller === ANONYMOUS) return false;
+    const { gate } = this.#backend;
+    const client = gate.auth.isEnabled ? call.client : undefined;
+    // The general method confirms a refusal first.
+    if (client !== undefined && gate.refusalOf(client, USER, undefined) !== undefined) return false;
+    const caller = client?.caller;
     const command = this.#encoder.encode(put, caller && callerPrefix(caller));
     this.#backend.proposePut(command, new ShortPut(call, this.#onEnd));
     return true;
-  }
-
-  /** Anonymous if the general method must refuse the client. */
-  #callerOf({ client }: ShortCall): Caller {
-    try {
-      const { caller = ANONYMOUS } = client;
-      return this.#backend.auth.refusalOfUser(caller) === undefined ? caller : ANONYMOUS;
-    } catch {
-      return ANONYMOUS;
-    }
   }
 
   /** The node answers in the middle of its work, which an error here must not disturb. */

@@ -3,18 +3,14 @@
  * the cluster. Its answer confirms that the applied state is recent enough, and the values are then read
  * directly.
  */
-import { ANONYMOUS } from '../../../../store/auth/caller.ts';
 import { onlyKey } from '../../../../store/build-requests.ts';
 import type { ByteString } from '../../../../store/byte-string.ts';
-import { encodeRequest } from '../../../../store/request-encoding.ts';
+import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient } from '../backend-client.ts';
-import { errorOfRefusal } from '../etcd-errors.ts';
 import { onlyKeyIn } from './request-fields.ts';
 import { RangeMessage } from './response-messages.ts';
 import type { ShortCall } from './short-call.ts';
 
-/** Any query confirms the state. This is the cheapest. */
-const CONFIRMATION = encodeRequest({ kind: 'alarms' });
 /** Longer values are sent by the general method. */
 const MOST_VALUE_BYTES = 8192;
 /** About two milliseconds of work. */
@@ -46,7 +42,7 @@ export class ShortReads {
     const reads = this.#waiting;
     this.#waiting = [];
     try {
-      await this.#backend.confirm(CONFIRMATION);
+      await this.#backend.confirm();
     } catch (thrown) {
       for (const { call } of reads) call.fail(thrown);
       return;
@@ -59,30 +55,19 @@ export class ShortReads {
     if (end < reads.length) setImmediate(() => this.#answerFrom(reads, end));
     const store = this.#backend.store;
     const header = this.#backend.headerWriter();
-    const { isEnabled } = this.#backend.auth;
+    const { gate } = this.#backend;
     for (let at = start; at < end; at += 1) {
       const { key, call } = reads[at] as ShortRead;
-      if (call.isClosed || (isEnabled && !this.#admits(call, key))) continue;
+      if (call.isClosed) continue;
+      const refusal = gate.refusalOf(call.client, READ_LOCALLY, onlyKey(key));
       const record = store?.latest(key);
+      if (refusal !== undefined) call.fail(refusal);
       // Without a store, a command that runs in slices has changed a part of it.
-      if (store === undefined || (record !== undefined && !isShort(record))) call.handOver();
+      else if (store === undefined || (record !== undefined && !isShort(record))) call.handOver();
       else {
         const pair = record && { record, value: store.valueOf(record) };
         call.respond(new RangeMessage(header, store.revision, pair));
       }
-    }
-  }
-
-  /** Returns false, and ends the call, if its client may not read the key. */
-  #admits(call: ShortCall, key: ByteString): boolean {
-    try {
-      const { caller = ANONYMOUS } = call.client;
-      const refusal = this.#backend.auth.refusalOfAccess(caller, 'read', onlyKey(key));
-      if (refusal !== undefined) throw errorOfRefusal(refusal);
-      return true;
-    } catch (thrown) {
-      call.fail(thrown);
-      return false;
     }
   }
 }

@@ -1,4 +1,5 @@
 /** What a stream of watchers sends to its client, in whatever encoding. */
+import { Code, type ConnectError } from '@connectrpc/connect';
 import type { KeyEvent } from '../../../../store/watch/change-reader.ts';
 
 export interface WatchAnswer {
@@ -29,6 +30,10 @@ export function watchAnswer(
     ...more,
   };
 }
+
+/** As Go prints an error of gRPC. Clients compare the text. */
+export const cancelReasonOf = ({ code, rawMessage }: ConnectError): string =>
+  `rpc error: code = ${Code[code]} desc = ${rawMessage}`;
 
 /** Splits the events over several answers of at most about `maxBytes`, with at least one event each. */
 export function inFragments(answer: WatchAnswer, maxBytes: number): WatchAnswer[] {

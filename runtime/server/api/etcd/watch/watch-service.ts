@@ -4,12 +4,12 @@ import { Code } from '@connectrpc/connect';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watchers } from '../../../../store/watch/watchers.ts';
 import type { ResponseHeader, WatchRequest } from '../../protocol/rpc_pb.ts';
-import type { Client } from '../auth/client.ts';
+import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { connectErrorOf, etcdError, isTemporary } from '../etcd-errors.ts';
+import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
-import type { RequiredLeader } from '../required-leader.ts';
-import type { WatchAnswer } from './watch-answer.ts';
+import { cancelReasonOf, type WatchAnswer } from './watch-answer.ts';
 import { type WatchOptions, WatchStream } from './watch-stream.ts';
 import { type HeadedAnswer, watchOptionsOf } from './watch-translation.ts';
 import { WorkTurns } from './work-turns.ts';
@@ -29,55 +29,50 @@ export interface WatchServiceOptions {
   readonly watchProgressMs?: number | undefined;
 }
 
-export interface WatchCall extends Call {
-  /** The stream ends if this server has no leader for some time. */
-  readonly requiresLeader: boolean;
-}
-
 export class WatchService {
   readonly #backend: BackendClient;
   readonly #watchers: Watchers;
   readonly #options: WatchServiceOptions;
   readonly #turns = new WorkTurns();
   readonly #streams = new Set<WatchStream>();
-  readonly #requiredLeader: RequiredLeader;
+  readonly #openStreams: OpenStreams;
   #header: ResponseHeader | undefined;
   #caughtUp: Promise<void> | undefined;
   readonly #ending = new AbortController();
 
-  constructor(backend: BackendClient, options: WatchServiceOptions, requiredLeader: RequiredLeader) {
+  constructor(backend: BackendClient, options: WatchServiceOptions, openStreams: OpenStreams) {
     this.#backend = backend;
     this.#watchers = backend.watchers;
     this.#options = options;
-    this.#requiredLeader = requiredLeader;
+    this.#openStreams = openStreams;
   }
 
   /**
    * Yields until the client disconnects, also after the last request. Rejects with a ConnectError. Requests
    * are read only as fast as the client takes the answers to them.
    */
-  async *watch(
-    requests: AsyncIterable<WatchRequest>,
-    { signal, client, requiresLeader }: WatchCall,
-  ): AsyncGenerator<HeadedAnswer> {
-    const stream = this.#open(requiresLeader);
+  async *watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<HeadedAnswer> {
+    const stream = this.#open(call);
     const progress = this.#reportProgress(stream);
-    void this.#receive(requests, stream, client);
+    void this.#receive(requests, stream, call);
     try {
-      for await (const answer of this.#answers(stream, signal))
+      for await (const answer of this.#answers(stream, call.signal))
         yield { answer, header: this.#headerAt(answer.revision) };
     } finally {
       clearInterval(progress);
     }
   }
 
-  /** Watches ranges from a revision on, for another service of this server. Rejects as {@link watch} does. */
+  /**
+   * Watches ranges from a revision on, for a call of another service. A watcher is canceled when the client
+   * may no longer read its range. Rejects as {@link watch} does.
+   */
   async *follow(
     ranges: readonly WatchedRange[],
     startRevision: number,
-    signal: AbortSignal,
+    { signal, client }: Call,
   ): AsyncGenerator<WatchAnswer> {
-    const stream = this.#open(false);
+    const stream = this.#open({ signal, client });
     for (const range of ranges)
       stream.watch({ range, startRevision, watchId: 0n, allowsFragments: false, wantsProgress: false });
     yield* this.#answers(stream, signal);
@@ -103,12 +98,11 @@ export class WatchService {
   }
 
   /** Unknown requests are ignored, as in etcd. */
-  async #receive(requests: AsyncIterable<WatchRequest>, stream: WatchStream, client: Client): Promise<void> {
+  async #receive(requests: AsyncIterable<WatchRequest>, stream: WatchStream, call: Call): Promise<void> {
     try {
       await this.untilCaughtUp();
       for await (const { requestUnion: request } of requests) {
-        if (request.case === 'createRequest')
-          await this.#create(watchOptionsOf(request.value), stream, client);
+        if (request.case === 'createRequest') await this.#create(watchOptionsOf(request.value), stream, call);
         else if (request.case === 'cancelRequest') stream.cancel(request.value.watchId);
         else if (request.case === 'progressRequest') stream.requestProgress();
         await stream.room();
@@ -118,17 +112,17 @@ export class WatchService {
     }
   }
 
-  /** As in etcd, the client needs the right to read the range at this moment only. */
-  async #create(options: WatchOptions, stream: WatchStream, client: Client): Promise<void> {
+  async #create(options: WatchOptions, stream: WatchStream, call: Call): Promise<void> {
+    // The client has seen a later revision on another server. Some clients resume from the revision in the
+    // first response, so this server should catch up before it sends that.
+    const isAhead = options.startRevision > this.#watchers.through + 1;
     try {
-      await this.#backend.admit(client, (auth, caller) =>
-        auth.refusalOfAccess(caller, 'read', options.range),
-      );
+      const freshness = isAhead ? 'patient' : 'local';
+      await this.#backend.gate.admit(call, { ...READ_LOCALLY, freshness }, options.range);
       stream.watch(options);
     } catch (thrown) {
-      if (isTemporary(thrown)) throw thrown;
-      const { code, rawMessage } = connectErrorOf(thrown);
-      stream.refuse(`rpc error: code = ${Code[code]} desc = ${rawMessage}`);
+      if (isTemporary(thrown) || connectErrorOf(thrown).code === Code.DataLoss) throw thrown;
+      stream.refuse(cancelReasonOf(connectErrorOf(thrown)));
     }
   }
 
@@ -159,23 +153,24 @@ export class WatchService {
     }
   }
 
-  #open(requiresLeader: boolean): WatchStream {
+  #open({ client, requiresLeader }: Call): WatchStream {
+    const { gate } = this.#backend;
     const stream = new WatchStream({
       watchers: this.#watchers,
       turns: this.#turns,
       fragmentBytes: this.#options.maxRequestBytes,
+      access: { basis: () => gate.basis, refusalOf: (range) => gate.refusalOf(client, READ_LOCALLY, range) },
     });
     this.#streams.add(stream);
-    if (requiresLeader) this.#requiredLeader.add(stream);
+    this.#openStreams.add(stream, requiresLeader);
     if (this.#ending.signal.aborted) stream.fail(etcdError('stopped'));
-    if (this.#backend.isCorrupt) stream.fail(etcdError('corrupt'));
     return stream;
   }
 
   #close(stream: WatchStream): void {
     stream.fail(etcdError('stopped'));
     this.#streams.delete(stream);
-    this.#requiredLeader.delete(stream);
+    this.#openStreams.delete(stream);
   }
 
   #reportProgress(stream: WatchStream): NodeJS.Timeout {

@@ -1,8 +1,9 @@
 /** The watchers of one client connection, as a sequence of answers that the client takes one by one. */
+import { Code, type ConnectError } from '@connectrpc/connect';
 import type { EventBatch, WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watcher, Watchers } from '../../../../store/watch/watchers.ts';
 import type { Steps } from '../../../../store/work-meter.ts';
-import { inFragments, NO_WATCHER, type WatchAnswer, watchAnswer } from './watch-answer.ts';
+import { cancelReasonOf, inFragments, NO_WATCHER, type WatchAnswer, watchAnswer } from './watch-answer.ts';
 import type { WorkTurns } from './work-turns.ts';
 
 /** A client that sends requests and does not read the answers must wait when there are so many. */
@@ -16,6 +17,14 @@ export interface WatchStreamOptions {
   readonly turns: WorkTurns;
   /** The size of an answer above which it is split, if the client has asked for that. */
   readonly fragmentBytes: number;
+  /** Default: the client may read everything. */
+  readonly access?: WatchAccess;
+}
+
+export interface WatchAccess {
+  /** The same object as long as `refusalOf` gives the same results. */
+  basis(): object;
+  refusalOf(range: WatchedRange): ConnectError | undefined;
 }
 
 export interface WatchOptions {
@@ -71,6 +80,8 @@ export class WatchStream {
   #isScheduled = false;
   #failure: { readonly error: unknown } | undefined;
   #nextId = 0n;
+  /** The basis on which all watches were last admitted. */
+  #basis: object | undefined;
   #onRoom: (() => void) | undefined;
 
   constructor(options: WatchStreamOptions) {
@@ -106,6 +117,8 @@ export class WatchStream {
     const watcher = watchers.open(range, from, () => this.#addReady(watch));
     const watch: OpenWatch = { id, watcher, options, reading: undefined, hasSentEvents: false };
     this.#watches.set(id, watch);
+    // Users and alarms may have changed since the request was admitted.
+    if (this.#options.access?.refusalOf(range) !== undefined) this.#basis = undefined;
     if (this.#progressGoal !== undefined && from <= this.#progressGoal.revision)
       this.#progressGoal.behind.add(watch);
     this.#answer(watchAnswer(id, revision, { isCreated: true }));
@@ -143,6 +156,22 @@ export class WatchStream {
       watch.hasSentEvents = false;
     }
     this.#schedule();
+  }
+
+  /** Cancels the watches whose ranges the client may no longer read. Other refusals end the stream. */
+  review(): void {
+    const { access, watchers } = this.#options;
+    const basis = access?.basis();
+    if (basis === this.#basis) return;
+    this.#basis = basis;
+    for (const watch of this.#watches.values()) {
+      const refusal = access?.refusalOf(watch.options.range);
+      if (refusal === undefined) continue;
+      if (refusal.code !== Code.PermissionDenied) return this.fail(refusal);
+      this.#end(watch);
+      const cancelReason = cancelReasonOf(refusal);
+      this.#answer(watchAnswer(watch.id, watchers.through, { isCanceled: true, cancelReason }));
+    }
   }
 
   /** Ends the stream: {@link next} rejects with the error, and all watches are closed. */
@@ -197,6 +226,8 @@ export class WatchStream {
   }
 
   #work(): void {
+    // Before any event is read: it may have been written after a revocation.
+    this.review();
     this.#isScheduled = false;
     if (this.#taker === undefined) return;
     const answer = this.#takeAnswer() ?? this.#progress() ?? this.#readEvents();

@@ -1,8 +1,8 @@
 /** Maps the paths of the JSON gateway that return a stream to methods, as etcd 3.6 does. */
 
 import { create, type DescMessage, type DescMethod, type MessageShape } from '@bufbuild/protobuf';
+import type { Call } from '../../etcd/backend-client.ts';
 import type { Services } from '../../etcd/services/services.ts';
-import type { WatchCall } from '../../etcd/watch/watch-service.ts';
 import { Election } from '../../protocol/election_pb.ts';
 import { Lease } from '../../protocol/lease_pb.ts';
 import { Maintenance, WatchRequestSchema } from '../../protocol/rpc_pb.ts';
@@ -11,7 +11,7 @@ import { requestsIn } from './json-sequence.ts';
 import { watchResponseJson } from './watch-json.ts';
 
 /** Takes the JSON objects of a body. Returns the lines of a JSON stream in ASCII, in one or more pieces. */
-export type JsonStream = (objects: AsyncIterable<string>, call: WatchCall) => AsyncIterable<string>;
+export type JsonStream = (objects: AsyncIterable<string>, call: Call) => AsyncIterable<string>;
 
 /** Shorter lines are sent in one piece: clients such as python3-etcd3gw parse each piece that arrives. */
 const LARGE_LINE = 1024 * 1024;
@@ -45,7 +45,7 @@ function jsonStream<Request extends DescMessage, Response extends DescMessage>(
   { input, output }: DescMethod & { readonly input: Request; readonly output: Response },
   method: (
     requests: AsyncIterable<MessageShape<Request>>,
-    call: WatchCall,
+    call: Call,
   ) => AsyncIterable<MessageShape<Response>>,
 ): JsonStream {
   const write = jsonWriter(output);

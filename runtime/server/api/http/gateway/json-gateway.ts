@@ -58,9 +58,7 @@ export class JsonGateway {
       if (stream !== undefined) {
         const signal = gatewaySignal(request, response);
         const objects = objectsIn(request, this.#maxBodyBytes);
-        const lines = stream(objects, { signal, client, requiresLeader });
-        const isGuarded = requiresLeader && method !== 'watch';
-        await sendLines(response, isGuarded ? this.#services.requiredLeader.guard(lines) : lines);
+        await sendLines(response, stream(objects, { signal, client, requiresLeader }));
         return void request.resume();
       }
       const body = await readBody(request, this.#maxBodyBytes);

@@ -1,5 +1,5 @@
 /** Handles gRPC, gRPC-web and Connect calls of all methods in `protocol/`. */
-import type { DescMethod, DescService } from '@bufbuild/protobuf';
+import type { DescService } from '@bufbuild/protobuf';
 import {
   Code,
   ConnectError,
@@ -101,26 +101,18 @@ function calledBy<Request extends { readonly contextValues: ContextValues }>(
   return request;
 }
 
-function callOf({ signal, values }: HandlerContext): Call {
-  return { signal, client: values.get(clientKey) as Client };
+function callOf({ signal, values, requestHeader }: HandlerContext): Call {
+  return { signal, client: values.get(clientKey) as Client, requiresLeader: requiresLeader(requestHeader) };
 }
 
-/**
- * Passes a {@link Call} to the methods of a service, instead of the context of the library. Streams of
- * clients that require a leader end without one.
- */
+/** Passes a {@link Call} to the methods of a service, instead of the context of the library. */
 function withCalls<Service extends DescService>(
   { method }: Service,
   service: Readonly<Record<keyof Service['method'], (message: never, call: Call) => unknown>>,
-  { requiredLeader }: Services,
 ): ServiceImpl<Service> {
-  const methods = Object.entries<DescMethod>(method).map(([name, { methodKind }]) => [
+  const methods = Object.keys(method).map((name: keyof Service['method']) => [
     name,
-    (message: never, context: HandlerContext) => {
-      const answer = service[name as keyof Service['method']](message, callOf(context));
-      const isGuarded = methodKind !== 'unary' && requiresLeader(context.requestHeader);
-      return isGuarded ? requiredLeader.guard(answer as AsyncIterable<unknown>) : answer;
-    },
+    (message: never, context: HandlerContext) => service[name](message, callOf(context)),
   ]);
   return Object.fromEntries(methods);
 }
@@ -139,19 +131,18 @@ function route(router: ConnectRouter, services: Services): void {
       libraryResponse(KV.method.txn, await kv.txn(message, callOf(context)), context),
     compact: (message, context) => kv.compact(message, callOf(context)),
   });
-  router.service(Lease, withCalls(Lease, services.lease, services), {
+  router.service(Lease, withCalls(Lease, services.lease), {
     readMaxBytes: LARGEST_STREAMED_REQUEST,
   });
-  router.service(Cluster, withCalls(Cluster, services.cluster, services));
-  router.service(Maintenance, withCalls(Maintenance, services.maintenance, services));
-  router.service(Auth, withCalls(Auth, services.auth, services));
-  router.service(Lock, withCalls(Lock, services.lock, services));
-  router.service(Election, withCalls(Election, services.election, services));
+  router.service(Cluster, withCalls(Cluster, services.cluster));
+  router.service(Maintenance, withCalls(Maintenance, services.maintenance));
+  router.service(Auth, withCalls(Auth, services.auth));
+  router.service(Lock, withCalls(Lock, services.lock));
+  router.service(Election, withCalls(Election, services.election));
   const watchResponses = async function* (requests: AsyncIterable<WatchRequest>, context: HandlerContext) {
     const { requestHeader } = context;
     const isJson = requestHeader.get('content-type')?.includes('json') ?? false;
-    const call = { ...callOf(context), requiresLeader: requiresLeader(requestHeader) };
-    for await (const headed of watch.watch(requests, call))
+    for await (const headed of watch.watch(requests, callOf(context)))
       yield isJson ? watchResponse(headed) : await encodedWatchResponse(headed);
   };
   router.service(Watch, { watch: watchResponses }, { readMaxBytes: LARGEST_STREAMED_REQUEST });

@@ -1,0 +1,132 @@
+/** What each method of each service, and each request of the store, needs to pass the gate. */
+import type { DescService } from '@bufbuild/protobuf';
+import { byteString } from '../../../../store/byte-string.ts';
+import type { KeyRange, KvRequest } from '../../../../store/requests.ts';
+import { AlarmRequest_AlarmAction as Action, type AlarmRequest } from '../../protocol/rpc_pb.ts';
+import { anyUser, type Rule, root } from './gate.ts';
+
+/**
+ * `eachRequest`: the method takes its requests to the gate itself, by {@link ruleOfRequest} or as watches.
+ * `anyone`: it needs no user.
+ */
+export type MethodRule = Rule<never> | 'eachRequest' | 'anyone';
+
+export const USER: Rule = { needs: anyUser, freshness: 'ordered' };
+const USER_WITH_DATA: Rule = { ...USER, data: 'shared' };
+const SERIALIZABLE_READ: Rule = { ...USER_WITH_DATA, freshness: 'local' };
+const DIAGNOSIS: Rule = { needs: anyUser, freshness: 'diagnostic' };
+/** No state machine checks a change of the members or the leader, so a lagging server must not decide. */
+export const ADMINISTRATION: Rule = { needs: root, freshness: 'confirmed' };
+/** Also on a server with the alarm CORRUPT: operators compare its hash. */
+const LOCAL_MAINTENANCE: Rule = { needs: root, freshness: 'patient' };
+
+export const READ_LOCALLY: Rule<KeyRange> = {
+  needs: (auth, caller, range) => auth.refusalOfAccess(caller, 'read', range),
+  freshness: 'local',
+  data: 'shared',
+};
+
+const nameOf = (text: string) => byteString(Buffer.from(text));
+
+const userGet: Rule<{ readonly name: string }> = {
+  needs: (auth, caller, { name }) => (caller.name === nameOf(name) ? anyUser : root)(auth, caller, name),
+  freshness: 'confirmed',
+};
+
+const roleGet: Rule<{ readonly role: string }> = {
+  needs: (auth, caller, { role }) =>
+    (auth.users.get(caller.name)?.roles.has(nameOf(role)) ? anyUser : root)(auth, caller, role),
+  freshness: 'confirmed',
+};
+
+const alarm: Rule<AlarmRequest> = {
+  needs: (auth, caller, { action }) => (action === Action.GET ? anyUser : root)(auth, caller, action),
+  freshness: 'confirmed',
+};
+
+const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
+  KV: {
+    range: 'eachRequest',
+    put: 'eachRequest',
+    deleteRange: 'eachRequest',
+    txn: 'eachRequest',
+    compact: ADMINISTRATION,
+  },
+  Watch: { watch: 'eachRequest' },
+  Lease: {
+    leaseGrant: USER,
+    leaseRevoke: USER,
+    leaseKeepAlive: USER,
+    leaseTimeToLive: USER,
+    leaseLeases: USER,
+  },
+  Lock: { lock: 'eachRequest', unlock: 'eachRequest' },
+  Election: {
+    campaign: 'eachRequest',
+    proclaim: 'eachRequest',
+    leader: 'eachRequest',
+    observe: 'eachRequest',
+    resign: 'eachRequest',
+  },
+  Cluster: {
+    memberList: DIAGNOSIS,
+    memberAdd: ADMINISTRATION,
+    memberRemove: ADMINISTRATION,
+    memberUpdate: ADMINISTRATION,
+    memberPromote: ADMINISTRATION,
+  },
+  Maintenance: {
+    status: DIAGNOSIS,
+    alarm,
+    defragment: LOCAL_MAINTENANCE,
+    hash: LOCAL_MAINTENANCE,
+    hashKV: LOCAL_MAINTENANCE,
+    snapshot: { ...LOCAL_MAINTENANCE, data: 'own' },
+    moveLeader: ADMINISTRATION,
+  },
+  Auth: {
+    authenticate: 'anyone',
+    authEnable: ADMINISTRATION,
+    authDisable: ADMINISTRATION,
+    authStatus: ADMINISTRATION,
+    rotateSigningKey: ADMINISTRATION,
+    userAdd: ADMINISTRATION,
+    userGet,
+    userList: ADMINISTRATION,
+    userDelete: ADMINISTRATION,
+    userChangePassword: ADMINISTRATION,
+    userGrantRole: ADMINISTRATION,
+    userRevokeRole: ADMINISTRATION,
+    roleAdd: ADMINISTRATION,
+    roleGet,
+    roleList: ADMINISTRATION,
+    roleDelete: ADMINISTRATION,
+    roleGrantPermission: ADMINISTRATION,
+    roleRevokePermission: ADMINISTRATION,
+  },
+};
+
+/** Throws if there is no rule, so that a server with a forgotten method does not start. */
+export function ruleOfMethod({ name }: DescService, method: string): MethodRule {
+  const rule = RULES[name]?.[method];
+  if (rule === undefined)
+    throw new Error(`Cannot serve ${name}.${method}: it has no access rule. Add one to method-rules.ts.`);
+  return rule;
+}
+
+/** Any user passes: the state machine checks the permissions on keys and leases. */
+export function ruleOfRequest(request: KvRequest, isLocal: boolean): Rule {
+  switch (request.kind) {
+    case 'range':
+    case 'txn':
+      return isLocal ? SERIALIZABLE_READ : USER_WITH_DATA;
+    case 'put':
+    case 'deleteRange':
+      return request.prevKv ? USER_WITH_DATA : USER;
+    case 'lease':
+    case 'leases':
+      return USER_WITH_DATA;
+    default:
+      return USER;
+  }
+}

@@ -18,7 +18,8 @@ export async function answerAlarm(
   const isActivation = action === AlarmRequest_AlarmAction.ACTIVATE;
   const isChange = isActivation || action === AlarmRequest_AlarmAction.DEACTIVATE;
   const isKnown =
-    (isChange || action === AlarmRequest_AlarmAction.GET) && Object.values(AlarmType).includes(alarm);
+    (isChange || action === AlarmRequest_AlarmAction.GET) &&
+    Object.values<AlarmType>(AlarmType).includes(alarm);
   if (!isKnown) throw etcdError('invalidAlarm');
   if (isActivation && alarm === AlarmType.NONE) throw etcdError('noAlarms');
   if (isChange && alarm === AlarmType.NOSPACE) {

@@ -22,6 +22,7 @@ import { addressOf } from './endpoint.ts';
 import { settleForcedCluster } from './forced-cluster/force-cluster.ts';
 import type { ForcedClusterRecord } from './forced-cluster/forced-cluster-file.ts';
 import { type Identity, readIdentity, settleIdentity } from './identity-file.ts';
+import { MachineFile } from './machine-file.ts';
 import { MachineVersions } from './machine-versions.ts';
 import { openNodeOptions } from './open-node-options.ts';
 import { timedFileSystem } from './storage/disk-syncs.ts';
@@ -122,7 +123,10 @@ export async function openNode(givenOptions: OpenNodeOptions): Promise<RaftNode>
   peersOf(options);
   const settled = settleForcedCluster(options);
   const forced = settled !== null && 'then' in settled ? await settled : settled;
-  const { storage, transport, tcp, initialVoters, register, versions } = createDependencies(options, forced);
+  const { storage, transport, tcp, initialVoters, register, versions, machineFile } = createDependencies(
+    options,
+    forced,
+  );
   const node = new RaftNode({
     ...definedOptions(options, [...passedOptions, 'onLeader', 'onProblem']),
     id: options.id,
@@ -143,6 +147,7 @@ export async function openNode(givenOptions: OpenNodeOptions): Promise<RaftNode>
     await node.stop();
     throw cause;
   }
+  machineFile.record();
   versions.follow(node);
   return node;
 }
@@ -180,6 +185,7 @@ interface StorageCompanions {
   readonly register: DiskRegister;
   readonly versions: MachineVersions;
   readonly clusterVersion: ClusterVersion;
+  readonly machineFile: MachineFile;
 }
 
 /** Writes the files that identify the directory while it is locked: only the owner of the lock may do so. */
@@ -189,6 +195,7 @@ class IdentifiedStorage extends FileStorage {
   readonly #register: DiskRegister;
   readonly #versions: MachineVersions;
   readonly #clusterVersion: ClusterVersion;
+  readonly #machineFile: MachineFile;
 
   constructor(options: FileStorageOptions, identity: Identity, companions: StorageCompanions) {
     super(options);
@@ -197,12 +204,14 @@ class IdentifiedStorage extends FileStorage {
     this.#register = companions.register;
     this.#versions = companions.versions;
     this.#clusterVersion = companions.clusterVersion;
+    this.#machineFile = companions.machineFile;
   }
 
   override async open(): Promise<DiskImage> {
     const image = await super.open();
     try {
       settleIdentity(this.#directory, this.#identity);
+      this.#machineFile.refuseOtherKind(image);
       this.#register.open(image.currentTerm);
       this.#versions.open();
       this.#clusterVersion.raise(this.clusterVersion);
@@ -251,10 +260,11 @@ function createDependencies(options: OpenNodeOptions, forced: ForcedClusterRecor
     file: new VersionFile(dataDir),
     ask: (peer, query, timeoutMs) => askPeer(tcp, query, { peer, clusterId, timeoutMs }),
   });
+  const machineFile = new MachineFile(dataDir, options.stateMachine ?? undefined);
   const storage = new IdentifiedStorage(
     { directory: dataDir, clusterId, nodeId: id, codec, files: timedFileSystem(nodeFileSystem) },
     known ?? { id, initialVoters },
-    { register, versions, clusterVersion },
+    { register, versions, clusterVersion, machineFile },
   );
   const tcp: TcpTransport = new TcpTransport({
     ...definedOptions(options, ['onPeerQuery', 'tls']),
@@ -281,7 +291,7 @@ function createDependencies(options: OpenNodeOptions, forced: ForcedClusterRecor
     if (!reachable) register.noticeLost(peer);
     onReachable(peer, reachable);
   });
-  return { storage, tcp, transport, initialVoters, register, versions };
+  return { storage, tcp, transport, initialVoters, register, versions, machineFile };
 }
 
 /** Asks the transport of a server that is connected. Rejects with TransportFailedError. */

@@ -43,6 +43,7 @@ export interface BootDependencies {
 export function bootServer(dependencies: BootDependencies, image: DiskImage) {
   const { settings, machine, watch, onAnswer, onSentAhead, onEvent, onFailure } = dependencies;
   const { id, storage, transport, clock, random, core } = settings;
+  settings.stateMachine.checkStart?.(image, settings.onProblem);
   const disk = new DiskWatch(settings);
   const timers = new ChartTimers(clock, random, settings.timers, onEvent);
   const handlers = {

@@ -195,10 +195,13 @@ export class DamagedSnapshotError extends RaftError {
   readonly expected: string;
   readonly actual: string;
 
-  constructor({ offset, expected, actual }: SnapshotDamage) {
+  constructor(
+    { offset, expected, actual }: SnapshotDamage,
+    advice = 'Delete this snapshot, and get a complete one from the leader.',
+  ) {
     super(
       `Cannot restore the state machine from this snapshot: at byte ${offset} it should hold ${expected}, but it ` +
-        `holds ${actual}. The state machine keeps its state. Delete this snapshot, and get a complete one from the leader.`,
+        `holds ${actual}. The state machine keeps its state. ${advice}`,
     );
     this.offset = offset;
     this.expected = expected;

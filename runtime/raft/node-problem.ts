@@ -7,6 +7,8 @@ export interface NodeProblem {
   /**
    * `slowStateMachine`: the state machine has blocked the event loop, so votes and heartbeats were late.
    * `snapshotRefused`: the state machine did not return a snapshot, so the log cannot be compacted.
+   * `incompleteStateMachine`: it has only one half of an optional feature, such as snapshot() without restore().
+   * `commandSkipped`: a committed command was written for another kind of state machine.
    * `callbackFailed`: a callback has thrown, or its promise has rejected.
    * `diskFull`: the disk lacks space for entries or for a snapshot. `diskHasRoom`: it has space again.
    * `damagedPart`: a host cannot read its copy of a part of a table, and replaces it.
@@ -14,6 +16,8 @@ export interface NodeProblem {
   readonly kind:
     | 'slowStateMachine'
     | 'snapshotRefused'
+    | 'incompleteStateMachine'
+    | 'commandSkipped'
     | 'callbackFailed'
     | 'diskFull'
     | 'diskHasRoom'

@@ -7,7 +7,8 @@ import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import type { RaftError } from '../raft/errors.ts';
 import { decodeVersion, OutdatedProgramError, type VersionedMachine } from '../raft/machine-version.ts';
-import { SessionMachine } from '../raft/sessions/session-machine.ts';
+import type { ReportProblem } from '../raft/node-problem.ts';
+import { SessionMachine, sessionsOf } from '../raft/sessions/session-machine.ts';
 import {
   isSlicedWork,
   type SlicedWork,
@@ -15,7 +16,9 @@ import {
   type SnapshotSource,
   type StateMachine,
 } from '../raft/state-machine.ts';
+import type { DiskImage } from '../raft/storage/storage.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
+import { misreadingOf, missingHalves, refuseLogWithoutSessions } from './machine-checks.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
@@ -64,6 +67,18 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   /** Calls `onCommand` after each command for the store, from any process of the cluster. */
   watchStore(onCommand: (command: Uint8Array, answer: Uint8Array) => void): void {
     this.#onCommand = onCommand;
+  }
+
+  checkStart({ snapshot, log }: DiskImage, report: ReportProblem): void {
+    // A snapshot without sessions was refused when it was restored.
+    if (sessionsOf(this.#machine) !== undefined && snapshot === null) refuseLogWithoutSessions(log);
+    for (const detail of this.hasMachine ? missingHalves(this.#machine, this.#supported) : [])
+      report({ kind: 'incompleteStateMachine', peer: null, detail });
+  }
+
+  misreadingOf(command: Uint8Array, answer: Uint8Array): string | null {
+    if (!hasPrefix(command)) return misreadingOf(this.#machine, command, answer);
+    return misreadingOf(isForStore(command) ? this.#store : this.#machine, withoutMark(command), answer);
   }
 
   apply(command: Uint8Array): Uint8Array {

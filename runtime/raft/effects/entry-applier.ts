@@ -168,10 +168,11 @@ export class EntryApplier {
       throw new CommandFailedError({ index, command }, cause);
     }
     if (returned === null && this.#work !== null) return null;
-    const { isAwaited, stateMachine } = this.#dependencies;
-    return (
-      answerOf(returned, isAwaited() ? stateMachine : unawaited) ?? new UnusableAnswerError(kindOf(returned))
-    );
+    const { isAwaited, stateMachine, watch } = this.#dependencies;
+    const answer = answerOf(returned, isAwaited() ? stateMachine : unawaited);
+    if (answer === null) return new UnusableAnswerError(kindOf(returned));
+    watch.noteAnswer(index, command, answer);
+    return answer;
   }
 
   /**

@@ -1,7 +1,11 @@
-/** Reports a state machine that blocks the event loop: at the first time, and then at most once a minute. */
+/**
+ * Reports a state machine that blocks the event loop or skips a command: at the first time, and then at most
+ * once a minute.
+ */
 
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { ReportProblem } from '../node-problem.ts';
+import type { DiskImage } from '../storage/storage.ts';
 
 /** A blocked server sends no heartbeats, and one is due every 50 ms. */
 const SLOW_CALL_MS = 20;
@@ -14,12 +18,16 @@ export interface MachineWatchDependencies {
   readonly stateMachine?: WatchedMachine;
 }
 
-/** Says whose time was used, if the state machine of the program is not the only one. */
+/** What a node knows about the state machine of the program, if that is not the only one. */
 export interface WatchedMachine {
   /** Default: true. */
   readonly hasMachine?: boolean;
   /** The time that other machines have used. Default: 0. */
   readonly storeMs?: number;
+  /** Called before the first command. Throws InvalidOptionsError if the disk is not for this machine. */
+  checkStart?(image: DiskImage, report: ReportProblem): void;
+  /** Why the machine has not understood a command, judging by its answer; null if it has. */
+  misreadingOf?(command: Uint8Array, answer: Uint8Array): string | null;
 }
 
 export interface Stopwatch {
@@ -42,6 +50,8 @@ export class MachineWatch implements Stopwatch {
   #slowest: SlowCall | null = null;
   /** The `storeMs` at the last call of `note`. */
   #storeMs = 0;
+  #skippedCount = 0;
+  #skipReportedMs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: MachineWatchDependencies) {
     this.#dependencies = dependencies;
@@ -65,6 +75,20 @@ export class MachineWatch implements Stopwatch {
     this.#slowCount += 1;
     if (tookMs > (this.#slowest?.tookMs ?? 0)) this.#slowest = { call: callOf(), tookMs };
     if (this.#pause === null) this.#report();
+  }
+
+  /** The server goes on, because otherwise one invalid command of a client would stop every server. */
+  noteAnswer(index: number, command: Uint8Array, answer: Uint8Array): void {
+    const { clock, onProblem, stateMachine } = this.#dependencies;
+    const reason = stateMachine?.misreadingOf?.(command, answer) ?? null;
+    if (reason === null) return;
+    this.#skippedCount += 1;
+    if (clock.nowMs() - this.#skipReportedMs < REPORT_INTERVAL_MS) return;
+    this.#skipReportedMs = clock.nowMs();
+    const detail =
+      `The command of entry ${index} was skipped or misread: ${reason}. It is number ${this.#skippedCount} since the start; ` +
+      'more are reported once a minute. Check that every server has the state machine for which the log was written.';
+    onProblem({ kind: 'commandSkipped', peer: null, detail });
   }
 
   /** Reports the slow calls since the last report. */

@@ -103,6 +103,10 @@ export function encodeAnswer({ status, payload }: SessionAnswer): Uint8Array {
   return bytes;
 }
 
+/** Whether the bytes could be an answer of a SessionMachine. */
+export const isAnswer = (bytes: Uint8Array): boolean =>
+  bytes.length > 0 && (bytes[0] as number) < statuses.length;
+
 /** Throws RangeError if the bytes are not an answer of a SessionMachine. */
 export function decodeAnswer(bytes: Uint8Array): SessionAnswer {
   const status = statuses[bytes[0] ?? -1];

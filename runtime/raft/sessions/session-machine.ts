@@ -35,13 +35,28 @@ const sessionMachineOptions: TypesOf<SessionMachineOptions> = { maxSessions: 'an
 const DEFAULT_MAX_SESSIONS = 10_000;
 const nothing = new Uint8Array(0);
 
+/** Registered, because a thread or a bundle may load the machine from another copy of raftchart. */
+const SESSIONS = Symbol.for('raftchart.sessions');
+
+interface Sessions {
+  /** The wrapped machine. */
+  readonly machine: StateMachine;
+  readonly maxSessions: number;
+}
+
+/** Undefined if the machine is not a SessionMachine. */
+export function sessionsOf(machine: StateMachine): Sessions | undefined {
+  return (machine as { readonly [SESSIONS]?: Sessions })[SESSIONS];
+}
+
 /** A command with a payload for the wrapped state machine. */
 type MachineCommand = Extract<SessionCommand, { kind: 'plain' | 'call' }>;
 
 /**
  * Wraps a state machine. `openSession` encodes the commands; without a session, use `encodeSessionCommand({
  * kind: 'plain', … })`. Queries go to the wrapped machine unchanged. Snapshots and slices are supported if
- * the wrapped machine supports them.
+ * the wrapped machine supports them. Commands and snapshots have their own format with sessions, so a
+ * cluster that has data can neither add nor remove this wrapper.
  */
 export class SessionMachine implements StateMachine {
   readonly sharesBuffers: boolean;
@@ -62,6 +77,10 @@ export class SessionMachine implements StateMachine {
         `Cannot keep ${maxSessions} sessions: maxSessions must be a whole number of at least 1. Correct it, or leave it out.`,
       );
     }
+    Object.defineProperty(this, SESSIONS, {
+      value: { machine, maxSessions } satisfies Sessions,
+      configurable: true,
+    });
     this.machine = machine;
     this.maxSessions = maxSessions;
     this.table = new SessionTable(maxSessions);

@@ -69,11 +69,7 @@ export class SessionSink implements SnapshotSink {
     if (this.#damage !== null) throw this.#damage;
     const table = this.#table;
     if (table === null) {
-      throw new DamagedSnapshotError({
-        offset: this.#own.length,
-        expected: 'the sessions of the clients',
-        actual: 'nothing more',
-      });
+      throw noSessions(this.#own.length, 'the sessions of the clients', 'nothing more');
     }
     this.#sink.finish();
     this.#use(table);
@@ -100,19 +96,25 @@ export class SessionSink implements SnapshotSink {
     if (this.#own.length < HEADER_BYTES) return null;
     const length = new DataView(this.#own.buffer).getFloat64(0, true);
     if (Number.isSafeInteger(length) && length >= 0) return HEADER_BYTES + length;
-    throw new DamagedSnapshotError({ offset: 0, expected: 'a length', actual: String(length) });
+    throw noSessions(0, 'a length', String(length));
   }
 
   #decode(sessions: Uint8Array): SessionTable {
     const wanted = new DataView(this.#own.buffer).getFloat64(8, true);
     const checksum = crc32(sessions, 0, sessions.length);
-    if (checksum !== wanted) {
-      throw new DamagedSnapshotError({
-        offset: HEADER_BYTES,
-        expected: `sessions with the checksum ${wanted}`,
-        actual: `sessions with the checksum ${checksum}`,
-      });
-    }
+    if (checksum !== wanted)
+      throw noSessions(
+        HEADER_BYTES,
+        `sessions with the checksum ${wanted}`,
+        `sessions with the checksum ${checksum}`,
+      );
     return SessionTable.decode(sessions, this.#maxSessions);
   }
+}
+
+/** The usual advice, to delete the snapshot, would destroy the data of a program that has added sessions. */
+function noSessions(offset: number, expected: string, actual: string): DamagedSnapshotError {
+  const advice =
+    'If it was written without SessionMachine, start without one. Otherwise get a complete one from the leader.';
+  return new DamagedSnapshotError({ offset, expected, actual }, advice);
 }

@@ -1,0 +1,71 @@
+/**
+ * The file `state-machine.json` in a data directory: the kind of state machine for which its data was written.
+ * The data itself cannot show it, because the commands of a program may be any bytes.
+ */
+
+import { join } from 'node:path';
+import { InvalidOptionsError } from '../raft/errors.ts';
+import { sessionsOf } from '../raft/sessions/session-machine.ts';
+import type { StateMachine } from '../raft/state-machine.ts';
+import type { DiskImage } from '../raft/storage/storage.ts';
+import { machineCommandOf } from '../shared/machine-checks.ts';
+import { nodeFileSystem as files } from './storage/file-system.ts';
+import { replaceFileSync } from './storage/replace-file.ts';
+
+/** These strings are stored in the file. */
+const NONE = 'no state machine';
+const PLAIN = 'a plain state machine';
+
+function kindOfMachine(machine: StateMachine | undefined): string {
+  if (machine === undefined) return NONE;
+  const sessions = sessionsOf(machine);
+  if (sessions === undefined) return PLAIN;
+  return `${kindOfMachine(sessions.machine)} in a SessionMachine with maxSessions ${sessions.maxSessions}`;
+}
+
+export class MachineFile {
+  readonly #path: string;
+  readonly #kind: string;
+
+  constructor(dataDir: string, machine: StateMachine | undefined) {
+    this.#path = join(dataDir, 'state-machine.json');
+    this.#kind = kindOfMachine(machine);
+  }
+
+  /** Throws InvalidOptionsError if the directory has commands or a snapshot for another kind of machine. */
+  refuseOtherKind({ snapshot, log }: DiskImage): void {
+    const recorded = this.#read();
+    if (recorded === undefined || recorded === this.#kind) return;
+    // A server without a machine has stopped before the first command, and may continue with one.
+    const hasCommands = recorded !== NONE && log.some((entry) => machineCommandOf(entry) !== null);
+    if (snapshot === null && !hasCommands) return;
+    const exception =
+      recorded === NONE
+        ? 'Or let restore() read a snapshot of the single byte 0 as the initial state, and'
+        : 'To change it, copy the state into a new cluster. If the earlier start was the wrong one, or a wrapper of ' +
+          'yours hides the same SessionMachine,';
+    throw new InvalidOptionsError(
+      `Cannot start with ${this.#kind}: the data was written for ${recorded}, and would be misread. Start with ` +
+        `the same stateMachine as before. ${exception} delete ${this.#path}.`,
+    );
+  }
+
+  /** Call it when the node has started: a machine that was refused must not be recorded. */
+  record(): void {
+    if (this.#read() === this.#kind) return;
+    try {
+      replaceFileSync(files, this.#path, `${JSON.stringify({ writtenFor: this.#kind })}\n`);
+    } catch {
+      // A full or damaged disk is reported when the log is written. The next start tries again.
+    }
+  }
+
+  /** Undefined without a usable file, as in the directories of earlier versions. */
+  #read(): string | undefined {
+    try {
+      return JSON.parse(files.readAll(this.#path).toString('utf8')).writtenFor;
+    } catch {
+      return undefined;
+    }
+  }
+}

@@ -8,7 +8,6 @@ export * from '../generated/vocabulary.ts';
 export type { Clock, Random, RunningTimer } from './raft/clock/clock.ts';
 export { VirtualClock } from './raft/clock/virtual-clock.ts';
 export * from './raft/errors.ts';
-export * from './raft/errors.ts';
 export type { Leadership } from './raft/leadership/job-run.ts';
 export type { KnownLeader } from './raft/leadership/leader-changes.ts';
 export type { LeaderJob, WhileLeadingOptions } from './raft/leadership/leader-jobs.ts';
@@ -25,6 +24,7 @@ export {
   NoSessionsError,
   openSession,
   type ProposingNode,
+  type SessionCall,
   SessionExpiredError,
 } from './raft/sessions/client-session.ts';
 export { encodeSessionCommand, type SessionCommand } from './raft/sessions/envelope.ts';

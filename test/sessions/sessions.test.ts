@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DamagedSnapshotError, InvalidOptionsError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
+import {
+  DamagedSnapshotError,
+  InvalidOptionsError,
+  NoLeaderError,
+  OutcomeUnknownError,
+} from '../../runtime/raft/errors.ts';
 import { ClientSession, NoSessionsError, openSession } from '../../runtime/raft/sessions/client-session.ts';
 import { encodeCommand, type SessionCommand } from '../../runtime/raft/sessions/envelope.ts';
 import { SessionMachine } from '../../runtime/raft/sessions/session-machine.ts';
@@ -239,10 +244,11 @@ describe('the snapshot of a SessionMachine', () => {
 });
 
 /** A node that loses some attempts, before or after the command took effect. */
-function unreliable(machine: StateMachine, results: ('ok' | 'lost before' | 'lost after')[]) {
+function unreliable(machine: StateMachine, results: ('ok' | 'refused' | 'lost before' | 'lost after')[]) {
   return {
     propose: (command: Uint8Array): Promise<Uint8Array> => {
       const result = results.shift() ?? 'ok';
+      if (result === 'refused') return Promise.reject(new NoLeaderError('No leader.'));
       const answer = result === 'lost before' ? null : machine.apply(command);
       if (result === 'ok' && answer !== null) return Promise.resolve(answer);
       return Promise.reject(new OutcomeUnknownError('Lost.'));
@@ -271,6 +277,61 @@ describe('a client with a session', () => {
 
     await expect(once).rejects.toMatchObject({ name: 'SessionExpiredError', outcome: 'refused' });
     await expect(twice).rejects.toMatchObject({ name: 'SessionExpiredError', outcome: 'unknown' });
+  });
+
+  it('continues prepared calls after any failures, and each takes effect once (thesis §6.3)', async () => {
+    const anyResults = fc.array(fc.constantFrom('ok', 'refused', 'lost before', 'lost after'), {
+      maxLength: 30,
+    });
+    await fc.assert(
+      fc.asyncProperty(anyResults, async (results) => {
+        const counter = new Counter();
+        const session = await openSession(unreliable(new SessionMachine(counter), ['ok', ...results]));
+        const calls = Array.from({ length: 4 }, () => session.prepare(bytesOf('x')));
+        const answers = new Set<string>();
+
+        // Later calls are answered while earlier ones are interrupted.
+        for (let round = 0; round <= results.length; round += 1)
+          for (const each of calls) answers.add(await each.send().then(textOf, () => '1'));
+
+        expect([[...answers].sort(), counter.count]).toEqual([['1', '2', '3', '4'], 4]);
+      }),
+    );
+  });
+
+  it('never says of a continued call that it was refused', async () => {
+    const node = unreliable(new SessionMachine(new Counter()), ['ok', 'lost after', 'refused', 'refused']);
+    const session = await openSession(node);
+    const prepared = session.prepare(bytesOf('x'));
+
+    await expect(prepared.send()).rejects.toMatchObject({ outcome: 'unknown' });
+    await expect(prepared.send()).rejects.toMatchObject({ outcome: 'unknown' });
+    await session.close();
+    await expect(prepared.send()).rejects.toMatchObject({ name: 'SessionExpiredError', outcome: 'unknown' });
+  });
+
+  it('bounds the answers that servers keep for an interrupted call, until it is abandoned', async () => {
+    const large = new Uint8Array(33 * 1024 * 1024);
+    const machine = new SessionMachine({
+      apply: ([size]) => large.subarray(0, size ? undefined : 0),
+      query: () => large,
+    });
+    const session = await openSession(unreliable(machine, ['ok', 'lost after', 'refused']));
+    const interrupted = session.prepare(Uint8Array.of(0));
+    await interrupted.send().catch(() => null);
+    for (let count = 0; count < 2; count += 1) await session.propose(Uint8Array.of(1));
+
+    await expect(session.propose(Uint8Array.of(0))).rejects.toMatchObject({ name: 'QueueFullError' });
+    interrupted.abandon();
+
+    await expect(session.propose(Uint8Array.of(0))).resolves.toHaveLength(0);
+    await expect(interrupted.send()).rejects.toThrow(/abandoned/);
+  });
+
+  it('cannot propose a string, which would arrive as zeros', async () => {
+    const session = await openSession(unreliable(new SessionMachine(new Counter()), []));
+
+    await expect(session.propose('milk' as never)).rejects.toMatchObject({ outcome: 'refused' });
   });
 
   it('gets an error that names openSession if it proposes without a session', async () => {

@@ -1,10 +1,15 @@
-/**
- * A client with a session repeats a command until its outcome is known. The command takes effect once.
- * @thesis §6.3
- */
+/** In a session, a command whose outcome is unknown can be repeated: it takes effect once. @thesis §6.3 */
 
-import { AnswerTooLargeError, RaftError, UnusableAnswerError } from '../errors.ts';
-import { decodeAnswer, decodeNumber, encodeCommand, type SessionAnswer } from './envelope.ts';
+import {
+  AnswerTooLargeError,
+  InvalidOptionsError,
+  QueueFullError,
+  RaftError,
+  UnusableAnswerError,
+} from '../errors.ts';
+import { invalidArgument } from '../option-checks.ts';
+import { isBytes, kindOf } from '../value-kinds.ts';
+import { decodeAnswer, decodeNumber, encodeCommand, isAnswer, type SessionAnswer } from './envelope.ts';
 
 /** The part of a node that a session uses. */
 export interface ProposingNode {
@@ -39,6 +44,28 @@ export class NoSessionsError extends RaftError {
 
 /** A command with an unknown outcome is sent this many times before its caller gets the error. */
 const MAX_ATTEMPTS = 100;
+/** Every server keeps the answers that follow an open call. This is the limit for one session. */
+const MAX_KEPT_BYTES = 64 * 1024 * 1024;
+/** The approximate memory of a kept answer without its bytes. */
+const ANSWER_OVERHEAD_BYTES = 256;
+
+/** A command that takes effect at most once, however often it is sent. */
+export interface SessionCall {
+  /**
+   * Settles as `propose` of the session does. After a rejection, call it again to continue the same call: it
+   * resolves with the answer of the one time that the command took effect.
+   */
+  send(): Promise<Uint8Array>;
+  /** Gives up after an unknown outcome, so that the servers can delete the answers of later calls. */
+  abandon(): void;
+}
+
+interface Call {
+  readonly sequence: number;
+  readonly payload: Uint8Array;
+  /** The error of the latest attempt that may have taken effect; null if none may. */
+  unknown: RaftError | null;
+}
 
 /**
  * Opens a session. Rejects as `propose` of the node does. If you retry after an unknown outcome, the extra
@@ -46,6 +73,7 @@ const MAX_ATTEMPTS = 100;
  */
 export async function openSession(node: ProposingNode): Promise<ClientSession> {
   const { payload } = readAnswer(await node.propose(encodeCommand({ kind: 'open' })));
+  if (payload.length !== Float64Array.BYTES_PER_ELEMENT) throw new NoSessionsError();
   return new ClientSession(node, decodeNumber(payload));
 }
 
@@ -53,8 +81,12 @@ export class ClientSession {
   readonly session: number;
   private readonly node: ProposingNode;
   private nextSequence = 1;
-  /** The sequence numbers of calls without an answer, the lowest first. */
-  private readonly open = new Set<number>();
+  /**
+   * The calls that are not acknowledged, by ascending sequence number: the bytes that the servers keep for
+   * each, or null while it is open. The first one is open.
+   */
+  private readonly unacknowledged = new Map<number, number | null>();
+  private keptBytes = 0;
 
   constructor(node: ProposingNode, session: number) {
     this.node = node;
@@ -62,19 +94,52 @@ export class ClientSession {
   }
 
   /**
-   * Proposes a command, and repeats it while its outcome is unknown. Resolves with the answer of the state
-   * machine; the command has taken effect exactly once. Calls may overlap. Rejects with SessionExpiredError,
-   * and with the errors of the node's `propose`: 'refused' if the command never takes effect.
+   * Proposes a command, and repeats it while its outcome is unknown and a leader can be reached. Resolves with
+   * the answer of the state machine; the command has taken effect exactly once. Calls may overlap. Rejects with
+   * SessionExpiredError, and with the errors of the node's `propose`: 'refused' if the command never takes
+   * effect. After 'unknown', another `propose` is another command: use {@link prepare} to continue a call.
    */
   async propose(payload: Uint8Array): Promise<Uint8Array> {
-    const sequence = this.nextSequence;
-    this.nextSequence += 1;
-    this.open.add(sequence);
+    const call = this.begin(payload);
     try {
-      return await this.repeat(sequence, payload);
+      return await this.repeat(call);
     } finally {
-      this.open.delete(sequence);
+      this.end(call, 0);
     }
+  }
+
+  /**
+   * Returns a call that can be continued after an outage of any length, as long as the session has not expired.
+   * Nothing is sent yet. Do not change the bytes afterwards.
+   */
+  prepare(payload: Uint8Array): SessionCall {
+    let call: Call | null = null;
+    let sending: Promise<Uint8Array> | null = null;
+    let isAbandoned = false;
+    const attempt = async () => {
+      call ??= this.begin(payload);
+      return await this.repeat(call);
+    };
+    const pause = (cause: unknown): never => {
+      sending = null;
+      // A refused call needs no continuation, and its caller will not abandon it.
+      if (call !== null && (call.unknown === null || isAbandoned)) {
+        this.end(call, 0);
+        call = null;
+      }
+      throw cause;
+    };
+    return {
+      send() {
+        if (isAbandoned && sending === null) return Promise.reject(abandonedError());
+        sending ??= attempt().catch((cause) => (isFinal(cause) ? Promise.reject(cause) : pause(cause)));
+        return sending;
+      },
+      abandon: () => {
+        isAbandoned = true;
+        if (call !== null && sending === null) this.end(call, 0);
+      },
+    };
   }
 
   /** Closes the session. Its open calls fail with SessionExpiredError. */
@@ -82,25 +147,57 @@ export class ClientSession {
     await this.node.propose(encodeCommand({ kind: 'close', session: this.session }));
   }
 
-  private async repeat(sequence: number, payload: Uint8Array): Promise<Uint8Array> {
-    let unknown: RaftError | null = null;
-    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
-      try {
-        return this.result(await this.node.propose(this.envelope(sequence, payload)), attempt);
-      } catch (cause) {
-        if (!(cause instanceof RaftError) || cause instanceof SessionExpiredError) throw cause;
-        // A retry would get the same answer.
-        if (cause instanceof AnswerTooLargeError || cause instanceof UnusableAnswerError) throw cause;
-        // An earlier attempt may still take effect, so the outcome stays unknown after a refusal.
-        if (cause.outcome !== 'unknown') throw unknown ?? cause;
-        unknown = cause;
-      }
-    }
-    throw unknown as RaftError;
+  private begin(payload: Uint8Array): Call {
+    if (!isBytes(payload))
+      throw invalidArgument(
+        `Cannot propose ${kindOf(payload)} in a session: it is not a Uint8Array. Encode it first.`,
+      );
+    if (this.keptBytes > MAX_KEPT_BYTES)
+      throw new QueueFullError(
+        `Cannot begin another call: the servers keep ${this.keptBytes} bytes of answers because an earlier call of this ` +
+          `session is still open, and the limit is ${MAX_KEPT_BYTES}. Continue that call with send(), or abandon() it.`,
+      );
+    const sequence = this.nextSequence;
+    this.nextSequence += 1;
+    this.unacknowledged.set(sequence, null);
+    return { sequence, payload, unknown: null };
   }
 
-  private envelope(sequence: number, payload: Uint8Array): Uint8Array {
-    const [oldest = sequence] = this.open;
+  /** The call is never sent again. Without effect if it has ended before. */
+  private end({ sequence }: Call, keptBytes: number): void {
+    if (this.unacknowledged.get(sequence) !== null) return;
+    this.unacknowledged.set(sequence, keptBytes);
+    this.keptBytes += keptBytes;
+    for (const [oldest, bytes] of this.unacknowledged) {
+      if (bytes === null) return;
+      this.unacknowledged.delete(oldest);
+      this.keptBytes -= bytes;
+    }
+  }
+
+  /** Ends the call, unless another attempt could have another result. */
+  private async repeat(call: Call): Promise<Uint8Array> {
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
+      try {
+        const { status, payload } = readAnswer(await this.node.propose(this.envelope(call)));
+        if (status !== 'done') throw new SessionExpiredError(call.unknown === null ? 'refused' : 'unknown');
+        this.end(call, ANSWER_OVERHEAD_BYTES + payload.length);
+        return payload;
+      } catch (cause) {
+        if (isFinal(cause)) {
+          this.end(call, 0);
+          throw cause;
+        }
+        // An earlier attempt may still take effect, so the outcome stays unknown after a refusal.
+        if ((cause as RaftError).outcome !== 'unknown') throw call.unknown ?? cause;
+        call.unknown = cause as RaftError;
+      }
+    }
+    throw call.unknown as RaftError;
+  }
+
+  private envelope({ sequence, payload }: Call): Uint8Array {
+    const [oldest = sequence] = this.unacknowledged.keys();
     return encodeCommand({
       kind: 'call',
       session: this.session,
@@ -109,21 +206,22 @@ export class ClientSession {
       payload,
     });
   }
-
-  private result(bytes: Uint8Array, attempt: number): Uint8Array {
-    const { status, payload } = readAnswer(bytes);
-    if (status === 'done') return payload;
-    throw new SessionExpiredError(attempt === 1 ? 'refused' : 'unknown');
-  }
 }
 
+/** Whether a retry would get the same answer. */
+function isFinal(cause: unknown): boolean {
+  const finalErrors = [SessionExpiredError, AnswerTooLargeError, UnusableAnswerError];
+  return !(cause instanceof RaftError) || finalErrors.some((final) => cause instanceof final);
+}
+
+/** Not 'refused': an earlier attempt may have taken effect. */
+const abandonedError = () =>
+  new InvalidOptionsError(
+    'Cannot send a call that was abandoned. Check whether it took effect, then prepare another one.',
+  );
+
 function readAnswer(bytes: Uint8Array): SessionAnswer {
-  let answer: SessionAnswer;
-  try {
-    answer = decodeAnswer(bytes);
-  } catch {
-    throw new NoSessionsError();
-  }
-  if (answer.status === 'malformed') throw new NoSessionsError();
+  const answer = isAnswer(bytes) ? decodeAnswer(bytes) : null;
+  if (answer === null || answer.status === 'malformed') throw new NoSessionsError();
   return answer;
 }

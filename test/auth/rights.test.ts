@@ -30,7 +30,7 @@ const methods: readonly (readonly [DescService, Readonly<Record<string, readonly
     {
       leaseGrant: [USER, { TTL: 100n }],
       leaseKeepAlive: [ROOT, { ID: 7n }],
-      leaseTimeToLive: [ROOT, { ID: 7n }],
+      leaseTimeToLive: [ROOT, { ID: 7n, keys: true }],
       leaseLeases: [ROOT],
       leaseRevoke: [ROOT, { ID: 7n }],
     },

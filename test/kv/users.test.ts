@@ -167,6 +167,7 @@ describe('while authentication is enabled', () => {
     ['a new lease', grant(7n)],
     ['the revocation of a lease', revoke(1n)],
     ['a read of a lease', leaseOf(1n)],
+    ['a read of a lease of other keys, without the keys', { ...leaseOf(2n), withKeys: false }],
     ['the alarms', { kind: 'alarms' }],
   ])('a user may send %s', (_, request) => {
     expect(askAs(machine, user, request)).toMatchObject({ revision: expect.any(Number) });

@@ -26,7 +26,7 @@ export function refusalForCaller(guarded: Guarded, caller: Caller, request: KvRe
     case 'revokeLease':
       return refusalOfLease(guarded, caller, 'write', request.id);
     case 'lease':
-      return refusalOfLease(guarded, caller, 'read', request.id);
+      return request.withKeys ? refusalOfLease(guarded, caller, 'read', request.id) : undefined;
     case 'leases':
       return refusalOfLeases(guarded, caller, request);
     case 'grantLease':

@@ -6,8 +6,12 @@
 export const COMMAND_VERSION: number = 1;
 
 /**
- * The latest version of the key-value store of `raftchart serve`. Version 2 adds users and roles. The log
- * raises it when all servers support it, so that all change at the same command. Servers send a message
- * field with `@since N` from version N on.
+ * The latest version of the key-value store of `raftchart serve`. The log raises it when all servers support
+ * it, so that all change at the same command. Servers send a message field with `@since N` from version N on.
  */
-export const STORE_VERSION = 2;
+export const STORE_VERSION = 3;
+
+/** From this version of the store on, commands may name a caller, and change users and roles. */
+export const WITH_USERS = 2;
+/** From this version on, the key that signs tokens can be replaced, and all servers verify bcrypt hashes. */
+export const WITH_KEY_ROTATION = 3;

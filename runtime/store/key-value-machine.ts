@@ -35,8 +35,8 @@ import { KeyValueRestoration } from './snapshot-sink.ts';
 import { KeyValueSnapshot } from './snapshot-source.ts';
 import { Watchers } from './watch/watchers.ts';
 
-/** From this version of the machine on, commands may name a caller, and change users and roles. */
-export const WITH_USERS = 2;
+export { WITH_USERS } from './command-version.ts';
+
 /** The number of compacted changes whose versions are freed at a time: one or two milliseconds. */
 const SWEPT_AT_A_TIME = 2000;
 /**
@@ -192,10 +192,19 @@ export class KeyValueMachine implements StateMachine {
 
   /** Versions that are compacted while the snapshot is open are freed when it is closed. */
   snapshot(): SnapshotSource {
-    this.#finishAbandoned();
-    const state = this.#state;
-    const onClose = () => this.#sweepReleased(state.store);
-    return new KeyValueSnapshot({ ...state, checksum: this.#checksum, onClose });
+    return this.#snapshotOf(this.#state);
+  }
+
+  /**
+   * A snapshot in which the random `secret` replaces the key that signs tokens, so that its holder cannot forge
+   * any. The key is not simply left out, because earlier programs would restore it and sign with an empty one.
+   */
+  backup(secret: Uint8Array): SnapshotSource {
+    const { auth } = this.#state;
+    return this.#snapshotOf({
+      ...this.#state,
+      auth: auth.withSecret(auth.isEnabled ? secret : new Uint8Array(0)),
+    });
   }
 
   restore(): SnapshotSink {
@@ -266,6 +275,12 @@ export class KeyValueMachine implements StateMachine {
     this.#onFull = onFull;
   }
 
+  #snapshotOf(state: MachineState): SnapshotSource {
+    this.#finishAbandoned();
+    const onClose = () => this.#sweepReleased(state.store);
+    return new KeyValueSnapshot({ ...state, checksum: this.#checksum, onClose });
+  }
+
   #useStore(): void {
     const [files, later, checksum] = [this.#files, this.#later, this.#checksum];
     if (files === undefined || later === undefined) return;
@@ -293,8 +308,7 @@ export class KeyValueMachine implements StateMachine {
   }
 
   #admit(command: Uint8Array): KvCommand | Refusal {
-    const hasUsers = this.#version >= WITH_USERS || this.#state.auth.isUsed;
-    return admittedCommand(this.#state, command, hasUsers);
+    return admittedCommand(this.#state, command, this.#version);
   }
 
   #applyNow(request: KvCommand): Uint8Array {

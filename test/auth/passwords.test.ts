@@ -1,3 +1,4 @@
+import { Code, ConnectError } from '@connectrpc/connect';
 import { expect, it } from 'vitest';
 import { Passwords } from '../../runtime/server/api/etcd/auth/passwords.ts';
 
@@ -34,4 +35,55 @@ it('passwords are refused while too many wait, and accepted afterwards', async (
   await first;
 
   expect(await passwords.hash('third')).toHaveLength((await first).length);
+});
+
+it('passwords are refused while too many bytes wait', async () => {
+  const passwords = new Passwords();
+  const first = passwords.hash('x'.repeat(8 * 1024 * 1024));
+
+  await expect(passwords.hash('second')).rejects.toThrow('too many requests');
+  await first;
+});
+
+it('a password whose client has given up leaves the queue at once, and the others keep their order', async () => {
+  const passwords = new Passwords(3);
+  const client = new AbortController();
+  const ended: string[] = [];
+  const note = (name: string) => () => ended.push(name);
+  const first = passwords.hash('first').then(note('first'));
+  const abandoned = passwords.matches('abandoned', undefined, client.signal).catch(note('abandoned'));
+  const third = passwords.hash('third').then(note('third'));
+
+  client.abort();
+  await abandoned;
+  await Promise.all([first, third, passwords.hash('fourth').then(note('fourth'))]);
+
+  expect(ended).toEqual(['abandoned', 'first', 'third', 'fourth']);
+});
+
+it('the verification of a bcrypt hash leaves the event loop free, and ends when its client gives up', async () => {
+  const client = new AbortController();
+  const hash = Buffer.from(`$2a$14$${'a'.repeat(53)}`);
+  const verified = new Passwords().matches('password', hash, client.signal);
+
+  setImmediate(() => client.abort(new ConnectError('gone', Code.Canceled)));
+
+  await expect(verified).rejects.toThrow('[canceled] gone');
+});
+
+it('as in etcd, bcrypt reads the first 72 bytes of a password, also in the middle of a character', async () => {
+  const passwords = new Passwords();
+  const hash = Buffer.from('$2a$04$NxUdBG3cZ.Nkk7TL77T4EOoSIZRpOO443tuikcDNdsd7ykodPUxMK');
+
+  expect(await passwords.matches(`${'x'.repeat(71)}😀 and more`, hash)).toBe(true);
+  expect(await passwords.matches(`${'x'.repeat(71)}y`, hash)).toBe(false);
+});
+
+it('a stored hash of the empty password matches nothing', async () => {
+  const passwords = new Passwords();
+  const ofBcrypt = Buffer.from('$2b$04$ZokqR/FK6rXwNX2U2cNihO8.lzgpqJq3NtwTJW5WwIt7um0NR/NGy');
+
+  for (const hash of [await passwords.hash(''), ofBcrypt])
+    for (const password of ['', '\0', `${'\0'.repeat(72)}x`])
+      expect(await passwords.matches(password, hash)).toBe(false);
 });

@@ -98,6 +98,7 @@ const methods: readonly (readonly [DescService, Readonly<Record<string, readonly
       roleDelete: [ROOT, { role: 'more' }],
       roleGrantPermission: [ROOT, { name: 'letters', perm: { key } }],
       roleRevokePermission: [ROOT, { role: 'letters', key }],
+      rotateSigningKey: [ROOT],
       authDisable: [ROOT],
     },
   ],
@@ -124,6 +125,8 @@ it('each method serves only clients who have the right', async () => {
         refusalOf(service.method[name] as DescMethod, client, message, options);
       const expected = [right === OPEN ? '' : NO_USER, right === ROOT ? DENIED : ''];
       expect([name, await refusalFor(), await refusalFor(by(tokens.eve))]).toEqual([name, ...expected]);
+      // A rotation would end the tokens that the next methods need.
+      if (name === 'rotateSigningKey') continue;
       expect([NO_USER, DENIED]).not.toContain(await refusalFor(by(tokens.root)));
     }
   }

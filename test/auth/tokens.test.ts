@@ -1,4 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { TokenUses } from '../../runtime/server/api/etcd/auth/token-uses.ts';
 import { DEFAULT_TOKEN_LIFE, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { byteString } from '../../runtime/store/byte-string.ts';
 
@@ -66,5 +71,69 @@ describe('a token', () => {
       expect(tokens.callerOf(forged.join('.'), secret)).toBeUndefined();
     expect(tokens.callerOf(token, Buffer.from('another secret'))).toBeUndefined();
     expect(tokens.callerOf(token, secret)).toEqual(ann);
+  });
+});
+
+it('a token that was verified is refused when the key has changed, and none is valid without a key', () => {
+  const tokens = tokensAt({ ms: 1000 });
+  const [token, none] = [tokens.issue(ann, secret), new Uint8Array(0)];
+  expect(tokens.callerOf(token, secret)).toEqual(ann);
+
+  expect(tokens.callerOf(token, Buffer.from('the next key'))).toBeUndefined();
+  expect(tokens.callerOf(tokens.issue(ann, none), none)).toBeUndefined();
+});
+
+describe('with a data directory', () => {
+  function directory(): string {
+    const dataDir = mkdtempSync(join(tmpdir(), 'raftchart-tokens-'));
+    onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
+    return dataDir;
+  }
+
+  function start(dataDir: string, at: { ms: number }) {
+    const uses = new TokenUses(dataDir, FIVE_MINUTES, at.ms);
+    const saves = vi.spyOn(uses, 'save');
+    const tokens = new Tokens(DEFAULT_TOKEN_LIFE, () => at.ms, uses);
+    return { tokens, saved: () => Promise.all(saves.mock.results.map(({ value }) => value)) };
+  }
+
+  it('a restart does not end a token early, and prolongs it by at most a tenth of its life', async () => {
+    const pause = fc.integer({ min: 1, max: 299 }).map((seconds) => 1000 * seconds);
+    const property = fc.asyncProperty(fc.array(pause, { maxLength: 5 }), pause, async (pauses, downMs) => {
+      const [dataDir, at] = [directory(), { ms: 1_000_000 }];
+      const { tokens, saved } = start(dataDir, at);
+      const token = tokens.issue(ann, secret);
+      for (const ms of pauses) {
+        at.ms += ms;
+        tokens.callerOf(token, secret);
+      }
+      await saved();
+      const lastUseMs = at.ms;
+
+      at.ms += downMs;
+      const [early, late] = [start(dataDir, at), start(dataDir, at)];
+
+      at.ms = lastUseMs + FIVE_MINUTES + FIVE_MINUTES / 10;
+      expect(late.tokens.callerOf(token, secret)).toBeUndefined();
+      at.ms = lastUseMs + FIVE_MINUTES - 1;
+      expect(early.tokens.callerOf(token, secret)).toEqual(ann);
+      await early.saved();
+    });
+    await fc.assert(property, { numRuns: 30 });
+  });
+
+  it('the files of expired tokens are removed, and no file contains a token', async () => {
+    const [dataDir, at] = [directory(), { ms: 1_000_000 }];
+    const { tokens, saved } = start(dataDir, at);
+
+    for (let logins = 0; logins < 3; logins++) {
+      const token = tokens.issue(ann, secret);
+      at.ms += FIVE_MINUTES / 2;
+      tokens.callerOf(token, secret);
+      at.ms += FIVE_MINUTES;
+    }
+    await saved();
+
+    expect(readdirSync(join(dataDir, 'token-uses'))).toEqual([expect.stringMatching(/^[0-9a-f]{64}$/)]);
   });
 });

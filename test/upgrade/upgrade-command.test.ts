@@ -65,7 +65,7 @@ it('raftchart upgrade shows the version, holds the next one back, and raises it'
   expect(await run('--endpoints', again, '--hold', '--user', 'root:secret')).toContain('Version 2 is in use');
   const metrics = await (await fetch(`http://${again}/metrics`)).text();
   expect(metrics).toContain('\nraftchart_cluster_version 2\n');
-  expect(metrics).toContain('\nraftchart_supported_version{bound="last"} 2\n');
+  expect(metrics).toContain('\nraftchart_supported_version{bound="last"} 3\n');
 });
 
 it('raftchart upgrade says which server it could not ask', async () => {

@@ -1,5 +1,6 @@
 /** Decodes commands and queries, and refuses those that their caller may not send. */
 import type { Refusal } from '../answers.ts';
+import { WITH_KEY_ROTATION, WITH_USERS } from '../command-version.ts';
 import { decodeCommand, decodeQuery } from '../request-encoding.ts';
 import type { KvCommand, KvQuery, KvRequest } from '../requests.ts';
 import { AUTH } from './auth-requests.ts';
@@ -16,15 +17,15 @@ export function concernsUsers(command: Uint8Array): boolean {
   return command[0] === AUTH || command[0] === WITH_CALLER;
 }
 
-/**
- * The command, or the reason for refusing it.
- *
- * @param hasUsers False at the first version of the machine, which knows neither callers nor users.
- */
-export function admittedCommand(guarded: Guarded, bytes: Uint8Array, hasUsers: boolean): KvCommand | Refusal {
-  const request = admitted(guarded, bytes, decodeCommand);
-  const isUnknown = !hasUsers && (bytes[0] === WITH_CALLER || (request as KvCommand).kind === 'auth');
-  return isUnknown ? 'malformed' : request;
+/** The command, or the reason for refusing it. Commands of a later `version` of the machine are malformed. */
+export function admittedCommand(guarded: Guarded, bytes: Uint8Array, version: number): KvCommand | Refusal {
+  if (version < WITH_USERS && !guarded.auth.isUsed && concernsUsers(bytes)) return 'malformed';
+  return admitted(guarded, bytes, version < WITH_KEY_ROTATION ? decodeWithoutRotation : decodeCommand);
+}
+
+function decodeWithoutRotation(bytes: Uint8Array): KvCommand | undefined {
+  const command = decodeCommand(bytes);
+  return command?.kind === 'auth' && command.change.action === 'replaceSecret' ? undefined : command;
 }
 
 /** The query, or the reason for refusing it. */

@@ -20,6 +20,11 @@ export type AuthChange =
   /** From now on, every call needs a user. `secret` signs the tokens; an earlier secret stays. */
   | { readonly action: 'enable'; readonly secret: Uint8Array }
   | { readonly action: 'disable' }
+  /**
+   * Invalidates all tokens. Has no effect unless the secret is still `previous`: of two servers that create
+   * the first secret at once, the second would invalidate the tokens of the first.
+   */
+  | { readonly action: 'replaceSecret'; readonly previous: Uint8Array; readonly secret: Uint8Array }
   | {
       readonly action: 'addUser' | 'changePassword';
       readonly user: ByteString;
@@ -47,6 +52,7 @@ const ACTIONS = [
   'deleteRole',
   'grantPermission',
   'revokePermission',
+  'replaceSecret',
 ] as const satisfies readonly AuthChange['action'][];
 export const PERMISSION_TYPES = ['read', 'write', 'readwrite'] as const;
 
@@ -55,6 +61,9 @@ export function writeAuthRequest(writer: ByteWriter, { change }: AuthRequest): v
   writer.byte(ACTIONS.indexOf(change.action));
   switch (change.action) {
     case 'enable':
+      return writer.value(change.secret);
+    case 'replaceSecret':
+      writer.value(change.previous);
       return writer.value(change.secret);
     case 'disable':
       return;
@@ -92,6 +101,8 @@ function readChange(reader: ByteReader, action: AuthChange['action']): AuthChang
   switch (action) {
     case 'enable':
       return { action, secret: reader.value().slice() };
+    case 'replaceSecret':
+      return { action, previous: reader.value().slice(), secret: reader.value().slice() };
     case 'disable':
       return { action };
     case 'addUser':

@@ -1,6 +1,6 @@
 /** The users and roles of a cluster, with the rules of etcd for their changes. */
 import type { Refusal } from '../answers.ts';
-import type { ByteString } from '../byte-string.ts';
+import { type ByteString, byteString } from '../byte-string.ts';
 import type { KeyRange } from '../requests.ts';
 import type { AuthChange, Permission } from './auth-requests.ts';
 import type { Caller } from './caller.ts';
@@ -9,7 +9,7 @@ import { KeyIntervals } from './key-intervals.ts';
 export interface User {
   /** As in the command that has set it. Empty: the user has no password. */
   readonly password: Uint8Array;
-  /** The auth revision of that command. Tokens from before are invalid. */
+  /** The auth revision of that command, or of a later replacement of the secret. Tokens from before are invalid. */
   readonly since: number;
   readonly roles: ReadonlySet<ByteString>;
 }
@@ -21,7 +21,10 @@ export interface AuthContents {
   readonly isEnabled: boolean;
   /** Rises with each change of users and roles; 1 at first. */
   readonly revision: number;
-  /** Signs the tokens of users. Empty before authentication was enabled for the first time. */
+  /**
+   * Signs the tokens of users. Empty before authentication was enabled for the first time, and between a
+   * restore and the first login.
+   */
   readonly secret: Uint8Array;
   readonly users: ReadonlyMap<ByteString, User>;
   readonly roles: ReadonlyMap<ByteString, readonly Permission[]>;
@@ -106,6 +109,11 @@ export class AuthState implements ReadableAuth {
     return { isEnabled, revision, secret, users: new Map(this.#users), roles: new Map(this.#roles) };
   }
 
+  /** A copy with another secret. */
+  withSecret(secret: Uint8Array): AuthState {
+    return new AuthState({ ...this.contents(), secret });
+  }
+
   refusalOfUser({ name, since }: Caller): Refusal | undefined {
     if (!this.#isEnabled) return undefined;
     if (since < 0) return 'userEmpty';
@@ -155,6 +163,8 @@ export class AuthState implements ReadableAuth {
     switch (change.action) {
       case 'enable':
         return this.#enable(change.secret);
+      case 'replaceSecret':
+        return this.#replaceSecret(change.previous, change.secret);
       case 'disable':
         if (!this.#isEnabled) return undefined;
         this.#isEnabled = false;
@@ -183,6 +193,19 @@ export class AuthState implements ReadableAuth {
     this.#isEnabled = true;
     if (this.#secret.length === 0) this.#secret = secret;
     return undefined;
+  }
+
+  #replaceSecret(previous: Uint8Array, secret: Uint8Array): undefined {
+    // Without users, snapshots would not contain the secret.
+    if (!this.isUsed || byteString(previous) !== byteString(this.#secret)) return;
+    this.#secret = secret;
+    if (previous.length === 0) return;
+    // Invalidates the callers whose tokens were verified already: open streams, and commands on their way from
+    // a follower that lags. Sorted, because the order of the map differs after a snapshot was loaded.
+    for (const name of [...this.#users.keys()].sort()) {
+      this.#count();
+      this.#users.set(name, { ...(this.#users.get(name) as User), since: this.#revision });
+    }
   }
 
   #changeUser(change: Extract<AuthChange, { readonly user: ByteString }>): Refusal | undefined {

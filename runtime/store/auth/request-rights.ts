@@ -49,7 +49,7 @@ export function refusalWithoutCaller(auth: AuthState, request: KvRequest): Refus
     request.kind === 'deleteRange' ||
     request.kind === 'txn' ||
     request.kind === 'grantLease' ||
-    request.kind === 'auth' ||
+    (request.kind === 'auth' && request.change.action !== 'replaceSecret') ||
     (request.kind === 'revokeLease' && request.expiryToken === 0);
   return auth.isEnabled && isOfClient ? 'userEmpty' : undefined;
 }

@@ -1,65 +1,140 @@
-/** Hashes passwords with scrypt, so that the log and snapshots contain none. */
+/**
+ * Hashes passwords with scrypt, so that the log and snapshots contain none. Also verifies the bcrypt hashes
+ * that clients of etcd may send instead of a password.
+ */
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
-import { etcdError } from '../etcd-errors.ts';
+import { once } from 'node:events';
+import module from 'node:module';
+import { Worker } from 'node:worker_threads';
+import { Code, ConnectError } from '@connectrpc/connect';
+import { connectErrorOf, etcdError } from '../etcd-errors.ts';
 
 /** About 80 ms of processor time, as much as etcd's default. */
 const COST = { N: 2 ** 14, r: 8, p: 1 } as const;
-/** The first byte of a hash tells how it was made. */
+/** The first byte of a hash tells how it was made. That of bcrypt is `$`. */
 const SCRYPT_14 = 1;
 const SALT_BYTES = 16;
 const KEY_BYTES = 32;
 const HASH_BYTES = 1 + SALT_BYTES + KEY_BYTES;
 /** About eight seconds of work. Clients usually give up by then. */
 const MOST_WAITING = 100;
+const MOST_WAITING_BYTES = 8 * 1024 * 1024;
 
 /** Is compared if a user has no hash, so that the answer takes the same time. */
 const NO_HASH = Buffer.alloc(HASH_BYTES);
+/** No password matches this hash. Unlike a user with an empty hash, its user can get a password later. */
+export const LOCKED = Uint8Array.of(0);
+
+/** The costs 4 to 14. Anyone can make a server verify a hash, and cost 14 already takes more than a second. */
+const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|1[0-4])\$[./A-Za-z0-9]{53}$/;
+/** bcrypt ignores the rest of a password. */
+const BCRYPT_BYTES = 72;
+
+/** Both functions pad a password with zeros, so zeros alone match the hash of the empty password. */
+export const isBlank = (password: string): boolean => !/[^\0]/.test(password);
+
+/** Decodes etcd's field `hashedPassword`. Throws a ConnectError, which does not quote the hash. */
+export function bcryptHashIn(hashedPassword: string): Uint8Array {
+  const hash = Buffer.from(hashedPassword, 'base64');
+  if (isBcrypt(hash)) return hash;
+  throw new ConnectError(
+    'raftchart: hashedPassword must be the base64 of a bcrypt hash ($2a$, $2b$ or $2y$) with a cost of 4 to 14; ' +
+      'hash the password again, or send the password itself',
+    Code.InvalidArgument,
+  );
+}
 
 /**
  * Hashes one password at a time: Node.js does it in the threads that also write the log, and many logins at
- * once would delay every write.
+ * once would delay every write. The methods reject with a ConnectError if too many passwords wait already, and
+ * when `signal` aborts.
  */
 export class Passwords {
-  #last: Promise<unknown> = Promise.resolve();
-  #waiting = 0;
+  /** The function that starts each hash, and the size of its password. The first one is running. */
+  readonly #queue = new Map<() => void, number>();
   readonly #mostWaiting: number;
 
   constructor(mostWaiting = MOST_WAITING) {
     this.#mostWaiting = mostWaiting;
   }
 
-  /** Rejects with a ConnectError if too many passwords wait already. */
-  async hash(password: string): Promise<Uint8Array> {
+  async hash(password: string, signal?: AbortSignal): Promise<Uint8Array> {
     const salt = randomBytes(SALT_BYTES);
-    return Buffer.concat([Uint8Array.of(SCRYPT_14), salt, await this.#derive(password, salt)]);
+    const key = await this.#inTurn(password, signal, () => deriveKey(password, salt));
+    return Buffer.concat([Uint8Array.of(SCRYPT_14), salt, key]);
   }
 
-  /**
-   * Whether `hash` was made from the password. Takes the same time without a hash. Rejects as {@link hash}
-   * does.
-   */
-  async matches(password: string, hash: Uint8Array = NO_HASH): Promise<boolean> {
-    const isKnown = hash[0] === SCRYPT_14 && hash.length === HASH_BYTES;
-    const compared = isKnown ? hash : NO_HASH;
-    const key = await this.#derive(password, compared.subarray(1, 1 + SALT_BYTES));
-    return timingSafeEqual(key, compared.subarray(1 + SALT_BYTES)) && isKnown;
+  /** Whether `hash` was made from the password. Without a hash it takes as long as with one of scrypt. */
+  async matches(password: string, hash: Uint8Array = NO_HASH, signal?: AbortSignal): Promise<boolean> {
+    // Earlier programs have stored the hash of the empty password if a request omitted the password.
+    if (isBlank(password)) return false;
+    const compare = isBcrypt(hash) ? matchesBcrypt : matchesScrypt;
+    return await this.#inTurn(password, signal, () => compare(password, hash, signal));
   }
 
-  async #derive(password: string, salt: Uint8Array): Promise<Buffer> {
-    if (this.#waiting >= this.#mostWaiting) throw etcdError('tooManyRequests');
-    this.#waiting += 1;
-    const derived = this.#last.then(() => deriveKey(password, salt));
-    this.#last = derived.catch(() => undefined);
+  async #inTurn<Result>(password: string, signal: AbortSignal | undefined, work: () => Promise<Result>) {
+    const waitingBytes = [...this.#queue.values()].reduce((sum, bytes) => sum + bytes, 0);
+    if (this.#queue.size >= this.#mostWaiting || waitingBytes >= MOST_WAITING_BYTES)
+      throw etcdError('tooManyRequests');
+    let wake = () => {};
+    const turn = new Promise<void>((resolve) => {
+      wake = resolve;
+    });
+    this.#queue.set(wake, Buffer.byteLength(password));
+    signal?.addEventListener('abort', wake);
     try {
-      return await derived;
+      if (this.#queue.size > 1 && signal?.aborted !== true) await turn;
+      signal?.throwIfAborted();
+      const result = await work();
+      signal?.throwIfAborted();
+      return result;
+    } catch (thrown) {
+      throw signal?.aborted === true ? connectErrorOf(signal.reason) : thrown;
     } finally {
-      this.#waiting -= 1;
+      signal?.removeEventListener('abort', wake);
+      this.#queue.delete(wake);
+      // No effect if the first one is running already.
+      this.#queue.keys().next().value?.();
     }
   }
+}
+
+async function matchesScrypt(password: string, hash: Uint8Array): Promise<boolean> {
+  const isKnown = hash[0] === SCRYPT_14 && hash.length === HASH_BYTES;
+  const compared = isKnown ? hash : NO_HASH;
+  const key = await deriveKey(password, compared.subarray(1, 1 + SALT_BYTES));
+  return timingSafeEqual(key, compared.subarray(1 + SALT_BYTES)) && isKnown;
 }
 
 function deriveKey(password: string, salt: Uint8Array): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     scrypt(password, salt, KEY_BYTES, COST, (error, key) => (error === null ? resolve(key) : reject(error)));
   });
+}
+
+const isBcrypt = (hash: Uint8Array) => BCRYPT_HASH.test(Buffer.from(hash).toString('latin1'));
+
+/** Works as a script and as a module: a thread inherits the flag `--input-type`. */
+const BCRYPT_THREAD = `
+  import('node:worker_threads').then(async ({ parentPort, workerData: { library, password, hash } }) => {
+    const { createRequire } = await import('node:module');
+    parentPort.postMessage(createRequire(library)(library).compareSync(password, hash));
+  });`;
+
+/** In a thread, because even the asynchronous functions of bcryptjs block for 100 ms at a time. */
+async function matchesBcrypt(password: string, hash: Uint8Array, signal?: AbortSignal): Promise<boolean> {
+  if (isBlank(password.slice(0, BCRYPT_BYTES))) return false;
+  const workerData = {
+    library: module.createRequire(import.meta.url).resolve('bcryptjs'),
+    // Each character has at least one byte. One more keeps a surrogate pair at the end whole.
+    password: password.slice(0, BCRYPT_BYTES + 1),
+    hash: Buffer.from(hash).toString('latin1'),
+  };
+  const thread = new Worker(BCRYPT_THREAD, { eval: true, workerData });
+  try {
+    const [matches] = await once(thread, 'message', { signal });
+    return matches === true;
+  } finally {
+    await thread.terminate();
+  }
 }

@@ -5,6 +5,8 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { Caller } from '../../../../store/auth/caller.ts';
 import type { ByteString } from '../../../../store/byte-string.ts';
+import type { EtcdBackend } from '../etcd-backend.ts';
+import { TokenUses } from './token-uses.ts';
 
 export interface TokenLife {
   readonly lifeMs: number;
@@ -15,14 +17,27 @@ export interface TokenLife {
 /** As in etcd. */
 export const DEFAULT_TOKEN_LIFE: TokenLife = { lifeMs: 300_000, isRenewedByUse: true };
 
-/** The user, the auth revision of its password, and the time of the login in milliseconds. */
-const TOKEN = /^(([\w-]*)\.(\d{1,16})\.(\d{1,16}))\.([\w-]{43})$/;
+/** The user, the auth revision of its password (never 0), and the time of the login in milliseconds. */
+const TOKEN = /^(([\w-]*)\.([1-9]\d{0,15})\.(\d{1,16}))\.([\w-]{43})$/;
 /** Expired tokens are forgotten when there are so many, or twice as many as the last time. */
 const FEW_TOKENS = 1000;
 
 interface KnownToken {
   readonly caller: Caller;
   endMs: number;
+  /** The last use that a restart would not forget. */
+  savedUseMs: number;
+}
+
+const byNode = new WeakMap<EtcdBackend, Tokens>();
+
+/** All ports of a server share the tokens, so that a use at one port renews the token for the others. */
+export function tokensOf(node: EtcdBackend, life: TokenLife): Tokens {
+  const { dataDir } = node;
+  if (dataDir === undefined || !life.isRenewedByUse) return new Tokens(life);
+  const tokens = byNode.get(node) ?? new Tokens(life, Date.now, new TokenUses(dataDir, life.lifeMs));
+  byNode.set(node, tokens);
+  return tokens;
 }
 
 export class Tokens {
@@ -30,12 +45,16 @@ export class Tokens {
   readonly #nowMs: () => number;
   /** The tokens whose signatures were checked. */
   readonly #known = new Map<string, KnownToken>();
+  /** The key that has signed them. */
+  #secret: Uint8Array = new Uint8Array(0);
   #mostKnown = FEW_TOKENS;
+  readonly #uses: TokenUses | undefined;
 
   /** @param nowMs The time of day, because all servers compare it with the time of the login. */
-  constructor(life: TokenLife, nowMs: () => number = Date.now) {
+  constructor(life: TokenLife, nowMs: () => number = Date.now, uses?: TokenUses) {
     this.#life = life;
     this.#nowMs = nowMs;
+    this.#uses = uses;
   }
 
   issue({ name, since }: Caller, secret: Uint8Array): string {
@@ -43,12 +62,20 @@ export class Tokens {
     return `${content}.${signature(content, secret).toString('base64url')}`;
   }
 
-  /** Returns undefined if the token has ended, or is not from this cluster. */
+  /** Returns undefined if the token has ended, or was not signed with `secret`. */
   callerOf(token: string, secret: Uint8Array): Caller | undefined {
+    // A restored cluster has no key until the first login, and anyone can sign with an empty one.
+    if (secret.length === 0) return undefined;
+    if (secret !== this.#secret && Buffer.compare(secret, this.#secret) !== 0) this.#known.clear();
+    this.#secret = secret;
     const nowMs = this.#nowMs();
     const known = this.#known.get(token) ?? this.#read(token, secret);
     if (known === undefined || known.endMs <= nowMs) return undefined;
     if (this.#life.isRenewedByUse) known.endMs = nowMs + this.#life.lifeMs;
+    if (this.#uses !== undefined && nowMs - known.savedUseMs >= this.#uses.intervalMs) {
+      known.savedUseMs = nowMs;
+      void this.#uses.save(token, nowMs);
+    }
     return known.caller;
   }
 
@@ -60,7 +87,9 @@ export class Tokens {
       name: Buffer.from(name, 'base64url').toString('latin1') as ByteString,
       since: Number(since),
     };
-    const known = { caller, endMs: Number(loginMs) + this.#life.lifeMs };
+    const savedUseMs = Math.max(Number(loginMs), this.#uses?.savedUseMs(token) ?? 0);
+    const lastUseMs = this.#uses?.latestUseMs(savedUseMs) ?? savedUseMs;
+    const known = { caller, endMs: lastUseMs + this.#life.lifeMs, savedUseMs };
     this.#remember(token, known);
     return known;
   }

@@ -1,19 +1,20 @@
 /** etcd's service Auth: logins, users, and roles with their permissions. */
-import { randomBytes } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
+import { Code, ConnectError } from '@connectrpc/connect';
 import type { AuthChange, Permission, PermissionType } from '../../../../store/auth/auth-requests.ts';
-import type { ReadableAuth } from '../../../../store/auth/auth-state.ts';
+import { type ReadableAuth, ROOT } from '../../../../store/auth/auth-state.ts';
 import type { Caller } from '../../../../store/auth/caller.ts';
 import { type ByteString, byteString, bytesOf } from '../../../../store/byte-string.ts';
-import { WITH_USERS } from '../../../../store/key-value-machine.ts';
+import { WITH_KEY_ROTATION, WITH_USERS } from '../../../../store/command-version.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
-import { Passwords } from '../auth/passwords.ts';
+import { bcryptHashIn, isBlank, LOCKED, Passwords } from '../auth/passwords.ts';
+import { newSecret, replacementOf } from '../auth/signing-key.ts';
 import type { Tokens } from '../auth/tokens.ts';
-import { type BackendClient, type Call, type RightsCheck, unlessAborted } from '../backend-client.ts';
+import type { BackendClient, Call, RightsCheck } from '../backend-client.ts';
+import type { ServedVersions } from '../etcd-backend.ts';
 import { etcdError } from '../etcd-errors.ts';
 import { keyOf } from '../request-translation.ts';
 
-const SECRET_BYTES = 32;
 const NO_PASSWORD = new Uint8Array(0);
 /** By the numbers of the protocol. */
 const PERMISSION_TYPES: readonly PermissionType[] = ['read', 'write', 'readwrite'];
@@ -24,16 +25,29 @@ const forRoot: RightsCheck = (auth, caller) => auth.refusalOfRoot(caller);
 export class AuthService {
   readonly #backend: BackendClient;
   readonly #tokens: Tokens;
-  readonly #passwords = new Passwords();
+  readonly #versions: ServedVersions | undefined;
+  /** Two queues, so that a flood of logins does not keep root from changing a password. */
+  readonly #logins = new Passwords();
+  readonly #newPasswords = new Passwords();
 
-  constructor(backend: BackendClient, tokens: Tokens) {
+  constructor(backend: BackendClient, tokens: Tokens, versions?: ServedVersions) {
     this.#backend = backend;
     this.#tokens = tokens;
+    this.#versions = versions;
   }
 
+  /** As in etcd, tokens from before authentication was disabled stay invalid. */
   async authEnable(_: rpc.AuthEnableRequest, call: Call): Promise<rpc.AuthEnableResponse> {
-    const change = { action: 'enable', secret: randomBytes(SECRET_BYTES) } as const;
+    const { isEnabled, secret } = (await this.#current(call)).auth;
+    if (!isEnabled && secret.length > 0 && (await this.#supportsRotation()))
+      await this.#change(replacementOf(secret), call, WITH_KEY_ROTATION);
+    const change = { action: 'enable', secret: newSecret() } as const;
     return create(rpc.AuthEnableResponseSchema, await this.#change(change, call));
+  }
+
+  async rotateSigningKey(_: rpc.RotateSigningKeyRequest, call: Call): Promise<rpc.RotateSigningKeyResponse> {
+    const change = replacementOf((await this.#read(call, forRoot)).auth.secret);
+    return create(rpc.RotateSigningKeyResponseSchema, await this.#change(change, call, WITH_KEY_ROTATION));
   }
 
   async authDisable(_: rpc.AuthDisableRequest, call: Call): Promise<rpc.AuthDisableResponse> {
@@ -51,21 +65,23 @@ export class AuthService {
     { name, password }: rpc.AuthenticateRequest,
     { signal }: Pick<Call, 'signal'>,
   ): Promise<rpc.AuthenticateResponse> {
-    const { revision } = await this.#backend.ask('size', { kind: 'size' }, { signal });
-    const { isEnabled, users, secret } = this.#backend.auth;
-    if (!isEnabled) throw etcdError('authNotEnabled');
-    const user = users.get(nameOf(name));
-    const matches = await unlessAborted(this.#passwords.matches(password, user?.password), signal);
+    const { auth, header } = await this.#current({ signal });
+    if (!auth.isEnabled) throw etcdError('authNotEnabled');
+    const user = auth.users.get(nameOf(name));
+    const matches = await this.#logins.matches(password, user?.password, signal);
     if (!matches || user === undefined) throw etcdError('authFailed');
-    const token = this.#tokens.issue({ name: nameOf(name), since: user.since }, secret);
-    return create(rpc.AuthenticateResponseSchema, { header: this.#backend.header(revision), token });
+    // If the password was changed meanwhile, `since` makes this token invalid.
+    const token = this.#tokens.issue({ name: nameOf(name), since: user.since }, await this.#secret(signal));
+    return create(rpc.AuthenticateResponseSchema, { header, token });
   }
 
+  /** A user whose password is omitted cannot log in until it gets one. Only root could give it to root. */
   async userAdd(message: rpc.AuthUserAddRequest, call: Call): Promise<rpc.AuthUserAddResponse> {
-    await this.#backend.admitRoot(call);
-    const hasPassword = message.options?.noPassword !== true;
-    const password = hasPassword ? await this.#passwords.hash(message.password) : NO_PASSWORD;
-    const change = { action: 'addUser', user: nameOf(message.name), password } as const;
+    await this.#read(call, forRoot);
+    const user = nameOf(message.name);
+    const hash = message.options?.noPassword === true ? NO_PASSWORD : await this.#hashIn(message, call);
+    if (hash === undefined && user === ROOT) throw passwordMissing();
+    const change = { action: 'addUser', user, password: hash ?? LOCKED } as const;
     return create(rpc.AuthUserAddResponseSchema, await this.#change(change, call));
   }
 
@@ -93,10 +109,11 @@ export class AuthService {
     message: rpc.AuthUserChangePasswordRequest,
     call: Call,
   ): Promise<rpc.AuthUserChangePasswordResponse> {
-    await this.#backend.admitRoot(call);
     const user = nameOf(message.name);
-    const hasPassword = this.#backend.auth.users.get(user)?.password.length !== 0;
-    const password = hasPassword ? await this.#passwords.hash(message.password) : NO_PASSWORD;
+    const known = (await this.#read(call, forRoot)).auth.users.get(user);
+    if (known === undefined) throw etcdError('userMissing');
+    const password = known.password.length === 0 ? NO_PASSWORD : await this.#hashIn(message, call);
+    if (password === undefined) throw passwordMissing();
     const change = { action: 'changePassword', user, password } as const;
     return create(rpc.AuthUserChangePasswordResponseSchema, await this.#change(change, call));
   }
@@ -162,18 +179,58 @@ export class AuthService {
     return create(rpc.AuthRoleRevokePermissionResponseSchema, await this.#change(change, call));
   }
 
-  async #change(change: AuthChange, call: Call) {
-    await this.#backend.requireVersion(WITH_USERS, call.signal);
+  /** Resolves with undefined if the request has no password. As in etcd, a password overrides a hash. */
+  async #hashIn({ password, hashedPassword }: NewPassword, { signal }: Call) {
+    if (!isBlank(password)) return await this.#newPasswords.hash(password, signal);
+    if (hashedPassword === '') return undefined;
+    const hash = bcryptHashIn(hashedPassword);
+    // An earlier program would refuse this user's password.
+    await this.#backend.requireVersion(WITH_KEY_ROTATION, signal);
+    return hash;
+  }
+
+  /** The key that signs tokens. The first login after a restore creates it. */
+  async #secret(signal: AbortSignal): Promise<Uint8Array> {
+    const { secret } = this.#backend.auth;
+    if (secret.length > 0) return secret;
+    await this.#backend.ask('done', { kind: 'auth', change: replacementOf(secret) }, { signal });
+    return this.#backend.auth.secret;
+  }
+
+  /** False during an upgrade, which must not keep an operator from enabling authentication. */
+  async #supportsRotation(): Promise<boolean> {
+    if (this.#versions === undefined) return false;
+    const { version, members } = await this.#versions.report();
+    const isReady = members.every(({ supported, isHeld }) => supported >= WITH_KEY_ROTATION && !isHeld);
+    return version >= WITH_KEY_ROTATION || isReady;
+  }
+
+  async #change(change: AuthChange, call: Call, version = WITH_USERS) {
+    await this.#backend.requireVersion(version, call.signal);
     const { revision } = await this.#backend.ask('done', { kind: 'auth', change }, call);
     return { header: this.#backend.header(revision) };
   }
 
   /** Resolves with the latest users and roles, if the client may see them. */
-  async #read({ signal, client }: Call, refusalOf: RightsCheck) {
-    const { revision } = await this.#backend.ask('size', { kind: 'size' }, { signal });
-    await this.#backend.admit(client, refusalOf);
+  async #read(call: Call, refusalOf: RightsCheck) {
+    const current = await this.#current(call);
+    await this.#backend.admit(call.client, refusalOf);
+    return current;
+  }
+
+  /** Resolves with users and roles that have every change acknowledged before the call, by any server. */
+  async #current({ signal }: Pick<Call, 'signal'>) {
+    // The cheapest linearizable query.
+    const { revision } = await this.#backend.ask('alarms', { kind: 'alarms' }, { signal });
     return { auth: this.#backend.auth, header: this.#backend.header(revision) };
   }
+}
+
+type NewPassword = Pick<rpc.AuthUserAddRequest, 'password' | 'hashedPassword'>;
+
+function passwordMissing(): ConnectError {
+  const text = 'raftchart: the password must not be empty; set password or hashedPassword';
+  return new ConnectError(text, Code.InvalidArgument);
 }
 
 /** Requires the role `root`, unless the condition holds. */

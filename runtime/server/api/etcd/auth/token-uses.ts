@@ -1,0 +1,69 @@
+/**
+ * Saves when each token was last used, so that a restart neither ends tokens that are in use nor revives
+ * expired ones. A token has an empty file, named by its digest, whose modification time is that of the use.
+ */
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { mkdir, readdir, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+const SAVES_PER_LIFE = 10;
+
+/** Errors of the disk are ignored: at worst, a client must authenticate again after a restart. */
+export class TokenUses {
+  /** A use within this time after the saved one is not saved. */
+  readonly intervalMs: number;
+  readonly #directory: string;
+  readonly #lifeMs: number;
+  readonly #startMs: number;
+  #sweptMs = 0;
+  /** One operation at a time, because the log is written by the same threads. */
+  #last: Promise<void> = Promise.resolve();
+
+  constructor(dataDir: string, lifeMs: number, startMs = Date.now()) {
+    this.intervalMs = lifeMs / SAVES_PER_LIFE;
+    this.#directory = join(dataDir, 'token-uses');
+    this.#lifeMs = lifeMs;
+    this.#startMs = startMs;
+  }
+
+  /** 0 if no use was saved. */
+  savedUseMs(token: string): number {
+    try {
+      return statSync(this.#pathOf(token), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    } catch {
+      return 0;
+    }
+  }
+
+  /** The latest time at which the previous process may have seen a token without saving that. */
+  latestUseMs(savedUseMs: number): number {
+    return Math.max(savedUseMs, Math.min(savedUseMs + this.intervalMs, this.#startMs));
+  }
+
+  /** Never rejects. */
+  save(token: string, nowMs: number): Promise<void> {
+    this.#last = this.#last.then(() => this.#write(this.#pathOf(token), nowMs)).catch(() => undefined);
+    return this.#last;
+  }
+
+  async #write(path: string, nowMs: number): Promise<void> {
+    if (nowMs - this.#sweptMs >= this.#lifeMs) await this.#removeExpired(nowMs);
+    await writeFile(path, '', { mode: 0o600 });
+    await utimes(path, nowMs / 1000, nowMs / 1000);
+  }
+
+  async #removeExpired(nowMs: number): Promise<void> {
+    // Not recursive: that would bring back a data directory that was just deleted.
+    await mkdir(this.#directory, { mode: 0o700 }).catch(() => undefined);
+    for (const name of await readdir(this.#directory)) {
+      const path = join(this.#directory, name);
+      if ((await stat(path)).mtimeMs + this.intervalMs + this.#lifeMs <= nowMs) await rm(path);
+    }
+    this.#sweptMs = nowMs;
+  }
+
+  #pathOf(token: string): string {
+    return join(this.#directory, createHash('sha256').update(token).digest('hex'));
+  }
+}

@@ -122,8 +122,7 @@ describe('the command line of the inspector', () => {
       traces: [],
       endpoints: ['http://127.0.0.1:2379', 'http://127.0.0.1:2381', 'http://127.0.0.1:2383'],
       hosts: [],
-      user: null,
-      certificates: null,
+      client: expect.any(Object),
       port: 2390,
       stately: false,
       statelyValues: false,
@@ -142,7 +141,7 @@ describe('the command line of the inspector', () => {
   it.each([
     [['--port', 'http'], '--port takes a number from 0 to 65535, not "http".'],
     [['--port', '65536'], '--port takes a number from 0 to 65535, not "65536".'],
-    [['--endpoints', 'here'], '--endpoints: "http://here" is not a URL of the form http://host:port'],
+    [['--endpoints', 'here'], '"http://here" is not a URL of the form http://host:port'],
   ])('refuses %j', (words, complaint) => {
     expect(() => readCommandLine(words)).toThrow(complaint);
   });

@@ -4,6 +4,7 @@ import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { expect, it, onTestFinished } from 'vitest';
 import { Auth } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
 import { membersFrom } from '../../runtime/server/command-line/start/members.ts';
 import { put, read } from '../../tools/inspect/controls/server-requests.ts';
 import { HealthWatch } from '../../tools/inspect/health/health-watch.ts';
@@ -14,7 +15,7 @@ import { connectToTrace } from '../../tools/inspect/serve/trace-connection.ts';
 import { watchedNode } from './watched-server.ts';
 import { WatchingPage } from './watching-page.ts';
 
-const user = 'root:secret';
+const user = { name: 'root', password: 'secret' };
 
 /** Returns the URL of a server that asks for a login. */
 async function protectedServer(): Promise<string> {
@@ -28,7 +29,7 @@ async function protectedServer(): Promise<string> {
 
 it('follows, controls and asks the servers of a protected cluster in the name of a user', async () => {
   const url = await protectedServer();
-  const server = { name: 'n1', endpoint: url, user };
+  const server = { name: 'n1', endpoint: url, client: new ClusterClient({ user }) };
   const ending = new AbortController();
 
   await expect(connectToTrace({ endpoint: url }, ending.signal)).rejects.toThrow(/--user/);
@@ -41,7 +42,7 @@ it('follows, controls and asks the servers of a protected cluster in the name of
   await put(server, 'a', 'b');
   expect(await read(server, 'a')).toBe('b');
 
-  const watch = new HealthWatch(new ServerPoller([url], user));
+  const watch = new HealthWatch(new ServerPoller([url], server.client));
   const samples = await new Promise<readonly HealthSample[]>((resolve) => watch.listen(resolve));
   watch.close();
   expect(samples.at(-1)).toMatchObject({ leader: 'n1' });

@@ -2,6 +2,7 @@
 
 import { createServer } from 'node:http';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
 import { askServer, type ServerAnswer } from '../../tools/members/ask-server.ts';
 import { busyFollower } from '../api/fake-node.ts';
 import { serve } from '../api/served.ts';
@@ -29,16 +30,15 @@ describe('a request to a server', () => {
 
   it('needs a login if the cluster has users', async () => {
     const { url, auth, tokens } = await serveUsers();
-    const asEve = askServer(60_000, 'eve:eve');
+    const asEve = askServer(60_000, new ClusterClient({ user: { name: 'eve', password: 'eve' } }));
 
     const answers = [await askServer(60_000)(url), await asEve(url)];
     await auth.userChangePassword({ name: 'eve', password: 'eve' }, by(tokens.root));
-    answers.push(await asEve(url), await asEve(url));
+    answers.push(await asEve(url));
 
     expect(answers).toEqual([
-      { reason: 'the cluster has users, and needs a login' },
+      { reason: expect.stringContaining('give --user'), isRefusal: true },
       expect.objectContaining({ term: 2 }),
-      { reason: expect.stringContaining('status 401') },
       expect.objectContaining({ term: 2 }),
     ]);
   });

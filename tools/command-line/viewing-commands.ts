@@ -1,89 +1,64 @@
 /** The commands `top`, `upgrade` and `trace`: the present state of a cluster, its version, and its past steps. */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { endpointOf, urlOf, urlProblem } from '../../runtime/node/endpoint.ts';
+import {
+  type ClientFlags,
+  clientSettings,
+  withClientFlags,
+} from '../../runtime/server/command-line/client/client-settings.ts';
 import { readBound, type TraceBound } from '../trace/drawing/trace-range.ts';
 
-interface TopFlags {
-  readonly endpoints?: readonly string[];
+interface TopFlags extends ClientFlags {
   readonly once?: true;
   readonly json?: true;
   readonly interval: number;
   readonly timeout: number;
-  readonly user?: string;
 }
 
-/** The addresses for clients that `raftchart start` gives its servers. */
-const defaultEndpoints = [2379, 2381, 2383].map((port) => `http://127.0.0.1:${port}`);
-
 export function topCommand(): Command {
-  return new Command('top')
+  return withClientFlags(new Command('top'), 'any user, if the cluster has users')
     .description(
       'Show the members of a cluster, their states, and how far each is behind the leader. One endpoint is enough, ' +
         'because every member lists the others. q quits. Exit code 1: no server answers.',
     )
-    .addOption(endpointsOption())
     .option('--once', 'print the state once, and exit')
     .option('--json', 'print one JSON object per update')
     .option('--interval <seconds>', 'time between two updates', seconds, 1)
     .option('--timeout <seconds>', 'time that a server has for its answer', seconds, 2)
-    .option('--user <name:password>', 'any user, if the cluster has users')
     .exitOverride()
     .action(async (given: TopFlags) => {
       const { top } = await import('./top/top.ts');
       await top({
-        endpoints: given.endpoints ?? defaultEndpoints,
-        areGuessed: given.endpoints === undefined,
+        ...clientSettings(given),
         once: given.once ?? false,
         json: given.json ?? false,
         intervalMs: given.interval * 1000,
         timeoutMs: given.timeout * 1000,
-        user: given.user ?? null,
       });
     });
 }
 
-interface UpgradeFlags {
-  readonly endpoints?: readonly string[];
+interface UpgradeFlags extends ClientFlags {
   readonly now?: true;
   readonly hold?: true;
-  readonly user?: string | null;
   readonly timeout: number;
 }
 
 export function upgradeCommand(): Command {
-  return new Command('upgrade')
+  return withClientFlags(new Command('upgrade'), 'a user with the role root, if the cluster has users')
     .description(
       'Show the version of a cluster, the programs of its servers, and what the next version needs. A new version begins a ' +
         'day after the last server was replaced. There is no way back to an earlier program then.',
     )
-    .addOption(endpointsOption())
     .addOption(new Option('--now', 'begin the next version now').conflicts('hold'))
     .option('--hold', 'do not begin it before --now, or before a client needs it')
-    .option('--user <name:password>', 'a user with the role root, if the cluster has users')
     .option('--timeout <seconds>', 'time that a server has for its answer', seconds, 10)
     .exitOverride()
-    .action(async ({ endpoints = defaultEndpoints, now, hold, user = null, timeout }: UpgradeFlags) => {
+    .action(async ({ now, hold, timeout, ...flags }: UpgradeFlags) => {
       const { upgrade } = await import('./upgrade/upgrade.ts');
       const order = now === true ? 'raise' : hold === true ? 'hold' : null;
-      await upgrade({ endpoints, order, user, timeoutMs: timeout * 1000 });
+      await upgrade({ ...clientSettings(flags), order, timeoutMs: timeout * 1000 });
     });
-}
-
-const endpointsOption = () =>
-  new Option(
-    '--endpoints <urls>',
-    `addresses of servers for clients, like 10.0.0.1:2379,10.0.0.2:2379 (default: "${defaultEndpoints.join(',')}")`,
-  ).argParser(endpoints);
-
-/** As with etcdctl, the scheme is optional. */
-function endpoints(text: string): readonly string[] {
-  return text.split(',').map((part) => {
-    const url = part.includes('://') ? part.trim() : `http://${part.trim()}`;
-    const complaint = urlProblem(url);
-    if (complaint === null) return urlOf(endpointOf(url));
-    throw new InvalidArgumentError(`${complaint}.`);
-  });
 }
 
 function seconds(text: string): number {

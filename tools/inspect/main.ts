@@ -5,7 +5,6 @@ import { reportFailure } from '../build/script-command.ts';
 import { checkHosts } from './health/hosts/host-poller.ts';
 import { checkTraceFiles } from './serve/check-trace-file.ts';
 import { inspectCommand, readCommandLine } from './serve/command-line.ts';
-import { fetchWith } from './serve/fetch-with-certificate.ts';
 import { InspectorServer } from './serve/inspector-server.ts';
 import { builtPage } from './serve/page-files.ts';
 import { statelyNotice } from './serve/stately.ts';
@@ -14,12 +13,12 @@ const command = inspectCommand();
 
 async function main(words: readonly string[]): Promise<void> {
   const settings = readCommandLine(words, command);
-  // The health, the traces and the commands: all requests of this process are for the cluster.
-  if (settings.certificates !== null) globalThis.fetch = fetchWith(settings.certificates);
+  const { client } = settings;
   await checkTraceFiles(settings.traces);
-  if (settings.hosts.length > 0) for (const note of await checkHosts(settings.hosts)) console.error(note);
+  if (settings.hosts.length > 0)
+    for (const note of await checkHosts(settings.hosts, client)) console.error(note);
   if (builtPage() === null) console.error('The page is not built yet. Build it: npm run build');
-  const servers = settings.endpoints.map((endpoint) => ({ endpoint, user: settings.user }));
+  const servers = settings.endpoints.map((endpoint) => ({ endpoint, client }));
   const spec = settings.watch ? await watchOwnSpec() : null;
   const controls = settings.allowFaults ? { controls: { processes: null } } : {};
   const options = { ...settings, servers, isAlwaysOn: true, ...controls, ...(spec === null ? {} : { spec }) };

@@ -2,7 +2,8 @@
 
 import { z } from 'zod';
 import { HOST_HEALTH, type HostHealth } from '../../runtime/node/metrics/host-health.ts';
-import { type NoAnswer, reasonOf } from './ask-server.ts';
+import { type ClusterClient, reasonOf } from '../../runtime/server/command-line/client/cluster-client.ts';
+import type { NoAnswer } from './ask-server.ts';
 
 export interface NoHost extends NoAnswer {
   /** True if a program has answered with something else. */
@@ -40,9 +41,13 @@ const health = z.object({
 });
 
 /** Never rejects. */
-export async function askHost(url: string, timeoutMs: number): Promise<HostHealth | NoHost> {
+export async function askHost(
+  client: ClusterClient,
+  url: string,
+  timeoutMs: number,
+): Promise<HostHealth | NoHost> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });
+    const response = await client.send(url, { signal: AbortSignal.timeout(timeoutMs) });
     const text = await response.text();
     // A proxy answers so for a host that is down.
     const isOtherPage = response.status < 500;

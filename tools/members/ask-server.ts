@@ -1,7 +1,11 @@
 /** Asks one server for its status, its members and its metrics. */
 
 import { z } from 'zod';
-import { asksForLogin, tokenOf } from './login.ts';
+import {
+  ClusterClient,
+  reasonOf,
+  ServerRefusalError,
+} from '../../runtime/server/command-line/client/cluster-client.ts';
 import { type Metrics, metricsIn } from './metrics-text.ts';
 
 export interface ListedMember {
@@ -32,6 +36,8 @@ export interface ServerAnswer {
 export interface NoAnswer {
   /** A short reason, without a full stop. */
   readonly reason: string;
+  /** True if a server has refused the user, or the lack of one. */
+  readonly isRefusal?: true;
 }
 
 /** Never rejects. */
@@ -62,40 +68,22 @@ const memberList = z.object({
     .default([]),
 });
 
-const INVALID_TOKEN = 'status 401';
-
-const reasons: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'connection refused',
-  ECONNRESET: 'connection lost',
-  UND_ERR_SOCKET: 'connection lost',
-  ENOTFOUND: 'unknown host name',
-  EHOSTUNREACH: 'host unreachable',
-  ENETUNREACH: 'network unreachable',
-};
-
-/** @param user As `name:password`, if the cluster has users. Any user will do. */
-export function askServer(timeoutMs: number, user: string | null = null): AskServer {
-  /** One login serves all servers. */
-  let login: Promise<string> | undefined;
-  const forgetLogin = (thrown: unknown): never => {
-    login = undefined;
-    throw thrown;
-  };
+/** Any user of the cluster will do for `client`. */
+export function askServer(timeoutMs: number, client = new ClusterClient()): AskServer {
   return async (endpoint) => {
     const signal = AbortSignal.timeout(timeoutMs);
+    const call = { body: {}, signal };
     try {
-      if (user !== null) login ??= tokenOf(endpoint, user, signal).catch(forgetLogin);
-      const headers = login === undefined ? {} : { authorization: await login };
-      const [statusJson, listJson, metrics] = await Promise.all([
-        post(`${endpoint}/v3/maintenance/status`, headers, signal),
-        post(`${endpoint}/v3/cluster/member/list`, headers, signal),
-        metricsAt(endpoint, signal),
+      // The first request authenticates for the others.
+      const own = status.parse(await client.json(endpoint, '/v3/maintenance/status', call));
+      const [list, metrics] = await Promise.all([
+        client.json(endpoint, '/v3/cluster/member/list', call),
+        client.send(`${endpoint}/metrics`, { signal }).then(metricsOf),
       ]);
-      return answerOf(status.parse(statusJson), memberList.parse(listJson), metrics);
+      return answerOf(own, memberList.parse(list), metrics);
     } catch (thrown) {
-      const reason = reasonOf(thrown, timeoutMs);
-      if (reason.startsWith(INVALID_TOKEN)) login = undefined;
-      return { reason };
+      const isRefusal = thrown instanceof ServerRefusalError && [400, 401, 403].includes(thrown.status);
+      return { reason: reasonOf(thrown, timeoutMs), ...(isRefusal ? { isRefusal } : {}) };
     }
   };
 }
@@ -124,27 +112,8 @@ function answerOf(
   };
 }
 
-async function post(url: string, headers: Record<string, string>, signal: AbortSignal): Promise<unknown> {
-  const response = await fetch(url, { method: 'POST', headers, body: '{}', signal });
-  if (response.ok) return response.json();
-  const text = await response.text();
-  if (asksForLogin(text)) throw new Error('the cluster has users, and needs a login');
-  throw new Error(`status ${response.status} for ${url.slice(url.indexOf('/v3/'))}`);
-}
-
-async function metricsAt(endpoint: string, signal: AbortSignal): Promise<Metrics> {
-  const response = await fetch(`${endpoint}/metrics`, { signal });
+async function metricsOf(response: Response): Promise<Metrics> {
   if (response.ok) return metricsIn(await response.text());
   await response.body?.cancel();
   return new Map();
-}
-
-export function reasonOf(thrown: unknown, timeoutMs: number): string {
-  if (thrown instanceof z.ZodError || thrown instanceof SyntaxError) return "no server with etcd's API";
-  if (!(thrown instanceof Error)) return String(thrown);
-  if (thrown.name === 'TimeoutError') return `no answer within ${timeoutMs / 1000} s`;
-  const { cause } = thrown;
-  if (!(cause instanceof Error)) return thrown.message;
-  const code = 'code' in cause ? String(cause.code) : '';
-  return reasons[code] ?? (cause.message === '' ? code : cause.message);
 }

@@ -23,11 +23,15 @@ export function readCertificates({ certFile, keyFile, trustedCaFile }: TlsFiles)
   if (!certificate.checkPrivateKey(privateKey)) throw mismatch(cert, key, privateKey);
   refuseOutdated(cert, certificate);
   const own = { cert: cert.text, key: key.text };
-  if (trustedCaFile === undefined) return own;
-  const ca = readPem(trustedCaFile, 'trusted authority');
+  return trustedCaFile === undefined ? own : { ...own, ca: readTrustedAuthority(trustedCaFile) };
+}
+
+/** Returns the certificates in PEM. Throws as `readCertificates` does. */
+export function readTrustedAuthority(path: string): string {
+  const ca = readPem(path, 'trusted authority');
   const blocks = certificateBlocks(ca);
   for (const block of blocks.length === 0 ? [ca.text] : blocks) certificateIn(ca, block);
-  return { ...own, ca: ca.text };
+  return ca.text;
 }
 
 /** Returns a text that changes when a file changes or is replaced. */

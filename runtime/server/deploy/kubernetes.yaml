@@ -42,14 +42,39 @@ data:
         ;;
     esac
     export RAFTCHART_INITIAL_CLUSTER="$cluster"
+    unset ETCDCTL_USER ETCDCTL_PASSWORD
     exec raftchart serve
+  # Reads etcdctl's variables: ETCDCTL_USER, ETCDCTL_PASSWORD, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and
+  # ETCDCTL_INSECURE_SKIP_TLS_VERIFY.
   add-member.mjs: |
-    const peerURLs = [process.env.RAFTCHART_INITIAL_ADVERTISE_PEER_URLS];
-    const url = `${process.env.CLIENT_URL}/v3/cluster/member/add`;
-    const response = await fetch(url, { method: 'POST', body: JSON.stringify({ peerURLs }) });
-    const answer = await response.text();
+    import { once } from 'node:events';
+    import { readFileSync } from 'node:fs';
+    import { text } from 'node:stream/consumers';
+    const { env } = process;
+    const { request } = await import(env.CLIENT_URL.startsWith('https:') ? 'node:https' : 'node:http');
+    const read = (path) => (path ? readFileSync(path) : undefined);
+    const tls = {
+      ca: read(env.ETCDCTL_CACERT),
+      cert: read(env.ETCDCTL_CERT),
+      key: read(env.ETCDCTL_KEY),
+      rejectUnauthorized: !/^(true|t|1)$/i.test(env.ETCDCTL_INSECURE_SKIP_TLS_VERIFY ?? ''),
+    };
+    async function post(path, body, harmlessError, token) {
+      const headers = token ? { authorization: token } : {};
+      const options = { ...tls, method: 'POST', headers, signal: AbortSignal.timeout(30_000) };
+      const sent = request(`${env.CLIENT_URL}/v3/${path}`, options).end(JSON.stringify(body));
+      const [response] = await once(sent, 'response');
+      const answer = await text(response);
+      if (response.statusCode === 200 || answer.includes(harmlessError)) return JSON.parse(answer);
+      const advice = 'If the cluster has users, put one with the role root into the Secret raftchart-client.';
+      throw new Error(`Cannot add this server to the cluster: ${answer.trim()} ${advice}`);
+    }
+    const [name, ...rest] = env.ETCDCTL_PASSWORD ? [env.ETCDCTL_USER] : (env.ETCDCTL_USER ?? '').split(':');
+    const user = { name, password: env.ETCDCTL_PASSWORD || rest.join(':') };
+    const { token } = name ? await post('auth/authenticate', user, 'authentication is not enabled') : {};
+    const peerURLs = [env.RAFTCHART_INITIAL_ADVERTISE_PEER_URLS];
     // An earlier attempt may have added it.
-    if (!response.ok && !answer.includes('Peer URLs already exists')) throw new Error(answer);
+    await post('cluster/member/add', { peerURLs }, 'Peer URLs already exists', token);
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -77,6 +102,8 @@ spec:
           image: raftchart
           command: [sh, /etc/raftchart/start.sh]
           env: [{ name: CLIENT_URL, value: 'http://raftchart:2379' }]
+          # The user with which a new server adds itself, if authentication is enabled.
+          envFrom: [{ secretRef: { name: raftchart-client, optional: true } }]
           ports: [{ name: client, containerPort: 2379 }, { name: peer, containerPort: 2380 }]
           startupProbe:
             httpGet: { path: /readyz, port: client }

@@ -1,10 +1,13 @@
 /** `raftchart snapshot rehearse`: restores a file to a temporary cluster, and compares the data. */
+import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { hostAndPort, urlOf } from '../../node/endpoint.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
+import { Passwords } from '../api/etcd/auth/passwords.ts';
+import type { User } from '../command-line/client/client-settings.ts';
+import { ClusterClient, reasonOf, ServerRefusalError } from '../command-line/client/cluster-client.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
 import { dataDirRefusal } from '../command-line/serve/start-failure.ts';
 import { freePortRun } from '../command-line/start/cluster-ports.ts';
@@ -26,6 +29,11 @@ export interface RehearsalOptions {
   /** An existing directory for the temporary data. Default: that of the system. */
   readonly directory?: string;
   readonly nodes: number;
+  /**
+   * A user in the file, with the role root. Default: root gets a random password in the temporary cluster.
+   * Authentication stays enabled either way, because every user of this machine can reach the servers.
+   */
+  readonly user?: User | null;
 }
 
 const TOKEN = 'rehearsal';
@@ -37,8 +45,17 @@ const RETRY_MS = 100;
  * Resolves with the status of the file when all servers have its data and accept a put. Rejects with
  * CommandRefusedError. Either way, servers and directories are removed.
  */
-export async function rehearse({ path, entryPoint, directory = tmpdir(), nodes }: RehearsalOptions) {
+export async function rehearse({
+  path,
+  entryPoint,
+  directory = tmpdir(),
+  nodes,
+  user = null,
+}: RehearsalOptions) {
   const saved = snapshotStatus(path);
+  const password = randomUUID();
+  const client = new ClusterClient({ user: user ?? { name: 'root', password } });
+  const root = user === null ? { rootPassword: await new Passwords().hash(password) } : {};
   const members = membersFrom(await freePortRun(2 * nodes), serverNames(nodes));
   const work = temporaryIn(directory);
   const servers: ServerProcess[] = [];
@@ -47,7 +64,7 @@ export async function rehearse({ path, entryPoint, directory = tmpdir(), nodes }
     for (const { name } of members) {
       const dataDir = join(work, name);
       const order = { path, skipsHashCheck: false, skippedRevisions: 0, token: TOKEN };
-      await restoreDirectory({ ...order, dataDir, name, members: addresses });
+      await restoreDirectory({ ...order, ...root, dataDir, name, members: addresses });
     }
     const started = members.map((member) => {
       const flags = { ...memberFlags(member, members, work), 'initial-cluster-token': TOKEN };
@@ -59,7 +76,7 @@ export async function rehearse({ path, entryPoint, directory = tmpdir(), nodes }
         env: withoutSettings(),
       });
       servers.push(server);
-      return { member, server };
+      return { member, server, client };
     });
     for (const each of started) await compare(each, saved);
     for (const each of started) await ask(each, 'kv/put', { key: Buffer.from(TOKEN).toString('base64') });
@@ -88,6 +105,7 @@ function withoutSettings(): Readonly<Record<string, string>> {
 interface StartedServer {
   readonly member: Member;
   readonly server: ServerProcess;
+  readonly client: ClusterClient;
 }
 
 async function compare(
@@ -102,18 +120,20 @@ async function compare(
   );
 }
 
-/** Asks until the server answers. Rejects if it ends, or does not answer in time. */
-async function ask({ member, server }: StartedServer, path: string, body: object) {
+/** Asks until the server answers. Rejects if it ends, refuses the user, or does not answer in time. */
+async function ask({ member, server, client }: StartedServer, path: string, body: object) {
   let reason = '';
   for (const deadlineMs = performance.now() + LEADER_MS; performance.now() < deadlineMs; ) {
     try {
-      const url = `${urlOf(member.client)}/v3/${path}`;
-      const response = await fetch(url, { method: 'POST', body: JSON.stringify(body) });
-      const answer = (await response.json()) as { readonly hash?: number; readonly message?: string };
-      if (response.ok) return answer;
-      reason = answer.message ?? `status ${response.status}`;
+      const call = { body, signal: AbortSignal.timeout(LEADER_MS) };
+      return (await client.json(urlOf(member.client), `/v3/${path}`, call)) as { readonly hash?: number };
     } catch (thrown) {
-      reason = messageOf(thrown);
+      reason = reasonOf(thrown, LEADER_MS);
+      if (thrown instanceof ServerRefusalError && /authentication failed|permission denied/.test(reason)) {
+        throw new CommandRefusedError(
+          `Cannot rehearse with this user: ${reason}. Without --user and ETCDCTL_USER, the rehearsal needs no password.`,
+        );
+      }
     }
     if (!server.isRunning) reason = server.startupOutput;
     if (!server.isRunning) break;

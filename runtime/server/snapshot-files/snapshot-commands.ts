@@ -1,5 +1,6 @@
 /** `raftchart snapshot`: files like those of `etcdctl snapshot save`. */
 import { Command, Option } from 'commander';
+import { type UserFlags, userOf, withUserFlags } from '../command-line/client/client-settings.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
 import { readSetting, wholeNumber } from '../command-line/settings/setting-type.ts';
 import { restoreCommand } from './restore-command.ts';
@@ -55,13 +56,16 @@ function saveCommand(): Command {
     });
 }
 
-interface RehearsalFlags {
+interface RehearsalFlags extends UserFlags {
   readonly nodes: string;
   readonly workDir?: string;
 }
 
 function rehearseCommand(entryPoint: string): Command {
-  return new Command('rehearse')
+  return withUserFlags(
+    new Command('rehearse'),
+    'optional: a user in the file, with the role root, whose password is checked too',
+  )
     .argument('<file>')
     .description(
       'Restore the file to a temporary cluster on this machine, and check that its servers have the same data. For ' +
@@ -70,11 +74,12 @@ function rehearseCommand(entryPoint: string): Command {
     .option('--nodes <count>', 'number of servers', '3')
     .option('--work-dir <path>', 'where to make the temporary directory (default: that of the system)')
     .exitOverride()
-    .action(async (path: string, { nodes, workDir }: RehearsalFlags) => {
+    .action(async (path: string, { nodes, workDir, ...flags }: RehearsalFlags) => {
       const count = readSetting(wholeNumber('count', 1, 9), nodes, '--nodes');
       const { rehearse } = await loadForCommand(() => import('./rehearsal.ts'));
       const directory = workDir === undefined ? {} : { directory: workDir };
-      const { revision, totalKey, hash } = await rehearse({ path, entryPoint, nodes: count, ...directory });
+      const options = { path, entryPoint, nodes: count, user: userOf(flags), ...directory };
+      const { revision, totalKey, hash } = await rehearse(options);
       process.stdout.write(
         `Restored ${path} to a temporary cluster of ${count}. It has revision ${revision}, ${totalKey} keys and the hash ` +
           `${hash} of the file, and accepts puts.\n`,

@@ -2,6 +2,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.ts';
+import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
+import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
 import { askServer } from '../../members/ask-server.ts';
 import type { ClusterStatus } from '../../members/cluster-status.ts';
@@ -10,17 +12,12 @@ import { Output } from '../../terminal/output.ts';
 import { Screen } from './screen.ts';
 import { tableOf } from './table.ts';
 
-export interface TopSettings {
-  readonly endpoints: readonly string[];
-  /** See {@link WatcherOptions}. */
-  readonly areGuessed: boolean;
+export interface TopSettings extends ClientSettings {
   readonly once: boolean;
   readonly json: boolean;
   readonly intervalMs: number;
   /** The time that a server has for its answer. */
   readonly timeoutMs: number;
-  /** The user, as `name:password`. Null: none. */
-  readonly user: string | null;
 }
 
 /** The width of the output if it is not a terminal. */
@@ -30,8 +27,8 @@ const defaultWidth = 200;
  * Resolves at the end of the output. Rejects with CommandRefusedError if no server answers the first time.
  */
 export async function top(settings: TopSettings): Promise<void> {
-  const { endpoints, areGuessed, timeoutMs, once, json, user } = settings;
-  const ask = askServer(timeoutMs, user);
+  const { endpoints, areGuessed, timeoutMs, once, json } = settings;
+  const ask = askServer(timeoutMs, new ClusterClient(settings));
   // The first `fetch` loads Node's HTTP client, which takes time. Without this call, a server could time out.
   await fetch('data:,');
   const watcher = new ClusterWatcher({ endpoints, areGuessed, ask, nowMs: Date.now });
@@ -107,6 +104,8 @@ function linesOf(status: ClusterStatus, { json }: TopSettings): readonly string[
 }
 
 function noServerError({ reasons }: NoServer, areGuessed: boolean): CommandRefusedError {
+  const refusal = [...reasons.values()].find(({ isRefusal }) => isRefusal);
+  if (refusal !== undefined) return new CommandRefusedError(`Cannot show the cluster: ${refusal.reason}.`);
   const endpoints = [...reasons].map(([endpoint, { reason }]) => `${endpoint} (${reason})`).join(', ');
   const next = areGuessed
     ? 'Start a cluster with `raftchart start`, or give the addresses of its servers for clients with --endpoints.'

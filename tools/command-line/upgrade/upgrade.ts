@@ -2,17 +2,14 @@
 
 import { z } from 'zod';
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
-import { jsonIn, tokenOf } from '../../members/login.ts';
+import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
+import { askFirst, ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { padded } from '../../terminal/text-width.ts';
 import { durationText } from '../top/table.ts';
 
-export interface UpgradeSettings {
-  readonly endpoints: readonly string[];
+export interface UpgradeSettings extends ClientSettings {
   /** Null: only show the version. */
   readonly order: 'raise' | 'hold' | null;
-  /** The user, as `name:password`. Null: none. */
-  readonly user: string | null;
   readonly timeoutMs: number;
 }
 
@@ -35,35 +32,15 @@ type Member = z.infer<typeof member>;
 export type Report = z.infer<typeof report>;
 
 /** Asks the first server that answers. Rejects with CommandRefusedError. */
-export async function upgrade({ endpoints, ...settings }: UpgradeSettings): Promise<void> {
-  const reasons: string[] = [];
-  for (const endpoint of endpoints) {
-    const answer = await ask(endpoint, settings).catch((thrown: unknown) => {
-      if (thrown instanceof CommandRefusedError) throw thrown;
-      reasons.push(`${endpoint} (${thrown instanceof Error ? thrown.message : thrown})`);
-    });
-    if (answer !== undefined) return void process.stdout.write(`${linesOf(answer).join('\n')}\n`);
-  }
-  throw new CommandRefusedError(
-    `Cannot show the version of the cluster: no server answers at ${visibleText(reasons.join(', '))}. Start the servers, ` +
-      'or correct --endpoints: it needs their addresses for clients.',
+export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<void> {
+  const client = new ClusterClient(settings);
+  const body = order === null ? undefined : { order };
+  const answer = await askFirst(
+    `${order ?? 'show'} the version of the cluster`,
+    settings,
+    async (endpoint, signal) => report.parse(await client.json(endpoint, '/upgrade', { body, signal })),
   );
-}
-
-type Call = Pick<UpgradeSettings, 'order' | 'user' | 'timeoutMs'>;
-
-async function ask(endpoint: string, { order, user, timeoutMs }: Call): Promise<Report> {
-  const signal = AbortSignal.timeout(timeoutMs);
-  const headers = user === null ? {} : { authorization: await tokenOf(endpoint, user, signal) };
-  const request = order === null ? {} : { method: 'POST', body: JSON.stringify({ order }) };
-  const response = await fetch(`${endpoint}/upgrade`, { ...request, headers, signal });
-  if (response.status === 404) {
-    throw new CommandRefusedError(
-      `Cannot show the version of the cluster: the server at ${endpoint} runs an earlier raftchart. Replace it, or ask ` +
-        'another one with --endpoints.',
-    );
-  }
-  return report.parse(await jsonIn(response));
+  process.stdout.write(`${linesOf(answer).join('\n')}\n`);
 }
 
 export function linesOf({ version, supported, delayMs, members }: Report): readonly string[] {

@@ -3,9 +3,11 @@
  */
 
 import type { FaultOrder } from '../../../runtime/node/faults.ts';
-import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
-import { headersOf } from '../../members/login.ts';
-import { reasonOf } from '../serve/trace-connection.ts';
+import {
+  ClusterClient,
+  reasonOf,
+  ServerRefusalError,
+} from '../../../runtime/server/command-line/client/cluster-client.ts';
 
 /** Longer than a server takes to report an unknown outcome. */
 const REQUEST_TIMEOUT_MS = 10_000;
@@ -22,8 +24,8 @@ const base64 = (text: string) => Buffer.from(text).toString('base64');
 export interface ControlledServer {
   readonly name: string;
   readonly endpoint: string;
-  /** As `name:password`. Null: the cluster has no users. */
-  readonly user?: string | null;
+  /** Default: one without a user and certificates. */
+  readonly client?: ClusterClient | undefined;
   /** What the server calls members that were added later, by their names. */
   readonly ids?: ReadonlyMap<string, string>;
 }
@@ -51,21 +53,15 @@ export async function read(server: ControlledServer, key: string): Promise<strin
 }
 
 async function ask(
-  server: ControlledServer,
+  { endpoint, client = new ClusterClient() }: ControlledServer,
   path: string,
   body: unknown,
   waitMs = REQUEST_TIMEOUT_MS,
 ): Promise<unknown> {
-  const signal = AbortSignal.timeout(waitMs);
-  const post = async () => {
-    const headers = await headersOf(server, signal);
-    return fetch(server.endpoint + path, { method: 'POST', headers, body: JSON.stringify(body), signal });
-  };
-  const response = await post().catch((thrown: unknown) => {
-    if (thrown instanceof CommandRefusedError) throw thrown;
-    throw new UnreachableServerError(`the server does not answer: ${reasonOf(thrown)}.`);
-  });
-  const answer = (await response.json()) as { readonly error?: string };
-  if (response.ok) return answer;
-  throw new Error(answer.error ?? `the server answers with status ${response.status}.`);
+  try {
+    return await client.json(endpoint, path, { body, signal: AbortSignal.timeout(waitMs) });
+  } catch (thrown) {
+    if (thrown instanceof ServerRefusalError) throw thrown;
+    throw new UnreachableServerError(`the server does not answer: ${reasonOf(thrown, waitMs)}.`);
+  }
 }

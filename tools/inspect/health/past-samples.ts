@@ -5,6 +5,7 @@ import {
   type PastRole,
   type PastValues,
 } from '../../../runtime/server/api/pages/metrics/server-history.ts';
+import type { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { type HealthSample, KEPT_MS, type MemberSample, NO_CONNECTION } from './sample.ts';
 
 export interface PastOfServer {
@@ -13,9 +14,15 @@ export interface PastOfServer {
 }
 
 /** Resolves with null if the server does not answer, or is of a version without a history. */
-export async function pastOf(endpoint: string, timeoutMs: number): Promise<PastOfServer | null> {
+export async function pastOf(
+  client: ClusterClient,
+  endpoint: string,
+  timeoutMs: number,
+): Promise<PastOfServer | null> {
   try {
-    const response = await fetch(`${endpoint}/metrics?history`, { signal: AbortSignal.timeout(timeoutMs) });
+    const response = await client.send(`${endpoint}/metrics?history`, {
+      signal: AbortSignal.timeout(timeoutMs),
+    });
     return (await response.json()) as PastOfServer;
   } catch {
     return null;

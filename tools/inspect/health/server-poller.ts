@@ -1,5 +1,6 @@
 /** Asks the servers of a cluster how they do. */
 
+import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { askServer, type ServerAnswer } from '../../members/ask-server.ts';
 import type { ClusterStatus } from '../../members/cluster-status.ts';
 import { ClusterWatcher } from '../../members/cluster-watcher.ts';
@@ -10,6 +11,7 @@ import type { HealthSample } from './sample.ts';
 import { Sampler } from './sampler.ts';
 
 export class ServerPoller implements Poller {
+  readonly #client: ClusterClient;
   readonly #watcher: ClusterWatcher;
   readonly #sampler = new Sampler();
   readonly #certificates = new Certificates();
@@ -20,9 +22,9 @@ export class ServerPoller implements Poller {
   /** The last answer holds while no member gives one. */
   #isStoreFull = false;
 
-  /** @param user As `name:password`, if the cluster has users. */
-  constructor(endpoints: readonly string[], user: string | null) {
-    const ask = askServer(ANSWER_MS, user);
+  constructor(endpoints: readonly string[], client = new ClusterClient()) {
+    this.#client = client;
+    const ask = askServer(ANSWER_MS, client);
     this.#watcher = new ClusterWatcher({
       endpoints,
       areGuessed: false,
@@ -37,7 +39,7 @@ export class ServerPoller implements Poller {
 
   async poll(): Promise<readonly HealthSample[]> {
     this.#answers.clear();
-    const alarm = this.#endpoint === undefined ? null : hasNoSpace(this.#endpoint);
+    const alarm = this.#endpoint === undefined ? null : hasNoSpace(this.#client, this.#endpoint);
     const status = await this.#watcher.poll();
     if (!('members' in status)) return [];
     const endpoints = status.members.flatMap(({ own, endpoint }) => (own === null ? [] : (endpoint ?? [])));
@@ -47,17 +49,21 @@ export class ServerPoller implements Poller {
     this.#certificates.ask(endpoints);
     const certificates = this.#certificates.endsMs;
     const sample = this.#sampler.take({ status, answers: this.#answers, isStoreFull, certificates });
-    const before = this.#isFirst ? await recall(sample, status) : [];
+    const before = this.#isFirst ? await recall(this.#client, sample, status) : [];
     this.#isFirst = false;
     return [...before, sample];
   }
 }
 
 /** What happened before this program was started. */
-async function recall(sample: HealthSample, { members }: ClusterStatus): Promise<readonly HealthSample[]> {
+async function recall(
+  client: ClusterClient,
+  sample: HealthSample,
+  { members }: ClusterStatus,
+): Promise<readonly HealthSample[]> {
   const pasts = await Promise.all(
     members.map(async ({ id, endpoint, own }) => {
-      const past = own === null || endpoint === null ? null : await pastOf(endpoint, ANSWER_MS);
+      const past = own === null || endpoint === null ? null : await pastOf(client, endpoint, ANSWER_MS);
       return past === null ? [] : [[id, past] as const];
     }),
   );
@@ -65,9 +71,9 @@ async function recall(sample: HealthSample, { members }: ClusterStatus): Promise
 }
 
 /** The page /health needs no user, unlike the list of alarms. Null: the member does not answer. */
-async function hasNoSpace(endpoint: string): Promise<boolean | null> {
+async function hasNoSpace(client: ClusterClient, endpoint: string): Promise<boolean | null> {
   try {
-    const response = await fetch(`${endpoint}/health?serializable=true`, {
+    const response = await client.send(`${endpoint}/health?serializable=true`, {
       signal: AbortSignal.timeout(ANSWER_MS),
     });
     return (await response.text()).includes('NOSPACE');

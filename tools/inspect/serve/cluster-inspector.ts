@@ -1,6 +1,7 @@
 /** The inspector of the cluster that `raftchart start` runs. */
 
 import { urlOf } from '../../../runtime/node/endpoint.ts';
+import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { StartInspector } from '../../../runtime/server/command-line/start/start-cluster.ts';
 import { InspectorServer } from './inspector-server.ts';
 import { builtPage } from './page-files.ts';
@@ -14,7 +15,8 @@ export async function inspectorWith(
   ...[members, { port, user, processes }]: Parameters<StartInspector>
 ): ReturnType<StartInspector> {
   if (page === null) return null;
-  const servers = members.map(({ name, client }) => ({ name, endpoint: urlOf(client), user }));
+  const client = new ClusterClient({ user });
+  const servers = members.map((member) => ({ name: member.name, endpoint: urlOf(member.client), client }));
   const options = {
     servers,
     isAlwaysOn: false,

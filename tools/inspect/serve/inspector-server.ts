@@ -9,6 +9,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { isLocalRequest } from '../../../runtime/server/api/pages/local-request.ts';
+import type { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { ProcessFaults } from '../../../runtime/server/command-line/start/local-cluster.ts';
 import { LiveControls } from '../controls/live-controls.ts';
 import { HealthWatch } from '../health/health-watch.ts';
@@ -30,6 +31,8 @@ export interface InspectorOptions {
   readonly servers: readonly WatchedServer[];
   /** The addresses of `hostHealth`. "Health" then shows these hosts instead of the servers. */
   readonly hosts?: readonly string[];
+  /** For the hosts. Default: one without certificates. */
+  readonly client?: ClusterClient;
   /** True: servers are followed even while no page is open, so that a new page sees what happened before. */
   readonly isAlwaysOn: boolean;
   /** True: /stately shows Stately's inspector, which is loaded from the web. */
@@ -206,10 +209,8 @@ export class InspectorServer {
   }
 }
 
-function watchHealth({ servers, hosts = [] }: InspectorOptions): HealthWatch | null {
-  if (hosts.length > 0) return new HealthWatch(new HostPoller(hosts));
+function watchHealth({ servers, hosts = [], client }: InspectorOptions): HealthWatch | null {
+  if (hosts.length > 0) return new HealthWatch(new HostPoller(hosts, client));
   const endpoints = servers.map(({ endpoint }) => endpoint);
-  return endpoints.length === 0
-    ? null
-    : new HealthWatch(new ServerPoller(endpoints, servers[0]?.user ?? null));
+  return endpoints.length === 0 ? null : new HealthWatch(new ServerPoller(endpoints, servers[0]?.client));
 }

@@ -1,12 +1,13 @@
 /** Follows the trace of a running server, publishes it to the pages, and reconnects after a failure. */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { type ClusterClient, reasonOf } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { ClusterNote, Inspection, TraceLine } from '../protocol/inspection.ts';
 import { RaftMessages } from '../protocol/raft-messages.ts';
 import { ServerTrace } from '../protocol/server-trace.ts';
 import type { InspectionHub } from './inspection-hub.ts';
 import type { InspectionSource } from './inspection-source.ts';
-import { connectToTrace, reasonOf, type TraceConnection, type WatchedServer } from './trace-connection.ts';
+import { connectToTrace, type TraceConnection, type WatchedServer } from './trace-connection.ts';
 
 export interface LiveServerOptions {
   readonly hub: InspectionHub;
@@ -55,8 +56,8 @@ export class LiveServer {
     return this.#ids;
   }
 
-  get user(): string | null {
-    return this.#options.server.user ?? null;
+  get client(): ClusterClient | undefined {
+    return this.#options.server.client;
   }
 
   /** Also removes the stored messages of the server. */

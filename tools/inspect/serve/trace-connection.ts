@@ -1,7 +1,7 @@
 /** Reads the trace of a running server over HTTP. */
 
 import { z } from 'zod';
-import { asksForLogin, headersOf } from '../../members/login.ts';
+import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
 
 /** The number of log entries that a server sends first: enough for the page. */
@@ -12,8 +12,8 @@ export interface WatchedServer {
   readonly endpoint: string;
   /** Used until the server sends its own name. */
   readonly name?: string;
-  /** As `name:password`, with the role root. Null: the cluster has no users. */
-  readonly user?: string | null;
+  /** Its user needs the role root. Default: one without a user and certificates. */
+  readonly client?: ClusterClient | undefined;
 }
 
 export interface TraceConnection {
@@ -25,11 +25,10 @@ export interface TraceConnection {
 
 /** Rejects if the server cannot be reached or refuses. `reasonOf` turns the error into text. */
 export async function connectToTrace(server: WatchedServer, signal: AbortSignal): Promise<TraceConnection> {
-  const headers = await headersOf(server, signal);
-  const [response, members] = await Promise.all([
-    fetch(`${server.endpoint}/trace?entries=${INITIAL_LOG_ENTRIES}`, { headers, signal }),
-    membersAt(server.endpoint, headers),
-  ]);
+  const { endpoint, client = new ClusterClient() } = server;
+  // The first request authenticates, which may take longer than the list of members may.
+  const { body } = await client.request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { signal });
+  const members = await membersAt(client, endpoint);
   const ids = new Map<string, string>();
   const withNames = (line: string) =>
     members.reduce((text, { id, name }) => {
@@ -37,10 +36,7 @@ export async function connectToTrace(server: WatchedServer, signal: AbortSignal)
       ids.set(name, id);
       return text.replaceAll(id, name);
     }, line);
-  if (response.ok && response.body !== null) return { batches: batchesOf(response.body, withNames), ids };
-  const text = await response.text();
-  if (asksForLogin(text)) throw new Error('it has users: start the inspector with --user root:password');
-  throw new Error(refusalIn(text) ?? `/trace answers with status ${response.status}`);
+  return { batches: batchesOf(body as ReadableStream<Uint8Array>, withNames), ids };
 }
 
 /** Without a leader, a server may not know the names. The trace is needed most then, so it waits briefly. */
@@ -52,12 +48,11 @@ interface NamedMember {
   readonly name: string;
 }
 
-async function membersAt(endpoint: string, headers: Record<string, string>): Promise<readonly NamedMember[]> {
+async function membersAt(client: ClusterClient, endpoint: string): Promise<readonly NamedMember[]> {
   try {
     const signal = AbortSignal.timeout(NAMES_MS);
-    const url = `${endpoint}/v3/cluster/member/list`;
-    const response = await fetch(url, { method: 'POST', headers, body: '{}', signal });
-    const { members } = memberList.parse(await response.json());
+    const list = await client.json(endpoint, '/v3/cluster/member/list', { body: {}, signal });
+    const { members } = memberList.parse(list);
     // Commands are separated by spaces.
     const named = members.filter(({ name }) => /^[\w.-]+$/.test(name));
     return named.map(({ ID, name }) => ({ id: BigInt(ID).toString(16), name }));
@@ -93,24 +88,3 @@ const QUOTE = '"'.charCodeAt(0);
 
 const isInLongValue = (text: string) =>
   text.length > KEPT_CHARACTERS && text.endsWith(VALUE, text.length - KEPT_CHARACTERS);
-
-/** The reason of a failed connection, in a few words. */
-export function reasonOf(thrown: unknown): string {
-  const cause = thrown instanceof Error ? (thrown.cause ?? thrown) : thrown;
-  const { code = '', message } = cause as { code?: string; message?: string };
-  if (code === 'ECONNREFUSED') return 'no server listens there';
-  if (/SELF_SIGNED|UNABLE_TO/.test(code))
-    return 'its certificate is from an unknown authority: start the inspector with --cacert';
-  if (/CERTIFICATE_REQUIRED/.test(code))
-    return 'it requires a certificate of its clients: start the inspector with --cert and --key';
-  return message ?? String(cause);
-}
-
-function refusalIn(text: string): string | null {
-  try {
-    const { error } = JSON.parse(text) as { error?: unknown };
-    return typeof error === 'string' ? error : null;
-  } catch {
-    return null;
-  }
-}

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type Identity, readIdentity } from '../../../node/identity-file.ts';
 import { makeDirectory } from '../../../node/storage/file-system.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
+import type { User } from '../client/client-settings.ts';
 import { CommandRefusedError, EXIT_REFUSED, say } from '../command-errors.ts';
 import { onHangUp } from '../hang-up.ts';
 import { notifyServiceManager } from '../notify-systemd.ts';
@@ -33,8 +34,8 @@ export type StartInspector = (
 export interface InspectorOptions {
   /** If it is 0 or in use, a free port is taken. */
   readonly port: number;
-  /** As `name:password`, with the role root. Null: the inspector does not log in. */
-  readonly user: string | null;
+  /** Needs the role root. Null: the inspector does not log in. */
+  readonly user: User | null;
   /** Null: the inspector cannot inject faults. */
   readonly processes: ProcessFaults | null;
 }

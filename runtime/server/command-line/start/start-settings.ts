@@ -1,6 +1,7 @@
 /** The settings of `raftchart start`, and the flags of its servers. */
 
 import { join } from 'node:path';
+import { type UserFlags, userOf } from '../client/client-settings.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import { settingTable } from '../settings/setting-table.ts';
 import { path, readSetting, wholeNumber } from '../settings/setting-type.ts';
@@ -8,7 +9,7 @@ import { electionTimeoutFor, refuseTimers } from '../settings/timer-settings.ts'
 import { type Member, memberFlags } from './members.ts';
 
 /** The options as Commander returns them. */
-export interface StartTexts {
+export interface StartTexts extends UserFlags {
   readonly dataDir: string;
   readonly nodes: string;
   readonly basePort: string;
@@ -17,7 +18,6 @@ export interface StartTexts {
   readonly heartbeatInterval: string;
   readonly trace?: string;
   readonly allowFaults?: true;
-  readonly user?: string;
   readonly json?: true;
 }
 
@@ -25,7 +25,7 @@ export type StartSettings = ReturnType<typeof startSettings>;
 
 /** Throws CommandRefusedError. */
 export function startSettings(texts: StartTexts) {
-  const { allowFaults = false, json = false, user = null } = texts;
+  const { allowFaults = false, json = false } = texts;
   const dataDir = readSetting(path('directory'), texts.dataDir, '--data-dir');
   const nodes = readSetting(wholeNumber('count', 1, 9), texts.nodes, '--nodes');
   const basePort = readSetting(wholeNumber('port', 0, 65_535), texts.basePort, '--base-port');
@@ -41,7 +41,7 @@ export function startSettings(texts: StartTexts) {
   refuseTimers(electionTimeoutMs, heartbeatIntervalMs);
   refusePorts(basePort, nodes);
   const timers = { electionTimeoutMs, heartbeatIntervalMs };
-  return { dataDir, nodes, basePort, ...timers, trace, allowFaults, user, json };
+  return { dataDir, nodes, basePort, ...timers, trace, allowFaults, user: userOf(texts), json };
 }
 
 function refusePorts(basePort: number, nodes: number): void {

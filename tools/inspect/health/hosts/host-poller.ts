@@ -2,6 +2,7 @@
 
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
 import { visibleText } from '../../../../runtime/raft/trace/visible-text.ts';
+import { ClusterClient } from '../../../../runtime/server/command-line/client/cluster-client.ts';
 import { askHost, type NoHost } from '../../../members/ask-host.ts';
 import { ANSWER_MS, type Poller } from '../health-watch.ts';
 import type { HealthSample } from '../sample.ts';
@@ -13,15 +14,17 @@ const HOW_TO_SERVE = 'Name the pages at which the programs serve `hostHealth(hos
 
 export class HostPoller implements Poller {
   readonly #urls: readonly string[];
+  readonly #client: ClusterClient;
   readonly #sampler = new HostSampler();
   #cluster: string | undefined;
 
-  constructor(urls: readonly string[]) {
+  constructor(urls: readonly string[], client = new ClusterClient()) {
+    this.#client = client;
     this.#urls = urls;
   }
 
   async poll(): Promise<readonly HealthSample[]> {
-    const answers = await askAll(this.#urls, ANSWER_MS);
+    const answers = await askAll(this.#client, this.#urls, ANSWER_MS);
     for (const [url, answer] of answers) {
       if ('reason' in answer) continue;
       this.#cluster ??= answer.cluster;
@@ -36,10 +39,13 @@ export class HostPoller implements Poller {
  * Rejects with an Error that says which address is wrong, why, and what to do. Some hosts may be down, so it
  * resolves with a sentence for each address without an answer.
  */
-export async function checkHosts(urls: readonly string[]): Promise<readonly string[]> {
+export async function checkHosts(
+  urls: readonly string[],
+  client = new ClusterClient(),
+): Promise<readonly string[]> {
   const hosts = new Map<string, HostHealth>();
   const silent: string[] = [];
-  for (const [url, answer] of await askAll(urls, FIRST_ANSWER_MS)) {
+  for (const [url, answer] of await askAll(client, urls, FIRST_ANSWER_MS)) {
     if (!('reason' in answer)) {
       refuseBeside(hosts, url, answer);
       hosts.set(url, answer);
@@ -67,6 +73,12 @@ function refuseBeside(
   }
 }
 
-async function askAll(urls: readonly string[], timeoutMs: number): Promise<Map<string, HostHealth | NoHost>> {
-  return new Map(await Promise.all(urls.map(async (url) => [url, await askHost(url, timeoutMs)] as const)));
+async function askAll(
+  client: ClusterClient,
+  urls: readonly string[],
+  timeoutMs: number,
+): Promise<Map<string, HostHealth | NoHost>> {
+  return new Map(
+    await Promise.all(urls.map(async (url) => [url, await askHost(client, url, timeoutMs)] as const)),
+  );
 }

@@ -1,0 +1,188 @@
+/** The HTTP client of all commands that talk to a cluster: TLS, authentication, and their errors. */
+
+import { type RequestOptions, request } from 'node:https';
+import { Readable } from 'node:stream';
+import { readTrustedAuthority } from '../../../node/tls/certificate-files.ts';
+import { TlsCredentials } from '../../../node/tls/credentials.ts';
+import { visibleText } from '../../../raft/trace/visible-text.ts';
+import { codeOf, isError, messageOf } from '../../../raft/value-kinds.ts';
+import { CommandRefusedError, say } from '../command-errors.ts';
+import type { ClientSettings, ClientTls, User } from './client-settings.ts';
+
+export interface Call {
+  /** Sent as JSON by POST. Default: the request is a GET. */
+  readonly body?: unknown;
+  readonly signal: AbortSignal;
+}
+
+/** A server has answered with an error. */
+export class ServerRefusalError extends CommandRefusedError {
+  readonly status: number;
+
+  constructor(message: string, status: number) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** The request was not executed, and may succeed with a new token. */
+const needsToken = /invalid auth token|user name is empty|revision of auth store is old/;
+
+export class ClusterClient {
+  readonly #user: User | null;
+  readonly #tls: () => RequestOptions;
+  /** By endpoint, so that a silent server delays no other one. Null: authentication was disabled there. */
+  readonly #tokens = new Map<string, string | null>();
+
+  /** Throws InvalidOptionsError if a certificate file cannot be used. */
+  constructor({ user = null, tls = null }: Partial<Pick<ClientSettings, 'user' | 'tls'>> = {}) {
+    this.#user = user;
+    this.#tls = tls === null ? () => ({}) : tlsOptionsOf(tls);
+  }
+
+  /** Like `request`, and parses the response. Rejects with SyntaxError if it is not JSON. */
+  async json(endpoint: string, path: string, call: Call): Promise<unknown> {
+    return await (await this.request(endpoint, path, call)).json();
+  }
+
+  /**
+   * Sends a request in the name of the user, and authenticates again if the token is no longer valid. Rejects
+   * with ServerRefusalError unless the response is a success, or with an error for {@link reasonOf}.
+   */
+  async request(endpoint: string, path: string, call: Call): Promise<Response> {
+    const known = this.#tokens.get(endpoint);
+    if (known !== undefined) {
+      try {
+        return await this.#checked(endpoint, path, call, known);
+      } catch (thrown) {
+        if (!needsToken.test(messageOf(thrown))) throw thrown;
+        this.#tokens.delete(endpoint);
+      }
+    }
+    return await this.#checked(endpoint, path, call, await this.#authenticate(endpoint, call.signal));
+  }
+
+  /** Like `fetch`, with the certificates. For pages that need no user. */
+  send(url: string, { body, signal }: Call, token: string | null = null): Promise<Response> {
+    const headers = token === null ? {} : { authorization: token };
+    const text = body === undefined ? null : JSON.stringify(body);
+    const options = { method: text === null ? 'GET' : 'POST', headers, signal };
+    if (!url.startsWith('https:')) return fetch(url, { ...options, body: text });
+    // Node's `fetch` takes no certificates.
+    return new Promise((resolve, reject) => {
+      const sent = request(url, { ...this.#tls(), ...options }, (response) => {
+        const content = Readable.toWeb(response) as ReadableStream;
+        const { statusCode: status = 500 } = response;
+        // Response throws for a status that cannot have a body.
+        resolve(Promise.resolve().then(() => new Response(content, { status })));
+      });
+      sent.on('error', (cause) => reject(signal.aborted ? signal.reason : cause));
+      sent.end(text ?? '');
+    });
+  }
+
+  /** Resolves with null if there is no user, or the cluster needs none. */
+  async #authenticate(endpoint: string, signal: AbortSignal): Promise<string | null> {
+    if (this.#user === null) return null;
+    const call = { body: this.#user, signal };
+    const token = await this.#checked(endpoint, '/v3/auth/authenticate', call, null).then(
+      async (response) => String(Object(await response.json()).token),
+      (thrown: unknown) => {
+        if (messageOf(thrown).includes('authentication is not enabled')) return null;
+        throw thrown;
+      },
+    );
+    this.#tokens.set(endpoint, token);
+    return token;
+  }
+
+  async #checked(endpoint: string, path: string, call: Call, token: string | null): Promise<Response> {
+    const response = await this.send(endpoint + path, call, token);
+    if (response.ok) return response;
+    const { status } = response;
+    const reason = errorIn(await response.text()) ?? `status ${status} for ${path}`;
+    throw new ServerRefusalError(visibleText(reason + this.#advice(reason)), status);
+  }
+
+  #advice(reason: string): string {
+    const name = this.#user === null ? 'the user of the certificate' : `the user ${this.#user.name}`;
+    if (reason.includes('user name is empty')) return '; the cluster has users: give --user or ETCDCTL_USER';
+    if (reason.includes('permission denied')) return `; grant ${name} the role root, or give another --user`;
+    if (!reason.includes('authentication failed')) return '';
+    return `; ${this.#user?.password === '' ? 'give' : 'check'} the password of ${name} (--password or ETCDCTL_PASSWORD)`;
+  }
+}
+
+/** The client certificate is read again when its files change. */
+function tlsOptionsOf({ trustedCaFile, own, skipsVerification }: ClientTls): () => RequestOptions {
+  const verification = skipsVerification ? { rejectUnauthorized: false } : {};
+  if (own !== null) {
+    const credentials = new TlsCredentials({ ...own, trustedCaFile }, say);
+    return () => ({ ...credentials.certificates, ...verification });
+  }
+  const authority = trustedCaFile === undefined ? {} : { ca: readTrustedAuthority(trustedCaFile) };
+  return () => ({ ...authority, ...verification });
+}
+
+function errorIn(text: string): string | undefined {
+  try {
+    const { message, error } = JSON.parse(text);
+    return [message, error].find((field) => typeof field === 'string');
+  } catch {
+    return undefined;
+  }
+}
+
+/** By the code of Node's error. */
+const reasons: readonly (readonly [code: RegExp, reason: string])[] = [
+  [/ECONNREFUSED/, 'connection refused'],
+  [/ECONNRESET|UND_ERR_SOCKET/, 'connection lost'],
+  [/ENOTFOUND/, 'unknown host name'],
+  [/EHOSTUNREACH/, 'host unreachable'],
+  [/ENETUNREACH/, 'network unreachable'],
+  [/SELF_SIGNED|UNABLE_TO|SIGNATURE_FAILURE/, 'its certificate is from an unknown authority: give --cacert'],
+  [/CERTIFICATE_REQUIRED/, 'it requires a client certificate: give --cert and --key'],
+  [/UNKNOWN_CA|BAD_CERTIFICATE/, 'it does not accept the certificate of --cert'],
+  [/WRONG_VERSION_NUMBER|EPROTO/, 'it does not use TLS: write http:// in --endpoints'],
+];
+
+/** Why a request has failed, in a few words and without a full stop. */
+export function reasonOf(thrown: unknown, timeoutMs?: number): string {
+  if (!isError(thrown)) return String(thrown);
+  if (thrown.name === 'TimeoutError' && timeoutMs !== undefined)
+    return `no answer within ${timeoutMs / 1000} s`;
+  if (['ZodError', 'SyntaxError'].includes(thrown.name)) return "no server with etcd's API";
+  const cause = isError(thrown.cause) ? thrown.cause : thrown;
+  const code = codeOf(cause);
+  return reasons.find(([pattern]) => pattern.test(code))?.[1] ?? (cause.message || code);
+}
+
+/**
+ * Resolves with the result of `ask` for the first endpoint that answers. Rejects with CommandRefusedError.
+ *
+ * @param action Completes "Cannot …".
+ */
+export async function askFirst<Result>(
+  action: string,
+  { endpoints, timeoutMs }: { readonly endpoints: readonly string[]; readonly timeoutMs: number },
+  ask: (endpoint: string, signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const failures: string[] = [];
+  for (const endpoint of endpoints) {
+    try {
+      return await ask(endpoint, AbortSignal.timeout(timeoutMs));
+    } catch (cause) {
+      if (!(cause instanceof ServerRefusalError) || cause.status === 503) {
+        failures.push(`${endpoint} (${reasonOf(cause, timeoutMs)})`);
+        continue;
+      }
+      const earlier = `the server at ${endpoint} runs an earlier raftchart. Replace it, or ask another one with --endpoints`;
+      const reason = cause.status === 404 ? earlier : cause.message.replace(/\.$/, '');
+      throw new CommandRefusedError(`Cannot ${action}: ${reason}.`, { cause });
+    }
+  }
+  throw new CommandRefusedError(
+    `Cannot ${action}: no server answers at ${visibleText(failures.join(', '))}. Start the servers, or correct ` +
+      '--endpoints: it needs their addresses for clients.',
+  );
+}

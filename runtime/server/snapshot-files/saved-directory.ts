@@ -23,6 +23,7 @@ import { NodeMachine } from '../../shared/node-machine.ts';
 import { encodeAnswer } from '../../store/answer-encoding.ts';
 import { STORE_VERSION } from '../../store/command-version.ts';
 import { KeyValueMachine } from '../../store/key-value-machine.ts';
+import { newSecret } from '../api/etcd/auth/signing-key.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
 import { dataDirRefusal } from '../command-line/serve/start-failure.ts';
@@ -87,7 +88,7 @@ async function writeSnapshot(machine: KeyValueMachine, path: string): Promise<vo
     const file = createPrivateFile(part);
     try {
       let position = 0;
-      for await (const { blob } of snapshotBlobs(machine.snapshot())) {
+      for await (const { blob } of snapshotBlobs(machine.backup(newSecret()))) {
         const bytes = Buffer.from(blob.buffer, blob.byteOffset, blob.length);
         writeAllSync(files, { file, bytes, from: 0, to: bytes.length, position });
         position += bytes.length;

@@ -19,6 +19,7 @@ import type { RaftNode } from '../../../shared/raft-node.ts';
 import { STORE_VERSION } from '../../../store/command-version.ts';
 import { KeyValueMachine, type KeyValueMachineOptions } from '../../../store/key-value-machine.ts';
 import { ApiServer, type ApiServerOptions } from '../../api/api-server.ts';
+import { replaceKeyOfFormerCluster } from '../../api/etcd/auth/signing-key.ts';
 import { announce } from '../../api/etcd/background/announcement.ts';
 import { AutoCompactor } from '../../api/etcd/background/auto-compactor.ts';
 import { LogCompactor } from '../../api/etcd/background/log-compactor.ts';
@@ -88,6 +89,7 @@ export async function openServer(options: OpenServerOptions) {
   const cuts = settings.allowsFaults ? new CutLinks() : null;
   const node = await openServedNode({ machine, core, peerQueries, cuts }, options);
   const backend = raftBackend(node, machine, settings.token, settings.electionTimeoutMs);
+  await replaceKeyOfFormerCluster(node, backend, readForcedCluster(settings.dataDir)?.name);
   const comparison = comparisonOf(backend, log);
   const about = { dataDir: settings.dataDir, announcesItself: true };
   const served = { ...withSpaceAlarm(backend, machine, log), comparison, ...about };

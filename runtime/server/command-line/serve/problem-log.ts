@@ -7,6 +7,7 @@ type Kind = TransportProblem['kind'];
 
 const events: Partial<Readonly<Record<Kind, string>>> = {
   slowStateMachine: 'machineProblem',
+  commandSkipped: 'machineProblem',
   snapshotRefused: 'machineProblem',
   diskFull: 'diskProblem',
   diskHasRoom: 'diskProblem',

@@ -1,6 +1,6 @@
 /** A server with locks and maps: beside the state machine of the program, it replicates a store for them. */
 
-import type { ServerState } from '../../generated/vocabulary.ts';
+import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
@@ -26,6 +26,7 @@ export class RaftNode extends RaftServer {
       machine,
       propose: (command) => this.submit('command', command),
       read: (query) => this.submit('query', query),
+      leads: () => this.running !== null && ledTerm(this.running.server) !== null,
     });
     this.locks = new Locks({
       clock,

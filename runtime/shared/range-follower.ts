@@ -6,7 +6,7 @@ import type { KeyValue } from '../store/answers.ts';
 import { range as readRange } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
-import { encodeRequest } from '../store/request-encoding.ts';
+import { DEFAULT_PAGE_BYTES, encodePage } from '../store/page-query.ts';
 import type { KeyRange } from '../store/requests.ts';
 import type { KeyEvent } from '../store/watch/change-reader.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
@@ -78,7 +78,7 @@ export class RangeFollower {
   #readPairs(key: ByteString, revision: number): void {
     const { localStore, range, reader } = this.#dependencies;
     const request = readRange({ ...range, key }, { revision, limit: PAIRS_AT_A_TIME });
-    const answer = decodeAnswer(localStore.query(encodeRequest(request)));
+    const answer = decodeAnswer(localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
     // The revision was compacted, or a snapshot has replaced the store.
     if (answer?.kind !== 'range') return this.#later(() => this.#begin());
     const at = revision === 0 ? answer.revision : revision;

@@ -1,7 +1,7 @@
 /** The replicated store in which one process reads and changes the keys of locks and maps. */
 
 import type { Clock } from '../raft/clock/clock.ts';
-import { OutcomeUnknownError, RaftError } from '../raft/errors.ts';
+import { AnswerTooLargeError, OutcomeUnknownError, RaftError } from '../raft/errors.ts';
 import {
   type ClientSession,
   openSession,
@@ -10,20 +10,18 @@ import {
 } from '../raft/sessions/client-session.ts';
 import { decodeAnswer as decodeSessionAnswer, encodeCommand } from '../raft/sessions/envelope.ts';
 import { decodeAnswer } from '../store/answer-encoding.ts';
-import type { KvAnswer } from '../store/answers.ts';
+import type { KvAnswer, Refusal } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
+import { encodePage } from '../store/page-query.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../store/requests.ts';
 import { WorkMeter } from '../store/work-meter.ts';
+import { HistoryCompactor } from './history-compactor.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
 import { RangeFollower, type RangeReader } from './range-follower.ts';
 import { forStore } from './store-prefix.ts';
 
-/** The number of changes after which earlier versions of keys are deleted. */
-const COMPACTION_INTERVAL = 4096;
-/** The number of latest changes whose versions stay, for servers that apply the log late. */
-const KEPT_CHANGES = 1024;
 /** The leader may fail before it has answered that a session is open. */
 const OPENING_ATTEMPTS = 3;
 
@@ -32,6 +30,8 @@ export interface SharedStoreDependencies {
   readonly machine: Pick<NodeMachine, 'localStore' | 'watchStore'>;
   readonly propose: (command: Uint8Array) => Promise<Uint8Array>;
   readonly read: (query: Uint8Array) => Promise<Uint8Array>;
+  /** Whether this server is the leader, which compacts the history. Default: it is. */
+  readonly leads?: () => boolean;
 }
 
 export class SharedStore {
@@ -43,15 +43,23 @@ export class SharedStore {
   #sessionCalls = 0;
   readonly #followers = new Set<RangeFollower>();
   #hasStopped = false;
-  /** The revision at which this process last compacted the store. */
-  #compactedAt = 0;
+  readonly #history: HistoryCompactor;
 
   constructor(dependencies: SharedStoreDependencies) {
     this.#dependencies = dependencies;
     this.#node = { propose: (command) => dependencies.propose(forStore(command)) };
     this.#turns = new KeyTurns(dependencies.clock);
     this.#ownAttempts = new OwnAttempts(dependencies.clock);
-    dependencies.machine.watchStore((command, answer) => {
+    const { clock, machine, leads = () => true } = dependencies;
+    this.#history = new HistoryCompactor({
+      clock,
+      localStore: machine.localStore,
+      // A RangeFollower that reads all pairs would start again after each compaction, and might never finish.
+      mayCompact: () => leads() && [...this.#followers].every(({ hasReadPairs }) => hasReadPairs),
+      compact: (revision) => this.attempt({ kind: 'compact', revision }),
+    });
+    machine.watchStore((command, answer) => {
+      this.#history.observe();
       const attempt = attemptIn(command, answer);
       if (attempt !== undefined) this.#turns.observe(attempt);
     });
@@ -101,6 +109,18 @@ export class SharedStore {
     return this.#answer(await this.#dependencies.read(forStore(encodeRequest(query))));
   }
 
+  /** As `read`, with the limit of `encodePage`. */
+  async readPage(query: KvQuery, maxBytes: number): Promise<KvAnswer> {
+    const answer = this.#answer(await this.#dependencies.read(forStore(encodePage(query, maxBytes))));
+    // A host of an earlier version knows no pages. It limits only the number of pairs.
+    return answer.kind === 'refused' && answer.refusal === 'malformed' ? await this.read(query) : answer;
+  }
+
+  /** Lowers the size at which the leader compacts the earlier versions of keys. */
+  limitHistory(maxBytes: number): void {
+    this.#history.maxBytes = Math.min(this.#history.maxBytes, maxBytes);
+  }
+
   /** Carries out a command or query that the store of another process has made for this one. */
   relay(kind: 'command' | 'query', bytes: Uint8Array): Promise<Uint8Array> {
     const { propose, read } = this.#dependencies;
@@ -115,6 +135,11 @@ export class SharedStore {
   /** The approximate memory of the store on this server. */
   get bytes(): number {
     return this.#dependencies.machine.localStore.storeBytes;
+  }
+
+  /** As `bytes`, without the earlier versions of keys. */
+  get liveBytes(): number {
+    return this.bytes - this.#dependencies.machine.localStore.historyBytes;
   }
 
   /** The number of the latest change that this server has applied. */
@@ -161,6 +186,7 @@ export class SharedStore {
   stop(): void {
     this.#hasStopped = true;
     this.#turns.stop();
+    this.#history.stop();
     for (const follower of this.#followers) follower.stop();
   }
 
@@ -179,16 +205,7 @@ export class SharedStore {
     const answer = decodeAnswer(bytes);
     if (answer === undefined)
       throw new OutcomeUnknownError('The store has given an answer that this version cannot read.');
-    if (answer.kind === 'put' || answer.kind === 'txn' || answer.kind === 'deleteRange')
-      this.#compactAt(answer.revision);
     return answer;
-  }
-
-  /** The process whose change reaches a multiple of the interval compacts the store. */
-  #compactAt(revision: number): void {
-    if (revision % COMPACTION_INTERVAL !== 0 || revision === this.#compactedAt) return;
-    this.#compactedAt = revision;
-    this.attempt({ kind: 'compact', revision: revision - KEPT_CHANGES }).catch(() => undefined);
   }
 }
 
@@ -203,8 +220,21 @@ async function openAnySession(node: ProposingNode, attempts: number): Promise<Cl
   }
 }
 
+/** The store has refused a request, which has changed nothing. */
+export class StoreRefusal extends RaftError {
+  override readonly name = 'StoreRefusal';
+  override readonly outcome = 'refused';
+  readonly refusal: Refusal;
+
+  constructor(refusal: Refusal) {
+    super(`The store for locks, maps and tables has refused the request: ${refusal}. Nothing was changed.`);
+    this.refusal = refusal;
+  }
+}
+
 /** The revision of the store after a command. Throws if the store has refused it. */
 export function revisionOf(answer: KvAnswer): number {
   if ('revision' in answer) return answer.revision;
-  throw new OutcomeUnknownError(`The store for locks and maps has refused the change: ${answer.refusal}.`);
+  if (answer.refusal !== 'answerTooLarge') throw new StoreRefusal(answer.refusal);
+  throw new AnswerTooLargeError('The response of the store is larger than 1 GiB. Read fewer keys at a time.');
 }

@@ -16,6 +16,7 @@ import type { KeyValueStore, ReadableStore } from './key-value-store.ts';
 import type { LeaseObserver, LeaseTable } from './lease-table.ts';
 import { emptyState, type MachineState } from './machine-state.ts';
 import { OlderValueMover } from './older-value-mover.ts';
+import { splitPage, withinBytes } from './page-query.ts';
 import { KEY_START, keyEndOfPlainPut, LENGTH_BYTES } from './plain-put.ts';
 import { refusalOf } from './request-checks.ts';
 import { decodeCommand } from './request-encoding.ts';
@@ -168,7 +169,7 @@ export class KeyValueMachine implements StateMachine {
 
   query(request: Uint8Array): Uint8Array {
     this.#finishAbandoned();
-    const query = admittedQuery(this.#state, request);
+    const query = this.#admitQuery(request);
     if (typeof query === 'string') return refused(query);
     if (query.kind === 'hash' || (this.#unfinished !== undefined && isLarge(query)))
       return this.#read(query).finish();
@@ -177,7 +178,7 @@ export class KeyValueMachine implements StateMachine {
 
   queryInSlices(request: Uint8Array): Uint8Array | SlicedWork {
     this.#finishAbandoned();
-    const query = admittedQuery(this.#state, request);
+    const query = this.#admitQuery(request);
     if (typeof query === 'string') return refused(query);
     if (query.kind === 'hash') return this.#read(query);
     if (!isLarge(query)) return this.#queryNow(query);
@@ -231,6 +232,11 @@ export class KeyValueMachine implements StateMachine {
   /** The approximate memory of the store. */
   get storeBytes(): number {
     return this.#state.store.bytes;
+  }
+
+  /** @internal The approximate memory of earlier values and deleted keys. */
+  get historyBytes(): number {
+    return this.#state.store.historyBytes;
   }
 
   /** Whether this server has space for a command of this size. */
@@ -309,6 +315,13 @@ export class KeyValueMachine implements StateMachine {
 
   #admit(command: Uint8Array): KvCommand | Refusal {
     return admittedCommand(this.#state, command, this.#version);
+  }
+
+  #admitQuery(request: Uint8Array): KvQuery | Refusal {
+    const page = splitPage(request);
+    const query = admittedQuery(this.#state, page?.query ?? request);
+    if (page === undefined || typeof query === 'string') return query;
+    return withinBytes(this.#state.store, query, page.maxBytes);
   }
 
   #applyNow(request: KvCommand): Uint8Array {

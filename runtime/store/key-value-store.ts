@@ -37,6 +37,8 @@ export class KeyValueStore {
   #completeRevision: number | undefined;
   #versionCount: number;
   #keyBytes: number;
+  /** The share of deleted keys in `#keyBytes`, without those of a restored snapshot. */
+  #deletedKeyBytes = 0;
   readonly #records: KeyTable<KeyRecord>;
   readonly #living: OrderedKeys;
   readonly #deleted: OrderedKeys;
@@ -251,6 +253,11 @@ export class KeyValueStore {
     return this.indexBytes + this.#arena.heldBytes;
   }
 
+  /** The part of {@link bytes} that earlier values in memory and deleted keys take. */
+  get historyBytes(): number {
+    return this.#arena.olderBytes + this.#deletedKeyBytes;
+  }
+
   /** Starts to free memory in partly used chunks. {@link sweep} does the work. */
   defragment(): void {
     this.#arena.defragment();
@@ -315,7 +322,7 @@ export class KeyValueStore {
     const record = known ?? this.#addKey(key);
     if (known !== undefined) this.#supersede(record);
     if (record.version === 0) {
-      if (known !== undefined) this.#deleted.remove(key, `${key}\0` as ByteString);
+      if (known !== undefined) this.#forgetDeletion(key);
       this.#living.insert(key);
       record.createRevision = revision;
     }
@@ -341,6 +348,12 @@ export class KeyValueStore {
     record.version = 0;
     this.#setLease(record, 0n);
     this.#deleted.insert(record.key);
+    this.#deletedKeyBytes += record.key.length + KEY_BYTES;
+  }
+
+  #forgetDeletion(key: ByteString): void {
+    this.#deleted.remove(key, `${key}\0` as ByteString);
+    this.#deletedKeyBytes = Math.max(0, this.#deletedKeyBytes - key.length - KEY_BYTES);
   }
 
   #setLease(record: KeyRecord, lease: bigint): void {
@@ -371,7 +384,7 @@ export class KeyValueStore {
       if (this.#older.read(row)?.version === 0) this.#free(row);
     } else if (record.version === 0 && this.#records.get(record.key) === record) {
       this.#records.delete(record.key);
-      this.#deleted.remove(record.key, `${record.key}\0` as ByteString);
+      this.#forgetDeletion(record.key);
       this.#keyBytes -= record.key.length + KEY_BYTES;
       this.#versionCount -= 1;
     }

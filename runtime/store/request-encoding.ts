@@ -1,7 +1,7 @@
 /**
  * The encoding of requests. The first byte is the kind. The log contains the kinds, so they never change;
  * only add new ones. `operation-encoding.ts` has the kinds 1 to 4, `lease-encoding.ts` 13 to 17, and `auth/`
- * 18 and 19.
+ * 18 and 19. `page-query.ts` has 255.
  */
 import { AUTH, readAuthRequest, writeAuthRequest } from './auth/auth-requests.ts';
 import { type Caller, withCaller } from './auth/caller.ts';

@@ -175,7 +175,7 @@ export class HostTables implements Directory {
     if ((this.#records.get(name)?.version ?? 0) >= record.version) return;
     this.#records.set(name, record);
     for (const part of runningParts(record))
-      if (part.members.includes(this.#host.id) && !this.#local.has(part.id)) this.#open(name, part);
+      if (part.members.includes(this.#host.id) && !this.#local.has(part.id)) this.#open(name, part, record);
     for (const id of this.#local.keys()) if (!this.#isUsed(id)) this.#retire(id);
     for (const id of this.#remote.keys()) if (!this.#isUsed(id)) this.#remote.delete(id);
     this.#wake();
@@ -193,7 +193,7 @@ export class HostTables implements Directory {
     return this.#allParts().some((part) => part.id === id);
   }
 
-  #open(name: string, { id, members }: NewPart): void {
+  #open(name: string, { id, members }: NewPart, { partBytes }: TableRecord): void {
     const priorities = { [members[0] as string]: 1 };
     const onDamage = (cause: DamagedStorageError): null => {
       this.#host.onProblem(problemOf({ name, members, host: this.#host.id }, cause));
@@ -209,6 +209,7 @@ export class HostTables implements Directory {
           node.trigger({ type: 'ElectionRequested' });
         void servePart({ name, id, node, tables: this });
         const store = node.sharedStore;
+        store.limitHistory(partBytes);
         const client = new PartClient(store);
         followState(store, (state) => {
           client.learn(state);

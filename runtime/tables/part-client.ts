@@ -49,16 +49,17 @@ export class PartClient {
     return (this.#known?.handover ?? 0) >= handover;
   }
 
-  /** Undefined if the part does not have the place. */
-  read(place: string, request: (places: Places) => RangeRequest): Promise<PartAnswer | undefined> {
-    return this.#ask(place, (isCurrent, places) =>
-      this.#store.read({
-        kind: 'txn',
-        comparisons: [isCurrent],
-        success: [request(places)],
-        failure: [readState],
-      }),
-    );
+  /** Undefined if the shard does not own the shard key. With `pageBytes`, the response is a page. */
+  read(
+    place: string,
+    request: (owned: Places, epoch: number) => RangeRequest,
+    pageBytes?: number,
+  ): Promise<PartAnswer | undefined> {
+    return this.#ask(place, (isCurrent, owned, epoch) => {
+      const success = [request(owned, epoch)];
+      const query = { kind: 'txn', comparisons: [isCurrent], success, failure: [readState] } as const;
+      return pageBytes === undefined ? this.#store.read(query) : this.#store.readPage(query, pageBytes);
+    });
   }
 
   /**
@@ -82,13 +83,13 @@ export class PartClient {
 
   async #ask(
     place: string,
-    ask: (isCurrent: Comparison, places: Places) => Promise<KvAnswer>,
+    ask: (isCurrent: Comparison, owned: Places, epoch: number) => Promise<KvAnswer>,
   ): Promise<PartAnswer | undefined> {
     let isFresh = false;
     for (;;) {
       const known = this.#known;
       if (known?.places != null && includes(known.places, place)) {
-        const answer = await ask(isState(known), known.places);
+        const answer = await ask(isState(known), known.places, known.handover);
         revisionOf(answer);
         const [first] = answer.kind === 'txn' ? answer.answers : [];
         if (answer.kind === 'txn' && answer.succeeded)

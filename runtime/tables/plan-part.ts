@@ -32,7 +32,7 @@ export async function planPart(part: PlannedPart, isLeading: boolean, atMs: numb
   const record = tables.record(name);
   const own = record?.parts.find((each) => each.id === id);
   if (record === undefined || own === undefined) return;
-  const isMinute = planner.observe({ atMs, bytes: store.bytes, revision: store.revision }, record);
+  const isMinute = planner.observe({ atMs, bytes: store.liveBytes, revision: store.revision }, record);
   tables.writes.set(id, isLeading ? planner.writes : 0);
   if (!isLeading || isBusy(record, id)) return;
   await mark(part, own, planner.isSmall(atMs));

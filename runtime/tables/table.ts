@@ -1,20 +1,22 @@
 /** A table whose parts are on different leaders. Keys are texts, and values are what JSON can express. */
 
 import type { RaftHost } from '../groups/raft-host.ts';
-import { InvalidOptionsError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
+import { InvalidOptionsError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
 import { formatValue } from '../raft/format-value.ts';
 import { invalidArgument, refuseOptions, type TypesOf } from '../raft/option-checks.ts';
 import { defaultRequestLimits } from '../raft/raft-node-options.ts';
 import { decode, encode } from '../shared/maps/map-values.ts';
 import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
-import type { KeyValue, TxnAnswer } from '../store/answers.ts';
+import type { TxnAnswer } from '../store/answers.ts';
 import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
+import { DEFAULT_PAGE_BYTES } from '../store/page-query.ts';
+import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import { mergeOrder, moveOrder, type NewPart, splitOrder } from './handover-orders.ts';
 import { HostTables } from './host-tables.ts';
 import { type PartAnswer, type PartClient, SeparatedKeys } from './part-client.ts';
-import { placeOfRow, readState, rowKey, rowsOf } from './part-state.ts';
+import { placeOfRow, readState, rowKey } from './part-state.ts';
 import { equalParts, keyAt, leastParts, placeOf, splitPlace, togetherWith } from './places.ts';
 import {
   type HandoverOrder,
@@ -24,6 +26,7 @@ import {
   type TableRecord,
   withHandover,
 } from './table-record.ts';
+import { TableScan } from './table-scan.ts';
 
 export interface TableOptions {
   /**
@@ -80,7 +83,8 @@ export class DifferentPartsError extends RaftError {
 
 const DEFAULT_COPIES = 3;
 const DEFAULT_PART_BYTES = 64 * 1024 * 1024;
-const ENTRIES_AT_A_TIME = 500;
+/** The changes are nested in a transaction with one operation, which checks the key range of the shard. */
+const MAX_CHANGES = MAX_OPERATIONS - 1;
 /**
  * A new table waits so long for hosts that do not answer, because those of a new cluster start at about the
  * same time.
@@ -174,15 +178,17 @@ export class Table<Value> {
    * Makes all changes together, or none. Resolves with true if all expected values were right. Rejects with
    * DifferentPartsError if the keys are not kept together, also while they share a part: a later split would
    * separate them. In a table by range, it also does so if a split has separated a key without the delimiter
-   * from those with it.
+   * from those with it. Rejects with RequestTooLargeError above 127 changes or 4 MiB.
    */
   async changeAll(changes: readonly TableChange<Value>[]): Promise<boolean> {
     for (const change of changes) refuseOptions('changeAll', change, changeOptions);
-    const [place] = changes.map(({ key }) => this.#placeOf(key));
-    if (place === undefined) return true;
+    const [first] = changes;
+    if (first === undefined) return true;
+    if (changes.length > MAX_CHANGES) throw tooManyChanges(changes.length);
+    const place = this.#placeOf(first.key);
+    const success = changes.map(({ key, value }) => operationOn(rowKey(this.#placeOf(key)), value));
     this.#refuseSameKeys(changes);
     this.#refuseDifferentParts(changes);
-    const success = changes.map(({ key, value }) => operationOn(rowKey(this.#placeOf(key)), value));
     const comparisons = changes.flatMap((change) =>
       'expected' in change ? [hasExpected(rowKey(this.#placeOf(change.key)), change.expected)] : [],
     );
@@ -195,29 +201,25 @@ export class Table<Value> {
   }
 
   /**
-   * The entries in the order of their keys, in a table by range. Each part is read as it is when the loop
-   * arrives there, so changes during the loop may be missing.
+   * The entries in the order of their keys, in a table by range. Each shard is read as it is when the loop
+   * arrives there, so changes during the loop may be missing. If the shard is split or its history is
+   * compacted meanwhile, the rest of it is read as it is then.
    */
   async *entries(
     options: EntriesOptions = {},
   ): AsyncGenerator<{ key: string; value: Value }, void, undefined> {
     refuseOptions('entries', options, entriesOptions);
     const { from, to } = options;
-    const { splitBy } = this.#record;
+    const { splitBy, partBytes } = this.#record;
     if (splitBy === 'hash' && (from !== undefined || to !== undefined))
       throw invalidArgument(
         `Cannot read a range of the table "${this.name}": it is split by hash, so its keys have no order. Leave out from and to.`,
       );
     const end = to === undefined ? null : keyOfText(to);
-    for (
-      let next: ByteString | null = keyOfText(from ?? '');
-      next !== null && (end === null || next < end);
-    ) {
-      const { answer, places } = await this.#readFrom(next, end);
-      for (const { key, value } of answer)
+    const scan = new TableScan(keyOfText(from ?? ''), end, Math.min(DEFAULT_PAGE_BYTES, partBytes / 4));
+    for (let next = scan.next; next !== null; next = scan.next) {
+      for (const { key, value } of await this.#ask(next, (part) => scan.readPage(part)))
         yield { key: keyAt(this.#record, placeOfRow(key)), value: decode(value) };
-      const last = answer.length === ENTRIES_AT_A_TIME ? answer.at(-1) : undefined;
-      next = last === undefined ? places.end : (`${placeOfRow(last.key)}\0` as ByteString);
     }
   }
 
@@ -293,25 +295,15 @@ export class Table<Value> {
     }
   }
 
-  async #readFrom(place: ByteString, end: ByteString | null) {
-    const { answer, places } = await this.#ask(place, (part) =>
-      part.read(place, (has) => {
-        const last = end !== null && (has.end === null || end < has.end) ? end : has.end;
-        return range(rowsOf({ start: place, end: last }), { limit: ENTRIES_AT_A_TIME });
-      }),
-    );
-    return { answer: answer.kind === 'range' ? answer.kvs : ([] as readonly KeyValue[]), places };
-  }
-
   #change(place: ByteString, operation: Operation): Promise<PartAnswer> {
     return this.#ask(place, (part) => part.change(place, operation));
   }
 
   /** Asks the part that has the place, and waits while the place is being handed over. */
-  async #ask(
+  async #ask<Answer>(
     place: ByteString,
-    ask: (part: PartClient) => Promise<PartAnswer | undefined>,
-  ): Promise<PartAnswer> {
+    ask: (part: PartClient) => Promise<Answer | undefined>,
+  ): Promise<Answer> {
     const { requestTimeoutMs } = defaultRequestLimits;
     const deadlineMs = this.#tables.nowMs() + requestTimeoutMs;
     for (;;) {
@@ -384,6 +376,12 @@ function hasExpected(key: ByteString, expected: unknown): Comparison {
   return expected === undefined
     ? { ...onlyKey(key), target: 'create', result: 'equal', value: 0 }
     : { ...onlyKey(key), target: 'value', result: 'equal', value: encode(expected) };
+}
+
+function tooManyChanges(count: number): RequestTooLargeError {
+  return new RequestTooLargeError(
+    `Cannot make ${count} changes together: the limit is ${MAX_CHANGES}. Make them in several calls, or keep the values under fewer keys.`,
+  );
 }
 
 function noPart(name: string, timeoutMs: number): RequestTimeoutError {

@@ -8,7 +8,7 @@ import { encodeCommand } from '../../runtime/raft/sessions/envelope.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import { NodeMachine } from '../../runtime/shared/node-machine.ts';
-import { SharedStore } from '../../runtime/shared/shared-store.ts';
+import { revisionOf, SharedStore } from '../../runtime/shared/shared-store.ts';
 import { prefixOf } from '../../runtime/shared/store-keys.ts';
 import { forStore } from '../../runtime/shared/store-prefix.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
@@ -29,10 +29,12 @@ function open() {
       await Promise.resolve();
     }
   };
-  return { machine, propose, sharedStore, settle };
+  return { clock, machine, propose, sharedStore, settle };
 }
 
 const key = (name: string) => `${prefixOf('map', 'm')}${name}` as ReturnType<typeof prefixOf>;
+
+const longKey = (turn: number) => key(`${turn}`.padEnd(200_000));
 
 describe('a watcher of a map', () => {
   it('reads all entries again if changes were compacted before it could read them', async () => {
@@ -79,11 +81,49 @@ describe('a change', () => {
   });
 
   it('leaves a bounded number of earlier versions behind', async () => {
-    const { machine, sharedStore } = open();
+    const { clock, machine, sharedStore } = open();
     const map = openMap<number>({ sharedStore }, 'm');
-    for (let turn = 0; turn < 5000; turn += 1) await map.set('a', turn);
+    for (let turn = 0; turn < 5000; turn += 1) {
+      await map.set('a', turn);
+      clock.advance(1);
+    }
 
     expect(machine.localStore.watchers.firstWatchable).toBeGreaterThan(3000);
+  });
+
+  it.each([
+    ['overwritten values', (turn: number) => [put(key('a'), new Uint8Array(200_000 + turn))]],
+    [
+      'deleted values',
+      (turn: number) => [put(key(`${turn}`), new Uint8Array(200_000)), deletion(key(`${turn}`))],
+    ],
+    ['deleted keys', (turn: number) => [put(longKey(turn), bytesOf('1')), deletion(longKey(turn))]],
+  ])('leaves a bounded size of %s behind, also after a burst', async (_, commandsOf) => {
+    const { clock, sharedStore, settle } = open();
+    const write = async (first: number) => {
+      for (let turn = first; turn < first + 100; turn += 1)
+        for (const command of commandsOf(turn)) await sharedStore.change(command);
+    };
+
+    await write(0);
+    clock.advance(1);
+    // These arrive during the pause after a compaction, and no command follows them.
+    await write(100);
+    for (let step = 0; step < 3; step += 1) {
+      clock.advance(100);
+      await settle();
+    }
+
+    expect(sharedStore.bytes).toBeLessThan(9 * 2 ** 20);
+  });
+
+  it('that the store refuses has the outcome "refused"', async () => {
+    const { sharedStore } = open();
+    const twice = [deletion(key('a')), put(key('a'), bytesOf('1'))];
+
+    const answer = await sharedStore.change({ kind: 'txn', comparisons: [], success: twice, failure: [] });
+
+    expect(() => revisionOf(answer)).toThrow(expect.objectContaining({ outcome: 'refused' }));
   });
 });
 

@@ -1,0 +1,67 @@
+/** Bounds the earlier versions of keys in the shared store, by number and by size. The leader compacts them. */
+
+import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
+import type { KeyValueMachine } from '../store/key-value-machine.ts';
+
+/** The number of changes at which the history is compacted. */
+const MAX_CHANGES = 4096;
+/** The number of latest changes that stay then, for watchers on servers that apply the log late. */
+const KEPT_CHANGES = 1024;
+const MAX_HISTORY_BYTES = 8 * 1024 * 1024;
+/** Compacted versions are freed in the background. Until then, they would cause another compaction. */
+const PAUSE_MS = 100;
+
+export interface HistoryCompactorDependencies {
+  readonly clock: Pick<Clock, 'startTimer'>;
+  readonly localStore: KeyValueMachine;
+  readonly mayCompact: () => boolean;
+  readonly compact: (revision: number) => Promise<unknown>;
+}
+
+export class HistoryCompactor {
+  /** The history may have this size, or that of the live data if that is larger. */
+  maxBytes = MAX_HISTORY_BYTES;
+  readonly #dependencies: HistoryCompactorDependencies;
+  #state: 'idle' | 'busy' | 'stopped' = 'idle';
+  #timer: RunningTimer | null = null;
+
+  constructor(dependencies: HistoryCompactorDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** To be called after each command. It proposes in a later turn, because the log is being applied. */
+  observe(): void {
+    if (this.#state !== 'idle' || this.#revisionToCompact() === null) return;
+    this.#state = 'busy';
+    this.#timer = this.#dependencies.clock.startTimer(0, () => void this.#compact());
+  }
+
+  stop(): void {
+    this.#state = 'stopped';
+    this.#timer?.cancel();
+  }
+
+  async #compact(): Promise<void> {
+    const { clock, compact } = this.#dependencies;
+    const revision = this.#revisionToCompact();
+    // After a failure, the check below tries again.
+    if (revision !== null) await compact(revision).catch(() => undefined);
+    if (this.#state === 'stopped') return;
+    // The last writes of a burst may have been applied meanwhile, and no further command may follow.
+    this.#timer = clock.startTimer(PAUSE_MS, () => {
+      this.#state = 'idle';
+      this.observe();
+    });
+  }
+
+  #revisionToCompact(): number | null {
+    const { localStore, mayCompact } = this.#dependencies;
+    const { storeBytes, historyBytes, watchers } = localStore;
+    const changes = watchers.through - watchers.firstWatchable;
+    // A watcher that has missed compacted changes reads all keys again. The limit grows with the live data,
+    // so this costs no more than the writes that have caused it.
+    const isTooLarge = changes > 0 && historyBytes > Math.max(this.maxBytes, storeBytes - historyBytes);
+    if (!(isTooLarge || changes >= MAX_CHANGES) || !mayCompact()) return null;
+    return isTooLarge ? watchers.through : watchers.through - KEPT_CHANGES;
+  }
+}

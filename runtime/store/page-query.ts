@@ -1,0 +1,71 @@
+/**
+ * A page is a query whose ranges are limited in bytes as well as in keys. It is encoded as a kind, the limit
+ * and the query. Pages never enter the log.
+ */
+import type { ByteString } from './byte-string.ts';
+import type { KeyValueStore } from './key-value-store.ts';
+import { endOf } from './range-arrangement.ts';
+import { encodeRequest } from './request-encoding.ts';
+import type { KvQuery, Operation, RangeRequest } from './requests.ts';
+
+const PAGE = 255;
+const HEAD_BYTES = 5;
+export const DEFAULT_PAGE_BYTES = 1024 * 1024;
+
+/**
+ * Each range of the query with a `limit` ends after `maxBytes` of keys and values, but has at least one pair.
+ * It must be in the order of the keys. `more` of its answer is exact, and `count` has no meaning.
+ */
+export function encodePage(query: KvQuery, maxBytes: number): Uint8Array {
+  const encoded = encodeRequest(query);
+  const page = new Uint8Array(HEAD_BYTES + encoded.length);
+  page[0] = PAGE;
+  new DataView(page.buffer).setUint32(1, maxBytes);
+  page.set(encoded, HEAD_BYTES);
+  return page;
+}
+
+/** The encoded query and its limit; undefined if the bytes are not a page. */
+export function splitPage(bytes: Uint8Array): { query: Uint8Array; maxBytes: number } | undefined {
+  if (bytes[0] !== PAGE || bytes.length < HEAD_BYTES) return undefined;
+  const maxBytes = new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
+  return { query: bytes.subarray(HEAD_BYTES), maxBytes };
+}
+
+/** The ordinary query that returns the page. To be executed before the store changes. */
+export function withinBytes<Query extends KvQuery | Operation>(
+  store: KeyValueStore,
+  query: Query,
+  maxBytes: number,
+): Query {
+  if (query.kind === 'txn')
+    return { ...query, success: query.success.map((inner) => withinBytes(store, inner, maxBytes)) };
+  const isLimited = query.kind === 'range' && query.limit > 0 && query.rangeEnd !== '';
+  return isLimited ? { ...query, ...pageOf(store, query, maxBytes) } : query;
+}
+
+/** The range ends after the first pair of the next page: counting all others would visit each of them. */
+function pageOf(store: KeyValueStore, request: RangeRequest, maxBytes: number): Partial<RangeRequest> {
+  const revision = request.revision > 0 ? request.revision : store.moment.revision;
+  let limit = 0;
+  let bytes = 0;
+  for (const key of keysOf(store, request)) {
+    const version = store.versionAt(key, revision);
+    if (version === undefined) continue;
+    bytes += key.length + version.length;
+    const isFull = limit === request.limit || (limit > 0 && bytes > maxBytes);
+    if (isFull) return { limit, rangeEnd: `${key}\0` as ByteString };
+    limit += 1;
+  }
+  return {};
+}
+
+/** Includes deleted keys that still have versions. */
+function* keysOf(store: KeyValueStore, { key, rangeEnd, limit }: RangeRequest): Generator<ByteString> {
+  for (let from = key; ; ) {
+    const keys = store.keysFrom(from, endOf(rangeEnd), limit + 1);
+    yield* keys;
+    if (keys.length <= limit) return;
+    from = `${keys.at(-1)}\0` as ByteString;
+  }
+}

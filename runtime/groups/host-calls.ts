@@ -11,7 +11,9 @@ import type {
   PeerMessage,
 } from '../../generated/vocabulary.ts';
 import type { Clock, Random, RunningTimer } from '../raft/clock/clock.ts';
-import { NotLeaderError, OutcomeUnknownError, RaftError } from '../raft/errors.ts';
+import { NotLeaderError, OutcomeUnknownError, QueueFullError, RaftError } from '../raft/errors.ts';
+import { defaultRequestLimits } from '../raft/raft-node-options.ts';
+import { refusalOf } from '../raft/requests/request-limits.ts';
 
 export interface HostCallsOptions {
   readonly id: NodeId;
@@ -29,6 +31,7 @@ type Answer = (payload: Uint8Array) => Promise<Uint8Array>;
 
 interface OpenCall {
   readonly to: NodeId;
+  readonly byteLength: number;
   readonly done: (payload: Uint8Array) => void;
   readonly failed: (error: RaftError) => void;
   readonly timer: RunningTimer;
@@ -41,6 +44,7 @@ export class HostCalls {
   readonly #options: HostCallsOptions;
   readonly #incarnation: number;
   readonly #open = new Map<number, OpenCall>();
+  #openBytes = 0;
   #lastId = 0;
 
   constructor(options: HostCallsOptions) {
@@ -53,17 +57,25 @@ export class HostCalls {
     this.#answers.set(kind, answer);
   }
 
-  /** Rejects with NotLeaderError if the other host has refused the call, and with OutcomeUnknownError. */
+  /**
+   * Rejects with NotLeaderError if the other host has refused the call, and with OutcomeUnknownError. Calls
+   * have the limits of a node's requests, and are refused in the same way.
+   */
   call(to: NodeId, kind: CallKind, content: Uint8Array): Promise<Uint8Array> {
     const payload = new Uint8Array(1 + content.length);
     payload[0] = KINDS.indexOf(kind);
     payload.set(content, 1);
+    // The receiver would close the connection, which all groups share, after a message that is too large.
+    const open = { requestCount: this.#open.size, byteCount: this.#openBytes };
+    const refusal = refusalOf({ kind: 'command', payload }, defaultRequestLimits, open);
+    if (refusal !== null) return Promise.reject(refusal);
+    this.#openBytes += payload.length;
     const { id: from, clock, timeoutMs, send } = this.#options;
     this.#lastId += 1;
     const requestId = this.#lastId;
     return new Promise((done, failed) => {
       const timer = clock.startTimer(timeoutMs, () => this.#lose(requestId));
-      this.#open.set(requestId, { to, done, failed, timer });
+      this.#open.set(requestId, { to, byteLength: payload.length, done, failed, timer });
       const call = { from, incarnation: this.#incarnation, requestId, kind: 'command', payload } as const;
       send(to, { type: 'ForwardRequest', ...call });
     });
@@ -96,7 +108,7 @@ export class HostCalls {
       else respond('done', await answerTo(payload.slice(1)));
     } catch (cause) {
       const isRefused = cause instanceof RaftError && cause.outcome === 'refused';
-      respond(isRefused ? 'notLeader' : 'unknown', noPayload);
+      respond(cause instanceof QueueFullError ? 'queueFull' : isRefused ? 'notLeader' : 'unknown', noPayload);
     }
   }
 
@@ -107,6 +119,10 @@ export class HostCalls {
     if (outcome === 'done') call.done(payload);
     else if (outcome === 'notLeader')
       call.failed(new NotLeaderError(`${call.to} does not answer for the group.`));
+    else if (outcome === 'queueFull')
+      call.failed(
+        new QueueFullError(`${call.to} has too many open requests. Wait for responses, then try again.`),
+      );
     else call.failed(unknownOutcome(call.to));
   }
 
@@ -117,8 +133,9 @@ export class HostCalls {
     call.failed(unknownOutcome(call.to));
   }
 
-  #end(requestId: number, { timer }: OpenCall): void {
+  #end(requestId: number, { timer, byteLength }: OpenCall): void {
     timer.cancel();
+    this.#openBytes -= byteLength;
     this.#open.delete(requestId);
   }
 }

@@ -3,7 +3,13 @@
 import type { NodeId } from '../../generated/vocabulary.ts';
 import type { HostTransport } from '../groups/host-transport.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
-import { NoLeaderError, OutcomeUnknownError } from '../raft/errors.ts';
+import {
+  NoLeaderError,
+  OutcomeUnknownError,
+  QueueFullError,
+  type RaftError,
+  RequestTooLargeError,
+} from '../raft/errors.ts';
 import { SharedStore } from '../shared/shared-store.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
 
@@ -60,12 +66,14 @@ class RemotePart {
     new DataView(call.buffer).setFloat64(0, this.#id);
     call.set(bytes, HEAD_BYTES);
     const waiting = this.#members.filter((member) => this.#links.isReachable(member));
-    let [open, unknown] = [0, undefined as OutcomeUnknownError | undefined];
+    let open = 0;
+    let unknown: OutcomeUnknownError | undefined;
+    let overLimit: RaftError | undefined;
     return new Promise((resolve, reject) => {
       const askNext = () => {
         timer.cancel();
         const member = waiting.shift();
-        if (member === undefined) return open === 0 && reject(unknown ?? this.#noLeader());
+        if (member === undefined) return open === 0 && reject(unknown ?? overLimit ?? this.#noLeader());
         open += 1;
         timer = this.#clock.startTimer(PATIENCE_MS, askNext);
         return this.#links.calls.call(member, kind, call).then(
@@ -77,6 +85,7 @@ class RemotePart {
           (cause) => {
             open -= 1;
             if (kind === 'command' && cause instanceof OutcomeUnknownError) unknown = cause;
+            if (cause instanceof RequestTooLargeError || cause instanceof QueueFullError) overLimit = cause;
             askNext();
           },
         );

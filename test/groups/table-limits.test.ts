@@ -1,6 +1,8 @@
 /** Tables with awkward keys, and at their limits. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { revisionOf, SharedStore } from '../../runtime/shared/shared-store.ts';
+import { readState } from '../../runtime/tables/part-state.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 const sharedHosts = OpenedHosts.forFile();
@@ -38,5 +40,81 @@ describe('a split between a key and the keys that extend it', () => {
 
     expect(await table.changeAll(both('user1:', 'user1:cart', 'new'))).toBe(true);
     expect([await table.get('user1:'), await table.get('user1:cart')]).toEqual(['new', 'new']);
+  });
+});
+
+describe('a table with one replica', () => {
+  const MEBIBYTE = 2 ** 20;
+  const refusal = (limit: string) => ({
+    name: 'RequestTooLargeError',
+    outcome: 'refused',
+    message: expect.stringContaining(limit),
+  });
+
+  it('refuses a value or a changeAll above the limit on every host, and keeps its connections', async () => {
+    const hosts = sharedHosts();
+    const tables = await hosts.table('too large', { splitBy: 'range', keepTogether: '/', copies: 1 });
+    const changes = (count: number) =>
+      Array.from({ length: count }, (_, at) => ({ key: `a/${at}`, value: at }));
+    hosts.problems.length = 0;
+
+    for (const table of tables) {
+      await expect(table.set('a', 'x'.repeat(4 * MEBIBYTE))).rejects.toMatchObject(refusal('4194304'));
+      await expect(table.changeAll(changes(128))).rejects.toMatchObject(refusal('127'));
+      expect(await table.changeAll(changes(127))).toBe(true);
+    }
+
+    expect(hosts.problems).toEqual([]);
+  });
+
+  it('moves the largest value that it has accepted', async () => {
+    const [one, two, three] = await sharedHosts().table<string>('largest', { splitBy: 'range', copies: 1 });
+    const isAccepted = (length: number) =>
+      one.set('a', 'x'.repeat(length)).then(
+        () => true,
+        (error) => (error.name === 'RequestTooLargeError' ? false : Promise.reject(error)),
+      );
+    await one.move('a', ['h1']);
+    let length = 4 * MEBIBYTE - 150;
+    while (!(await isAccepted(length))) length -= 4;
+
+    await two.move('a', ['h2']);
+
+    expect((await three.get('a'))?.length).toBe(length);
+  });
+
+  it('is scanned in pages of bounded size, each shard at one revision', async () => {
+    const options = { splitBy: 'range', keepTogether: '/', copies: 1, partBytes: 400_000 } as const;
+    const tables = await sharedHosts().table<string>('scanned', options);
+    const setAll = (letter: string) =>
+      tables[0].changeAll(['a/1', 'a/2', 'a/3'].map((key) => ({ key, value: letter.repeat(60_000) })));
+    await setAll('o');
+    const readPage = vi.spyOn(SharedStore.prototype, 'readPage');
+    onTestFinished(() => readPage.mockRestore());
+    const scans = tables.map((table) => table.entries());
+
+    const letters = [];
+    for (const scan of scans) letters.push((await scan.next()).value?.value[0]);
+    await setAll('n');
+    for (const scan of scans) for await (const { value } of scan) letters.push(value[0]);
+
+    expect(letters.join('')).toBe('ooooooooo');
+    expect(readPage).toHaveBeenCalledTimes(9);
+  });
+
+  it('goes on with a scan whose revision is compacted', async () => {
+    const options = { splitBy: 'range', keepTogether: '/', copies: 1, partBytes: 4096 } as const;
+    const [table] = await sharedHosts().table<string>('compacted', options);
+    const readPage = vi.spyOn(SharedStore.prototype, 'readPage');
+    onTestFinished(() => readPage.mockRestore());
+    for (const key of ['a/1', 'a/2']) await table.set(key, 'o'.repeat(2000));
+    const scan = table.entries();
+    await scan.next();
+
+    await table.set('a/2', 'new');
+    const store = readPage.mock.contexts[0] as SharedStore;
+    await store.attempt({ kind: 'compact', revision: revisionOf(await store.read(readState)) });
+
+    expect((await scan.next()).value).toEqual({ key: 'a/2', value: 'new' });
   });
 });

@@ -5,10 +5,9 @@
  */
 
 import type { Socket } from 'node:net';
-import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import type { NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
 import type { RunningTimer } from '../../raft/clock/clock.ts';
-import { CHECKSUM_BYTES, FrameBuilder } from '../../raft/transport/message-frame.ts';
+import { CHECKSUM_BYTES } from '../../raft/transport/message-frame.ts';
 import { isError } from '../../raft/value-kinds.ts';
 import { hostAndPort } from '../endpoint.ts';
 import { isTlsFailure } from '../tls/tls-failure.ts';
@@ -27,6 +26,7 @@ import {
 } from './handshake.ts';
 import { LookupFailedError } from './host-lookup.ts';
 import { QueryRefusedError, sendPeerQuery } from './peer-query.ts';
+import { SendQueue } from './send-queue.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 import type { TransportProblem } from './transport-problem.ts';
 
@@ -53,7 +53,7 @@ export class OutgoingConnection {
   #address: CandidateAddress | null = null;
   readonly #dependencies: ConnectionDependencies;
   /** Encodes messages in the layout of `clusterVersion`. */
-  #frames: FrameBuilder;
+  #queue: SendQueue;
   #socket: Socket | null = null;
   #isOpen = false;
   #isStopped = false;
@@ -69,13 +69,13 @@ export class OutgoingConnection {
     this.#options = options;
     this.asMember = options.asMember;
     this.#dependencies = dependencies;
-    this.#frames = this.#newFrames();
+    this.#queue = this.#newQueue();
   }
 
-  #newFrames(): FrameBuilder {
+  #newQueue(): SendQueue {
     const { codecs, checksum, limits } = this.#dependencies;
     const encoder = codecs.encoderFor(this.#clusterVersion);
-    return new FrameBuilder(new ByteWriter(), { encoder, checksum }, limits.maxFrameBytes);
+    return new SendQueue({ encoder, checksum }, limits);
   }
 
   get isReachable(): boolean {
@@ -99,7 +99,7 @@ export class OutgoingConnection {
     const { lookup, limits, hello, tls, clusterVersion } = this.#dependencies;
     if (this.#clusterVersion !== clusterVersion.current) {
       this.#clusterVersion = clusterVersion.current;
-      this.#frames = this.#newFrames();
+      this.#queue = this.#newQueue();
     }
     const socket = dial(address, {
       lookup,
@@ -159,11 +159,9 @@ export class OutgoingConnection {
   }
 
   send(message: PeerMessage): void {
-    const queued = this.#frames.byteLength + (this.#socket?.writableLength ?? 0);
-    if (!this.#isOpen || queued > this.#dependencies.limits.maxQueueBytes) {
-      this.#dropped++;
-    } else if (!this.#frames.add(message)) {
-      this.#dropped++;
+    const result = this.#isOpen && this.#socket !== null ? this.#queue.add(message, this.#socket) : 'full';
+    if (result !== 'added') this.#dropped++;
+    if (result === 'tooLarge') {
       this.#report(
         'messageTooLarge',
         `${message.type} does not fit into ${this.#dependencies.limits.maxFrameBytes} bytes.`,
@@ -171,13 +169,8 @@ export class OutgoingConnection {
     }
   }
 
-  /** Sends all waiting messages in one write. The buffer is used again when the system has taken it. */
   flush(): void {
-    if (this.#frames.byteLength === 0 || this.#socket === null) return;
-    const buffer = this.#frames.take();
-    this.#socket.write(buffer.bytes(), (error) => {
-      if (error === null || error === undefined) this.#frames.giveBack(buffer);
-    });
+    if (this.#socket !== null) this.#queue.flush(this.#socket);
   }
 
   /** Resolves when the socket is closed. */
@@ -321,7 +314,7 @@ export class OutgoingConnection {
     this.#timer?.cancel();
     this.#socket = null;
     this.#dependencies.codecs.forget();
-    this.#frames.take();
+    this.#queue = this.#newQueue();
     const wasOpen = this.#isOpen;
     this.#isOpen = false;
     if (this.#isStopped) return;

@@ -18,7 +18,10 @@ export interface PeerAddress {
 export interface TcpTransportLimits {
   /** Larger frames are neither sent nor read. Must exceed 64 MiB, the size of the largest message. */
   readonly maxFrameBytes: number;
-  /** While more bytes than this wait for a peer, further messages for it are dropped. */
+  /**
+   * While more bytes than this wait for a peer, further Raft messages for it are dropped. Forwarded requests
+   * and their responses have a backlog of eight times this size.
+   */
   readonly maxQueueBytes: number;
   /** The number of incoming connections. Further ones are closed at once. */
   readonly maxConnections: number;

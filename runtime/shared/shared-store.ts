@@ -1,7 +1,7 @@
 /** The replicated store in which one process reads and changes the keys of locks and maps. */
 
 import type { Clock } from '../raft/clock/clock.ts';
-import { AnswerTooLargeError, OutcomeUnknownError, RaftError } from '../raft/errors.ts';
+import { AnswerTooLargeError, OutcomeUnknownError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
 import {
   type ClientSession,
   openSession,
@@ -214,9 +214,14 @@ async function openAnySession(node: ProposingNode, attempts: number): Promise<Cl
   try {
     return await openSession(node);
   } catch (cause) {
-    const mayRepeat = attempts > 1 && cause instanceof RaftError && cause.outcome === 'unknown';
-    if (!mayRepeat) throw cause;
-    return openAnySession(node, attempts - 1);
+    if (!(cause instanceof RaftError) || cause.outcome !== 'unknown') throw cause;
+    if (attempts > 1) return openAnySession(node, attempts - 1);
+    // The caller's change was never sent.
+    throw new RequestTimeoutError(
+      'Nothing was changed: the leader has not confirmed a session in time. Check that a majority of the servers ' +
+        'is running and connected, then try again.',
+      'refused',
+    );
   }
 }
 

@@ -127,6 +127,14 @@ describe('a change', () => {
   });
 });
 
+it('refuses a change that it has never sent, because no session was confirmed', async () => {
+  const { clock, machine } = open();
+  const lost = () => Promise.reject(new OutcomeUnknownError('The leader has failed.'));
+  const sharedStore = new SharedStore({ clock, machine, propose: lost, read: lost });
+
+  await expect(openMap({ sharedStore }, 'm').set('a', 1)).rejects.toMatchObject({ outcome: 'refused' });
+});
+
 it('opens its session again if the leader fails before it has answered', async () => {
   const { machine, propose: succeed } = open();
   let lostAnswers = 1;

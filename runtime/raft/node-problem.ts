@@ -11,7 +11,7 @@ export interface NodeProblem {
    * `commandSkipped`: a committed command was written for another kind of state machine.
    * `callbackFailed`: a callback has thrown, or its promise has rejected.
    * `diskFull`: the disk lacks space for entries or for a snapshot. `diskHasRoom`: it has space again.
-   * `damagedPart`: a host cannot read its copy of a part of a table, and replaces it.
+   * `damagedPart`: a host cannot read its replica of a shard and replaces it, or the replica has stopped itself.
    */
   readonly kind:
     | 'slowStateMachine'

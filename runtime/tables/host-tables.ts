@@ -200,8 +200,11 @@ export class HostTables implements Directory {
       void this.#damaged.replace(name, id).then(() => this.#remove(id).catch(() => undefined));
       return null;
     };
-    const onFailure = ({ cause }: NodeStoppedError) => {
-      if (cause instanceof DamagedStorageError) this.#local.set(id, Promise.resolve(onDamage(cause)));
+    const onFailure = ({ cause, message }: NodeStoppedError) => {
+      this.#local.set(id, Promise.resolve(cause instanceof DamagedStorageError ? onDamage(cause) : null));
+      if (cause instanceof DamagedStorageError) return;
+      const detail = `A replica of the table "${name}" has stopped, until the host is opened again. ${message}`;
+      this.#host.onProblem({ kind: 'damagedPart', peer: null, detail });
     };
     const opening = this.#host.openOwnGroup(`${PART}${id}`, { members, priorities, onFailure }).then(
       (node) => {

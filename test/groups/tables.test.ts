@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { HostCalls } from '../../runtime/groups/host-calls.ts';
 import type { RaftHost } from '../../runtime/groups/raft-host.ts';
 import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
+import { StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { openTable, type Table } from '../../runtime/tables/table.ts';
 import { eventually } from '../process/eventually.ts';
 import { OpenedHosts } from './opened-hosts.ts';
@@ -117,6 +118,18 @@ describe('a table', () => {
     await eventually('the damaged copy is deleted', isRemoved);
     await hosts.stop('h2');
     expect(await one.get('pear')).toBe(3);
+  });
+
+  it('reports a replica that has stopped itself, and uses the others', async () => {
+    const hosts = await OpenedHosts.open();
+    const [one] = await hosts.table<number>('orders', { splitBy: 'range' });
+    await one.set('pear', 1);
+
+    for (const [name, node] of hosts.host('h1').openNodes)
+      if (name.includes('/part/')) node.stopWith(new StorageFailedError('The disk has failed.'));
+
+    await eventually('it is reported', () => hosts.problems.join().includes('The disk has failed.'));
+    expect(await one.get('pear')).toBe(1);
   });
 
   it('can be used on a host that has removed a part which its record names', async () => {

@@ -1,6 +1,6 @@
 /** Traces on disk: bounded, appended to, and legal as far as they go after every kind of end. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -310,4 +310,13 @@ describe('validation', () => {
     expect(said).toMatch(/^\/nowhere\/n1\.ndjson: cannot be read \(ENOENT/);
     expect(exitCode).toBe(EXIT_UNKNOWN);
   });
+});
+
+it('only its owner can read a trace file, also one that existed before', async () => {
+  const [created, existing] = [newPath(), newPath()];
+  writeFileSync(existing, '', { mode: 0o644 });
+
+  for (const path of [created, existing]) await (await openTrace(path)).close();
+
+  expect([created, existing].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o600]);
 });

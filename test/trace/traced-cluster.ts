@@ -1,9 +1,9 @@
 /** Real nodes in one process whose steps are written down, line by line. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
+import { tracingDependencies } from '../../runtime/node/trace/open-trace.ts';
 import type { ServerCore } from '../../runtime/raft/server-core.ts';
 import { type TraceOutput, TracingCore } from '../../runtime/raft/trace/tracing-core.ts';
-import { toBase64 } from '../../tools/trace/base64.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
 import { IllegalTrace } from '../../tools/trace/malformed.ts';
 import { type TraceFigures, TraceValidator } from '../../tools/trace/trace-validator.ts';
@@ -42,7 +42,7 @@ export class TracedCluster {
     const tracing = new TracingCore({
       output: this.trace(id),
       nowMs: () => (this.#nowMs += 0.25),
-      base64: toBase64,
+      base64: tracingDependencies().base64,
       version: '0.0.0',
       ...(core === undefined ? {} : { core }),
     });

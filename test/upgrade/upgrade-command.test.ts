@@ -75,7 +75,7 @@ it('raftchart upgrade says which server it could not ask', async () => {
   const endpoint = `127.0.0.1:${(silent.address() as AddressInfo).port}`;
 
   await expect(run('--endpoints', endpoint)).rejects.toThrow(
-    `no server answers at http://${endpoint} (fetch failed). Start the servers, or correct --endpoints`,
+    `no server answers at http://${endpoint} (connection lost). Start the servers, or correct --endpoints`,
   );
 });
 

@@ -2,6 +2,7 @@
 
 import { crc32 } from 'node:zlib';
 import type { LogEntry } from '../../generated/vocabulary.ts';
+import { withoutSecrets } from '../../runtime/store/auth/without-secrets.ts';
 import { IllegalTrace } from './malformed.ts';
 import { TracedGroup } from './traced-group.ts';
 
@@ -29,7 +30,9 @@ export class ClusterCheck {
    * §5.4
    */
   applies(server: string, { index, term, kind, command }: LogEntry, place: string): void {
-    const value = `${kind} of term ${term}, ${command.length} bytes, checksum ${crc32(command)}`;
+    // Traces of earlier releases have the secrets that others hide.
+    const checksum = crc32(withoutSecrets(command));
+    const value = `${kind} of term ${term}, ${command.length} bytes, checksum ${checksum}`;
     const seen = this.#applied.get(index);
     if (seen === undefined) this.#applied.set(index, { value, place });
     else if (seen.value !== value)

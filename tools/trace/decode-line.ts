@@ -42,6 +42,7 @@ const life = z.object({
   version: count,
   raftchart: z.string(),
   chart: z.string(),
+  rules: count.optional(),
   time: z.number(),
   server: name,
   group: name.optional(),

@@ -2,6 +2,7 @@
 
 import { chartDigests } from '../../generated/chart-digests.ts';
 import type { LogEntry } from '../../generated/vocabulary.ts';
+import { RULES_VERSION } from '../../runtime/raft/trace/trace-lines.ts';
 import { type TraceView, viewOf } from '../../runtime/raft/trace/trace-view.ts';
 import { type OrderText, StepText } from '../../runtime/raft/trace/traced-values.ts';
 import type { BootImage } from '../../spec/boot.ts';
@@ -164,7 +165,7 @@ export class ServerValidator {
     try {
       return decodeEvent(event);
     } catch (thrown) {
-      if (!this.#hasOtherChart) throw thrown;
+      if (!this.#hasOtherRules) throw thrown;
       throw this.#disagreement(`step ${step}: ${(thrown as Error).message}`);
     }
   }
@@ -173,12 +174,17 @@ export class ServerValidator {
     return this.#life?.chart !== chartDigests.server;
   }
 
-  /** A step that differs is illegal only if the present chart wrote the trace. */
+  get #hasOtherRules(): boolean {
+    return this.#hasOtherChart || this.#life?.rules !== RULES_VERSION;
+  }
+
+  /** A step that differs is illegal only if the present chart wrote the trace, with the present rules. */
   #disagreement(headline: string, details: readonly string[] = []): IllegalTrace | MalformedTrace {
-    if (!this.#hasOtherChart) return new IllegalTrace(headline, details);
+    if (!this.#hasOtherRules) return new IllegalTrace(headline, details);
     const { chart, raftchart } = this.#life as decoded.DecodedLife;
+    const writer = this.#hasOtherChart ? `the chart ${chart}` : 'another release';
     return new MalformedTrace(
-      `the chart ${chart} (raftchart ${raftchart}) wrote it, and the chart ${chartDigests.server} of this raftchart takes ` +
+      `${writer} (raftchart ${raftchart}) wrote it, and the chart ${chartDigests.server} of this raftchart takes ` +
         'another step. Validate it with the raftchart that wrote it.',
       { details: [headline, ...details] },
     );
@@ -196,7 +202,9 @@ export class ServerValidator {
       this.#hasOtherChart ? all.filter(([type]) => type !== 'took') : all;
     const inChart = compared(text.orders(orders, state));
     const inTrace = compared(line.orders as readonly OrderText[]);
-    return [...viewDifferences(chartView, this.#view), ...orderDifferences(inChart, inTrace, titleOfBranch)];
+    // Another release may lack fields of the state. If one matters, an effect or another field differs too.
+    const view = this.#hasOtherRules ? { ...chartView, ...this.#view } : this.#view;
+    return [...viewDifferences(chartView, view), ...orderDifferences(inChart, inTrace, titleOfBranch)];
   }
 
   #checkCluster(before: string, { role, state, orders }: ChartMove, place: string): void {

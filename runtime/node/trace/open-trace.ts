@@ -3,6 +3,7 @@
 import { refuseOptions } from '../../raft/option-checks.ts';
 import type { ServerCore } from '../../raft/server-core.ts';
 import { TracingCore } from '../../raft/trace/tracing-core.ts';
+import { withoutSecrets } from '../../store/auth/without-secrets.ts';
 import { packageVersion } from '../package-version.ts';
 import { TraceFile, type TraceFileOptions, traceFileOptions } from './trace-file.ts';
 
@@ -37,6 +38,8 @@ export function tracingDependencies() {
   return { nowMs, base64: toBase64, version: packageVersion() };
 }
 
-function toBase64({ buffer, byteOffset, byteLength }: Uint8Array): string {
+/** All bytes of a trace pass through here: proposals, entries in messages, and the log. */
+function toBase64(bytes: Uint8Array): string {
+  const { buffer, byteOffset, byteLength } = withoutSecrets(bytes);
   return Buffer.from(buffer, byteOffset, byteLength).toString('base64');
 }

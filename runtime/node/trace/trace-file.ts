@@ -48,10 +48,14 @@ export class TraceFile extends QueuedTrace {
     // Not in append mode: if the process ends during a write, the bytes are written again at the same offset.
     const file = await open(path, 'r+').catch((cause: NodeJS.ErrnoException) => {
       if (cause.code !== 'ENOENT') throw cause;
-      return open(path, 'wx+');
+      return open(path, 'wx+', 0o600);
     });
     try {
-      const { size } = await file.stat();
+      const stats = await file.stat();
+      const { size } = stats;
+      // A trace has the commands of clients, and an existing file may have any mode. A device keeps its own, and
+      // so does a file of another user, or one on a file system without modes.
+      if (stats.isFile()) await file.chmod(0o600).catch(() => undefined);
       const last = Buffer.alloc(1);
       if (size > 0) await file.read(last, 0, 1, size - 1);
       const trace = new TraceFile(file, size, options);

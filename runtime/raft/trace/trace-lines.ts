@@ -20,6 +20,12 @@ import { jsonLine } from './visible-text.ts';
 
 export const TRACE_VERSION = 3;
 
+/**
+ * The digest of a chart covers neither its rules nor its state. Raise this number in each release that changes
+ * them, so that validators do not call the steps of other releases illegal.
+ */
+export const RULES_VERSION = 1;
+
 /** In the file of a whole cluster, every line names its server. */
 export interface NamedServer {
   readonly server?: NodeId;
@@ -32,6 +38,8 @@ export interface LifeLine {
   readonly version: typeof TRACE_VERSION;
   readonly raftchart: string;
   readonly chart: string;
+  /** The RULES_VERSION of the writer. Absent in traces of the first releases. */
+  readonly rules?: number;
   readonly time: number;
   readonly server: NodeId;
   /** The group of a host. Absent for a single server. */

@@ -156,6 +156,7 @@ export class TracingCore implements ServerCore {
       version: lines.TRACE_VERSION,
       raftchart: version,
       chart: chartDigests.server,
+      rules: lines.RULES_VERSION,
       time: nowMs(),
       server: state.id,
       ...(this.#group === null ? {} : { group: this.#group }),
@@ -180,7 +181,10 @@ export class TracingCore implements ServerCore {
     if (this.gap !== null) return this.drop(server, orders);
     const before = this.view;
     const after = viewOf(server.role, server);
-    const text = new StepText(this.options.base64);
+    const { base64 } = this.options;
+    // A piece of a snapshot may contain secrets anywhere, and the protocol only reads its length.
+    const isPiece = event.type === 'InstallSnapshotRequest';
+    const text = new StepText(isPiece ? (bytes) => base64(new Uint8Array(bytes.length)) : base64);
     const line: lines.StepLine = {
       kind: 'step',
       ...this.named,

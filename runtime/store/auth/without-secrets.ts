@@ -1,0 +1,20 @@
+/** Hides signing keys and password hashes in commands, for traces. */
+import { isBytes } from '../../raft/value-kinds.ts';
+import { decodeCommand, encodeRequest } from '../request-encoding.ts';
+import { AUTH, type AuthChange } from './auth-requests.ts';
+import { splitCaller } from './caller.ts';
+
+/**
+ * Replaces all binary fields of a command about users by zeros, and returns other bytes as they are. The length
+ * stays, because the protocol counts bytes.
+ */
+export function withoutSecrets(bytes: Uint8Array): Uint8Array {
+  const { caller, request = bytes } = splitCaller(bytes) ?? {};
+  const command = request[0] === AUTH ? decodeCommand(request) : undefined;
+  if (command?.kind !== 'auth') return bytes;
+  const fields = Object.entries(command.change).map(([name, value]) => [
+    name,
+    isBytes(value) ? new Uint8Array(value.length) : value,
+  ]);
+  return encodeRequest({ kind: 'auth', change: Object.fromEntries(fields) as AuthChange }, caller);
+}

@@ -2,15 +2,14 @@
 import { create } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import type { AuthChange, Permission, PermissionType } from '../../../../store/auth/auth-requests.ts';
-import { type ReadableAuth, ROOT } from '../../../../store/auth/auth-state.ts';
-import type { Caller } from '../../../../store/auth/caller.ts';
+import { ROOT } from '../../../../store/auth/auth-state.ts';
 import { type ByteString, byteString, bytesOf } from '../../../../store/byte-string.ts';
 import { WITH_KEY_ROTATION, WITH_USERS } from '../../../../store/command-version.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
 import { bcryptHashIn, isBlank, LOCKED, Passwords } from '../auth/passwords.ts';
 import { newSecret, replacementOf } from '../auth/signing-key.ts';
 import type { Tokens } from '../auth/tokens.ts';
-import type { BackendClient, Call, RightsCheck } from '../backend-client.ts';
+import type { BackendClient, Call } from '../backend-client.ts';
 import type { ServedVersions } from '../etcd-backend.ts';
 import { etcdError } from '../etcd-errors.ts';
 import { keyOf } from '../request-translation.ts';
@@ -19,9 +18,10 @@ const NO_PASSWORD = new Uint8Array(0);
 /** By the numbers of the protocol. */
 const PERMISSION_TYPES: readonly PermissionType[] = ['read', 'write', 'readwrite'];
 
-const forRoot: RightsCheck = (auth, caller) => auth.refusalOfRoot(caller);
-
-/** Rejects as {@link KvService} does. */
+/**
+ * Before each method except `authenticate`, the gate has confirmed that the users are current, and has checked
+ * the caller. Rejects as {@link KvService} does.
+ */
 export class AuthService {
   readonly #backend: BackendClient;
   readonly #tokens: Tokens;
@@ -38,7 +38,7 @@ export class AuthService {
 
   /** As in etcd, tokens from before authentication was disabled stay invalid. */
   async authEnable(_: rpc.AuthEnableRequest, call: Call): Promise<rpc.AuthEnableResponse> {
-    const { isEnabled, secret } = (await this.#current(call)).auth;
+    const { isEnabled, secret } = this.#backend.auth;
     if (!isEnabled && secret.length > 0 && (await this.#supportsRotation()))
       await this.#change(replacementOf(secret), call, WITH_KEY_ROTATION);
     const change = { action: 'enable', secret: newSecret() } as const;
@@ -46,7 +46,7 @@ export class AuthService {
   }
 
   async rotateSigningKey(_: rpc.RotateSigningKeyRequest, call: Call): Promise<rpc.RotateSigningKeyResponse> {
-    const change = replacementOf((await this.#read(call, forRoot)).auth.secret);
+    const change = replacementOf(this.#backend.auth.secret);
     return create(rpc.RotateSigningKeyResponseSchema, await this.#change(change, call, WITH_KEY_ROTATION));
   }
 
@@ -55,7 +55,7 @@ export class AuthService {
   }
 
   async authStatus(_: rpc.AuthStatusRequest, call: Call): Promise<rpc.AuthStatusResponse> {
-    const { auth, header } = await this.#read(call, forRoot);
+    const { auth, header } = await this.#current(call);
     const authRevision = BigInt(auth.revision);
     return create(rpc.AuthStatusResponseSchema, { header, enabled: auth.isEnabled, authRevision });
   }
@@ -77,7 +77,6 @@ export class AuthService {
 
   /** A user whose password is omitted cannot log in until it gets one. Only root could give it to root. */
   async userAdd(message: rpc.AuthUserAddRequest, call: Call): Promise<rpc.AuthUserAddResponse> {
-    await this.#read(call, forRoot);
     const user = nameOf(message.name);
     const hash = message.options?.noPassword === true ? NO_PASSWORD : await this.#hashIn(message, call);
     if (hash === undefined && user === ROOT) throw passwordMissing();
@@ -85,17 +84,15 @@ export class AuthService {
     return create(rpc.AuthUserAddResponseSchema, await this.#change(change, call));
   }
 
-  /** Users may get themselves. */
   async userGet({ name }: rpc.AuthUserGetRequest, call: Call): Promise<rpc.AuthUserGetResponse> {
-    const isSelf = (_: ReadableAuth, caller: Caller) => caller.name === nameOf(name);
-    const { auth, header } = await this.#read(call, unlessRoot(isSelf));
+    const { auth, header } = await this.#current(call);
     const user = auth.users.get(nameOf(name));
     if (user === undefined) throw etcdError('userMissing');
     return create(rpc.AuthUserGetResponseSchema, { header, roles: textsOf(user.roles) });
   }
 
   async userList(_: rpc.AuthUserListRequest, call: Call): Promise<rpc.AuthUserListResponse> {
-    const { auth, header } = await this.#read(call, forRoot);
+    const { auth, header } = await this.#current(call);
     return create(rpc.AuthUserListResponseSchema, { header, users: textsOf(auth.users.keys()) });
   }
 
@@ -110,7 +107,7 @@ export class AuthService {
     call: Call,
   ): Promise<rpc.AuthUserChangePasswordResponse> {
     const user = nameOf(message.name);
-    const known = (await this.#read(call, forRoot)).auth.users.get(user);
+    const known = this.#backend.auth.users.get(user);
     if (known === undefined) throw etcdError('userMissing');
     const password = known.password.length === 0 ? NO_PASSWORD : await this.#hashIn(message, call);
     if (password === undefined) throw passwordMissing();
@@ -139,18 +136,15 @@ export class AuthService {
     return create(rpc.AuthRoleAddResponseSchema, await this.#change(change, call));
   }
 
-  /** Users may get the roles that they have. */
   async roleGet({ role }: rpc.AuthRoleGetRequest, call: Call): Promise<rpc.AuthRoleGetResponse> {
-    const hasRole = ({ users }: ReadableAuth, { name }: Caller) =>
-      users.get(name)?.roles.has(nameOf(role)) === true;
-    const { auth, header } = await this.#read(call, unlessRoot(hasRole));
+    const { auth, header } = await this.#current(call);
     const permissions = auth.roles.get(nameOf(role));
     if (permissions === undefined) throw etcdError('roleMissing');
     return create(rpc.AuthRoleGetResponseSchema, { header, perm: permissions.map(permissionMessage) });
   }
 
   async roleList(_: rpc.AuthRoleListRequest, call: Call): Promise<rpc.AuthRoleListResponse> {
-    const { auth, header } = await this.#read(call, forRoot);
+    const { auth, header } = await this.#current(call);
     return create(rpc.AuthRoleListResponseSchema, { header, roles: textsOf(auth.roles.keys()) });
   }
 
@@ -211,13 +205,6 @@ export class AuthService {
     return { header: this.#backend.header(revision) };
   }
 
-  /** Resolves with the latest users and roles, if the client may see them. */
-  async #read(call: Call, refusalOf: RightsCheck) {
-    const current = await this.#current(call);
-    await this.#backend.admit(call.client, refusalOf);
-    return current;
-  }
-
   /** Resolves with users and roles that have every change acknowledged before the call, by any server. */
   async #current({ signal }: Pick<Call, 'signal'>) {
     // The cheapest linearizable query.
@@ -231,11 +218,6 @@ type NewPassword = Pick<rpc.AuthUserAddRequest, 'password' | 'hashedPassword'>;
 function passwordMissing(): ConnectError {
   const text = 'raftchart: the password must not be empty; set password or hashedPassword';
   return new ConnectError(text, Code.InvalidArgument);
-}
-
-/** Requires the role `root`, unless the condition holds. */
-function unlessRoot(holds: (auth: ReadableAuth, caller: Caller) => boolean): RightsCheck {
-  return (auth, caller) => (holds(auth, caller) ? auth.refusalOfUser(caller) : auth.refusalOfRoot(caller));
 }
 
 const nameOf = (text: string): ByteString => byteString(Buffer.from(text));

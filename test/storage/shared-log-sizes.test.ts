@@ -1,6 +1,6 @@
 /** Whatever the shared log writes, it can read: while it runs, and after a restart. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { type LogEntry, LogRecord } from '../../generated/vocabulary.ts';
 import { FileStorage } from '../../runtime/node/storage/file-storage.ts';
@@ -10,6 +10,7 @@ import { SharedLog } from '../../runtime/node/storage/shared-log/shared-log.ts';
 import { systemClock } from '../../runtime/node/system-clock.ts';
 import { zlibChecksum } from '../../runtime/node/transport/zlib-checksum.ts';
 import { sealedEntryCodec } from '../../runtime/raft/storage/entry-codec.ts';
+import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
 import { entry, saving, vote, voting } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
@@ -18,10 +19,13 @@ const identity = { clusterId: 'orchard', nodeId: 'n1' };
 const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
 const place = { ...identity, directory: '/data', segmentBytes: 2 ** 16, codec };
 
+const groupIn = (log: SharedLog, files: MemoryDisk) =>
+  new GroupStorage({ directory: '/data', files, identity, log, name: 'a', initialVoters: [] });
+
 async function openGroup(files: MemoryDisk, limits: { readonly recordBytes?: number } = {}) {
   const log = new SharedLog({ ...place, ...limits, files, clock: systemClock });
   await log.open();
-  const group = new GroupStorage({ directory: '/data', files, identity, log, name: 'a', initialVoters: [] });
+  const group = groupIn(log, files);
   return { group, image: await group.open() };
 }
 
@@ -81,6 +85,26 @@ describe('a shared log', () => {
     const { log } = await new FileStorage({ ...place, files: copyOf(disk) }).open();
     expect(Math.max(...log.map(LogRecord.sizeOf))).toBeLessThanOrEqual(MEBIBYTE);
     expect(syncs).toBe(1);
+  });
+
+  it('opens a group on a full disk, with the vote that the log had no room for', async () => {
+    const disk = new MemoryDisk('/data');
+    const { group } = await openGroup(disk);
+    await group.write(voting(vote(1, null)));
+    disk.capacityBytes = disk.usedBytes;
+    const fill = async () => {
+      for (let index = 1; ; index += 1) await group.write(saving(entriesOf(index, 1, 10)));
+    };
+    await expect(fill()).rejects.toThrow(DiskFullError);
+    await group.write(voting(vote(2, 'n2')));
+    const copy = copyOf(disk);
+    const log = new SharedLog({ ...place, files: copy, clock: systemClock });
+    await log.open();
+    vi.spyOn(log, 'save').mockRejectedValue(new DiskFullError('/data', 'entries', 'ENOSPC'));
+
+    const image = await groupIn(log, copy).open();
+
+    expect(image).toMatchObject(vote(2, 'n2'));
   });
 
   it('refuses a large record that is damaged', () => {

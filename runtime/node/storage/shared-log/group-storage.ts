@@ -11,6 +11,7 @@ import type { DiskImage, SaveBatch, SnapshotWriter, Storage } from '../../../raf
 import {
   DamagedStorageError,
   DiskFullError,
+  isFullDisk,
   StorageFailedError,
 } from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
@@ -47,6 +48,15 @@ export class GroupStorage implements Storage {
   }
 
   async open(): Promise<DiskImage> {
+    try {
+      return await this.#open();
+    } catch (cause) {
+      const { directory, name } = this.#options;
+      throw isFullDisk(cause) ? new DiskFullError(directory, `the files of group ${name}`, cause) : cause;
+    }
+  }
+
+  async #open(): Promise<DiskImage> {
     const { log, name, initialVoters, files, identity } = this.#options;
     const group = await log.begin(name, initialVoters);
     const directory = snapshotDirectory(this.#options.directory, group);
@@ -67,7 +77,7 @@ export class GroupStorage implements Storage {
     snapshots.removeOlder();
     const entries = group.open();
     if (entries === undefined) throw missingEntries(directory, group);
-    await this.#settleVote(group, directory);
+    this.#settleVote(group, directory);
     const { metadata: snapshot } = snapshots;
     const kept = await this.#besideSnapshot(group, snapshot, entries);
     return { currentTerm: group.currentTerm, votedFor: group.votedFor, snapshot, log: kept };
@@ -118,18 +128,18 @@ export class GroupStorage implements Storage {
   }
 
   /** The disk may have been full when the server voted last. */
-  async #settleVote(log: GroupLog, directory: string): Promise<void> {
+  #settleVote(log: GroupLog, directory: string): void {
     const { files, identity } = this.#options;
     if (!files.list(directory).includes(VOTE_FILE)) return VoteFile.create(files, directory, identity);
     const { currentTerm, votedFor } = VoteFile.read(files, directory);
     const isLater = currentTerm > log.currentTerm;
     const hasVoted = currentTerm === log.currentTerm && log.votedFor === null && votedFor !== null;
     if (!isLater && !hasVoted) return;
-    await this.#options.log.save(log, {
-      termAndVote: { currentTerm, votedFor },
-      logStart: null,
-      entries: [],
-    });
+    // The file keeps the vote, so the group also starts while the log has no room.
+    log.save(
+      { kind: 'saved', group: log.group, termAndVote: { currentTerm, votedFor }, logStart: null },
+      null,
+    );
   }
 
   /** A new start that keeps the rest may be forgotten: the log then begins earlier than it must. */

@@ -234,7 +234,7 @@ export class KeyValueMachine implements StateMachine {
     return this.#state.store.bytes;
   }
 
-  /** @internal The approximate memory of earlier values and deleted keys. */
+  /** @internal The approximate memory of earlier versions and deleted keys. */
   get historyBytes(): number {
     return this.#state.store.historyBytes;
   }

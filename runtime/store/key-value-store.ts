@@ -37,7 +37,7 @@ export class KeyValueStore {
   #completeRevision: number | undefined;
   #versionCount: number;
   #keyBytes: number;
-  /** The share of deleted keys in `#keyBytes`, without those of a restored snapshot. */
+  /** The memory of deleted keys, without those of a restored snapshot. */
   #deletedKeyBytes = 0;
   readonly #records: KeyTable<KeyRecord>;
   readonly #living: OrderedKeys;
@@ -253,9 +253,9 @@ export class KeyValueStore {
     return this.indexBytes + this.#arena.heldBytes;
   }
 
-  /** The part of {@link bytes} that earlier values in memory and deleted keys take. */
+  /** The part of {@link bytes} that earlier versions in memory and deleted keys take. */
   get historyBytes(): number {
-    return this.#arena.olderBytes + this.#deletedKeyBytes;
+    return this.#arena.olderBytes + this.#older.count * VERSION_BYTES + this.#deletedKeyBytes;
   }
 
   /** Starts to free memory in partly used chunks. {@link sweep} does the work. */
@@ -348,12 +348,12 @@ export class KeyValueStore {
     record.version = 0;
     this.#setLease(record, 0n);
     this.#deleted.insert(record.key);
-    this.#deletedKeyBytes += record.key.length + KEY_BYTES;
+    this.#deletedKeyBytes += record.key.length + KEY_BYTES + VERSION_BYTES;
   }
 
   #forgetDeletion(key: ByteString): void {
     this.#deleted.remove(key, `${key}\0` as ByteString);
-    this.#deletedKeyBytes = Math.max(0, this.#deletedKeyBytes - key.length - KEY_BYTES);
+    this.#deletedKeyBytes = Math.max(0, this.#deletedKeyBytes - key.length - KEY_BYTES - VERSION_BYTES);
   }
 
   #setLease(record: KeyRecord, lease: bigint): void {

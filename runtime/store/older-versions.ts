@@ -42,10 +42,16 @@ export class OlderVersions {
   /** The number of blocks that were removed from the front of `#blocks`. */
   #removedBlocks = 0;
   #lastRow = 0;
+  #count = 0;
 
   /** 0 if there is none yet. */
   get lastRow(): number {
     return this.#lastRow;
+  }
+
+  /** The number of rows that are not freed. */
+  get count(): number {
+    return this.#count;
   }
 
   /** Adds the latest version of a key, which is about to change. Its row is then `record.older`. */
@@ -69,6 +75,7 @@ export class OlderVersions {
       block.leases[at] = record.lease;
     }
     block.used += 1;
+    this.#count += 1;
     record.older = row;
     record.olderCount = (record.olderCount + 1) | 0;
   }
@@ -101,6 +108,7 @@ export class OlderVersions {
     block.doubles[(row % BLOCK_ROWS) * ROW_DOUBLES + MOD_REVISION] = 0;
     block.places[row % BLOCK_ROWS] = undefined;
     block.used -= 1;
+    this.#count -= 1;
     if (block.used === 0 && block !== this.#blocks.at(-1)) this.#free(block);
     return version;
   }

@@ -36,6 +36,13 @@ const key = (name: string) => `${prefixOf('map', 'm')}${name}` as ReturnType<typ
 
 const longKey = (turn: number) => key(`${turn}`.padEnd(200_000));
 
+const manySmallPuts: KvCommand = {
+  kind: 'txn',
+  comparisons: [],
+  success: Array.from({ length: 100 }, (_, at) => put(key(`${at}`), bytesOf('1'))),
+  failure: [],
+};
+
 describe('a watcher of a map', () => {
   it('reads all entries again if changes were compacted before it could read them', async () => {
     const { sharedStore, settle } = open();
@@ -97,6 +104,7 @@ describe('a change', () => {
       'deleted values',
       (turn: number) => [put(key(`${turn}`), new Uint8Array(200_000)), deletion(key(`${turn}`))],
     ],
+    ['versions of small values', () => new Array<KvCommand>(10).fill(manySmallPuts)],
     ['deleted keys', (turn: number) => [put(longKey(turn), bytesOf('1')), deletion(longKey(turn))]],
   ])('leaves a bounded size of %s behind, also after a burst', async (_, commandsOf) => {
     const { clock, sharedStore, settle } = open();

@@ -4,9 +4,11 @@ import { StoreRefusal } from '../shared/shared-store.ts';
 import type { KeyValue, RangeAnswer } from '../store/answers.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
+import { DEFAULT_PAGE_BYTES } from '../store/page-query.ts';
 import type { PartClient } from './part-client.ts';
 import { placeOfRow, rowsOf } from './part-state.ts';
-import type { Places } from './table-record.ts';
+import { keyAt, togetherWith } from './places.ts';
+import type { Places, TableRecord } from './table-record.ts';
 
 const ROWS_PER_PAGE = 500;
 
@@ -20,13 +22,13 @@ interface Pinned {
 export class TableScan {
   #start: ByteString | null;
   readonly #end: ByteString | null;
-  readonly #pageBytes: number;
+  readonly #table: TableRecord;
   #pinned: Pinned | null = null;
 
-  constructor(start: ByteString, end: ByteString | null, pageBytes: number) {
+  constructor(table: TableRecord, start: ByteString, end: ByteString | null) {
     this.#start = start;
     this.#end = end;
-    this.#pageBytes = pageBytes;
+    this.#table = table;
   }
 
   /** The shard key at which the next page begins; null after the last page. */
@@ -46,7 +48,7 @@ export class TableScan {
       return range(rowsOf({ start, end }), { limit: ROWS_PER_PAGE, revision });
     };
     try {
-      const page = await part.read(start, request, this.#pageBytes);
+      const page = await part.read(start, request, Math.min(DEFAULT_PAGE_BYTES, this.#table.partBytes / 4));
       return page && this.#advance(page.answer as RangeAnswer, page.places);
     } catch (cause) {
       if (!(cause instanceof StoreRefusal) || cause.refusal !== 'compacted') throw cause;
@@ -56,9 +58,21 @@ export class TableScan {
   }
 
   #advance({ kvs, more, revision }: RangeAnswer, owned: Places): readonly KeyValue[] {
-    const last = more ? kvs.at(-1) : undefined;
+    const rows = more ? this.#withoutLastPrefix(kvs) : kvs;
+    const last = more ? rows.at(-1) : undefined;
     this.#start = last === undefined ? owned.end : (`${placeOfRow(last.key)}\0` as ByteString);
     if (this.#pinned?.revision === 0) this.#pinned = { ...this.#pinned, revision };
-    return kvs;
+    return rows;
+  }
+
+  /**
+   * Leaves keys that are kept together for the next page, unless they fill this one. So they are read at one
+   * revision even if the pinned one is compacted between the pages.
+   */
+  #withoutLastPrefix(rows: readonly KeyValue[]): readonly KeyValue[] {
+    if (this.#table.keepTogether === null) return rows;
+    const prefixes = rows.map(({ key }) => togetherWith(this.#table, keyAt(this.#table, placeOfRow(key))));
+    const count = prefixes.findLastIndex((prefix) => prefix !== prefixes.at(-1)) + 1;
+    return count === 0 ? rows : rows.slice(0, count);
   }
 }

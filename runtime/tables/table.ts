@@ -10,7 +10,6 @@ import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
 import type { TxnAnswer } from '../store/answers.ts';
 import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
-import { DEFAULT_PAGE_BYTES } from '../store/page-query.ts';
 import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import { mergeOrder, moveOrder, type NewPart, splitOrder } from './handover-orders.ts';
@@ -210,13 +209,13 @@ export class Table<Value> {
   ): AsyncGenerator<{ key: string; value: Value }, void, undefined> {
     refuseOptions('entries', options, entriesOptions);
     const { from, to } = options;
-    const { splitBy, partBytes } = this.#record;
+    const { splitBy } = this.#record;
     if (splitBy === 'hash' && (from !== undefined || to !== undefined))
       throw invalidArgument(
         `Cannot read a range of the table "${this.name}": it is split by hash, so its keys have no order. Leave out from and to.`,
       );
     const end = to === undefined ? null : keyOfText(to);
-    const scan = new TableScan(keyOfText(from ?? ''), end, Math.min(DEFAULT_PAGE_BYTES, partBytes / 4));
+    const scan = new TableScan(this.#record, keyOfText(from ?? ''), end);
     for (let next = scan.next; next !== null; next = scan.next) {
       for (const { key, value } of await this.#ask(next, (part) => scan.readPage(part)))
         yield { key: keyAt(this.#record, placeOfRow(key)), value: decode(value) };

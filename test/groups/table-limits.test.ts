@@ -102,19 +102,23 @@ describe('a table with one replica', () => {
     expect(readPage).toHaveBeenCalledTimes(9);
   });
 
-  it('goes on with a scan whose revision is compacted', async () => {
+  it('goes on with a scan whose revision is compacted, and shows no half of a changeAll', async () => {
     const options = { splitBy: 'range', keepTogether: '/', copies: 1, partBytes: 4096 } as const;
     const [table] = await sharedHosts().table<string>('compacted', options);
     const readPage = vi.spyOn(SharedStore.prototype, 'readPage');
     onTestFinished(() => readPage.mockRestore());
-    for (const key of ['a/1', 'a/2']) await table.set(key, 'o'.repeat(2000));
+    const setBoth = (value: string) => table.changeAll(['b/1', 'b/2'].map((key) => ({ key, value })));
+    await table.set('a/1', 'o'.repeat(400));
+    await setBoth('o'.repeat(400));
     const scan = table.entries();
     await scan.next();
 
-    await table.set('a/2', 'new');
+    await setBoth('new');
     const store = readPage.mock.contexts[0] as SharedStore;
     await store.attempt({ kind: 'compact', revision: revisionOf(await store.read(readState)) });
 
-    expect((await scan.next()).value).toEqual({ key: 'a/2', value: 'new' });
+    const rest = [];
+    for await (const { value } of scan) rest.push(value);
+    expect(rest).toEqual(['new', 'new']);
   });
 });

@@ -38,6 +38,20 @@ const pear: Cart = { items: ['pear'] };
 const plum: Cart = { items: ['plum', 'ü\0'] };
 
 describe('a map', () => {
+  it('keeps awkward keys apart, and refuses those that UTF-8 cannot encode', async () => {
+    const keys = ['__proto__', 'constructor', 'a', 'a/', 'a\0', '\ufeffa', '\ufffd', '😀', 'x'.repeat(1024)];
+    const map = openMap<string>(cluster.node('n1'), 'keys');
+
+    await resultOf(Promise.all(keys.map((key) => map.set(key, key))));
+
+    expect(await resultOf(map.entries())).toEqual(new Map(keys.map((key) => [key, key])));
+    for (const key of ['', '\ud83d', 'a\ude00', 'ü'.repeat(513)])
+      await expect(map.set(key, '')).rejects.toMatchObject({
+        name: 'InvalidOptionsError',
+        outcome: 'refused',
+      });
+  });
+
   it('gives every process the same entries', async () => {
     await resultOf(carts('n2').set('ann', pear));
     await resultOf(carts('n3').set('bob', plum));

@@ -17,7 +17,7 @@ import {
 } from '../../../generated/lock-vocabulary.ts';
 import type { Clock, RunningTimer } from '../../raft/clock/clock.ts';
 import { TimersOfChart } from '../../raft/effects/chart-timers.ts';
-import { LockLostError, NoLeaderError, RaftError } from '../../raft/errors.ts';
+import { LockLostError, NodeStoppedError, NoLeaderError, RaftError } from '../../raft/errors.ts';
 import { type JobOutcome, JobRun, outcomeOf } from '../../raft/leadership/job-run.ts';
 import { deletion, ifAbsent, put, touch } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
@@ -28,6 +28,8 @@ import { lockPrefix, writeValue } from './lock-queues.ts';
 
 /** The number of renewals within the time limit. Two in succession may be lost. */
 const RENEWALS_PER_TTL = 4;
+/** The pause before a failed removal is repeated. A full queue refuses it at once. */
+const REMOVAL_PAUSE_MS = 100;
 
 export interface LockRequestOptions {
   readonly name: string;
@@ -74,6 +76,7 @@ export class LockRequest {
   #lockIsTaken = false;
   /** The reason with which the program or the node has withdrawn the request. */
   #withdrawal: unknown;
+  #joining: Promise<unknown> = Promise.resolve();
   #leaving: Promise<unknown> = Promise.resolve();
   #resolve: (result: unknown) => void = () => {};
 
@@ -100,7 +103,8 @@ export class LockRequest {
 
   /** Resolves when the cluster has removed the request, or could not do it. Valid when `result` has settled. */
   get hasLeft(): Promise<unknown> {
-    return this.#leaving;
+    // A request that was withdrawn on its way into the queue begins to leave only when it has arrived.
+    return this.#joining.then(() => this.#leaving);
   }
 
   /** The key of the request, as long as it is renewed. */
@@ -145,7 +149,7 @@ export class LockRequest {
   readonly #effects: StepEffects = {
     joinQueue: () => {
       this.#nextRenewal?.cancel();
-      void this.#join();
+      this.#joining = this.#join();
     },
     leaveQueue: () => {
       this.#nextRenewal?.cancel();
@@ -180,6 +184,8 @@ export class LockRequest {
     const { ttlMs, ifAvailable } = this.#options;
     try {
       const key = `${this.lock}${await store.uniqueName()}` as ByteString;
+      // The program has given up while the session was opened, so nothing needs to be written.
+      if (this.#request.role === 'withdrawn') return this.#send({ type: 'RequestRefused' });
       this.#key = key;
       const request = put(key, writeValue({ ttlMs, server }));
       const sentMs = clock.nowMs();
@@ -201,13 +207,14 @@ export class LockRequest {
     this.checkTurn();
   }
 
-  /** Resolves after the first attempt. Without a leader, others follow until the request has expired. */
+  /** Resolves after the first attempt. If it fails, others follow until the request has expired. */
   #remove(key: ByteString, expiryMs: number): Promise<void> {
     const { clock, store } = this.#dependencies;
     return store.change(deletion(key)).then(
       () => undefined,
       (cause: unknown) => {
-        if (cause instanceof NoLeaderError && clock.nowMs() < expiryMs) void this.#remove(key, expiryMs);
+        if (cause instanceof NodeStoppedError || clock.nowMs() >= expiryMs) return;
+        clock.startTimer(REMOVAL_PAUSE_MS, () => void this.#remove(key, expiryMs));
       },
     );
   }

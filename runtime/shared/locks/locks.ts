@@ -3,7 +3,7 @@
 import type { Server } from '../../../generated/server/role.ts';
 import { cannotBeReplaced, ledTerm } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
-import { InvalidOptionsError, type NodeStoppedError } from '../../raft/errors.ts';
+import { InvalidOptionsError, type NodeStoppedError, QueueFullError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { refuseSignal } from '../../raft/leadership/job-arguments.ts';
 import { refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
@@ -19,6 +19,8 @@ import { LockRequest } from './lock-request.ts';
 const DEFAULT_TTL_MS = 10_000;
 /** The lock must outlive an election, in which it cannot be renewed. */
 const LEAST_ELECTION_TIMEOUTS = 3;
+/** For one process. A name has at most 1 KiB, so this also bounds the bytes that every server keeps for it. */
+const MAX_REQUESTS = 32_768;
 const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 
 export interface LockOptions {
@@ -114,6 +116,11 @@ export class Locks {
     refuseSignal('locks.request', signal);
     if (signal?.aborted) throw signal.reason;
     if (this.#closing !== null) throw this.#closing;
+    if (this.#requests.size >= MAX_REQUESTS)
+      throw new QueueFullError(
+        `Cannot request the lock "${name}": this process already has ${MAX_REQUESTS} requests for locks, which is the ` +
+          'limit. Wait until some have ended, then try again.',
+      );
     const request = new LockRequest(
       { name, ttlMs, ifAvailable, job: job as (lock: Lock | null) => unknown },
       {

@@ -3,7 +3,7 @@
 import type { Clock } from '../raft/clock/clock.ts';
 import { decodeAnswer } from '../store/answer-encoding.ts';
 import type { KeyValue } from '../store/answers.ts';
-import { range as readRange } from '../store/build-requests.ts';
+import { onlyKey, range as readRange } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../store/page-query.ts';
@@ -21,6 +21,8 @@ export interface RangeReader {
   /** All pairs were read. */
   end(): void;
   changes(events: readonly KeyEvent[]): void;
+  /** Resolves when the reader has room for more changes. A source in another thread waits for it. */
+  room?(): Promise<void>;
   /** The node was stopped: nothing follows. */
   stopped?(): void;
 }
@@ -52,6 +54,13 @@ export class RangeFollower {
   hasRead(revision: number): boolean {
     const { through } = this.#dependencies.localStore.watchers;
     return this.#watcher?.isWaiting === true && through >= revision;
+  }
+
+  /** The value of a key on this server; undefined if the key has changed since that revision. */
+  valueAt(key: ByteString, revision: number): Uint8Array | undefined {
+    const answer = decodeAnswer(this.#dependencies.localStore.query(encodeRequest(readRange(onlyKey(key)))));
+    const pair = answer?.kind === 'range' ? answer.kvs[0] : undefined;
+    return pair?.modRevision === revision ? pair.value : undefined;
   }
 
   close(): void {

@@ -75,3 +75,18 @@ it('lets processes update one key together', async () => {
 
   expect(await openMap(nodes[0] as HostedNode, 'counts').get('n')).toBe(20);
 });
+
+it('counts the changes of maps towards the limit for open bytes before they enter the thread', async () => {
+  const cluster = await HostedNodes.prepare('n1');
+  const node = await cluster.open('n1', { requestLimits: { maxRequestBytes: 2000, maxOpenBytes: 2000 } });
+  const map = openMap<string>(node, 'large');
+
+  const first = map.set('a', 'x'.repeat(1500));
+  const second = map.set('b', 'x'.repeat(1500)).catch(({ name }) => name);
+
+  // The refusal needs no answer from the thread, which would arrive in a later turn.
+  expect(await Promise.race([second, new Promise((resolve) => setImmediate(resolve))])).toBe(
+    'QueueFullError',
+  );
+  await first;
+});

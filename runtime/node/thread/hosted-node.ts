@@ -15,7 +15,6 @@ import {
   defaultRequestLimits,
   type NodeTrigger,
 } from '../../raft/raft-node-options.ts';
-import type { RequestKind } from '../../raft/requests/client-request.ts';
 import { type RequestLimits, refusalOf } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
 import { HostedJobs, resultOf } from './hosted-jobs.ts';
@@ -34,7 +33,10 @@ export class HostedNode implements OpenedNode {
   /** Locks for the processes of the cluster. */
   readonly locks: HostedLocks;
   /** The store in which `openMap` keeps its data. */
-  readonly sharedStore = new HostedStore((name, argument) => this.#call(name, argument));
+  readonly sharedStore = new HostedStore(
+    (name, argument) => this.#call(name, argument),
+    (name, payload) => this.#request(name, payload),
+  );
   readonly #id: string;
   readonly #limits: RequestLimits;
   readonly #callbacks: ProgramCallbacks;
@@ -76,17 +78,17 @@ export class HostedNode implements OpenedNode {
 
   /** As propose() of RaftNode. */
   propose(command: Uint8Array): Promise<Uint8Array> {
-    return this.#request('propose', 'command', command);
+    return this.#request('propose', command);
   }
 
   /** As read() of RaftNode. */
   read(query: Uint8Array): Promise<Uint8Array> {
-    return this.#request('read', 'query', query);
+    return this.#request('read', query);
   }
 
   /** As readLocal() of RaftNode. */
   readLocal(query: Uint8Array): Promise<Uint8Array> {
-    return this.#request('readLocal', 'query', query);
+    return this.#request('readLocal', query);
   }
 
   /** As reconfigure() of RaftNode. */
@@ -182,11 +184,11 @@ export class HostedNode implements OpenedNode {
   }
 
   async #request(
-    name: 'propose' | 'read' | 'readLocal',
-    kind: RequestKind,
+    name: 'propose' | 'read' | 'readLocal' | 'readStore' | 'changeStore',
     payload: Uint8Array,
   ): Promise<Uint8Array> {
     if (this.#stopReason !== null) throw this.#stopped();
+    const kind = callsWithEffect.includes(name) ? 'command' : 'query';
     const open = { requestCount: this.#requestCount, byteCount: this.#byteCount };
     const refusal = refusalOf({ kind, payload }, this.#limits, open);
     if (refusal !== null) throw refusal;

@@ -9,7 +9,9 @@ import { encodeRequest } from '../../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../../store/requests.ts';
 import type { CallNode } from './thread-calls.ts';
 
-type Call = CallNode<'readStore' | 'changeStore' | 'nextChange' | 'endChanges'>;
+type Call = CallNode<'nextChange' | 'endChanges'>;
+/** Counts towards the limits for open requests. */
+type Request = (name: 'readStore' | 'changeStore', payload: Uint8Array) => Promise<Uint8Array>;
 
 const nothing = new Uint8Array(0);
 /** Readers of maps do not use these fields. */
@@ -17,18 +19,20 @@ const noVersions = { createRevision: 0, modRevision: 0, version: 0, lease: 0n };
 
 export class HostedStore implements MapStore {
   readonly #call: Call;
+  readonly #request: Request;
   #followerCount = 0;
 
-  constructor(call: Call) {
+  constructor(call: Call, request: Request) {
+    this.#request = request;
     this.#call = call;
   }
 
   async read(query: KvQuery): Promise<KvAnswer> {
-    return decodeAnswer(await this.#call('readStore', encodeRequest(query))) as KvAnswer;
+    return decodeAnswer(await this.#request('readStore', encodeRequest(query))) as KvAnswer;
   }
 
   async change(command: KvCommand): Promise<KvAnswer> {
-    return decodeAnswer(await this.#call('changeStore', encodeRequest(command))) as KvAnswer;
+    return decodeAnswer(await this.#request('changeStore', encodeRequest(command))) as KvAnswer;
   }
 
   follow(range: KeyRange, reader: RangeReader): { close(): void } {
@@ -40,6 +44,7 @@ export class HostedStore implements MapStore {
         const change = await this.#call('nextChange', followed).catch(() => null);
         if (change === null) return reader.stopped?.();
         reader.changes([eventOf(change)]);
+        await reader.room?.();
       }
     };
     const close = () => {

@@ -40,7 +40,7 @@ export class ProgramFollowers {
   }
 
   #open(store: SharedStore, { id, range }: FollowedRange): Follower {
-    const changes = new MapChanges();
+    const changes = new MapChanges((key, revision): Uint8Array | undefined => source.valueAt(key, revision));
     const source = store.follow(range, changes);
     const end = () => {
       source.close();

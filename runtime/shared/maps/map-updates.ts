@@ -72,15 +72,15 @@ export class MapUpdates {
     while (updates.length + waiting.length > 0) {
       // An update must see every change that was answered before its call, so the value is read after it.
       updates = [...updates, ...waiting.splice(0)];
+      const outcomes = new Map<Update, JobOutcome>();
       try {
         const found = await this.#read(key);
-        const outcomes = new Map<Update, JobOutcome>();
         const bytes = this.#callAll(key, { updates, found, outcomes });
         updates = [...outcomes.keys()];
         if (!(await this.#replace(key, found, bytes))) continue;
         for (const [update, outcome] of outcomes) settle(update, outcome);
       } catch (error) {
-        this.#fail(key, updates, error);
+        this.#fail(key, { updates, outcomes }, error);
       }
       updates = [];
     }
@@ -108,11 +108,14 @@ export class MapUpdates {
     return bytes;
   }
 
-  /** A value may be too large because of one of the functions. */
-  #fail(key: ByteString, updates: readonly Update[], error: unknown): void {
+  /**
+   * A value may be too large because of one of the functions. And a function that has thrown had no part in the
+   * command, so its outcome is not unknown. Both are called again alone.
+   */
+  #fail(key: ByteString, { updates, outcomes }: Omit<Round, 'found'>, error: unknown): void {
     const isShared = error instanceof RequestTooLargeError && updates.length > 1;
     for (const update of updates) {
-      if (isShared) this.#runLater(key, update);
+      if (isShared || 'error' in (outcomes.get(update) ?? {})) this.#runLater(key, update);
       else update.reject(error);
     }
   }

@@ -8,7 +8,7 @@ import type { KvAnswer } from '../../store/answers.ts';
 import { deletion, ifAbsent, ifEqual, onlyKey, put, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';
-import type { RangeReader } from '../range-follower.ts';
+import type { RangeFollower, RangeReader } from '../range-follower.ts';
 import { revisionOf, type SharedStore } from '../shared-store.ts';
 import { isName, keyOfText, keysWith, MAX_NAME_BYTES, prefixOf, textOfKey } from '../store-keys.ts';
 import { MapChanges } from './map-changes.ts';
@@ -17,7 +17,7 @@ import { decode, encode } from './map-values.ts';
 
 /** The part of the store that maps need. A node in another thread has it, too. */
 export interface MapStore extends Pick<SharedStore, 'read' | 'change'> {
-  follow(range: KeyRange, reader: RangeReader): { close(): void };
+  follow(range: KeyRange, reader: RangeReader): { close(): void; valueAt?: RangeFollower['valueAt'] };
 }
 
 /** The part of a node that maps need. */
@@ -91,6 +91,7 @@ export class SharedMap<Value> {
   /** Resolves with true if the key existed. */
   async delete(key: string): Promise<boolean> {
     const answer = await this.#store.change(deletion(this.#keyOf(key)));
+    revisionOf(answer);
     return answer.kind === 'deleteRange' && answer.deleted > 0;
   }
 
@@ -134,9 +135,13 @@ export class SharedMap<Value> {
     refuseOptions('watch', options, watchOptions);
     const { signal } = options;
     refuseSignal('watch', signal);
-    const changes = new MapChanges();
+    const changes = new MapChanges((key, revision) => follower.valueAt?.(key, revision));
     const follower = this.#store.follow(keysWith(this.#prefix), changes);
-    const end = () => changes.stopped();
+    // After an abort the reader may never ask again, and then `finally` does not run.
+    const end = () => {
+      changes.stopped();
+      follower.close();
+    };
     signal?.addEventListener('abort', end);
     if (signal?.aborted) end();
     try {

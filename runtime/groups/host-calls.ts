@@ -37,6 +37,9 @@ interface OpenCall {
   readonly timer: RunningTimer;
 }
 
+/** The limit of ForwardResponse.payload. The caller would close the connection after a larger one. */
+const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
+
 const noPayload = new Uint8Array(0);
 
 export class HostCalls {
@@ -103,9 +106,11 @@ export class HostCalls {
       });
     try {
       const answerTo = this.#answers.get(KINDS[payload[0] ?? -1] as CallKind);
-      if (answerTo === undefined) respond('notLeader', noPayload);
+      if (answerTo === undefined) return respond('notLeader', noPayload);
       // The answer may be later than the buffer with the call.
-      else respond('done', await answerTo(payload.slice(1)));
+      const answer = await answerTo(payload.slice(1));
+      if (answer.length <= MAX_RESPONSE_BYTES) respond('done', answer);
+      else respond('answerTooLarge', noPayload);
     } catch (cause) {
       const isRefused = cause instanceof RaftError && cause.outcome === 'refused';
       respond(cause instanceof QueueFullError ? 'queueFull' : isRefused ? 'notLeader' : 'unknown', noPayload);

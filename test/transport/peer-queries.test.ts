@@ -51,10 +51,17 @@ describe('a peer query', () => {
     expect(await asked).toEqual(bytes('x'.repeat(200_000)));
   });
 
+  it('is refused with the limit if the server would not read it', async () => {
+    const options = { address: await serve({ onPeerQuery: echo }), clusterId: 'test', timeoutMs: 5000 };
+
+    await expect(sendPeerQuery(new Uint8Array(2 ** 14), options)).rejects.toThrow('the limit is 16384');
+  });
+
   it.each([
     ['belongs to another cluster', { onPeerQuery: echo }, 'other'],
     ['answers no queries', {}, 'test'],
     ['failed to answer the query', { onPeerQuery: () => Promise.reject(new Error('…')) }, 'test'],
+    ['failed to answer the query', { onPeerQuery: async () => new Uint8Array(2 ** 20) }, 'test'],
   ])('is refused by a server that %s', async (reason, options, clusterId) => {
     const asked = ask(await serve(options), clusterId);
 

@@ -4,7 +4,7 @@ import type { MemberAddress, NodeId } from '../../../generated/vocabulary.ts';
 import { addressIn, canonicalHost, hostAndPort } from '../endpoint.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 
-/** The longest address that fits into a hello. */
+/** The longest address that fits into a hello, in bytes. */
 const LONGEST_ADDRESS = 255;
 
 /** An address at which a server may answer. */
@@ -53,7 +53,7 @@ export class AddressBook {
     const known = this.#lastKnown.get(this.#own);
     const isOutdated = known !== undefined && isReachableLike(known, addressIn(listed));
     const address = isOutdated ? hostAndPort(known) : listed;
-    return address.length > LONGEST_ADDRESS ? '' : address;
+    return Buffer.byteLength(address) > LONGEST_ADDRESS ? '' : address;
   }
 
   /** Returns the members whose addresses have changed. */

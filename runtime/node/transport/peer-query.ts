@@ -78,7 +78,9 @@ export async function answerPeerQuery(
   const handler = handlers[decoded.kind];
   if (handler === null) return encodeAnswer('noHandler', nothing);
   try {
-    return encodeAnswer('answered', await handler(decoded.query));
+    const answer = encodeAnswer('answered', await handler(decoded.query));
+    // The asking server would take a larger frame for the bytes of another program.
+    return answer.length <= MAX_ANSWER_BYTES ? answer : encodeAnswer('failed', nothing);
   } catch {
     return encodeAnswer('failed', nothing);
   }
@@ -107,12 +109,19 @@ export function sendPeerQuery(
   query: Uint8Array,
   { address, clusterId, timeoutMs, tls = null, kind = 'program' }: PeerQueryOptions,
 ): Promise<Uint8Array> {
+  const frame = encodeQueryFrame(clusterId, query, kind);
+  if (frame.length > MAX_QUERY_BYTES) {
+    const reason = `the query has ${frame.length} bytes, and the limit is ${MAX_QUERY_BYTES}. Use shorter addresses`;
+    return Promise.reject(
+      new TransportFailedError(`Cannot ask the server at ${hostAndPort(address)}: ${reason}.`),
+    );
+  }
   return new Promise((resolve, reject) => {
     let timer: NodeJS.Timeout | undefined;
     const onConnecting = () => {
       timer = setTimeout(() => fail(`it did not answer within ${timeoutMs} ms`), timeoutMs);
     };
-    const onConnected = (connected: Socket) => connected.write(encodeQueryFrame(clusterId, query, kind));
+    const onConnected = (connected: Socket) => connected.write(frame);
     const socket = dial(address, { timeoutMs, tls, failures: 0, onConnecting, onConnected });
     const fail = (reason: string, cause?: unknown) => {
       socket.destroy();

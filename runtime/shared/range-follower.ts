@@ -7,6 +7,7 @@ import { onlyKey, range as readRange } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../store/page-query.ts';
+import { encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange } from '../store/requests.ts';
 import type { KeyEvent } from '../store/watch/change-reader.ts';
 import type { Watcher } from '../store/watch/watchers.ts';

@@ -18,8 +18,17 @@ export function bytesOfText(text: string): Uint8Array {
   return bytes;
 }
 
-/** The text of {@link bytesOfText}. */
+type Decoder = new (label: string, options: { ignoreBOM: boolean }) => { decode(bytes: Uint8Array): string };
+
+/** Missing in some JavaScript environments. */
+const { TextDecoder } = globalThis as { TextDecoder?: Decoder };
+const decoder = TextDecoder && new TextDecoder('utf-8', { ignoreBOM: true });
+/** `readUtf8` is faster for short strings, but would block the event loop for a value of a megabyte. */
+const SHORT_BYTES = 64;
+
+/** The string of {@link bytesOfText}. */
 export function textOfBytes(bytes: Uint8Array): string {
+  if (decoder !== undefined && bytes.length > SHORT_BYTES) return decoder.decode(bytes);
   return readUtf8(bytes, 0, bytes.length) ?? '';
 }
 

@@ -17,9 +17,16 @@ it('every key of a table has a linearizable history, whichever parts it was in',
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const random = new SeededRandom(7, 'tables');
 
-  const result = await tortureTables({ directory, forMs: 5000, random, printProgress: () => {} });
+  const result = await tortureTables({
+    directory,
+    forMs: 5000,
+    largeBytesPerSecond: 2e6,
+    checksMemory: false,
+    random,
+    printProgress: () => {},
+  });
 
-  expect(result).toMatchObject({ violations: [], undecided: 0, keys: 16 });
+  expect(result).toMatchObject({ violations: [], data: { undecided: 0 } });
   expect(result.handovers).toBeGreaterThan(0);
 });
 

@@ -75,6 +75,27 @@ describe('three servers', () => {
     expect(written.judge({})).toMatchObject({ verdict: 'ok', operations: result.history.calls.length });
   });
 
+  it('keep large values, users and backups intact with authentication and mutual TLS', async () => {
+    const schedule = [
+      fault('backup', 'one', [0, 0]),
+      fault('new-member', 'one', [0, 1000]),
+      fault('kill', 'leader', [500, 100]),
+    ];
+    const features = {
+      usesAuth: true,
+      usesTls: true,
+      largeBytesPerSecond: 1e6,
+      traces: false,
+      program: PROGRAM,
+    };
+
+    const result = await torture({ ...optionsFor(schedule, null), ...features });
+
+    expect(result).toMatchObject({ violations: [], data: { undecided: 0 }, auth: { undecided: 0 } });
+    expect(result.data?.writtenBytes).toBeGreaterThan(4e6);
+    expect(result.auth?.denied).toBeGreaterThan(0);
+  });
+
   it('lose acknowledged writes when syncs save nothing, and the checks find it', async () => {
     const result = await torture(optionsFor([fault('kill', 'all', [0, 100])], 'lying-disk'));
 

@@ -4,9 +4,8 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../explore/seeded-random.ts';
-import type { KeyValueInput, KeyValueOutput } from '../../judge/models/key-value-store.ts';
-import { UNKNOWN } from '../../judge/operation.ts';
-import { Gateway, type Outcome, type StoredKey } from './gateway.ts';
+import { keyValueStore } from '../../judge/models/key-value-store.ts';
+import { type Access, Gateway, type Outcome, type StoredKey } from './gateway.ts';
 import { History, KeyHistory } from './history.ts';
 
 type OutcomeKind = Outcome<unknown>['kind'];
@@ -17,6 +16,7 @@ export interface ClientsOptions {
   readonly seed: number;
   readonly count: number;
   readonly endpoints: readonly string[];
+  readonly access?: Access;
   /** A call without an answer after this time has an unknown outcome. */
   readonly timeoutMs: number;
   /** The longest pause of a client between two calls. It limits the growth of the log. */
@@ -38,7 +38,7 @@ const MAX_WRITES_PER_KEY = 300;
 const MAX_UNKNOWN_PER_KEY = 6;
 
 export class Clients {
-  readonly history = new History();
+  readonly history = new History(keyValueStore);
   readonly keyHistories: KeyHistory[] = [];
   readonly counts = { ok: 0, unknown: 0, refused: 0 };
   /** The total size of the values of acknowledged puts. */
@@ -57,7 +57,7 @@ export class Clients {
 
   constructor(options: ClientsOptions) {
     this.#options = options;
-    this.gateway = new Gateway(options.timeoutMs);
+    this.gateway = new Gateway(options.timeoutMs, options.access);
     this.#current = Array.from({ length: CONCURRENT_KEYS }, (_, slot) => this.#newKey(slot));
   }
 
@@ -127,7 +127,7 @@ export class Clients {
       if (random.chance(this.#options.staleShare) && this.#firstAnswers.has(key)) return this.#stale(key);
       return this.gateway.get(endpoint, key);
     };
-    const outcome = await this.#recorded(client, input, ask, (found) => {
+    const outcome = await this.history.record(client, input, ask, (found) => {
       const value = found === null ? null : numberIn(found.value);
       if (!this.#firstAnswers.has(key)) this.#firstAnswers.set(key, found);
       return { value };
@@ -144,9 +144,8 @@ export class Clients {
     const value = paddedValue(this.#lastValue);
     keyHistory.writes += 1;
     const input = { op: 'put', key: keyHistory.key, value: String(this.#lastValue) } as const;
-    const outcome = await this.#recorded(client, input, () =>
-      this.gateway.put(endpoint, keyHistory.key, value),
-    );
+    const ask = () => this.gateway.put(endpoint, keyHistory.key, value);
+    const outcome = await this.history.record(client, input, ask, () => ({}));
     if (outcome.kind === 'ok') {
       keyHistory.acknowledgePut(outcome.answer.revision, value);
       this.putBytes += value.length;
@@ -159,36 +158,11 @@ export class Clients {
     keyHistory.writes += 1;
     const input = { op: 'delete', key: keyHistory.key } as const;
     const ask = () => this.gateway.remove(endpoint, keyHistory.key);
-    const outcome = await this.#recorded(client, input, ask, ({ deleted }) => ({ deleted }));
+    const outcome = await this.history.record(client, input, ask, ({ deleted }) => ({ deleted }));
     if (outcome.kind === 'ok' && outcome.answer.deleted > 0)
       keyHistory.acknowledgeRemoval(outcome.answer.revision);
     if (outcome.kind === 'unknown') keyHistory.recordUnknownRemoval();
     return outcome.kind;
-  }
-
-  /**
-   * Makes a call and records it. In the history, a write with an unknown outcome never returns. Refused calls
-   * and gets without an answer are left out.
-   */
-  async #recorded<Answer>(
-    client: string,
-    input: KeyValueInput,
-    ask: () => Promise<Outcome<Answer>>,
-    outputOf: (answer: Answer) => KeyValueOutput = () => ({}),
-  ): Promise<Outcome<Answer>> {
-    const call = performance.now();
-    const outcome = await ask();
-    if (outcome.kind === 'ok')
-      this.history.record({
-        client,
-        input,
-        output: outputOf(outcome.answer),
-        call,
-        return: performance.now(),
-      });
-    if (outcome.kind === 'unknown' && input.op !== 'get')
-      this.history.record({ client, input, output: UNKNOWN, call, return: null });
-    return outcome;
   }
 }
 

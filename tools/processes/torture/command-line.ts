@@ -7,6 +7,8 @@ import { injectedBugs } from './torture.ts';
 
 export type Settings = ReturnType<typeof readCommandLine>;
 
+const LARGE_MB = 0.5;
+
 export function tortureCommand(): Command {
   return scriptCommand('torture')
     .description('Injects faults into real server processes, and checks the answers that clients get.')
@@ -25,7 +27,13 @@ export function tortureCommand(): Command {
       'start all servers with the version of a commit, and change versions while faults are injected',
     )
     .option('--traces', 'write a trace of each server, and validate it afterwards')
-    .option('--tls', 'let the servers use TLS between them')
+    .option(
+      '--large-mb <N>',
+      'megabytes of large values per second, on average; 0: only small values',
+      `${LARGE_MB}`,
+    )
+    .option('--tls', 'let servers and clients use mutual TLS')
+    .option('--auth', 'enable authentication, and change users and permissions while faults are injected')
     .option(
       '--leader-jobs <N>',
       'instead, harm the leader and the holder of a lock while they do jobs, N times in each way',
@@ -42,7 +50,14 @@ type Flags = Readonly<Partial<Record<string, string>>>;
 export function readCommandLine(given: readonly string[], randomSeed: number, command = tortureCommand()) {
   command.parse(given, { from: 'user' });
   const { minutes: length = '', servers, clients = '', seed, faults, ...flags } = command.opts<Flags>();
-  const { traces, tls, json, keep, tables } = command.opts<Readonly<Partial<Record<string, boolean>>>>();
+  const {
+    traces = false,
+    tls = false,
+    auth = false,
+    json = false,
+    keep = false,
+    tables = false,
+  } = command.opts<Readonly<Partial<Record<string, boolean>>>>();
   const minutes = Number(length);
   if (!(minutes > 0)) throw new Error(`--minutes takes a number above 0, and not "${length}".`);
   const serverCount = Number(servers);
@@ -50,21 +65,29 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
     throw new Error(`--servers takes 3 or 5, and not "${servers}".`);
   const injectedBug = flags.injectBug ?? flags.plant;
   const from = flags.from ?? null;
-  if (from !== null && traces === true)
+  if (from !== null && traces)
     throw new Error('--traces replays only the present version. Leave out --traces or --from.');
+  if (from !== null && auth)
+    throw new Error(
+      '--auth raises the cluster version, which excludes earlier servers. Leave out --auth or --from.',
+    );
+  const largeMb = Number(flags.largeMb);
+  if (!(largeMb >= 0)) throw new Error(`--large-mb takes a number from 0 on, and not "${flags.largeMb}".`);
   return {
     minutes,
+    largeBytesPerSecond: largeMb * 1e6,
     seed: seed === undefined ? randomSeed : wholeNumber('--seed', seed, 0),
     serverCount,
     clientCount: wholeNumber('--clients', clients, 1),
     faults: faults === undefined ? usualFaults(from) : faultsOf(faults),
     from,
     injectedBug: injectedBug === undefined ? null : oneOf('--inject-bug', injectedBug, injectedBugs),
-    traces: traces ?? false,
-    usesTls: tls ?? false,
-    json: json ?? false,
-    keep: keep ?? false,
-    tables: tables ?? false,
+    traces,
+    usesTls: tls,
+    usesAuth: auth,
+    json,
+    keep,
+    tables,
     /** Null: other checks. */
     leaderJobRounds:
       flags.leaderJobs === undefined ? null : wholeNumber('--leader-jobs', flags.leaderJobs, 1),
@@ -81,6 +104,9 @@ export function repeatLine(settings: Settings): string {
   if (injectedBug !== null) parts.push(`--inject-bug ${injectedBug}`);
   if (traces) parts.push('--traces');
   if (usesTls) parts.push('--tls');
+  if (settings.usesAuth) parts.push('--auth');
+  const largeMb = settings.largeBytesPerSecond / 1e6;
+  if (largeMb !== LARGE_MB) parts.push(`--large-mb ${largeMb}`);
   return parts.join(' ');
 }
 

@@ -9,6 +9,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { DISK_DIRECTORY, DISK_FAULTS, type DiskFaults, readDiskFaults } from './disk-faults.ts';
+import { measureMemory } from './process-memory.ts';
 import { UnreliableDisk } from './unreliable-disk.ts';
 import { UnsyncedWrites } from './unsynced-writes.ts';
 
@@ -154,11 +155,4 @@ fs.promises.open = async (...given) => {
 };
 syncBuiltinESMExports();
 
-process.on('SIGUSR2', async () => {
-  // The first collection finds unused buffers. Their memory outside the heap is freed a moment later.
-  globalThis.gc?.();
-  await pause(50);
-  globalThis.gc?.();
-  const { heapUsed, external } = process.memoryUsage();
-  process.send?.({ kind: 'memory', heapBytes: heapUsed, liveBytes: heapUsed + external });
-});
+process.on('SIGUSR2', async () => process.send?.({ kind: 'memory', ...(await measureMemory()) }));

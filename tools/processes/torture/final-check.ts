@@ -50,10 +50,14 @@ export async function awaitProgress(
  * Compares the data of all servers with each other, and with the histories of the clients. Returns a sentence
  * per difference. No client may write at the same time.
  */
-export async function differences(cluster: CheckedCluster, clients: Clients): Promise<readonly string[]> {
+export async function differences(
+  cluster: CheckedCluster,
+  clients: Clients,
+  minRevision = 0,
+): Promise<readonly string[]> {
   const views: View[] = [];
   const found: string[] = [];
-  let revision = 0;
+  let revision = minRevision;
   for (const serializable of [false, true]) {
     for (const { name, endpoint } of cluster.servers) {
       const title = `${name} (${serializable ? 'serializable' : 'linearizable'} read)`;
@@ -67,6 +71,8 @@ export async function differences(cluster: CheckedCluster, clients: Clients): Pr
   }
   const [first] = views;
   if (first === undefined) return found;
+  // A write whose client gave up may have taken effect between two reads.
+  if (first.revision < revision) return differences(cluster, clients, revision);
   found.push(...views.flatMap((view) => disagreement(first, view) ?? []));
   const byKey = new Map(first.stored.map((stored) => [stored.key, stored]));
   found.push(

@@ -1,6 +1,8 @@
 /** Calls the JSON gateways of the servers, and tells from each answer whether the call took effect. */
 
-import { Agent, request } from 'node:http';
+import { once } from 'node:events';
+import http, { type IncomingMessage } from 'node:http';
+import https from 'node:https';
 import { text } from 'node:stream/consumers';
 
 export type Outcome<Answer> =
@@ -30,13 +32,35 @@ export const REFUSALS: readonly string[] = [
   'etcdserver: too many requests',
   'etcdserver: mvcc: database space exceeded',
   'etcdserver: request is too large',
+  'etcdserver: too many operations in txn request',
 ];
+
+/** The errors for a client that is not authenticated, or lacks a permission. Its request had no effect. */
+export const DENIAL = /authentication failed|invalid auth token|permission denied|user name is empty/;
+
+/** What the clients of a cluster need to reach it. They share one object, which gets the token later. */
+export interface Access {
+  /** The trusted authority, and the certificate of the clients with its key. */
+  readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string };
+  /** The auth token of root. */
+  token?: string;
+  /** Called with a sentence if a server denies root a call, although its token never ends. */
+  readonly onDenied?: (sentence: string) => void;
+}
+
+interface CallOptions {
+  /** Replaces the token of root. Null: the call has no token. */
+  readonly token?: string | null;
+  /** Replaces the timeout. */
+  readonly signal?: AbortSignal;
+}
 
 /** The fields of answers that are used here. grpc-gateway leaves out empty fields. */
 interface GatewayAnswer {
   readonly header?: { readonly revision?: string };
   readonly kvs?: readonly GatewayPair[];
   readonly deleted?: string;
+  readonly succeeded?: boolean;
   readonly prev_kvs?: readonly GatewayPair[];
   readonly message?: string;
   /** Of `maintenance/hashkv`. */
@@ -51,35 +75,50 @@ interface GatewayPair {
 }
 
 export class Gateway {
-  readonly #agent = new Agent({ keepAlive: true });
+  readonly #agent: http.Agent;
   readonly #timeoutMs: number;
+  readonly #access: Access;
 
   /** A call without an answer after `timeoutMs` has an unknown outcome. */
-  constructor(timeoutMs: number) {
+  constructor(timeoutMs: number, access: Access = {}) {
+    const options = { keepAlive: true, ...access.tls };
+    this.#agent = access.tls === undefined ? new http.Agent(options) : new https.Agent(options);
     this.#timeoutMs = timeoutMs;
+    this.#access = access;
   }
 
   async put(endpoint: string, key: string, value: string): Promise<Outcome<WithRevision>> {
-    const outcome = await this.#call(endpoint, 'put', { key: base64(key), value: base64(value) });
+    const outcome = await this.call(endpoint, 'kv/put', { key: base64(key), value: base64(value) });
     return mapped(outcome, (answer) => ({ revision: revisionOf(answer) }));
   }
 
   async remove(endpoint: string, key: string): Promise<Outcome<WithRevision & { readonly deleted: number }>> {
-    const outcome = await this.#call(endpoint, 'deleterange', { key: base64(key) });
+    const outcome = await this.call(endpoint, 'kv/deleterange', { key: base64(key) });
     return mapped(outcome, (answer) => {
       return { revision: revisionOf(answer), deleted: Number(answer.deleted ?? 0) };
     });
   }
 
-  /** Puts the same value into all keys, at one revision. */
-  async putTogether(
+  /**
+   * Puts the same value into all keys at one revision, or removes them if it is null. With `expected`, only if
+   * the last key has this value.
+   */
+  async changeTogether(
     endpoint: string,
     keys: readonly string[],
-    value: string,
-  ): Promise<Outcome<WithRevision>> {
-    const success = keys.map((key) => ({ request_put: { key: base64(key), value: base64(value) } }));
-    const outcome = await this.#call(endpoint, 'txn', { success });
-    return mapped(outcome, (answer) => ({ revision: revisionOf(answer) }));
+    value: string | null,
+    expected?: string | null,
+  ): Promise<Outcome<WithRevision & { readonly succeeded: boolean }>> {
+    const encoded = value === null ? null : base64(value);
+    const success = keys.map(base64).map((key) => {
+      return encoded === null ? { request_delete_range: { key } } : { request_put: { key, value: encoded } };
+    });
+    const compare = expected === undefined ? [] : [hasValue(keys.at(-1) as string, expected)];
+    const outcome = await this.call(endpoint, 'kv/txn', { compare, success });
+    return mapped(outcome, (answer) => ({
+      revision: revisionOf(answer),
+      succeeded: answer.succeeded === true,
+    }));
   }
 
   /** Removes all keys with a prefix at one revision, and returns them. */
@@ -87,7 +126,7 @@ export class Gateway {
     endpoint: string,
     prefix: string,
   ): Promise<Outcome<WithRevision & { readonly removed: readonly string[] }>> {
-    const outcome = await this.#call(endpoint, 'deleterange', { ...prefixRange(prefix), prev_kv: true });
+    const outcome = await this.call(endpoint, 'kv/deleterange', { ...prefixRange(prefix), prev_kv: true });
     return mapped(outcome, (answer) => {
       return {
         revision: revisionOf(answer),
@@ -98,22 +137,32 @@ export class Gateway {
 
   /** Removes earlier versions, up to a revision. */
   async compact(endpoint: string, revision: number): Promise<void> {
-    await this.#call(endpoint, 'compaction', { revision: `${revision}` });
+    await this.call(endpoint, 'kv/compaction', { revision: `${revision}` });
   }
 
   /** A linearizable read. */
   async get(endpoint: string, key: string): Promise<Outcome<StoredKey | null>> {
-    const outcome = await this.#call(endpoint, 'range', { key: base64(key) });
+    const outcome = await this.call(endpoint, 'kv/range', { key: base64(key) });
     return mapped(outcome, ({ kvs }) => (kvs?.[0] === undefined ? null : storedKey(kvs[0])));
   }
 
   /** Reads all keys with a prefix. A `serializable` read returns the data that this server has applied. */
-  async getPrefix(
+  getPrefix(endpoint: string, prefix: string, serializable: boolean) {
+    return this.getRange(endpoint, prefix, `${prefix}\u{7f}`, serializable);
+  }
+
+  /** Reads the keys from `from` up to, but without, `to`. */
+  async getRange(
     endpoint: string,
-    prefix: string,
+    from: string,
+    to: string,
     serializable: boolean,
   ): Promise<Outcome<WithRevision & { readonly stored: readonly StoredKey[] }>> {
-    const outcome = await this.#call(endpoint, 'range', { ...prefixRange(prefix), serializable });
+    const outcome = await this.call(endpoint, 'kv/range', {
+      key: base64(from),
+      range_end: base64(to),
+      serializable,
+    });
     return mapped(outcome, (answer) => {
       return { revision: revisionOf(answer), stored: (answer.kvs ?? []).map(storedKey) };
     });
@@ -121,7 +170,7 @@ export class Gateway {
 
   /** The hash of all versions up to a revision, as this server has applied them. */
   async hashOf(endpoint: string, revision: number): Promise<Outcome<number | null>> {
-    const outcome = await this.#call(endpoint, 'hashkv', { revision: `${revision}` }, 'maintenance');
+    const outcome = await this.call(endpoint, 'maintenance/hashkv', { revision: `${revision}` });
     return mapped(outcome, ({ hash }) => hash ?? null);
   }
 
@@ -129,39 +178,87 @@ export class Gateway {
     this.#agent.destroy();
   }
 
-  async #call(
+  /** `path` is that of a method, such as `kv/put`, or that of a page, such as `/upgrade`. */
+  async call<Answer = GatewayAnswer>(
     endpoint: string,
-    name: string,
-    body: unknown,
-    service = 'kv',
-  ): Promise<Outcome<GatewayAnswer>> {
+    path: string,
+    body: object,
+    options: CallOptions = {},
+  ): Promise<Outcome<Answer>> {
     try {
-      const { status, answer } = await this.#post(`${endpoint}/v3/${service}/${name}`, JSON.stringify(body));
-      if (status === 200) return { kind: 'ok', answer };
-      const reason = answer.message ?? `status ${status}`;
-      return { kind: REFUSALS.includes(reason) ? 'refused' : 'unknown', reason };
+      const response = await this.#post(endpoint, path, body, options);
+      const answer = JSON.parse(await text(response));
+      if (response.statusCode === 200) return { kind: 'ok', answer };
+      const reason: string = answer.message ?? `status ${response.statusCode}`;
+      const isDenied = DENIAL.test(reason);
+      // A serializable read may be checked against outdated users.
+      const mayBeStale = 'serializable' in body && body.serializable === true;
+      if (isDenied && options.token === undefined && !mayBeStale)
+        this.#access.onDenied?.(`${endpoint} denied root the call ${path}: ${reason}.`);
+      return { kind: isDenied || REFUSALS.includes(reason) ? 'refused' : 'unknown', reason };
     } catch (thrown) {
       const reason = reasonOf(thrown);
       return { kind: reason === 'ECONNREFUSED' ? 'refused' : 'unknown', reason };
     }
   }
 
-  #post(url: string, body: string): Promise<{ status: number; answer: GatewayAnswer }> {
-    return new Promise((resolve, reject) => {
-      const signal = AbortSignal.timeout(this.#timeoutMs);
-      const call = request(url, { method: 'POST', agent: this.#agent, signal }, (response) => {
-        const status = response.statusCode ?? 0;
-        text(response)
-          .then((json) => resolve({ status, answer: JSON.parse(json) as GatewayAnswer }))
-          .catch(reject);
-      });
-      call.on('error', reject);
-      call.end(body);
+  /**
+   * Yields the responses of a stream. The server waits while none is taken. Rejects with the server's error,
+   * if the connection breaks, and if the server is silent for the timeout.
+   */
+  async *stream<Result>(
+    endpoint: string,
+    path: string,
+    body: object,
+    options: CallOptions = {},
+  ): AsyncGenerator<Result> {
+    const response = await this.#post(endpoint, path, body, {
+      signal: new AbortController().signal,
+      ...options,
     });
+    for await (const line of linesOf(response.setEncoding('utf8'))) {
+      const { result, error } = JSON.parse(line);
+      if (result === undefined) throw new Error(error?.message ?? line);
+      yield result;
+    }
+  }
+
+  async #post(endpoint: string, path: string, body: object, options: CallOptions): Promise<IncomingMessage> {
+    const { token = this.#access.token ?? null, signal = AbortSignal.timeout(this.#timeoutMs) } = options;
+    const url = new URL(path, `${endpoint}/v3/`);
+    const headers = token === null ? {} : { authorization: token };
+    const { request } = url.protocol === 'https:' ? https : http;
+    const call = request(url, { method: 'POST', agent: this.#agent, headers, signal });
+    call.setTimeout(this.#timeoutMs, () => call.destroy(new Error(`No answer for ${this.#timeoutMs} ms.`)));
+    // After the response has begun, reading it reports the error.
+    call.on('error', () => undefined);
+    call.end(JSON.stringify(body));
+    const [response] = await once(call, 'response');
+    return response;
   }
 }
 
-function mapped<From, To>(outcome: Outcome<From>, map: (answer: From) => To): Outcome<To> {
+async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<string> {
+  let parts: string[] = [];
+  for await (const chunk of chunks) {
+    const [first = '', ...others] = chunk.split('\n');
+    parts.push(first);
+    for (const other of others) {
+      yield parts.join('');
+      parts = [other];
+    }
+  }
+  // An error before the first response has no line feed.
+  if (parts.join('') !== '') yield parts.join('');
+}
+
+function hasValue(key: string, value: string | null) {
+  const compared =
+    value === null ? { target: 'CREATE', create_revision: '0' } : { target: 'VALUE', value: base64(value) };
+  return { key: base64(key), result: 'EQUAL', ...compared };
+}
+
+export function mapped<From, To>(outcome: Outcome<From>, map: (answer: From) => To): Outcome<To> {
   return outcome.kind === 'ok' ? { kind: 'ok', answer: map(outcome.answer) } : outcome;
 }
 
@@ -176,11 +273,11 @@ function storedKey({ key, value, version, mod_revision }: GatewayPair): StoredKe
   };
 }
 
-function reasonOf(thrown: unknown): string {
+export function reasonOf(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown);
   return 'code' in thrown && typeof thrown.code === 'string' ? thrown.code : thrown.message;
 }
 
 const prefixRange = (prefix: string) => ({ key: base64(prefix), range_end: base64(`${prefix}\u{7f}`) });
-const base64 = (plain: string) => Buffer.from(plain).toString('base64');
-const fromBase64 = (encoded: string) => Buffer.from(encoded, 'base64').toString();
+export const base64 = (plain: string) => Buffer.from(plain).toString('base64');
+export const fromBase64 = (encoded: string) => Buffer.from(encoded, 'base64').toString();

@@ -3,14 +3,10 @@
 import { writeFileSync } from 'node:fs';
 import { HISTORY_FORMAT } from '../../judge/formats/ndjson-history.ts';
 import { judge } from '../../judge/judge.ts';
-import {
-  type KeyValueInput,
-  type KeyValueOutput,
-  keyValueStore,
-} from '../../judge/models/key-value-store.ts';
+import type { Model } from '../../judge/model.ts';
 import { type Operation, UNKNOWN } from '../../judge/operation.ts';
-import type { Progress, Verdict } from '../../judge/verdict.ts';
-import type { StoredKey } from './gateway.ts';
+import type { Illegal, Progress, Verdict } from '../../judge/verdict.ts';
+import type { Outcome, StoredKey } from './gateway.ts';
 
 interface AcknowledgedWrite {
   readonly revision: number;
@@ -91,35 +87,54 @@ export class KeyHistory {
   }
 }
 
-type RecordedCall = Operation<KeyValueInput, KeyValueOutput>;
+export class History<State, Input, Output> {
+  /** Without refused calls, and reads without an answer: they do not restrict the possible orders. */
+  readonly calls: Operation<Input, Output>[] = [];
+  readonly #model: Model<State, Input, Output>;
 
-export class History {
-  readonly #calls: RecordedCall[] = [];
-
-  get calls(): readonly RecordedCall[] {
-    return this.#calls;
+  constructor(model: Model<State, Input, Output>) {
+    this.#model = model;
   }
 
-  /** Leave out refused calls, and gets without an answer: they do not restrict the possible orders. */
-  record(call: RecordedCall): void {
-    this.#calls.push(call);
+  /** Makes a call and records it. In the history, a write with an unknown outcome never returns. */
+  async record<Answer>(
+    client: string,
+    input: Input,
+    ask: () => Promise<Outcome<Answer>>,
+    outputOf: (answer: Answer) => Output,
+  ): Promise<Outcome<Answer>> {
+    const call = performance.now();
+    const outcome = await ask();
+    if (outcome.kind === 'ok')
+      this.calls.push({ client, input, output: outputOf(outcome.answer), call, return: performance.now() });
+    if (outcome.kind === 'unknown' && this.#model.nature(input, UNKNOWN) !== 'observes')
+      this.calls.push({ client, input, output: UNKNOWN, call, return: null });
+    return outcome;
   }
 
   /** Writes a file that `npm run judge` reads. */
   write(path: string): void {
-    const header = { format: HISTORY_FORMAT, version: 1, model: keyValueStore.name };
+    const header = { format: HISTORY_FORMAT, version: 1, model: this.#model.name };
     const lines = [JSON.stringify(header)];
-    for (const { client, call, return: end, input, output } of this.#calls) {
+    for (const { client, call, return: end, input, output } of this.calls) {
       const known = output === UNKNOWN ? {} : { output };
       lines.push(JSON.stringify({ client, call, return: end, input, ...known }));
     }
     writeFileSync(path, `${lines.join('\n')}\n`);
   }
 
-  judge(
-    milliseconds: number,
-    progress: (progress: Progress) => void,
-  ): Verdict<KeyValueInput, KeyValueOutput> {
-    return judge(this.#calls, keyValueStore, { milliseconds, progress });
+  judge(milliseconds: number, progress: (progress: Progress) => void = () => {}): Verdict<Input, Output> {
+    return judge(this.calls, this.#model, { milliseconds, progress });
   }
+}
+
+const SHOWN_CALLS = 12;
+
+/** Shows the last of the calls that have no legal order, with their times in milliseconds. */
+export function textOfIllegal({ key, shrunk }: Illegal<unknown, unknown>): string {
+  const lines = shrunk.slice(-SHOWN_CALLS).map(({ client, input, output, call, return: end }) => {
+    const result = output === UNKNOWN ? 'unknown' : JSON.stringify(output);
+    return `  ${call.toFixed(1)} to ${end?.toFixed(1) ?? 'never'}, ${client}: ${JSON.stringify(input)} ${result}`;
+  });
+  return [`The history of ${JSON.stringify(key)} is not linearizable:`, ...lines].join('\n');
 }

@@ -8,7 +8,7 @@ import { reportFailure } from '../../build/script-command.ts';
 import { SeededRandom } from '../../explore/seeded-random.ts';
 import { readCommandLine, repeatLine, type Settings, tortureCommand } from './command-line.ts';
 import { tortureLeaderJobs } from './leadership/leader-jobs.ts';
-import { reportOf, textOfLeaderJobs, textOfReport, textOfTables } from './report.ts';
+import { reportOf, textOfLeaderJobs, textOfReport, textOfTables, undecidedIn } from './report.ts';
 import { drawSchedule } from './schedule.ts';
 import { tortureTables } from './tables/torture-tables.ts';
 import { type TortureOptions, torture, writeEvidence } from './torture.ts';
@@ -21,23 +21,19 @@ const EXIT_INTERRUPTED = 130;
 /** The memory check takes a tenth of the time with faults, but at least 10 s, because growth is slow. */
 const memoryCheckMsFor = (forMs: number) => Math.min(60_000, Math.max(10_000, forMs / 10));
 
+const printProgress = (line: string) => void process.stderr.write(`${line}\n`);
+
 function optionsOf(settings: Settings, signal: AbortSignal): TortureOptions {
-  const { seed, serverCount, clientCount, faults, from, injectedBug, traces, usesTls } = settings;
+  const { seed, faults } = settings;
   const forMs = settings.minutes * 60_000;
   return {
-    seed,
-    from,
-    serverCount,
-    clientCount,
+    ...settings,
     schedule: drawSchedule({ seed, forMs, faults }),
     forMs,
     minCalls: 0,
     memoryCheckMs: memoryCheckMsFor(forMs),
-    injectedBug,
-    traces,
-    usesTls,
     directory: mkdtempSync(join(tmpdir(), 'raftchart-torture-')),
-    printProgress: (line) => process.stderr.write(`${line}\n`),
+    printProgress,
     signal,
   };
 }
@@ -45,26 +41,36 @@ function optionsOf(settings: Settings, signal: AbortSignal): TortureOptions {
 /** The time between two jobs. Short, so that most faults begin while a job is being done. */
 const JOB_MS = 100;
 
-async function runLeaderJobs({ keep, json }: Settings, rounds: number): Promise<void> {
+async function runLeaderJobs(settings: Settings, rounds: number): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-leader-jobs-'));
-  const printProgress = (line: string) => void process.stderr.write(`${line}\n`);
   const result = await tortureLeaderJobs({ directory, rounds, jobMs: JOB_MS, printProgress });
-  console.log(json ? JSON.stringify(result) : textOfLeaderJobs(result));
-  if (result.violations.length > 0) process.exitCode = EXIT_VIOLATION;
-  if (keep || result.violations.length > 0) process.stderr.write(`data: ${directory}\n`);
-  else rmSync(directory, { recursive: true, force: true });
+  console.log(settings.json ? JSON.stringify(result) : textOfLeaderJobs(result));
+  conclude(settings, directory, result.violations, 0);
 }
 
-async function runTables({ minutes, seed, keep, json }: Settings): Promise<void> {
+async function runTables(settings: Settings): Promise<void> {
+  const { minutes, seed, largeBytesPerSecond } = settings;
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-tables-'));
-  const printProgress = (line: string) => void process.stderr.write(`${line}\n`);
   const random = new SeededRandom(seed, 'tables');
-  const result = await tortureTables({ directory, forMs: minutes * 60_000, random, printProgress });
-  console.log(json ? JSON.stringify(result) : textOfTables(result));
-  const isClean = result.violations.length === 0 && result.undecided === 0;
-  if (!isClean) process.exitCode = result.violations.length > 0 ? EXIT_VIOLATION : EXIT_UNKNOWN;
-  if (keep || !isClean) process.stderr.write(`data: ${directory}\n`);
+  printProgress(`seed ${seed}, in ${directory}`);
+  const load = { forMs: minutes * 60_000, largeBytesPerSecond, checksMemory: true };
+  const result = await tortureTables({ ...load, directory, random, printProgress });
+  console.log(settings.json ? JSON.stringify(result) : textOfTables(result));
+  conclude(settings, directory, result.violations, result.data.undecided);
+}
+
+/** Sets the exit code. Removes the directory and returns false, unless it is to be kept. */
+function conclude(
+  { keep }: Settings,
+  directory: string,
+  violations: readonly string[],
+  undecided: number,
+): boolean {
+  const isClean = violations.length === 0 && undecided === 0;
+  if (!isClean) process.exitCode = violations.length > 0 ? EXIT_VIOLATION : EXIT_UNKNOWN;
+  if (keep || !isClean) printProgress(`data: ${directory}`);
   else rmSync(directory, { recursive: true, force: true });
+  return keep || !isClean;
 }
 
 const command = tortureCommand();
@@ -87,14 +93,11 @@ async function main(given: readonly string[]): Promise<void> {
   const result = await torture(options).catch((cause: unknown) => {
     throw new Error(`The run failed. The output of its servers is in ${directory}.`, { cause });
   });
-  const isClean = result.violations.length === 0 && result.verdict.verdict === 'ok';
-  const isKept = settings.keep || !isClean;
+  const isKept = conclude(settings, directory, result.violations, undecidedIn(result));
   if (isKept) writeEvidence(options, result);
-  else rmSync(directory, { recursive: true, force: true });
   const report = reportOf(settings, result, isKept ? directory : null);
   console.log(settings.json ? JSON.stringify(report) : textOfReport(report));
-  if (!isClean) process.exitCode = result.violations.length > 0 ? EXIT_VIOLATION : EXIT_UNKNOWN;
-  else if (interrupt.signal.aborted) process.exitCode = EXIT_INTERRUPTED;
+  if (interrupt.signal.aborted) process.exitCode ??= EXIT_INTERRUPTED;
 }
 
 main(process.argv.slice(2)).catch((cause: unknown) => {

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Clients } from './clients.ts';
+import type { Memory } from './process-memory.ts';
 import type { TortureCluster } from './torture-cluster.ts';
-import type { Memory } from './torture-server.ts';
 
 export interface RssRange {
   readonly first: number;
@@ -55,8 +55,15 @@ const MAX_RESTART_SAVING = 8 * 1024 * 1024;
 /** The maximum time to wait for a server that reads its log. */
 const RESTART_MS = 60_000;
 
+/**
+ * A server reuses the buffers in which it encodes, up to 4 MiB each: one for the log, three in the store, and
+ * two for each other server. Only large values make them grow so far.
+ */
+const reusedBytes = (serverCount: number) => 4 * 1024 * 1024 * (4 + 2 * (serverCount - 1));
+
 /** Returns a sentence for each sign of a memory leak. */
-export function memoryViolations(servers: readonly MemoryCheck[]): readonly string[] {
+export function memoryViolations(servers: readonly MemoryCheck[], hadLargeValues = false): readonly string[] {
+  const allowed = { heapBytes: 0, liveBytes: hadLargeValues ? reusedBytes(servers.length) : 0 };
   return servers.flatMap(({ server, beforeReads, afterReads, afterWrites, afterRestart }) => {
     const violations: string[] = [];
     const growth = afterReads.liveBytes - beforeReads.liveBytes;
@@ -64,7 +71,7 @@ export function memoryViolations(servers: readonly MemoryCheck[]): readonly stri
       violations.push(`${server} needs ${inMiB(growth)} more memory after a phase without writes.`);
     for (const measure of ['heapBytes', 'liveBytes'] as const) {
       const [before, after] = [afterWrites[measure], afterRestart[measure]];
-      if (before > after * 1.1 + MAX_RESTART_SAVING)
+      if (before > after * 1.1 + MAX_RESTART_SAVING + allowed[measure])
         violations.push(
           `${server} has ${measure} of ${inMiB(before)}, but only ${inMiB(after)} after a restart.`,
         );
@@ -110,8 +117,8 @@ function memories(cluster: TortureCluster): Promise<readonly Memory[]> {
   return Promise.all(cluster.servers.map((server) => server.memory()));
 }
 
-/** Resolves when all servers have applied the whole log again. */
-async function restart(cluster: TortureCluster, clients: Clients): Promise<void> {
+/** Stops all servers in order, and starts them. Resolves when they have applied the whole log again. */
+export async function restart(cluster: TortureCluster, clients: Clients): Promise<void> {
   await Promise.all(cluster.servers.map((server) => server.stop()));
   for (const server of cluster.servers) server.start();
   const endMs = performance.now() + RESTART_MS;

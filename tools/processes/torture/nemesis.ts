@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { DiskFaults } from './disk-faults.ts';
 import { cutsOf, targetsOf } from './fault-targets.ts';
+import type { Gateway } from './gateway.ts';
 import { Operator } from './operator.ts';
 import { type FaultClass, faultGroups, type ScheduledFault } from './schedule.ts';
 import type { TortureCluster } from './torture-cluster.ts';
@@ -25,10 +26,10 @@ export class Nemesis {
   readonly #active = new Set<string>();
   readonly #inject: Readonly<Record<FaultClass, Inject>>;
 
-  constructor(cluster: TortureCluster, signal: AbortSignal) {
+  constructor(cluster: TortureCluster, gateway: Gateway, signal: AbortSignal) {
     this.#cluster = cluster;
     this.#signal = signal;
-    this.#inject = faultFunctions(cluster, signal);
+    this.#inject = faultFunctions(cluster, new Operator(cluster.endpoints, gateway), signal);
   }
 
   /** The current faults and their servers, for the progress output. */
@@ -75,9 +76,12 @@ function wait(milliseconds: number, signal: AbortSignal): Promise<void> {
  */
 const BEFORE_POWER_LOSS = { milliseconds: 300, syncDelayMs: 10 } as const;
 
-function faultFunctions(cluster: TortureCluster, signal: AbortSignal): Readonly<Record<FaultClass, Inject>> {
+function faultFunctions(
+  cluster: TortureCluster,
+  operator: Operator,
+  signal: AbortSignal,
+): Readonly<Record<FaultClass, Inject>> {
   const { network, names, extraServer } = cluster;
-  const operator = new Operator(cluster.endpoints);
   const allNames = [...names, extraServer.name];
   const kill: Inject = async (_, targets) => {
     await Promise.all(targets.map((target) => target.kill()));
@@ -121,13 +125,20 @@ function faultFunctions(cluster: TortureCluster, signal: AbortSignal): Readonly<
     'stalled-disk': withDisk(() => ({ isStalled: true })),
     'full-disk': withDisk(({ strength }) => ({ roomBytes: strength })),
     'failed-sync': withDisk(() => ({ failsSyncs: true })),
+    'other-version': changeVersion,
+    ...operatorFaults(cluster, operator, signal),
+  };
+}
+
+function operatorFaults(cluster: TortureCluster, operator: Operator, signal: AbortSignal) {
+  const { extraServer } = cluster;
+  return {
     'hand-over': async (_, [target]) => {
       const leader = cluster.servers.find(({ name }) => name === cluster.leader);
       if (leader !== undefined && target !== undefined)
         await operator.transferLeadership(leader.endpoint, target.name);
       return () => undefined;
     },
-    'other-version': changeVersion,
     'new-member': async () => {
       if (await operator.add(extraServer.peerUrl, signal)) extraServer.start();
       return async () => {
@@ -135,7 +146,12 @@ function faultFunctions(cluster: TortureCluster, signal: AbortSignal): Readonly<
         await extraServer.discard();
       };
     },
-  };
+    backup: async (_, [target]) => {
+      if (target !== undefined && (await operator.backUp(target.endpoint, cluster.backupPath)))
+        await cluster.checkBackup(target.name);
+      return () => undefined;
+    },
+  } satisfies Partial<Record<FaultClass, Inject>>;
 }
 
 const pause: Inject = async (_, targets) => {

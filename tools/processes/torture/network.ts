@@ -1,5 +1,6 @@
 /** The network between the servers: one proxy for each server and each other server that it dials. */
 
+import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import { LinkProxy } from './link-proxy.ts';
 import type { ProxyPorts } from './proxy-ports.ts';
 
@@ -36,6 +37,14 @@ export class Network {
     return new Network(links);
   }
 
+  /** Chooses free ports for processes that use the library. `peers` is their option of that name. */
+  static async between(names: readonly string[]) {
+    const firstPort = await freePortRun(names.length ** 2);
+    const ports = new Map(names.map((name, position) => [name, firstPort + position]));
+    const peers = Object.fromEntries([...ports].map(([name, port]) => [name, `127.0.0.1:${port}`]));
+    return { network: await Network.open(ports, firstPort + names.length), peers };
+  }
+
   /** The ports of the proxies that `name` dials to reach the others. */
   proxyPortsFor(name: string): ProxyPorts {
     const links = this.#links.filter(({ from }) => from === name);
@@ -48,6 +57,11 @@ export class Network {
       if (cuts.some(([sender, receiver]) => sender === from && receiver === to)) proxy.cut('outbound');
       if (cuts.some(([sender, receiver]) => sender === to && receiver === from)) proxy.cut('inbound');
     }
+  }
+
+  /** Holds all bytes from and to this server. */
+  isolate(name: string): void {
+    this.cut(this.#linksOf([name]).map(({ from, to }) => [from, to]));
   }
 
   /** Delays all bytes from and to these servers. */

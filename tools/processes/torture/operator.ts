@@ -1,6 +1,8 @@
-/** Transfers leadership, and adds and removes a member, through etcd's API while faults are injected. */
+/** Transfers leadership, adds and removes a member, and takes backups, through etcd's API. */
 
+import { appendFile, rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Gateway } from './gateway.ts';
 
 interface Member {
   readonly ID: string;
@@ -8,18 +10,15 @@ interface Member {
   readonly peerURLs: readonly string[];
 }
 
-interface Answer {
-  readonly members?: readonly Member[];
-}
-
-const CALL_MS = 1500;
 /** A pause between two requests, so that they do not load the servers. */
 const RETRY_MS = 100;
 
 export class Operator {
   readonly #endpoints: readonly string[];
+  readonly #gateway: Gateway;
 
-  constructor(endpoints: readonly string[]) {
+  constructor(endpoints: readonly string[], gateway: Gateway) {
+    this.#gateway = gateway;
     this.#endpoints = endpoints;
   }
 
@@ -31,7 +30,7 @@ export class Operator {
     const members = await this.#members(leaderEndpoint);
     const target = members?.find((member) => member.name === name);
     if (target !== undefined)
-      await ask(leaderEndpoint, 'maintenance/transfer-leadership', { targetID: target.ID });
+      await this.#gateway.call(leaderEndpoint, 'maintenance/transfer-leadership', { targetID: target.ID });
   }
 
   /** Adds a member. Resolves with true when a server lists it, or with false after the signal. */
@@ -40,7 +39,7 @@ export class Operator {
       const members = await this.#members(endpoint);
       if (members === null) return false;
       if (members.some(({ peerURLs }) => peerURLs.includes(peerUrl))) return true;
-      await ask(endpoint, 'cluster/member/add', { peerURLs: [peerUrl] });
+      await this.#gateway.call(endpoint, 'cluster/member/add', { peerURLs: [peerUrl] });
       return false;
     });
   }
@@ -54,9 +53,25 @@ export class Operator {
       if (members === null) return false;
       const member = members.find(({ peerURLs }) => peerURLs.includes(peerUrl));
       if (member === undefined) return true;
-      await ask(endpoint, 'cluster/member/remove', { ID: member.ID });
+      await this.#gateway.call(endpoint, 'cluster/member/remove', { ID: member.ID });
       return false;
     });
+  }
+
+  /** Saves the snapshot of a server. Resolves with true if the server has sent all of it, by its own account. */
+  async backUp(endpoint: string, path: string): Promise<boolean> {
+    await rm(path, { force: true });
+    try {
+      for await (const { blob = '' } of this.#gateway.stream<{ blob?: string }>(
+        endpoint,
+        'maintenance/snapshot',
+        {},
+      ))
+        await appendFile(path, blob, 'base64');
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   /** Tries one server after the other, because some may be down, cut off or without a leader. */
@@ -70,17 +85,9 @@ export class Operator {
 
   /** The members of the committed configuration. Null if there is no answer. */
   async #members(endpoint: string): Promise<readonly Member[] | null> {
-    return (await ask(endpoint, 'cluster/member/list', { linearizable: true }))?.members ?? null;
-  }
-}
-
-/** Returns null if the server refuses the request or does not answer. */
-async function ask(endpoint: string, path: string, body: unknown): Promise<Answer | null> {
-  try {
-    const options = { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(CALL_MS) };
-    const response = await fetch(`${endpoint}/v3/${path}`, options);
-    return response.ok ? ((await response.json()) as Answer) : null;
-  } catch {
-    return null;
+    const outcome = await this.#gateway.call<{ members?: Member[] }>(endpoint, 'cluster/member/list', {
+      linearizable: true,
+    });
+    return outcome.kind === 'ok' ? (outcome.answer.members ?? null) : null;
   }
 }

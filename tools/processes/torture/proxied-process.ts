@@ -29,7 +29,7 @@ export class ProxiedProcess {
   protected fork(): ChildProcess {
     const { path, options, proxyPorts } = this.#program;
     this.#child = fork(path, [JSON.stringify(options)], {
-      execArgv: [`--import=${pathToFileURL(LINK_PRELOAD)}`],
+      execArgv: ['--expose-gc', `--import=${pathToFileURL(LINK_PRELOAD)}`],
       env: { ...process.env, [PROXY_PORTS]: JSON.stringify(proxyPorts) },
     });
     return this.#child;

@@ -4,12 +4,18 @@ import { defaultTimers } from '../../../runtime/raft/raft-node-options.ts';
 import { repeatLine, type Settings } from './command-line.ts';
 import { type DelaysMs, holderFaults, type LeaderJobsResult } from './leadership/leader-jobs.ts';
 import { inMiB, type MemoryCheck, type RssRange } from './memory.ts';
+import type { Memory } from './process-memory.ts';
 import { faultClasses } from './schedule.ts';
 import type { TortureTablesResult } from './tables/torture-tables.ts';
 import type { TortureResult } from './torture.ts';
-import type { Memory } from './torture-server.ts';
 
 type Report = ReturnType<typeof reportOf>;
+
+/** The number of keys and users for which the judge met a limit. */
+export function undecidedIn({ verdict, data, auth }: TortureResult): number {
+  const keys = verdict.verdict === 'undecided' ? verdict.undecidedKeys.length : 0;
+  return keys + (data?.undecided ?? 0) + (auth?.undecided ?? 0);
+}
 
 /** `directory` has the data and logs of the run. Null if it was removed. */
 export function reportOf(settings: Settings, result: TortureResult, directory: string | null) {
@@ -30,6 +36,10 @@ export function reportOf(settings: Settings, result: TortureResult, directory: s
     callsPerSecond: Math.round(result.callsPerSecond),
     putBytes: result.putBytes,
     watches: result.watches,
+    data: result.data,
+    auth: result.auth,
+    backups: result.backups,
+    undecided: undecidedIn(result),
     progressMs: result.progressMs === null ? null : Math.round(result.progressMs),
     leaderGapMs: result.leaderGapMs === null ? null : Math.round(result.leaderGapMs),
     rss: result.rss,
@@ -43,7 +53,7 @@ export function reportOf(settings: Settings, result: TortureResult, directory: s
 }
 
 export function textOfReport(report: Report): string {
-  const { calls, history, watches } = report;
+  const { calls, history, watches, data, auth } = report;
   const faults = Object.entries(report.faults).map(([kind, count]) => `${kind} ${count}`);
   const lines = [
     `${report.servers} servers, ${report.clients} clients, ${report.minutes} minutes, seed ${report.seed}`,
@@ -51,6 +61,13 @@ export function textOfReport(report: Report): string {
       `and were refused ${report.refusedDisks} times because it was not the latest one`,
     `calls: ${calls.ok} ok (${report.callsPerSecond} a second), ${calls.unknown} unknown, ` +
       `${calls.refused} refused; ${inMiB(report.putBytes)} of values`,
+    ...(data === null ? [] : [dataLine(data)]),
+    ...(auth === null
+      ? []
+      : [
+          `users: ${auth.changes} changes; ${auth.accepted} calls accepted, ${auth.denied} denied, ${auth.unanswered} unanswered`,
+        ]),
+    `backups: ${report.backups} complete ones were verified`,
     `watchers: ${watches.revisions} revisions compared, ${watches.calls} connections, ` +
       `${watches.compactions} times behind a compaction`,
     report.progressMs === null
@@ -63,14 +80,23 @@ export function textOfReport(report: Report): string {
     ...report.memory.map(memoryLine),
     `history: ${history.verdict} (${history.operations} operations, ${history.keys} keys)`,
     ...report.traces,
-    ...report.violations.slice(0, 20).map((sentence) => `VIOLATION: ${sentence}`),
+    ...(report.directory === null ? [] : [`data and logs: ${report.directory}`]),
+    ...verdictLines(report.violations, report.undecided),
+    report.repeat,
   ];
-  if (report.violations.length > 20) lines.push(`… and ${report.violations.length - 20} more`);
-  if (report.directory !== null) lines.push(`data and logs: ${report.directory}`);
-  if (report.violations.length > 0) lines.push(`${report.violations.length} violations`);
-  else lines.push(history.verdict === 'ok' ? 'no violation' : 'undecided: the judge met a limit');
-  lines.push(report.repeat);
   return lines.join('\n');
+}
+
+const SHOWN_VIOLATIONS = 20;
+
+function verdictLines(violations: readonly string[], undecided = 0): readonly string[] {
+  if (violations.length === 0) return [undecided === 0 ? 'no violation' : 'undecided: the judge met a limit'];
+  const shown = violations.slice(0, SHOWN_VIOLATIONS).map((sentence) => `VIOLATION: ${sentence}`);
+  return [...shown, `${violations.length} violations`];
+}
+
+function dataLine({ ok, unknown, refused, scans, writtenBytes }: TortureTablesResult['data']): string {
+  return `awkward keys and all sizes: ${ok} calls ok (${scans} scans), ${unknown} unknown, ${refused} refused; ${inMiB(writtenBytes)} of values`;
 }
 
 function rssLine([name, { first, last, peak }]: [string, RssRange]): string {
@@ -93,17 +119,20 @@ const inTimeouts = (milliseconds: number) => (milliseconds / defaultTimers.elect
 
 /** The report of `npm run torture -- --tables`. */
 export function textOfTables(result: TortureTablesResult): string {
-  const { calls, unknown, refused, changes, handovers, faults, operations, keys, undecided } = result;
+  const { data, changes, handovers, faults, memory } = result;
   const { split, merge, move, most, tookMs } = changes;
   const seconds = (share: number) => ((tookMs[Math.floor(tookMs.length * share)] ?? 0) / 1000).toFixed(1);
   return [
-    `calls: ${calls}, of them ${unknown} with an unknown outcome and ${refused} refused`,
+    dataLine(data),
     `changes of parts: ${handovers}. Clients saw the end of ${split} splits, ${merge} merges and ${move} moves`,
     `  half of them took less than ${seconds(0.5)} s, 9 of 10 less than ${seconds(0.9)} s; at most ${most} at a time`,
-    `faults: ${faults.kill} kills, ${faults.stop} pauses, ${faults.cut} cuts`,
-    `history: ${operations} operations on ${keys} keys, ${undecided} keys undecided`,
-    ...result.violations.map((sentence) => `VIOLATION: ${sentence}`),
-    result.violations.length === 0 ? 'no violation' : `${result.violations.length} violations`,
+    `faults: ${faults.kill} kills, ${faults.close} orderly restarts, ${faults.stop} pauses, ${faults.cut} cuts`,
+    ...(memory?.hosts ?? []).map(
+      ({ name, replicas, beforeBytes, afterBytes }) =>
+        `${name} memory: ${inMiB(beforeBytes)}, after overwrites ${inMiB(afterBytes)}; ` +
+        `${replicas} replicas, ${inMiB(memory?.dataBytes ?? 0)} in the table`,
+    ),
+    ...verdictLines(result.violations, data.undecided),
   ].join('\n');
 }
 
@@ -116,8 +145,7 @@ export function textOfLeaderJobs(result: LeaderJobsResult): string {
     'The time until another process had the lock:',
     ...delayLines(delaysMs.lock),
     `${doneCount} jobs were done; the resources refused ${refusedCount} others because of old tokens.`,
-    ...violations.map((sentence) => `VIOLATION: ${sentence}`),
-    violations.length === 0 ? 'no violation' : `${violations.length} violations`,
+    ...verdictLines(violations),
   ].join('\n');
 }
 

@@ -21,6 +21,7 @@ export const faultClasses = [
   'lost-disk',
   'old-disk',
   'other-version',
+  'backup',
 ] as const;
 
 export type FaultClass = (typeof faultClasses)[number];
@@ -53,7 +54,7 @@ export const faultGroups: readonly (readonly FaultClass[])[] = [
   ['kill', 'power-loss', 'pause', 'lost-disk', 'old-disk', 'other-version'],
   ['partition', 'one-way', 'bridge', 'isolate-leader', 'delay', 'reset'],
   ['slow-disk', 'stalled-disk', 'full-disk', 'failed-sync'],
-  ['hand-over', 'new-member'],
+  ['hand-over', 'new-member', 'backup'],
 ];
 
 /** The shortest and the longest time between two faults of a group, and duration of a fault. */

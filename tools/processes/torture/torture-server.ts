@@ -17,6 +17,7 @@ import {
   noDiskFaults,
   writeDiskFaults,
 } from './disk-faults.ts';
+import type { Memory } from './process-memory.ts';
 import { PROXY_PORTS, type ProxyPorts } from './proxy-ports.ts';
 
 export interface TortureServerOptions {
@@ -26,6 +27,8 @@ export interface TortureServerOptions {
   /** The directory of the whole run. */
   readonly directory: string;
   readonly proxyPorts: ProxyPorts;
+  /** For TLS and authentication. */
+  readonly securityFlags: Readonly<Record<string, string>>;
   /** True for the server that is added to the running cluster, and removed later. */
   readonly joinsLater: boolean;
   /** If true, the server writes a trace of its steps. */
@@ -36,13 +39,6 @@ export interface TortureServerOptions {
   readonly releasedProgram: string | null;
   /** Called with a sentence if the process exits by itself although its disk works. */
   readonly onUnexpectedExit: (sentence: string) => void;
-}
-
-export interface Memory {
-  /** The size of the objects on the heap after a garbage collection. */
-  readonly heapBytes: number;
-  /** The heap and the buffers outside it. */
-  readonly liveBytes: number;
 }
 
 /** The disk faults of each source stay until the same source changes them. */
@@ -198,12 +194,13 @@ export class TortureServer extends LocalServer {
       'initial-cluster-state': joinsLater ? 'existing' : 'new',
       'initial-cluster-token': 'torture',
       ...SNAPSHOT_FLAGS,
+      ...this.#options.securityFlags,
       ...this.#traceFlag(),
     };
     this.#hadDiskFault = this.#hasDiskFault;
     return new ServerProcess({
       entryPoint: this.#program,
-      flags: [...wordsOf(flags), ...(member.peer.isTls === true ? ['--peer-auto-tls'] : [])],
+      flags: wordsOf(flags),
       execArgv: [
         '--expose-gc',
         ...[DISK_PRELOAD, LINK_PRELOAD].map((path) => `--import=${pathToFileURL(path)}`),

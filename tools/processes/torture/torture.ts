@@ -4,12 +4,18 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { defaultTimers } from '../../../runtime/raft/raft-node-options.ts';
+import { SeededRandom } from '../../explore/seeded-random.ts';
 import type { Verdict } from '../../judge/verdict.ts';
 import { EXIT_ILLEGAL, validateTraces } from '../../trace/validate-traces.ts';
+import { AuthClients } from './auth/auth-clients.ts';
 import { Clients } from './clients.ts';
+import { DataClients } from './data/data-clients.ts';
+import { etcdGuarantees, etcdStore } from './data/etcd-store.ts';
+import { reportedTo } from './eventually.ts';
 import { awaitProgress, differences } from './final-check.ts';
+import { Gateway } from './gateway.ts';
 import { LeaderGap } from './leader-gap.ts';
-import { checkMemory, type MemoryCheck, memoryViolations, RssSamples } from './memory.ts';
+import { checkMemory, type MemoryCheck, memoryViolations, RssSamples, restart } from './memory.ts';
 import { Nemesis } from './nemesis.ts';
 import { buildReleasedProgram } from './released-program.ts';
 import type { ScheduledFault } from './schedule.ts';
@@ -35,8 +41,12 @@ export interface TortureOptions {
   readonly injectedBug: InjectedBug | null;
   /** If true, every server writes a trace, and the chart replays it. */
   readonly traces: boolean;
-  /** If true, the servers use TLS between them. */
+  /** If true, servers and clients use mutual TLS. */
   readonly usesTls?: boolean;
+  /** If true, authentication is enabled, and clients change users and permissions. */
+  readonly usesAuth?: boolean;
+  /** As in DataClientsOptions. If it is absent, none of those clients run. */
+  readonly largeBytesPerSecond?: number;
   /** The program `raftchart`. Default: the one in dist/. */
   readonly program?: string;
   /** The commit of an earlier version, with which all servers start. Null: only the present version runs. */
@@ -51,6 +61,9 @@ export interface TortureOptions {
 export type TortureResult = Awaited<ReturnType<typeof torture>>;
 
 const CALL_TIMEOUT_MS = 1500;
+/** For large values and for scans. */
+const LONG_TIMEOUT_MS = 10_000;
+const DATA_CLIENTS = 2;
 const MAX_THINK_MS = 30;
 const POLL_MS = 20;
 const SAMPLE_MS = 500;
@@ -62,17 +75,25 @@ const LONGEST_ELECTION_MS = 3 * defaultTimers.electionTimeoutMs;
 export async function torture(options: TortureOptions) {
   mkdirSync(options.directory, { recursive: true });
   const violations: string[] = [];
-  const onUnexpectedExit = (sentence: string) => {
+  const onViolation = (sentence: string) => {
     // A server that cannot start is started again and again, and always gives the same reason.
-    if (!violations.includes(sentence)) violations.push(sentence);
+    if (violations.includes(sentence)) return;
+    violations.push(sentence);
+    options.printProgress(`VIOLATION: ${sentence}`);
   };
   const { from = null, directory } = options;
   const releasedProgram = from && (await buildReleasedProgram(from, join(directory, 'released')));
-  const cluster = await TortureCluster.prepare({ ...options, releasedProgram, onUnexpectedExit });
-  const result = await new Run(options, cluster, violations).run().finally(() => cluster.destroy());
+  const cluster = await TortureCluster.prepare({
+    ...options,
+    releasedProgram,
+    onUnexpectedExit: onViolation,
+    onViolation,
+  });
+  const result = await new Run(options, cluster, onViolation).run().finally(() => cluster.destroy());
   /** For each server with a trace, one line that says whether the chart takes the same steps. */
   const traces = await checkTraces(cluster.tracePaths, violations, options.printProgress);
-  return { ...result, traces };
+  // The run has succeeded if there is no violation, and nothing is undecided.
+  return { ...result, traces, violations };
 }
 
 class Run {
@@ -82,19 +103,24 @@ class Run {
   readonly #nemesis: Nemesis;
   readonly #watches: WatchRun;
   readonly #rss = new RssSamples();
-  readonly #violations: string[];
+  readonly #longGateway: Gateway;
+  readonly #data: DataClients | null;
+  readonly #auth: AuthClients | null;
+  readonly #onViolation: (sentence: string) => void;
   #beganMs = performance.now();
   #samples = 0;
 
-  constructor(options: TortureOptions, cluster: TortureCluster, violations: string[]) {
+  constructor(options: TortureOptions, cluster: TortureCluster, onViolation: (sentence: string) => void) {
+    const { servers, access } = cluster;
+    const { seed, usesAuth, largeBytesPerSecond } = options;
     this.#options = options;
     this.#cluster = cluster;
-    this.#violations = violations;
-    this.#nemesis = new Nemesis(cluster, options.signal);
+    this.#onViolation = onViolation;
     this.#clients = new Clients({
       seed: options.seed,
       count: options.clientCount,
       endpoints: cluster.endpoints,
+      access,
       timeoutMs: CALL_TIMEOUT_MS,
       maxThinkMs: MAX_THINK_MS,
       staleShare: options.injectedBug === 'stale-reads' ? 0.05 : 0,
@@ -105,6 +131,16 @@ class Run {
       gateway: this.#clients.gateway,
       lostShare: options.injectedBug === 'lost-events' ? 0.05 : 0,
     });
+    this.#nemesis = new Nemesis(cluster, this.#clients.gateway, options.signal);
+    this.#longGateway = new Gateway(LONG_TIMEOUT_MS, access);
+    const stores = servers.map((server) => etcdStore(this.#longGateway, server));
+    const data = { stores, guarantees: etcdGuarantees, count: DATA_CLIENTS, onViolation };
+    const random = new SeededRandom(seed, 'data');
+    this.#data =
+      largeBytesPerSecond === undefined ? null : new DataClients({ ...data, largeBytesPerSecond, random });
+    this.#auth = usesAuth
+      ? new AuthClients({ servers, access, random: random.fork('auth'), onViolation })
+      : null;
   }
 
   async run() {
@@ -114,6 +150,8 @@ class Run {
     } finally {
       clearInterval(sampling);
       this.#clients.gateway.close();
+      this.#longGateway.close();
+      this.#auth?.close();
     }
   }
 
@@ -128,12 +166,15 @@ class Run {
     this.#cluster.heal();
     const progress = await awaitProgress(this.#cluster, this.#clients);
     await this.#awaitMinCalls();
-    await this.#clients.stop();
-    this.#violations.push(...(await this.#watches.finish()));
-    if (typeof progress === 'string') this.#violations.push(progress);
+    await Promise.all([this.#clients.stop(), this.#data?.stop(), this.#auth?.stop()]);
+    const isAvailable = typeof progress === 'number';
+    if (isAvailable) await this.#data?.checkLimits().catch(reportedTo(this.#onViolation));
+    else this.#onViolation(progress);
+    for (const sentence of await this.#watches.finish()) this.#onViolation(sentence);
     await this.#compareServers();
     const leaderGapMs = this.#options.from ? await this.#upgrade() : null;
-    const memory = typeof progress === 'string' || signal.aborted ? [] : await this.#checkMemory();
+    const memory = isAvailable && !signal.aborted ? await this.#checkMemory() : [];
+    if (isAvailable) await this.#checkAfterRestart(memory.length > 0).catch(reportedTo(this.#onViolation));
     return {
       injected: this.#nemesis.injected,
       counts: this.#clients.counts,
@@ -141,6 +182,9 @@ class Run {
       callsPerSecond: (1000 * callsWithFaults) / faultMs,
       putBytes: this.#clients.putBytes,
       watches: this.#watches.counts,
+      data: this.#data?.counts ?? null,
+      auth: this.#auth?.counts ?? null,
+      backups: this.#cluster.backups,
       /** How often a server stopped itself because of its disk, as it should. */
       diskStops: this.#cluster.servers.reduce((sum, { stops }) => sum + stops, 0),
       /** How often a server with an empty disk or an older copy was refused, as it should. */
@@ -152,8 +196,6 @@ class Run {
       rss: this.#rss.ranges,
       memory,
       verdict: this.#judge(),
-      /** The run has succeeded if there is none and the verdict is 'ok'. */
-      violations: this.#violations,
       history: this.#clients.history,
     };
   }
@@ -166,8 +208,11 @@ class Run {
     }
     const progress = await awaitProgress(this.#cluster, this.#clients);
     if (typeof progress === 'string') throw new Error(`The cluster did not start. ${progress}`);
+    await this.#auth?.enable();
     await this.#watches.start();
     this.#clients.start();
+    this.#data?.start();
+    this.#auth?.start();
     await this.#awaitMinCalls();
     this.#beganMs = performance.now();
   }
@@ -179,9 +224,16 @@ class Run {
 
   async #compareServers(): Promise<void> {
     this.#options.printProgress('Comparing the data of all servers.');
-    const found = await differences(this.#cluster, this.#clients);
-    // The comparison runs twice, and finds a lost write each time.
-    this.#violations.push(...found.filter((sentence) => !this.#violations.includes(sentence)));
+    for (const sentence of await differences(this.#cluster, this.#clients)) this.#onViolation(sentence);
+  }
+
+  /** The memory check ends with a restart, so no other one is needed after it. */
+  async #checkAfterRestart(wasRestarted: boolean): Promise<void> {
+    if (!wasRestarted && this.#data === null) return await this.#auth?.finish();
+    if (!wasRestarted) await restart(this.#cluster, this.#clients);
+    await this.#compareServers();
+    await this.#auth?.finish();
+    await this.#data?.compareAll();
   }
 
   /**
@@ -202,9 +254,7 @@ class Run {
       await this.#clients.stop();
     }
     if (longestMs > LONGEST_ELECTION_MS)
-      this.#violations.push(
-        `There was no leader for ${Math.round(longestMs)} ms while servers were replaced.`,
-      );
+      this.#onViolation(`There was no leader for ${Math.round(longestMs)} ms while servers were replaced.`);
     await this.#compareServers();
     return longestMs;
   }
@@ -214,26 +264,25 @@ class Run {
     this.#options.printProgress(`Starting the ${version} version of ${server.name}.`);
     await server.changeVersion();
     const progress = await awaitProgress(this.#cluster, this.#clients);
-    if (typeof progress === 'string') this.#violations.push(progress);
+    if (typeof progress === 'string') this.#onViolation(progress);
   }
 
   /** From here on, all servers refuse the earlier version. */
   async #raiseVersion(): Promise<void> {
     this.#options.printProgress('Raising the version of the cluster.');
-    const [first] = this.#cluster.endpoints;
-    const response = await fetch(`${first}/upgrade`, { method: 'POST', body: '{"order":"raise"}' });
-    if (!response.ok) this.#violations.push(`The version cannot be raised: ${await response.text()}`);
+    const [first = ''] = this.#cluster.endpoints;
+    const outcome = await this.#longGateway.call(first, '/upgrade', { order: 'raise' });
+    if (outcome.kind !== 'ok') this.#onViolation(`The version cannot be raised: ${outcome.reason}`);
     const progress = await awaitProgress(this.#cluster, this.#clients);
-    if (typeof progress === 'string') this.#violations.push(progress);
+    if (typeof progress === 'string') this.#onViolation(progress);
   }
 
   async #checkMemory(): Promise<readonly MemoryCheck[]> {
-    const { memoryCheckMs, printProgress } = this.#options;
+    const { memoryCheckMs, largeBytesPerSecond = 0, printProgress } = this.#options;
     if (memoryCheckMs === 0) return [];
     printProgress(`Measuring memory for ${Math.round(memoryCheckMs / 1000)} s.`);
     const memory = await checkMemory(this.#cluster, this.#clients, memoryCheckMs);
-    this.#violations.push(...memoryViolations(memory));
-    await this.#compareServers();
+    for (const sentence of memoryViolations(memory, largeBytesPerSecond > 0)) this.#onViolation(sentence);
     return memory;
   }
 
@@ -248,7 +297,7 @@ class Run {
       printProgress(`${keysDone} of ${keys} keys are judged.`);
     });
     if (verdict.verdict === 'illegal')
-      this.#violations.push(`The history of key ${verdict.key} is not linearizable.`);
+      this.#onViolation(`The history of key ${verdict.key} is not linearizable.`);
     return verdict;
   }
 

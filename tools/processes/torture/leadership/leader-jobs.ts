@@ -6,7 +6,6 @@
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { Network } from '../network.ts';
 import { JobCheck } from './job-check.ts';
 import { type Holding, holdings, TICK_MS, type WorkerReport } from './worker-messages.ts';
@@ -37,10 +36,8 @@ const TAKE_OVER_MS = 20_000;
 
 export async function tortureLeaderJobs(options: LeaderJobsOptions) {
   mkdirSync(options.directory, { recursive: true });
-  const firstPort = await freePortRun(NAMES.length ** 2);
-  const ports = new Map(NAMES.map((name, position) => [name, firstPort + position]));
-  const network = await Network.open(ports, firstPort + NAMES.length);
-  const run = new LeaderJobsRun(options, network, ports);
+  const { network, peers } = await Network.between(NAMES);
+  const run = new LeaderJobsRun(options, network, peers);
   try {
     return await run.run();
   } finally {
@@ -64,7 +61,7 @@ class LeaderJobsRun {
   #onFailure: (reason: string) => void = () => {};
   #crashed: string | null = null;
 
-  constructor(options: LeaderJobsOptions, network: Network, ports: ReadonlyMap<string, number>) {
+  constructor(options: LeaderJobsOptions, network: Network, peers: Readonly<Record<string, string>>) {
     const { directory, jobMs } = options;
     this.#options = options;
     this.#network = network;
@@ -76,7 +73,6 @@ class LeaderJobsRun {
       leadership: new JobCheck('leadership', logPaths.leadership),
       lock: new JobCheck('lock', logPaths.lock),
     };
-    const peers = Object.fromEntries([...ports].map(([name, port]) => [name, `127.0.0.1:${port}`]));
     this.#workers = NAMES.map((id) => {
       const proxyPorts = network.proxyPortsFor(id);
       const onReport = (worker: WorkerProcess, report: WorkerReport) => this.#receive(worker, report);
@@ -164,11 +160,9 @@ class LeaderJobsRun {
         worker.send({ kind: 'block', file });
         return () => rmSync(file);
       }
-      case 'partition': {
-        const others = NAMES.filter((name) => name !== worker.id);
-        this.#network.cut(others.flatMap((name) => [[name, worker.id] as const, [worker.id, name] as const]));
+      case 'partition':
+        this.#network.isolate(worker.id);
         return () => this.#network.restore();
-      }
     }
   }
 

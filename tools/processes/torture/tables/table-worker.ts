@@ -1,37 +1,37 @@
 /** A host of the table as the checking process sees it. It can be killed, stopped and started again. */
 
 import { TABLE_WORKER } from '../../../build/built-program.ts';
+import type { Change, Entry, KeyRange, Label, Store } from '../data/store.ts';
+import type { Outcome } from '../gateway.ts';
 import { ProxiedProcess } from '../proxied-process.ts';
 import type { ProxyPorts } from '../proxy-ports.ts';
-import type { TableCall, TableReport, TableResult, TableWorkerOptions } from './worker-messages.ts';
+import type { TableCall, TableReport, TableWorkerOptions } from './worker-messages.ts';
 
-/** The result; `unknown` if the call may have taken effect, and `refused` if it never does. */
-export type TableOutcome = { readonly result: TableResult } | 'unknown' | 'refused';
-
-export class TableWorker extends ProxiedProcess {
-  readonly id: string;
-  /** True if the process has ended although it was not killed. */
-  hasFailed = false;
+export class TableWorker extends ProxiedProcess implements Store {
+  readonly name: string;
+  readonly #onViolation: (sentence: string) => void;
   /** True while the table is open. */
   #isOpen = false;
-  readonly #calls = new Map<number, (outcome: TableOutcome) => void>();
+  readonly #calls = new Map<number, (outcome: Outcome<unknown>) => void>();
   #lastId = 0;
 
-  constructor({ proxyPorts, ...options }: TableWorkerOptions & { readonly proxyPorts: ProxyPorts }) {
+  constructor(options: TableWorkerOptions, proxyPorts: ProxyPorts, onViolation: (sentence: string) => void) {
     super({ path: TABLE_WORKER, options, proxyPorts });
-    this.id = options.id;
+    this.name = options.id;
+    this.#onViolation = onViolation;
   }
 
   /** Resolves when the table is open, or the process has ended. */
   async start(): Promise<void> {
     const child = this.fork();
     child.once('exit', () => {
-      this.hasFailed ||= this.child === child;
+      if (this.child === child) this.#onViolation(`${this.name} has ended by itself.`);
       this.#loseAll();
     });
     await new Promise<void>((resolve) => {
       child.on('message', (report: TableReport) => {
-        if (report.kind !== 'opened') return this.#settle(report);
+        if (report.kind === 'failed') return this.#onViolation(`${this.name} has failed: ${report.reason}`);
+        if (report.kind === 'done') return this.#settle(report.id, report.outcome);
         this.#isOpen = true;
         resolve();
       });
@@ -39,29 +39,48 @@ export class TableWorker extends ProxiedProcess {
     });
   }
 
-  /** Resolves at once with `refused` while the table is not open. */
-  async call(call: TableCall): Promise<TableOutcome> {
+  /** Closes the host in order, and ends the process. */
+  async stop(): Promise<void> {
+    const closed = this.call({ op: 'close' });
+    this.#isOpen = false;
+    await closed;
+    await this.kill();
+  }
+
+  read(key: string) {
+    return this.call<Label>({ op: 'read', key });
+  }
+
+  change(change: Change) {
+    return this.call<boolean>({ op: 'change', change });
+  }
+
+  scan(range: KeyRange) {
+    return this.call<readonly Entry[]>({ op: 'scan', range });
+  }
+
+  /** The call is refused at once while the table is not open. */
+  async call<Answer>(call: TableCall): Promise<Outcome<Answer>> {
     const { child } = this;
-    if (!this.#isOpen || child === null || !child.connected) return 'refused';
+    if (!this.#isOpen || child === null || !child.connected)
+      return { kind: 'refused', reason: 'the table is not open' };
     this.#lastId += 1;
     const id = this.#lastId;
     return await new Promise((resolve) => {
-      this.#calls.set(id, resolve);
+      this.#calls.set(id, (outcome) => resolve(outcome as Outcome<Answer>));
       // The answer of a process that is killed now is unknown.
       child.send({ id, call }, () => {});
     });
   }
 
-  #settle(report: Exclude<TableReport, { kind: 'opened' }>): void {
-    const outcome =
-      report.kind === 'done' ? { result: report.result } : report.hasNoEffect ? 'refused' : 'unknown';
-    this.#calls.get(report.id)?.(outcome);
-    this.#calls.delete(report.id);
+  #settle(id: number, outcome: Outcome<unknown>): void {
+    this.#calls.get(id)?.(outcome);
+    this.#calls.delete(id);
   }
 
   #loseAll(): void {
     this.#isOpen = false;
-    for (const resolve of this.#calls.values()) resolve('unknown');
-    this.#calls.clear();
+    for (const id of this.#calls.keys())
+      this.#settle(id, { kind: 'unknown', reason: 'the process has ended' });
   }
 }

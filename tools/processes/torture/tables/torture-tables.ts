@@ -7,18 +7,22 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
+import { DataClients } from '../data/data-clients.ts';
+import type { Guarantees } from '../data/store.ts';
+import { eventually, PATIENCE_MS, reportedTo } from '../eventually.ts';
 import { Network } from '../network.ts';
+import { checkHostMemory } from './host-memory.ts';
 import { PartChanges } from './part-changes.ts';
-import { TableClients } from './table-clients.ts';
 import { TableWorker } from './table-worker.ts';
-import type { TableResult } from './worker-messages.ts';
 
 export interface TortureTablesOptions {
   /** For the data of the hosts. It is created if necessary. */
   readonly directory: string;
   readonly forMs: number;
+  /** As in DataClientsOptions. */
+  readonly largeBytesPerSecond: number;
+  readonly checksMemory: boolean;
   readonly random: SeededRandom;
   readonly printProgress: (line: string) => void;
 }
@@ -26,28 +30,34 @@ export interface TortureTablesOptions {
 export type TortureTablesResult = Awaited<ReturnType<typeof tortureTables>>;
 
 const NAMES = ['h1', 'h2', 'h3', 'h4'] as const;
-const KEYS = Array.from({ length: 16 }, (_, at) => `key ${String(at).padStart(2, '0')}`);
-/** The clients then use other keys, because a long history takes too long to judge. */
-const ROUND_MS = 60_000;
+const CLIENTS = 12;
 /** The longest time between two faults, and the longest duration of a fault. */
 const PAUSE_MS = 4000;
 const FAULT_MS = 3000;
 const CHECK_MS = 500;
+/** A step may repeat a call for PATIENCE_MS, and then reports a more precise reason itself. */
+const STEP_MS = 3 * PATIENCE_MS;
+
+/** The limits in the manual of tables. */
+const guarantees: Guarantees = {
+  valueBytes: {
+    accepted: 3_999_900,
+    refused: 4 * 1024 * 1024 + 1,
+    error: /RequestTooLargeError.*\d/,
+  },
+  keysPerChange: { accepted: 127, refused: 128, error: /RequestTooLargeError.*127/ },
+  keyBytes: { accepted: 1024, refused: 1025, error: /1024 bytes/ },
+  hasAtomicScans: false,
+};
 
 export async function tortureTables(options: TortureTablesOptions) {
   mkdirSync(options.directory, { recursive: true });
-  const firstPort = await freePortRun(NAMES.length ** 2);
-  const ports = new Map(NAMES.map((name, at) => [name, firstPort + at]));
-  const network = await Network.open(ports, firstPort + NAMES.length);
-  const peers = Object.fromEntries([...ports].map(([name, port]) => [name, `127.0.0.1:${port}`]));
-  const workers = NAMES.map((id) => {
-    const dataDir = join(options.directory, id);
-    return new TableWorker({ id, dataDir, peers, proxyPorts: network.proxyPortsFor(id) });
-  });
+  const { network, peers } = await Network.between(NAMES);
+  const run = new TablesRun(options, network, peers);
   try {
-    return await new TablesRun(options, network, workers).run();
+    return await run.run();
   } finally {
-    await Promise.all(workers.map((worker) => worker.kill()));
+    await run.end();
     await network.close();
   }
 }
@@ -56,99 +66,133 @@ class TablesRun {
   readonly #options: TortureTablesOptions;
   readonly #network: Network;
   readonly #workers: readonly TableWorker[];
-  readonly #clients: TableClients;
+  readonly #clients: DataClients;
   readonly #changes: PartChanges;
-  readonly #faults = { kill: 0, stop: 0, cut: 0 };
+  readonly #faults = { kill: 0, close: 0, stop: 0, cut: 0 };
   readonly #violations: string[] = [];
+  #handovers = 0;
+  #memory: Awaited<ReturnType<typeof checkHostMemory>> | null = null;
   #isOver = false;
 
-  constructor(options: TortureTablesOptions, network: Network, workers: readonly TableWorker[]) {
+  constructor(options: TortureTablesOptions, network: Network, peers: Readonly<Record<string, string>>) {
+    const { directory, largeBytesPerSecond, random } = options;
+    const onViolation = this.#violate;
     this.#options = options;
     this.#network = network;
-    this.#workers = workers;
-    this.#clients = new TableClients(workers, options.random.fork('clients'));
-    this.#changes = new PartChanges(workers, options.random.fork('changes'));
+    this.#workers = NAMES.map(
+      (id) =>
+        new TableWorker({ id, dataDir: join(directory, id), peers }, network.proxyPortsFor(id), onViolation),
+    );
+    this.#clients = new DataClients({
+      stores: this.#workers,
+      guarantees,
+      count: CLIENTS,
+      largeBytesPerSecond,
+      random: random.fork('clients'),
+      onViolation,
+    });
+    this.#changes = new PartChanges(this.#workers, () => this.#clients.anyKey(), random.fork('changes'));
   }
 
+  /** Ends after the first violation: with a host that has failed, later checks would only wait. */
   async run() {
-    const { forMs } = this.#options;
-    await Promise.all(this.#workers.map((worker) => worker.start()));
-    const endMs = performance.now() + forMs;
-    const work = Promise.all([this.#useKeys(endMs), this.#changes.run(KEYS, forMs), this.#checkOwners()]);
-    while (performance.now() < endMs) await this.#injectFault();
+    await this.#step('Starting the hosts', () => this.#onAll((worker) => worker.start()));
+    const endMs = performance.now() + this.#options.forMs;
+    this.#clients.start();
+    this.#changes.start();
+    const checking = this.#checkOwners();
+    while (performance.now() < endMs && this.#violations.length === 0) await this.#injectFault();
     this.#isOver = true;
-    const [figures] = await work;
-    while ((await this.#answerOf('handovers')) === null) await pause(CHECK_MS);
-    for (const { id, hasFailed } of this.#workers) if (hasFailed) this.#violate(`${id} has ended by itself`);
+    const stopped = Promise.all([this.#clients.stop(), this.#changes.stop(), checking]);
+    await this.#step('Waiting for all calls and changes of parts', () => stopped);
+    await this.#checkWithoutFaults();
     const { counts, most, tookMs } = this.#changes;
     return {
-      ...this.#clients.counts,
-      ...figures,
+      data: this.#clients.counts,
       changes: { ...counts, most, tookMs: tookMs.toSorted((one, other) => one - other) },
-      handovers: Number(await this.#answerOf('handovers')),
+      handovers: this.#handovers,
       faults: this.#faults,
-      violations: this.#violations,
+      memory: this.#memory,
+      violations: [...this.#violations],
     };
   }
 
-  async #useKeys(endMs: number) {
-    const figures = { operations: 0, keys: 0, undecided: 0 };
-    for (let round = 1; performance.now() < endMs; round += 1) {
-      const keys = KEYS.map((key) => `${key}/${round}`);
-      const verdict = await this.#clients.use(keys, Math.min(ROUND_MS, endMs - performance.now()));
-      figures.operations += verdict.operations;
-      figures.keys += verdict.keys;
-      if (verdict.verdict === 'undecided') figures.undecided += verdict.undecidedKeys.length;
-      if (verdict.verdict === 'illegal') this.#violate(`not linearizable: ${JSON.stringify(verdict)}`);
-    }
-    return figures;
+  async end(): Promise<void> {
+    await this.#onAll((worker) => worker.kill());
+  }
+
+  async #checkWithoutFaults(): Promise<void> {
+    await this.#step('Waiting for the last handovers', async () => {
+      this.#handovers = await eventually<number>('ending all handovers', async () => {
+        const outcome = await this.#anyWorker().call<number>({ op: 'handovers' });
+        return outcome.kind === 'ok' && outcome.answer === null
+          ? { kind: 'unknown', reason: 'some are under way' }
+          : outcome;
+      });
+    });
+    await this.#step('Comparing all data', () => this.#clients.compareAll());
+    if (this.#options.checksMemory)
+      await this.#step('Measuring memory', async () => {
+        this.#memory = await checkHostMemory(this.#workers, this.#clients, this.#violate);
+      });
+    await this.#step('Trying the limits', () => this.#clients.checkLimits());
+    await this.#step('Closing all hosts', () => this.#onAll((worker) => worker.stop()));
+    await this.#step('Opening all hosts again', () => this.#onAll((worker) => worker.start()));
+    await this.#step('Comparing all data after the restart', () => this.#clients.compareAll());
+  }
+
+  /** Does nothing after a violation. A call of a table has no timeout here, so a step that hangs is one. */
+  async #step(title: string, work: () => Promise<unknown>): Promise<void> {
+    if (this.#violations.length > 0) return;
+    this.#options.printProgress(`${title}.`);
+    const done = new AbortController();
+    const late = pause(STEP_MS, undefined, { signal: done.signal }).then(
+      () => this.#violate(`${title} took more than ${STEP_MS} ms.`),
+      () => undefined,
+    );
+    await Promise.race([work().catch(reportedTo(this.#violate)), late]).finally(() => done.abort());
   }
 
   async #checkOwners(): Promise<void> {
     while (!this.#isOver) {
-      const place = await this.#answerOf('sharedPlace');
-      if (place !== null) this.#violate(`two parts answer for the place ${JSON.stringify(place)}`);
+      const outcome = await this.#anyWorker().call<string | null>({ op: 'sharedPlace' });
+      if (outcome.kind === 'ok' && outcome.answer !== null)
+        this.#violate(`Two parts answer for the place ${JSON.stringify(outcome.answer)}.`);
       await pause(CHECK_MS);
     }
   }
 
-  #violate(sentence: string): void {
+  readonly #violate = (sentence: string): void => {
+    if (this.#violations.includes(sentence)) return;
     this.#violations.push(sentence);
     this.#options.printProgress(`VIOLATION: ${sentence}`);
+  };
+
+  #onAll(act: (worker: TableWorker) => Promise<void>): Promise<unknown> {
+    return Promise.all(this.#workers.map(act));
   }
 
-  /** Asks the hosts until one has answered. */
-  async #answerOf(op: 'sharedPlace' | 'handovers'): Promise<TableResult> {
-    for (;;) {
-      const outcome = await this.#options.random.pick(this.#workers).call({ op });
-      if (typeof outcome === 'object') return outcome.result;
-      await pause(CHECK_MS);
-    }
+  #anyWorker(): TableWorker {
+    return this.#options.random.pick(this.#workers);
   }
 
   async #injectFault(): Promise<void> {
-    const { random, printProgress } = this.#options;
+    const { random } = this.#options;
     await pause(PAUSE_MS * random.fraction());
-    const worker = random.pick(this.#workers);
-    const fault = random.pick(['kill', 'stop', 'cut'] as const);
-    this.#faults[fault] += 1;
-    printProgress(
-      `${fault} ${worker.id}; ${this.#clients.counts.calls} calls, ${this.#changes.count} changes of parts`,
-    );
+    const worker = this.#anyWorker();
+    const fault = random.pick(['kill', 'close', 'stop', 'stop', 'cut', 'cut'] as const);
     const forMs = FAULT_MS * random.fraction();
-    if (fault === 'kill') {
-      await worker.kill();
+    const title = `After ${this.#clients.counts.ok} calls and ${this.#changes.count} changes of parts: ${fault} ${worker.name}`;
+    await this.#step(title, async () => {
+      this.#faults[fault] += 1;
+      if (fault === 'kill') await worker.kill();
+      else if (fault === 'close') await worker.stop();
+      else if (fault === 'stop') worker.signal('SIGSTOP');
+      else this.#network.isolate(worker.name);
       await pause(forMs);
-      await worker.start();
-    } else if (fault === 'stop') {
-      worker.signal('SIGSTOP');
-      await pause(forMs);
-      worker.signal('SIGCONT');
-    } else {
-      const others = NAMES.filter((name) => name !== worker.id);
-      this.#network.cut(others.flatMap((name) => [[name, worker.id] as const, [worker.id, name] as const]));
-      await pause(forMs);
-      this.#network.restore();
-    }
+      if (fault === 'stop') worker.signal('SIGCONT');
+      else if (fault === 'cut') this.#network.restore();
+      else await worker.start();
+    });
   }
 }

@@ -1,5 +1,8 @@
 /** The messages between the checking process and the hosts of a table. */
 
+import type { Change, KeyRange } from '../data/store.ts';
+import type { Outcome } from '../gateway.ts';
+
 /** Given to a worker as JSON, on its command line. */
 export interface TableWorkerOptions {
   readonly id: string;
@@ -13,24 +16,34 @@ export type PartChange =
 
 export type TableCall =
   | { readonly op: 'read'; readonly key: string }
-  | { readonly op: 'write'; readonly key: string; readonly value: number }
-  | { readonly op: 'cas'; readonly key: string; readonly from: number | null; readonly to: number }
+  | { readonly op: 'change'; readonly change: Change }
+  | { readonly op: 'scan'; readonly range: KeyRange }
   | PartChange
-  /** The result is a place that two parts answer for, or null. */
+  /** The answer is the first key of each part. */
+  | { readonly op: 'parts' }
+  /** The answer is a place that two parts answer for, or null. */
   | { readonly op: 'sharedPlace' }
-  /** The number of handovers that were begun, or null while some are under way. */
-  | { readonly op: 'handovers' };
+  /** The answer is the number of handovers that were begun, or null while some are under way. */
+  | { readonly op: 'handovers' }
+  | { readonly op: 'memory' }
+  /** Closes the host in order. */
+  | { readonly op: 'close' };
+
+/** The answer to `memory`. */
+export interface HostMemory {
+  readonly liveBytes: number;
+  /** The number of groups that the host has a replica of. */
+  readonly replicas: number;
+}
 
 export interface TableOrder {
   readonly id: number;
   readonly call: TableCall;
 }
 
-export type TableResult = number | boolean | string | null;
-
 export type TableReport =
   /** The table is open. */
   | { readonly kind: 'opened' }
-  | { readonly kind: 'done'; readonly id: number; readonly result: TableResult }
-  /** `hasNoEffect`: the call certainly had none, and can have none. */
-  | { readonly kind: 'failed'; readonly id: number; readonly hasNoEffect: boolean };
+  /** Something that must not happen on a healthy disk. */
+  | { readonly kind: 'failed'; readonly reason: string }
+  | { readonly kind: 'done'; readonly id: number; readonly outcome: Outcome<unknown> };

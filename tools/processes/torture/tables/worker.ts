@@ -1,34 +1,49 @@
 /** A host with a table. It carries out the calls of the checking process. */
 
-import { RaftError } from '../../../../runtime/index.ts';
+import { InvalidOptionsError, RaftError } from '../../../../runtime/index.ts';
 import { openHost } from '../../../../runtime/node/hosts/open-host.ts';
 import { HostTables } from '../../../../runtime/tables/host-tables.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import { runningParts, type TableRecord } from '../../../../runtime/tables/table-record.ts';
+import { DELIMITER } from '../data/registers.ts';
+import { type Change, type Entry, type Label, labelOf, valueWith } from '../data/store.ts';
+import type { Outcome } from '../gateway.ts';
+import { measureMemory } from '../process-memory.ts';
 import { sharedPlace } from './part-owners.ts';
-import type {
-  TableCall,
-  TableOrder,
-  TableReport,
-  TableResult,
-  TableWorkerOptions,
-} from './worker-messages.ts';
+import type { TableCall, TableOrder, TableReport, TableWorkerOptions } from './worker-messages.ts';
 
 const { id, dataDir, peers }: TableWorkerOptions = JSON.parse(process.argv[2] ?? '');
 const report = (message: TableReport) => process.send?.(message);
 
 const NAME = 'registers';
+/** Small enough that the large values make parts split by themselves. */
+const PART_BYTES = 16 * 1024 * 1024;
 
 /** The checking process has ended, so this one must not remain. */
 process.on('disconnect', () => process.exit());
 if (!process.connected) process.exit();
 
-const host = await openHost({ id, dataDir, peers, clusterToken: 'tortured tables' });
+process.on('uncaughtException', (error) => report({ kind: 'failed', reason: `${error.stack}` }));
+
+const host = await openHost({
+  id,
+  dataDir,
+  peers,
+  clusterToken: 'tortured tables',
+  onProblem: ({ kind, detail }) => {
+    if (kind === 'damagedPart') report({ kind: 'failed', reason: detail });
+  },
+});
 
 async function untilOpened() {
   for (;;) {
     try {
-      return await openTable<number>(host, NAME, { splitBy: 'range', copies: 3 });
+      return await openTable<string>(host, NAME, {
+        splitBy: 'range',
+        keepTogether: DELIMITER,
+        copies: 3,
+        partBytes: PART_BYTES,
+      });
     } catch (cause) {
       if (!(cause instanceof RaftError)) throw cause;
     }
@@ -40,15 +55,34 @@ const table = await untilOpened();
 const tables = await HostTables.of(host);
 const record = () => tables.record(NAME) as TableRecord;
 
-async function carryOut(call: TableCall): Promise<TableResult> {
+async function change({ keys, label, expected }: Change): Promise<boolean> {
+  const stored = (of: Label) => (of === null ? undefined : valueWith(of));
+  const [last, value] = [keys.at(-1) as string, stored(label)];
+  if (keys.length > 1) {
+    const condition = (key: string) =>
+      key === last && expected !== undefined ? { expected: stored(expected) } : {};
+    return await table.changeAll(keys.map((key) => ({ key, value, ...condition(key) })));
+  }
+  if (expected !== undefined) return await table.compareAndSet(last, stored(expected), value);
+  await (value === undefined ? table.delete(last) : table.set(last, value));
+  return true;
+}
+
+async function carryOut(call: TableCall): Promise<unknown> {
   switch (call.op) {
-    case 'read':
-      return (await table.get(call.key)) ?? null;
-    case 'write':
-      await table.set(call.key, call.value);
-      return null;
-    case 'cas':
-      return await table.compareAndSet(call.key, call.from ?? undefined, call.to);
+    case 'read': {
+      const value = await table.get(call.key);
+      return value === undefined ? null : labelOf(value);
+    }
+    case 'change':
+      return await change(call.change);
+    case 'scan': {
+      const entries: Entry[] = [];
+      for await (const { key, value } of table.entries(call.range)) entries.push([key, labelOf(value)]);
+      return entries;
+    }
+    case 'parts':
+      return table.parts;
     case 'split':
       return await table.split(call.key);
     case 'merge':
@@ -61,17 +95,22 @@ async function carryOut(call: TableCall): Promise<TableResult> {
     }
     case 'handovers':
       return record().underWay.length === 0 ? record().handovers : null;
+    case 'memory':
+      return { ...(await measureMemory()), replicas: host.groupNames.length };
+    case 'close':
+      return await host.close();
   }
 }
 
-process.on('message', ({ id, call }: TableOrder) => {
-  carryOut(call).then(
-    (result) => report({ kind: 'done', id, result }),
-    (cause: unknown) => {
-      const hasNoEffect = cause instanceof RaftError && cause.outcome === 'refused';
-      report({ kind: 'failed', id, hasNoEffect });
-      if (!(cause instanceof RaftError)) throw cause;
-    },
-  );
+/** Any other error than a RaftError is a bug. */
+function outcomeOf(cause: unknown): Outcome<never> {
+  if (!(cause instanceof RaftError)) throw cause;
+  const isRefused = cause.outcome === 'refused' || cause instanceof InvalidOptionsError;
+  return { kind: isRefused ? 'refused' : 'unknown', reason: `${cause}` };
+}
+
+process.on('message', async ({ id, call }: TableOrder) => {
+  const outcome = await carryOut(call).then((answer) => ({ kind: 'ok', answer }) as const, outcomeOf);
+  report({ kind: 'done', id, outcome });
 });
 report({ kind: 'opened' });

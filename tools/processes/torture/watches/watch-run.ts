@@ -113,7 +113,7 @@ class MultiKeyWriter {
     const { gateway, history } = this.#options;
     this.#writes += 1;
     const value = `${this.#writes}`;
-    const outcome = await gateway.putTogether(endpoint, KEYS, value);
+    const outcome = await gateway.changeTogether(endpoint, KEYS, value);
     if (outcome.kind !== 'ok') return 0;
     const { revision } = outcome.answer;
     history.acknowledge(KEYS.map((key) => ({ revision, key, value })));

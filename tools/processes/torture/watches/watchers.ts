@@ -1,20 +1,19 @@
 /** Clients that watch the whole store. They read slowly at times, and continue on other servers. */
 
-import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
+import { fromBase64, type Gateway } from '../gateway.ts';
 import type { WatchedEvent, WatchedHistory } from './watched-history.ts';
 
 const COUNT = 4;
-/** Longer than a slow client waits before it reads on. */
-const MAX_SILENCE_MS = 1500;
+/** Shorter than the timeout of the gateway, after which a silent stream ends. */
 const MOST_SLOWNESS_MS = 500;
 const MOST_ABSENCE_MS = 4000;
 const POLL_MS = 20;
 
 export interface WatchersOptions {
   readonly endpoints: readonly string[];
+  readonly gateway: Gateway;
   readonly random: SeededRandom;
   readonly history: WatchedHistory;
   /** An injected bug: the share of answers, from 0 to 1, that are lost. */
@@ -79,74 +78,40 @@ export class Watchers {
 
   /** Resolves when the watcher leaves this server. */
   async #watch(watcher: Watcher): Promise<void> {
-    const { endpoints, history, lostShare } = this.#options;
+    const { endpoints, gateway, history, lostShare } = this.#options;
     const { random, name } = watcher;
     const { signal } = this.#end;
-    const call = { startRevision: watcher.next, maxSilenceMs: MAX_SILENCE_MS, signal };
+    const create_request = { key: ALL_KEYS, range_end: ALL_KEYS, start_revision: `${watcher.next}` };
+    const answers = gateway.stream<WatchAnswer>(
+      random.pick(endpoints),
+      'watch',
+      { create_request },
+      { signal },
+    );
     this.callCount += 1;
-    for await (const answer of watchAll({ endpoint: random.pick(endpoints), ...call })) {
-      if (answer.compactRevision > 0) {
+    for await (const { compact_revision = 0, events = [] } of answers) {
+      if (Number(compact_revision) > 0) {
         this.compactedCount += 1;
-        watcher.next = history.skip(name, watcher.next, answer.compactRevision);
+        watcher.next = history.skip(name, watcher.next, Number(compact_revision));
         return;
       }
-      if (!random.chance(lostShare)) watcher.next = history.take(name, watcher.next, answer.events);
+      if (!random.chance(lostShare)) watcher.next = history.take(name, watcher.next, events.map(eventOf));
       if (random.chance(0.01)) return;
       if (random.chance(0.02)) await pause(random.below(MOST_SLOWNESS_MS));
     }
   }
 }
 
-interface WatchedAnswer {
-  readonly events: readonly WatchedEvent[];
-  /** The first revision that can be watched, if the watcher was canceled because of a compaction; else 0. */
-  readonly compactRevision: number;
-}
-
-interface WatchCallOptions {
-  readonly endpoint: string;
-  readonly startRevision: number;
-  /** Ends the call if the server sends nothing for so long. */
-  readonly maxSilenceMs: number;
-  readonly signal: AbortSignal;
-}
-
-/**
- * Watches all keys at the JSON gateway of a server. Rejects when the connection ends. The server waits while
- * no answer is taken.
- */
-async function* watchAll(options: WatchCallOptions): AsyncGenerator<WatchedAnswer> {
-  const { endpoint, startRevision, maxSilenceMs, signal } = options;
-  const call = request(`${endpoint}/v3/watch`, { method: 'POST', agent: false, signal });
-  call.setTimeout(maxSilenceMs, () => call.destroy(new Error(`No answer for ${maxSilenceMs} ms.`)));
-  const create_request = { key: ALL_KEYS, range_end: ALL_KEYS, start_revision: `${startRevision}` };
-  call.end(JSON.stringify({ create_request }));
-  const [response] = (await once(call, 'response')) as [IncomingMessage];
-  for await (const line of linesOf(response.setEncoding('utf8'))) yield answerIn(line);
-}
-
 /** A zero byte, in base64: as key and range end it stands for all keys. */
 const ALL_KEYS = 'AA==';
-
-async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<string> {
-  let parts: string[] = [];
-  for await (const chunk of chunks) {
-    const [first = '', ...others] = chunk.split('\n');
-    parts.push(first);
-    for (const other of others) {
-      yield parts.join('');
-      parts = [other];
-    }
-  }
-}
+/** The history keeps the beginning of each value, and a slice of a string would keep all of it in memory. */
+const DECODED_LENGTH = 64;
 
 /** The fields that are used here. The gateway leaves out empty fields. */
-interface GatewayLine {
-  readonly result?: {
-    readonly compact_revision?: string;
-    readonly events?: readonly GatewayEvent[];
-  };
-  readonly error?: { readonly message?: string };
+interface WatchAnswer {
+  /** The first revision that can be watched, if the watcher was canceled because of a compaction. */
+  readonly compact_revision?: string;
+  readonly events?: readonly GatewayEvent[];
 }
 
 interface GatewayEvent {
@@ -154,16 +119,7 @@ interface GatewayEvent {
   readonly kv: { readonly key: string; readonly value?: string; readonly mod_revision: string };
 }
 
-function answerIn(line: string): WatchedAnswer {
-  const { result, error } = JSON.parse(line) as GatewayLine;
-  if (result === undefined) throw new Error(error?.message ?? line);
-  const { compact_revision = 0, events = [] } = result;
-  return { compactRevision: Number(compact_revision), events: events.map(eventOf) };
-}
-
 function eventOf({ type, kv }: GatewayEvent): WatchedEvent {
-  const value = type === 'DELETE' ? null : decoded(kv.value ?? '');
-  return { revision: Number(kv.mod_revision), key: decoded(kv.key), value };
+  const value = type === 'DELETE' ? null : fromBase64((kv.value ?? '').slice(0, DECODED_LENGTH));
+  return { revision: Number(kv.mod_revision), key: fromBase64(kv.key), value };
 }
-
-const decoded = (text: string) => Buffer.from(text, 'base64').toString();

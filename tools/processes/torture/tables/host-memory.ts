@@ -1,0 +1,45 @@
+/** Checks that the memory of each host is bounded by the live data, however much has been written. */
+
+import type { DataClients } from '../data/data-clients.ts';
+import { eventually } from '../eventually.ts';
+import { inMiB } from '../memory.ts';
+import type { TableWorker } from './table-worker.ts';
+import type { HostMemory } from './worker-messages.ts';
+
+const MIB = 1024 * 1024;
+/** For the code, and the buffers of connections. */
+const HOST_BYTES = 64 * MIB;
+/** What one replica may keep in earlier versions and in its log. */
+const REPLICA_BYTES = 128 * MIB;
+/** The store, a snapshot that is being written, and the overhead of both. */
+const BYTES_PER_LIVE_BYTE = 4;
+/** Together they are twice what a replica may keep. */
+const OVERWRITES = { count: 256, bytes: MIB } as const;
+
+export async function checkHostMemory(
+  workers: readonly TableWorker[],
+  clients: DataClients,
+  onViolation: (sentence: string) => void,
+) {
+  const measure = (worker: TableWorker) =>
+    eventually(`measuring ${worker.name}`, () => worker.call<HostMemory>({ op: 'memory' }));
+  const before = await Promise.all(workers.map(measure));
+  await clients.overwrite(OVERWRITES.count, OVERWRITES.bytes);
+  const after = await Promise.all(workers.map(measure));
+  const dataBytes = clients.liveBytes;
+  const hosts = workers.map(({ name }, at) => {
+    const { liveBytes: afterBytes, replicas } = after[at] as HostMemory;
+    return { name, replicas, beforeBytes: (before[at] as HostMemory).liveBytes, afterBytes };
+  });
+  for (const { name, replicas, beforeBytes, afterBytes } of hosts) {
+    const needs = `${name} needs ${inMiB(afterBytes)} for ${inMiB(dataBytes)} of data in ${replicas} replicas`;
+    if (afterBytes > HOST_BYTES + BYTES_PER_LIVE_BYTE * dataBytes + replicas * REPLICA_BYTES)
+      onViolation(`${needs}.`);
+    // The bound above is wide with many replicas, but the overwrites go to one of them.
+    else if (afterBytes > beforeBytes + REPLICA_BYTES)
+      onViolation(
+        `${needs}, and needed ${inMiB(beforeBytes)} before one value was overwritten ${OVERWRITES.count} times.`,
+      );
+  }
+  return { dataBytes, hosts };
+}

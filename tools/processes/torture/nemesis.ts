@@ -37,13 +37,16 @@ export class Nemesis {
     return this.#active.size === 0 ? 'no fault' : [...this.#active].join(', ');
   }
 
-  /** Resolves when the last fault has ended, or soon after the signal. */
-  async run(schedule: readonly ScheduledFault[]): Promise<void> {
+  /**
+   * Resolves when the last fault has ended, or soon after the signal. No fault begins after `forMs`: on a busy
+   * machine, faults take longer than scheduled.
+   */
+  async run(schedule: readonly ScheduledFault[], forMs: number): Promise<void> {
     const beganMs = performance.now();
     const runs = faultGroups.map(async (kinds) => {
       for (const fault of schedule.filter(({ kind }) => kinds.includes(kind))) {
         await this.#wait(fault.atMs - (performance.now() - beganMs));
-        if (this.#signal.aborted) return;
+        if (this.#signal.aborted || performance.now() - beganMs > forMs) return;
         await this.#runFault(fault, performance.now() - beganMs);
       }
     });

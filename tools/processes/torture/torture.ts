@@ -32,7 +32,7 @@ export interface TortureOptions {
   readonly serverCount: number;
   readonly clientCount: number;
   readonly schedule: readonly ScheduledFault[];
-  /** The minimum time with clients. They run at least until the last fault has ended. */
+  /** The time in which faults begin; 0 for as long as the schedule takes. Clients run until the last has ended. */
   readonly forMs: number;
   /** The number of successful calls before the first fault, and again after the last one. */
   readonly minCalls: number;
@@ -158,7 +158,7 @@ class Run {
   async #runPhases() {
     const { schedule, forMs, signal, printProgress } = this.#options;
     await this.#begin();
-    await this.#nemesis.run(schedule);
+    await this.#nemesis.run(schedule, forMs || Number.POSITIVE_INFINITY);
     await untilMs(this.#beganMs + forMs, signal);
     const faultMs = performance.now() - this.#beganMs;
     const callsWithFaults = this.#clients.counts.ok;

@@ -34,6 +34,8 @@ interface User {
   /** Those that may have been set, and the tokens that were obtained. The latest ones come first. */
   readonly passwords: string[];
   readonly logins: Login[];
+  /** The first changes, which give it access. The others are random. */
+  readonly planned: AccountChange[];
   unknownChanges: number;
 }
 
@@ -118,7 +120,7 @@ export class AuthClients {
       const user = this.#users[slot];
       if (user === undefined || user.unknownChanges >= MAX_UNKNOWN_PER_USER) await this.#replaceUser(slot);
       else {
-        const op = random.pick(CHANGES);
+        const op = user.planned.shift() ?? random.pick(CHANGES);
         await this.#change(random.pick(servers), user, op);
         // Directly after the acknowledgement, a follower is most likely to lag.
         await Promise.all(servers.map((server) => this.#probe(server, user, setsPassword(op))));
@@ -132,7 +134,13 @@ export class AuthClients {
     if ((await this.#callAny('auth/role/add', { name })).kind !== 'ok') return;
     // These two must always be denied.
     const [passwords, logins] = [[''], [{ password: 'no token', token: null }]];
-    this.#users[slot] = { name, passwords, logins, unknownChanges: 0 };
+    this.#users[slot] = {
+      name,
+      passwords,
+      logins,
+      planned: ['grantPermission', 'addUser', 'grantRole'],
+      unknownChanges: 0,
+    };
   }
 
   async #change({ name, endpoint }: Server, user: User, op: AccountChange): Promise<void> {
@@ -151,7 +159,8 @@ export class AuthClients {
     const recent = <Item>(items: readonly Item[]) =>
       random.pick(items.slice(0, random.chance(0.1) ? undefined : 2));
     const calls = WITH_TOKEN.map((op) => this.#useToken(server, user, op, recent(user.logins)));
-    if (hasNewPassword || random.chance(0.2))
+    const lacksToken = user.logins[0]?.password !== user.passwords[0];
+    if (hasNewPassword || random.chance(lacksToken ? 0.5 : 0.1))
       calls.push(this.#authenticate(server, user, recent(user.passwords)));
     await Promise.all(calls);
   }

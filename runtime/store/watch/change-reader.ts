@@ -41,6 +41,8 @@ export interface WatchedRange extends KeyRange {
 export interface NextEvents {
   readonly range: WatchedRange;
   readonly from: number;
+  /** The last revision to read, if the store has it. */
+  readonly until: number;
   /** True if the watcher has not read anything yet. */
   readonly isStart: boolean;
 }
@@ -61,10 +63,11 @@ export interface EventBatch {
  */
 export function* readEvents(
   store: KeyValueStore,
-  { range, from, isStart }: NextEvents,
+  { range, from, until, isStart }: NextEvents,
   meter: WorkMeter,
 ): Steps<EventBatch | undefined> {
-  const { revision: now, compactRevision } = store.moment;
+  const { revision: latest, compactRevision } = store.moment;
+  const now = Math.min(latest, until);
   if (from > now) return { events: [], through: from - 1 };
   const isAllowed = isStart && range.mayMissDeletions === true && store.mayStartAt(from);
   const isCompacted = (revision: number) =>

@@ -44,6 +44,11 @@ export class Watchers {
     return this.#through;
   }
 
+  /** The revision of the store. {@link through} reaches it soon. */
+  get latest(): number {
+    return this.#options.store().moment.revision;
+  }
+
   /** The first revision with all its changes: earlier ones were compacted. */
   get firstWatchable(): number {
     return this.#options.store().firstWatchable;
@@ -136,10 +141,12 @@ export class Watcher {
   /**
    * Reads the next events. Yields whenever the meter is spent. Returns undefined if events were compacted
    * before they were read: the watcher must then be closed.
+   *
+   * @param until The last revision to read.
    */
-  *read(meter: WorkMeter): Steps<EventBatch | undefined> {
+  *read(meter: WorkMeter, until = Number.POSITIVE_INFINITY): Steps<EventBatch | undefined> {
     const store = this.#options.store();
-    const next = { range: this.#options.range, from: this.#next, isStart: !this.#hasRead };
+    const next = { range: this.#options.range, from: this.#next, until, isStart: !this.#hasRead };
     const batch = yield* readEvents(store, next, meter);
     this.#hasRead = true;
     if (batch === undefined || this.#isClosed) return batch;

@@ -3,14 +3,14 @@
 import { Code } from '@connectrpc/connect';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watchers } from '../../../../store/watch/watchers.ts';
-import type { ResponseHeader, WatchRequest } from '../../protocol/rpc_pb.ts';
+import type { ResponseHeader, WatchCreateRequest, WatchRequest } from '../../protocol/rpc_pb.ts';
 import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { connectErrorOf, etcdError, isTemporary } from '../etcd-errors.ts';
 import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
 import { cancelReasonOf, type WatchAnswer } from './watch-answer.ts';
-import { type WatchOptions, WatchStream } from './watch-stream.ts';
+import { WatchStream } from './watch-stream.ts';
 import { type HeadedAnswer, watchOptionsOf } from './watch-translation.ts';
 import { WorkTurns } from './work-turns.ts';
 
@@ -102,7 +102,7 @@ export class WatchService {
     try {
       await this.untilCaughtUp();
       for await (const { requestUnion: request } of requests) {
-        if (request.case === 'createRequest') await this.#create(watchOptionsOf(request.value), stream, call);
+        if (request.case === 'createRequest') await this.#create(request.value, stream, call);
         else if (request.case === 'cancelRequest') stream.cancel(request.value.watchId);
         else if (request.case === 'progressRequest') stream.requestProgress();
         await stream.room();
@@ -112,7 +112,9 @@ export class WatchService {
     }
   }
 
-  async #create(options: WatchOptions, stream: WatchStream, call: Call): Promise<void> {
+  async #create(request: WatchCreateRequest, stream: WatchStream, call: Call): Promise<void> {
+    const options = watchOptionsOf(request);
+    if (options === undefined) return stream.refuse('raftchart: the watch has an unknown filter');
     // The client has seen a later revision on another server. Some clients resume from the revision in the
     // first response, so this server should catch up before it sends that.
     const isAhead = options.startRevision > this.#watchers.through + 1;

@@ -11,6 +11,10 @@ const MOST_WAITING_ANSWERS = 64;
 /** The work of encoding and sending an answer, or an event, in units of the meter. */
 const ANSWER_UNITS = 50;
 const EVENT_UNITS = 4;
+/** The memory of the watches of a stream: about 100,000 with short keys. */
+const MOST_WATCH_BYTES = 64 * 1024 * 1024;
+/** The approximate memory of a watch, beside its keys. */
+const WATCH_BYTES = 600;
 
 export interface WatchStreamOptions {
   readonly watchers: Watchers;
@@ -48,6 +52,10 @@ interface OpenWatch {
   hasSentEvents: boolean;
 }
 
+/**
+ * Clients resume after the revision of the last answer. So no event after the goal is sent before the report:
+ * a client that reconnects would get it again.
+ */
 interface ProgressGoal {
   readonly revision: number;
   /** The watches that have not read every event up to the revision. */
@@ -80,6 +88,7 @@ export class WatchStream {
   #isScheduled = false;
   #failure: { readonly error: unknown } | undefined;
   #nextId = 0n;
+  #watchBytes = 0;
   /** The basis on which all watches were last admitted. */
   #basis: object | undefined;
   #onRoom: (() => void) | undefined;
@@ -119,10 +128,11 @@ export class WatchStream {
     this.#watches.set(id, watch);
     // Users and alarms may have changed since the request was admitted.
     if (this.#options.access?.refusalOf(range) !== undefined) this.#basis = undefined;
-    if (this.#progressGoal !== undefined && from <= this.#progressGoal.revision)
-      this.#progressGoal.behind.add(watch);
+    this.#watchBytes += bytesOf(range);
     this.#answer(watchAnswer(id, revision, { isCreated: true }));
     this.#addReady(watch);
+    // The goal may be below the revision of that answer.
+    this.#beginProgress();
   }
 
   /** Answers a request for a watch that is not opened. */
@@ -141,11 +151,11 @@ export class WatchStream {
 
   /**
    * Asks for an answer about the progress of all watches. It follows when every event up to its revision has
-   * been taken.
+   * been taken. As in etcd, there is none while a watch starts after that revision.
    */
   requestProgress(): void {
     this.#progressRequests += 1;
-    this.#beginProgress();
+    if (this.#progressGoal === undefined) this.#beginProgress();
     this.#schedule();
   }
 
@@ -185,7 +195,10 @@ export class WatchStream {
     this.#taker = undefined;
   }
 
-  #refusalOf({ range: { key, rangeEnd }, watchId }: WatchOptions): string | undefined {
+  #refusalOf({ range, watchId }: WatchOptions): string | undefined {
+    const { key, rangeEnd } = range;
+    if (this.#watchBytes + bytesOf(range) > MOST_WATCH_BYTES)
+      return 'raftchart: the watches of this stream have reached the limit of 64 MiB; cancel some, or open another stream';
     if (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key) return 'mvcc: watcher range is empty';
     const isTaken = watchId !== 0n && this.#watches.has(watchId);
     return isTaken ? 'mvcc: duplicate watch ID provided on the WatchStream' : undefined;
@@ -201,6 +214,7 @@ export class WatchStream {
   #end(watch: OpenWatch): void {
     watch.watcher.close();
     this.#watches.delete(watch.id);
+    this.#watchBytes -= bytesOf(watch.options.range);
     this.#ready.delete(watch);
     this.#progressDue.delete(watch);
     this.#progressGoal?.behind.delete(watch);
@@ -213,6 +227,8 @@ export class WatchStream {
 
   #addReady(watch: OpenWatch): void {
     this.#ready.add(watch);
+    const goal = this.#progressGoal;
+    if (goal !== undefined && watch.watcher.next <= goal.revision) goal.behind.add(watch);
     this.#schedule();
   }
 
@@ -247,17 +263,17 @@ export class WatchStream {
   /** Returns undefined if there are no events, or if the rest of the work must wait for the next turn. */
   #readEvents(): WatchAnswer | undefined {
     const { meter } = this.#options.turns;
-    for (const watch of this.#ready) {
+    const goal = this.#progressGoal;
+    for (const watch of goal?.behind ?? this.#ready) {
       if (meter.isSpent) return undefined;
       meter.countItems(1);
-      watch.reading ??= watch.watcher.read(meter);
+      watch.reading ??= watch.watcher.read(meter, goal?.revision);
       const { done, value } = watch.reading.next();
       if (done !== true) return undefined;
       watch.reading = undefined;
       this.#ready.delete(watch);
       if (value === undefined) return this.#cancelCompacted(watch);
       if (!watch.watcher.isWaiting) this.#ready.add(watch);
-      const goal = this.#progressGoal;
       if (goal !== undefined && value.through >= goal.revision) goal.behind.delete(watch);
       if (value.events.length > 0) return this.#eventAnswer(watch, value);
     }
@@ -281,23 +297,33 @@ export class WatchStream {
   }
 
   #progress(): WatchAnswer | undefined {
+    const { through } = this.#options.watchers;
     const goal = this.#progressGoal;
-    if (goal?.behind.size === 0) {
+    if (goal !== undefined) {
+      // Until `through` reaches the goal, more watches may turn out to be behind.
+      if (goal.behind.size > 0 || through < goal.revision) return undefined;
       this.#progressRequests -= 1;
-      this.#progressGoal = undefined;
       this.#beginProgress();
-      return watchAnswer(NO_WATCHER, goal.revision);
+      const isReportable = [...this.#watches.values()].every((watch) => mayReport(watch, goal.revision));
+      return isReportable ? watchAnswer(NO_WATCHER, goal.revision) : undefined;
     }
     for (const watch of this.#progressDue) {
       this.#progressDue.delete(watch);
       // The others are about to get events.
-      if (watch.watcher.isWaiting) return watchAnswer(watch.id, this.#options.watchers.through);
+      if (watch.watcher.isWaiting && mayReport(watch, through)) return watchAnswer(watch.id, through);
     }
     return undefined;
   }
 
   #beginProgress(): void {
-    if (this.#progressRequests === 0 || this.#progressGoal !== undefined) return;
-    this.#progressGoal = { revision: this.#options.watchers.through, behind: new Set(this.#ready) };
+    const { latest: revision } = this.#options.watchers;
+    this.#progressGoal =
+      this.#progressRequests === 0 ? undefined : { revision, behind: new Set(this.#ready) };
   }
 }
+
+/** A client would resume from a lower revision, and get events from before its start or a second time. */
+const mayReport = ({ options, watcher }: OpenWatch, revision: number): boolean =>
+  revision >= options.startRevision && revision >= watcher.next - 1;
+
+const bytesOf = ({ key, rangeEnd }: WatchedRange): number => WATCH_BYTES + key.length + rangeEnd.length;

@@ -21,9 +21,10 @@ const EVENTS_AT_A_TIME = 250;
 /** The size of the tag of a field with a number below 16. */
 const TAG_BYTES = 1;
 
-/** As in etcd, an empty key stands for the smallest one. */
-export function watchOptionsOf(message: WatchCreateRequest): WatchOptions {
+/** As in etcd, an empty key stands for the smallest one. Returns undefined if a filter is unknown. */
+export function watchOptionsOf(message: WatchCreateRequest): WatchOptions | undefined {
   const { filters, prevKv, watchId } = message;
+  if (filters.some((filter) => filter !== Filter.NOPUT && filter !== Filter.NODELETE)) return undefined;
   const key = keyOf(message.key);
   return {
     range: {

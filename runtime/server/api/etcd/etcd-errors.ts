@@ -3,7 +3,7 @@
  * them.
  */
 import { Code, ConnectError } from '@connectrpc/connect';
-import { RaftError } from '../../../raft/errors.ts';
+import { QueryFailedError, RaftError } from '../../../raft/errors.ts';
 import type { Refusal } from '../../../store/answers.ts';
 
 const ETCD_ERRORS = {
@@ -141,6 +141,7 @@ export function errorOfRefusal(refusal: Refusal): ConnectError {
 /** The etcd error for each error class in `runtime/raft/errors.ts`, by the name of the class. */
 const BY_RAFT_ERROR: Readonly<Record<string, EtcdErrorName>> = {
   NoLeaderError: 'noLeader',
+  NotLeaderError: 'noLeader',
   NoRoomError: 'noSpace',
   OutcomeUnknownError: 'outcomeUnknown',
   RequestTimeoutError: 'timeout',
@@ -157,9 +158,17 @@ const BY_RAFT_ERROR: Readonly<Record<string, EtcdErrorName>> = {
  */
 export function connectErrorOf(thrown: unknown): ConnectError {
   if (thrown instanceof ConnectError) return thrown;
-  if (thrown instanceof RaftError) {
-    const byOutcome = thrown.outcome === 'unknown' ? 'outcomeUnknown' : 'noLeader';
-    return etcdError(BY_RAFT_ERROR[thrown.name] ?? byOutcome, thrown);
+  if (thrown instanceof RaftError && !(thrown instanceof QueryFailedError)) {
+    const name = BY_RAFT_ERROR[thrown.name] ?? (thrown.outcome === 'unknown' ? 'outcomeUnknown' : undefined);
+    if (name !== undefined) return etcdError(name, thrown);
+    // A retry would be refused again, so the code is not Unavailable.
+    return new ConnectError(
+      `raftchart: ${thrown.message}`,
+      Code.FailedPrecondition,
+      undefined,
+      undefined,
+      thrown,
+    );
   }
   return new ConnectError('internal error', Code.Internal, undefined, undefined, thrown);
 }

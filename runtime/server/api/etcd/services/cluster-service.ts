@@ -93,8 +93,9 @@ export class ClusterService {
         await this.#until(deadlineMs, signal, (members) => isDone(request, outcome.id, members));
         return outcome.id;
       }
+      // Nothing was changed, which a client could not tell from `request timed out`.
       if (Date.now() >= deadlineMs)
-        throw etcdError(this.#backend.status().leaderId === null ? 'noLeader' : 'timeout');
+        throw etcdError(this.#backend.status().leaderId === null ? 'noLeader' : 'unhealthy');
       await pause(RETRY_MS, signal);
     }
   }

@@ -1,6 +1,7 @@
 /** etcd's service Maintenance, except Downgrade. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
+import type { ConnectError } from '@connectrpc/connect';
 import { NotLeaderError, RequestTimeoutError, TransferRefusedError } from '../../../../raft/errors.ts';
 import type { HashAnswer, SizeAnswer } from '../../../../store/answers.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
@@ -104,11 +105,7 @@ export class MaintenanceService {
     try {
       await this.#backend.transferLeadership(targetID, signal);
     } catch (thrown) {
-      if (thrown instanceof NotLeaderError) throw etcdError('notLeader', thrown);
-      if (!(thrown instanceof TransferRefusedError || thrown instanceof RequestTimeoutError)) {
-        throw connectErrorOf(thrown);
-      }
-      throw etcdError(isUnfit(thrown) ? 'badTransferee' : 'transferTimeout', thrown);
+      throw errorOfTransfer(thrown);
     }
     for (const deadlineMs = Date.now() + TRANSFER_MS; this.#backend.status().leaderId !== targetID; ) {
       if (Date.now() >= deadlineMs) throw etcdError('transferTimeout');
@@ -151,6 +148,10 @@ export class MaintenanceService {
   }
 }
 
-function isUnfit(error: TransferRefusedError | RequestTimeoutError): boolean {
-  return error instanceof TransferRefusedError && error.reason === 'unfitTarget';
+function errorOfTransfer(thrown: unknown): ConnectError {
+  const reason = thrown instanceof TransferRefusedError ? thrown.reason : undefined;
+  if (thrown instanceof NotLeaderError || reason === 'notLeader') return etcdError('notLeader', thrown);
+  if (reason === 'unfitTarget') return etcdError('badTransferee', thrown);
+  const isLate = thrown instanceof RequestTimeoutError || reason === 'targetLags';
+  return isLate ? etcdError('transferTimeout', thrown) : connectErrorOf(thrown);
 }

@@ -26,7 +26,7 @@ import {
   refuseCompaction,
   refuseTrigger,
 } from './raft-node-options.ts';
-import type { AnswerCallbacks, ClientRequest, RequestKind } from './requests/client-request.ts';
+import type { AnswerCallbacks, Cancellation, ClientRequest, RequestKind } from './requests/client-request.ts';
 import { ForwardHandler } from './requests/forward-handler.ts';
 import { errorAtEnd, OpenRequests } from './requests/open-requests.ts';
 import { OperatorRequests } from './requests/operator-requests.ts';
@@ -137,10 +137,11 @@ export class RaftServer {
 
   /**
    * Queries the state machine. The answer reflects every command that was answered before this call
-   * (linearizable).
+   * (linearizable). After `signal` has aborted, the query is dropped before its next slice, and rejects with
+   * RequestTimeoutError.
    */
-  read(query: Uint8Array): Promise<Uint8Array> {
-    return this.submit('query', query);
+  read(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
+    return this.submit('query', query, signal);
   }
 
   /**
@@ -149,12 +150,12 @@ export class RaftServer {
    * server has applied its log again (`hasRecovered` in the status), this is the same as `read`. Rejects as
    * `read` does.
    */
-  readLocal(query: Uint8Array): Promise<Uint8Array> {
+  readLocal(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
     const running = this.running;
     if (running === null) return Promise.reject(this.stopped());
-    if (!running.recovery.isDone) return this.submit('query', query);
+    if (!running.recovery.isDone) return this.submit('query', query, signal);
     return new Promise((done, failed) => {
-      const admitted = this.requests.admit('query', query, true, { done, failed });
+      const admitted = this.requests.admit('query', query, true, { done, failed, signal });
       if (admitted instanceof RaftError) return failed(admitted);
       this.machine.answerQuery(admitted, running.server.lastApplied);
       this.advanceMachine();
@@ -351,8 +352,8 @@ export class RaftServer {
     this.planTurn();
   }
 
-  protected submit(kind: RequestKind, payload: Uint8Array): Promise<Uint8Array> {
-    return new Promise((done, failed) => this.submitFor(kind, payload, { done, failed }));
+  protected submit(kind: RequestKind, payload: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
+    return new Promise((done, failed) => this.submitFor(kind, payload, { done, failed, signal }));
   }
 
   private submitFor(kind: RequestKind, payload: Uint8Array, callbacks: AnswerCallbacks): void {

@@ -1,16 +1,16 @@
 /** Connects a node with the key-value store to the API server. */
 
-import { Code, ConnectError } from '@connectrpc/connect';
 import { becomesVoter, countsAsLearner, type MemberChange, type NodeId } from '../../generated/vocabulary.ts';
 import { clusterIdOf } from '../node/cluster-id.ts';
 import { addressIn } from '../node/endpoint.ts';
 import { addressOfPeer, machineVersionsOf, tlsOfNode, trafficWithPeer } from '../node/open-node.ts';
 import { backgroundClock } from '../node/system-clock.ts';
 import type { LiveTrace } from '../node/trace/live-trace.ts';
-import { sendPeerQuery } from '../node/transport/peer-query.ts';
+import { QueryRefusedError, sendPeerQuery } from '../node/transport/peer-query.ts';
 import { UnsupportedVersionError } from '../node/version-messages.ts';
 import { OutcomeUnknownError } from '../raft/errors.ts';
 import { defaultTimers } from '../raft/raft-node-options.ts';
+import type { RaftServer } from '../raft/raft-server.ts';
 import type { TransportFailedError } from '../raft/transport/transport.ts';
 import { codeOf } from '../raft/value-kinds.ts';
 import { RaftNode } from '../shared/raft-node.ts';
@@ -23,12 +23,15 @@ import type {
   ServedMemberChange,
   ServedNodeStatus,
 } from './api/etcd/etcd-backend.ts';
+import { connectErrorOf } from './api/etcd/etcd-errors.ts';
 import { etcdIdOf } from './api/etcd/etcd-id.ts';
 import { LeaseExpiry } from './api/etcd/leases/lease-expiry.ts';
 import type { ServedTrace } from './api/pages/trace-page.ts';
 
 /** How long a leader may take for a change of the members. After that the outcome is unknown. */
 const ANSWER_MS = 7000;
+
+const NOT_CONNECTED: ReadonlySet<unknown> = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN']);
 
 /** As in etcd, a lease lasts at least this many election timeouts. */
 const ELECTIONS_PER_TTL = 1.5;
@@ -55,17 +58,18 @@ export function raftBackend(
     return known?.id ?? memberId.toString(16).padStart(16, '0');
   };
   const memberId = memberIdOf(node.id);
+  const server: RaftServer = node;
   let hasCaughtUp = false;
   const backend = {
     propose: proposeTo(node),
-    read: async (query) => {
-      const answer = await node.read(query);
+    read: async (query, signal) => {
+      const answer = await server.read(query, signal);
       hasCaughtUp = true;
       return answer;
     },
     hasCaughtUp: () => hasCaughtUp,
     isCorrupt: corruptionCheck(machine, memberId),
-    readLocal: (query) => node.readLocal(query),
+    readLocal: (query, signal) => server.readLocal(query, signal),
     snapshot: () => machine.snapshot(),
     changeMembers: (change) => node.reconfigure([memberChange(change, nameOf(change.memberId))]),
     transferLeadership: (memberId) => node.transferLeadership(nameOf(memberId)),
@@ -101,14 +105,7 @@ async function requireVersion(node: RaftNode, version: number): Promise<void> {
   try {
     await machineVersionsOf(node)?.require(version);
   } catch (thrown) {
-    if (!(thrown instanceof UnsupportedVersionError)) throw thrown;
-    throw new ConnectError(
-      `raftchart: ${thrown.message}`,
-      Code.FailedPrecondition,
-      undefined,
-      undefined,
-      thrown,
-    );
+    throw thrown instanceof UnsupportedVersionError ? connectErrorOf(thrown) : thrown;
   }
 }
 
@@ -161,9 +158,17 @@ async function askLeader(
     return await askPeer(node, clusterToken, leaderId, query);
   } catch (thrown) {
     const { message, cause } = thrown as TransportFailedError;
-    if (codeOf(cause) === 'ECONNREFUSED') return undefined;
+    if (wasNotAsked(cause)) return undefined;
     throw new OutcomeUnknownError(`${message} It may have changed the members: look at them.`);
   }
+}
+
+/** True if the query has certainly not reached the handler of the other server. */
+function wasNotAsked(cause: unknown): boolean {
+  if (cause instanceof QueryRefusedError) return cause.refusal !== 'failed';
+  return (
+    NOT_CONNECTED.has(codeOf(cause)) || (cause as { syscall?: string } | undefined)?.syscall === 'connect'
+  );
 }
 
 /** Resolves with undefined if the address is unknown. Rejects with TransportFailedError. */

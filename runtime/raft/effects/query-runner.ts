@@ -27,6 +27,7 @@ export interface QueryRequest {
   readonly payload: Uint8Array;
   readonly isAnswered: boolean;
   startQuery(): void;
+  dropIfCancelled?(): void;
   succeed(answer: Uint8Array, index: LogIndex): void;
   fail(error: QueryFailedError): void;
 }
@@ -125,6 +126,7 @@ export class QueryRunner {
       this.#waiting = [];
       this.#nextWaiting = 0;
     }
+    query.request.dropIfCancelled?.();
     if (query.request.isAnswered) return;
     const { stateMachine } = this.#dependencies;
     const { payload } = query.request;
@@ -149,6 +151,7 @@ export class QueryRunner {
     const query = this.#begun.shift();
     if (query === undefined) return;
     const { request, work } = query;
+    request.dropIfCancelled?.();
     // The request may have failed meanwhile: at its deadline, or because the node has stopped.
     if (!request.isAnswered) {
       try {

@@ -4,10 +4,18 @@
 
 import type { LogIndex } from '../../../generated/vocabulary.ts';
 import type { MachineAnswer } from '../effects/machine-answer.ts';
-import { type RaftError, UnusableAnswerError } from '../errors.ts';
+import { type RaftError, RequestTimeoutError, UnusableAnswerError } from '../errors.ts';
 
 /** `readIndex`: another server has a query, and asks up to which index it must have applied its log. */
 export type RequestKind = 'command' | 'query' | 'readIndex';
+
+/** An AbortSignal, or something cheaper. It is polled. */
+export interface Cancellation {
+  readonly aborted: boolean;
+}
+
+/** One error for all requests, because nobody reads it and its stack trace is expensive. */
+const cancelled = new RequestTimeoutError('The request was dropped: its caller has cancelled it.', 'refused');
 
 /**
  * Called once, with the answer: for a caller in this process, or for the server that forwarded the request.
@@ -17,6 +25,7 @@ export interface AnswerCallbacks {
   done(result: Uint8Array, index: LogIndex): void;
   /** `index`: of the command's entry, if the command took effect nevertheless. */
   failed(error: RaftError, index?: LogIndex): void;
+  readonly signal?: Cancellation | undefined;
 }
 
 /**
@@ -133,6 +142,11 @@ export class ClientRequest {
     const isAnswered = this.isAnswered;
     this.close();
     if (!isAnswered) this.#callbacks.failed(error);
+  }
+
+  /** Fails the request if its caller has given up. Call it only while the request cannot take effect. */
+  dropIfCancelled(): void {
+    if (this.#callbacks.signal?.aborted === true) this.fail(cancelled);
   }
 
   /** The deadline has passed. A request that the core has stays open until the core answers it. */

@@ -46,6 +46,7 @@ export class RequestBatcher {
     const commands: ClientRequest[] = [];
     const queries: ClientRequest[] = [];
     for (const request of requests) {
+      request.dropIfCancelled();
       if (request.isAnswered) continue;
       if (request.kind === 'command') commands.push(request);
       else queries.push(request);

@@ -13,6 +13,8 @@ export interface ConnectionLimits {
   readonly continuations: number;
   /** Bytes of responses that wait because the client does not read them. */
   readonly waitingResponseBytes: number;
+  /** Bytes of whole requests and responses that open calls keep in memory. The last call may exceed it. */
+  readonly heldBytes: number;
   /** Cancelled calls, including those that the server cancels because of invalid frames. */
   readonly resets: Rate;
   /** Frames that belong to no request: PING, SETTINGS, PRIORITY, unknown frames, and DATA without bytes. */
@@ -24,6 +26,7 @@ export const DEFAULT_LIMITS: ConnectionLimits = {
   headerListBytes: 64 * 1024,
   continuations: 8,
   waitingResponseBytes: 128 * 1024 * 1024,
+  heldBytes: 256 * 1024 * 1024,
   resets: { perSecond: 10_000, atOnce: 10_000 },
   otherFrames: { perSecond: 10_000, atOnce: 10_000 },
 };

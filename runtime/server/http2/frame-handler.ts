@@ -58,6 +58,7 @@ export class FrameHandler implements StreamOwner {
   readonly socket: Duplex;
   readonly streams = new StreamTable();
   readonly sender: ResponseSender;
+  freeBytes: number;
   readonly #options: FrameHandlerOptions;
   readonly #output: Output;
   readonly #decoder: HeaderDecoder;
@@ -83,6 +84,7 @@ export class FrameHandler implements StreamOwner {
     this.#options = options;
     this.#output = output;
     this.sender = new ResponseSender(output, limits.waitingResponseBytes);
+    this.freeBytes = limits.heldBytes;
     this.#decoder = new HeaderDecoder(limits.headerListBytes);
     this.#repeatedHead = new RepeatedBlock(this.#decoder);
     this.#resets = new RateLimit(limits.resets);

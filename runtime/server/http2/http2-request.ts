@@ -11,7 +11,7 @@ export class Http2Request extends Readable implements StreamReceiver {
   /** Pseudo-header fields are included, as in `node:http2`. */
   readonly headers: IncomingHttpHeaders;
   readonly socket: Duplex;
-  readonly #stream: ServerStream;
+  readonly stream: ServerStream;
   readonly #onClose: () => void;
   /** Bytes in the buffer that the client may not replace yet. */
   #unreadBytes = 0;
@@ -25,7 +25,7 @@ export class Http2Request extends Readable implements StreamReceiver {
     this.url = path;
     this.headers = headers;
     this.socket = stream.socket;
-    this.#stream = stream;
+    this.stream = stream;
     this.#onClose = onClose;
   }
 
@@ -41,7 +41,7 @@ export class Http2Request extends Readable implements StreamReceiver {
 
   /** Emits 'aborted' if the request is not complete. */
   onClose(): void {
-    if (!this.#stream.hasRequest) this.emit('aborted');
+    if (!this.stream.hasRequest) this.emit('aborted');
     if (!this.#hasEnded) this.push(null);
     this.#onClose();
   }
@@ -53,6 +53,6 @@ export class Http2Request extends Readable implements StreamReceiver {
   #release(): void {
     const bytes = this.#unreadBytes;
     this.#unreadBytes = 0;
-    if (bytes > 0) this.#stream.release(bytes);
+    if (bytes > 0) this.stream.release(bytes);
   }
 }

@@ -22,6 +22,8 @@ export interface StreamReceiver {
 export interface StreamOwner {
   readonly socket: Duplex;
   readonly sender: ResponseSender;
+  /** How many more bytes the open calls of the connection may hold; negative if they hold too many. */
+  freeBytes: number;
   /** Allows the client to send so many bytes more, for all streams together, and for this one. */
   openWindows(streamId: number, bytes: number, streamBytes: number): void;
   /** Forgets the stream. If the client does not know that it is closed, `code` tells it why. */
@@ -41,6 +43,7 @@ export class ServerStream implements WaitingData {
   readonly #owner: StreamOwner;
   readonly #receiveWindow = new ReceiveWindow(STREAM_WINDOW_BYTES);
   #unreleasedBytes = 0;
+  #heldBytes = 0;
   /** NaN without a `content-length`. */
   #missingBytes: number;
   #hasRequest = false;
@@ -111,6 +114,21 @@ export class ServerStream implements WaitingData {
   /** Cancels the call, and tells the client the error code. Does nothing if the call has ended. */
   close(code: number): void {
     this.#close(code);
+  }
+
+  /**
+   * Counts memory that the call needs until it ends. Returns false, and cancels the call, if the other calls
+   * of the connection have used up the limit.
+   */
+  hold(bytes: number): boolean {
+    if (this.#isClosed) return false;
+    if (this.#owner.freeBytes + this.#heldBytes <= 0) {
+      this.close(ErrorCode.enhanceYourCalm);
+      return false;
+    }
+    this.#heldBytes += bytes;
+    this.#owner.freeBytes -= bytes;
+    return true;
   }
 
   /** Call it for each chunk of the body, when it needs no memory any more. */
@@ -202,6 +220,7 @@ export class ServerStream implements WaitingData {
     if (this.#isClosed) return;
     this.#isClosed = true;
     if (this.hasData) this.#dropData();
+    this.#owner.freeBytes += this.#heldBytes;
     this.#owner.sender.remove(this);
     this.#owner.openWindows(this.id, this.#unreleasedBytes, 0);
     this.#owner.onClosed(this, code);

@@ -2,12 +2,15 @@
  * Proposals whose answers are passed to callbacks. A promise for each put would take longer than its log
  * entry.
  */
+import type { Cancellation } from '../../../raft/requests/client-request.ts';
 import type { EtcdBackend } from './etcd-backend.ts';
 
 /** One of the methods is called, once. */
 export interface ProposalCallbacks {
   done(answer: Uint8Array): void;
   failed(error: unknown): void;
+  /** A command that still waits for a leader when this aborts is dropped. */
+  readonly signal?: Cancellation | undefined;
 }
 
 /** Returns false, and does nothing, if `propose` must be called instead. */

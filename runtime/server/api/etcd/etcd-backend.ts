@@ -1,6 +1,7 @@
 /** The node behind the API server, as the server needs it. `raftBackend` implements it; the command line adds `space`. */
 
 import type { VersionReport } from '../../../node/machine-versions.ts';
+import type { Cancellation } from '../../../raft/requests/client-request.ts';
 import type { SnapshotSource } from '../../../raft/state-machine.ts';
 import type { Refusal } from '../../../store/answers.ts';
 import type { Access, ReadableAuth } from '../../../store/auth/auth-state.ts';
@@ -14,14 +15,14 @@ export interface EtcdBackend {
    * applied. Rejects with a RaftError, whose `outcome` says whether the command may still take effect.
    */
   propose(command: Uint8Array): Promise<Uint8Array>;
-  /** Answers a linearizable query of `runtime/store`. Rejects with a RaftError. */
-  read(query: Uint8Array): Promise<Uint8Array>;
+  /** Answers a linearizable query of `runtime/store`. Rejects with a RaftError, and may do so after `signal` aborts. */
+  read(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array>;
   /**
    * Answers a query from the applied state of this server, for requests with `serializable`. That state may
    * be outdated, but never older than in an earlier answer, not even after a restart. Rejects with a
    * RaftError.
    */
-  readLocal(query: Uint8Array): Uint8Array | Promise<Uint8Array>;
+  readLocal(query: Uint8Array, signal?: Cancellation): Uint8Array | Promise<Uint8Array>;
   /** Returns a snapshot of the applied state of this server. The caller closes it. */
   snapshot(): SnapshotSource;
   /**

@@ -1,4 +1,4 @@
-import type { CallRequest } from './call.ts';
+import { type CallRequest, hold } from './call.ts';
 import { turnAfterCopy } from './turn-after-copy.ts';
 
 /** Reads the body as UTF-8. Returns undefined, and keeps nothing, as soon as the body exceeds the limit. */
@@ -16,7 +16,7 @@ function wholeBody(request: CallRequest, maxBytes: number): Promise<Buffer | und
     let bytes = 0;
     request.on('data', (chunk: Buffer) => {
       bytes += chunk.length;
-      if (bytes <= maxBytes) {
+      if (bytes <= maxBytes && hold(request, chunk.length)) {
         chunks.push(chunk);
       } else {
         chunks = [];

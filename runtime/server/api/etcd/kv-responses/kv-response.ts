@@ -39,6 +39,11 @@ export class KvResponse {
     return this.#answer.length > LARGE_BYTES;
   }
 
+  /** The memory that it takes until it is sent. */
+  get bytes(): number {
+    return this.#answer.length;
+  }
+
   /** Writes a response that is not large. Throws etcd's error if the answer is not one of the store. */
   protobuf(): Uint8Array {
     const header = toBinary(ResponseHeaderSchema, this.#header);

@@ -13,11 +13,12 @@ const WAIT_MS = 7000;
 export async function askLeaderAboutLeases(
   backend: BackendClient,
   query: LeaseQuery,
+  signal?: AbortSignal,
 ): Promise<readonly number[]> {
   for (const deadlineMs = performance.now() + WAIT_MS; performance.now() < deadlineMs; ) {
     const times = await askOnce(backend, query);
     if (times !== undefined) return times;
-    await pause(RETRY_MS);
+    await pause(RETRY_MS, signal);
   }
   throw etcdError(backend.status().leaderId === null ? 'noLeader' : 'timeout');
 }

@@ -74,7 +74,11 @@ export class LeaseService {
     call: Call,
   ): Promise<rpc.LeaseTimeToLiveResponse> {
     this.#backend.requireLeases();
-    const [remainingMs = 0] = await askLeaderAboutLeases(this.#backend, { ask: 'remainingTime', id });
+    const [remainingMs = 0] = await askLeaderAboutLeases(
+      this.#backend,
+      { ask: 'remainingTime', id },
+      call.signal,
+    );
     const keys: Uint8Array[] = [];
     let answer: LeaseAnswer;
     let from = fromTheStart;

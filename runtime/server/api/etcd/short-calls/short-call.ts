@@ -5,7 +5,7 @@ import type { Identity } from '../auth/client.ts';
 export interface ShortCall {
   readonly client: Identity;
   /** True if the client no longer waits for the response. */
-  readonly isClosed: boolean;
+  readonly aborted: boolean;
   respond(message: ShortMessage): void;
   /** Leaves the call to the general method after all. */
   handOver(): void;

@@ -69,6 +69,10 @@ class ShortPut implements ProposalCallbacks {
     this.#onEnd = onEnd;
   }
 
+  get signal(): ShortCall {
+    return this.call;
+  }
+
   done(answer: Uint8Array): void {
     this.answer = answer;
     this.#onEnd(this);

@@ -58,7 +58,7 @@ export class ShortReads {
     const { gate } = this.#backend;
     for (let at = start; at < end; at += 1) {
       const { key, call } = reads[at] as ShortRead;
-      if (call.isClosed) continue;
+      if (call.aborted) continue;
       const refusal = gate.refusalOf(call.client, READ_LOCALLY, onlyKey(key));
       const record = store?.latest(key);
       if (refusal !== undefined) call.fail(refusal);

@@ -7,7 +7,7 @@ import { connectErrorOf, etcdError } from '../../etcd/etcd-errors.ts';
 import type { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
 import type { Services } from '../../etcd/services/services.ts';
 import type { CallCounters } from '../../pages/metrics/call-counters.ts';
-import type { CallRequest, CallResponse } from '../call.ts';
+import { type CallRequest, type CallResponse, hold } from '../call.ts';
 import { readBody } from '../request-body.ts';
 import { abortedOnLoss, LONGEST_TIMER_MS, MS_PER_UNIT } from '../rpc/connect-adapter.ts';
 import { isOnlyEtcds, notImplementedText } from '../unimplemented.ts';
@@ -75,7 +75,7 @@ export class JsonGateway {
 async function sendAnswer(response: CallResponse, answer: string | KvResponse): Promise<void> {
   if (typeof answer === 'string') return sendText(response, 200, Buffer.from(answer, 'latin1'));
   if (!answer.isLarge) return sendText(response, 200, answer.json('protobuf'));
-  if (response.destroyed) return;
+  if (response.destroyed || !hold(response, answer.bytes)) return;
   response.writeHead(200, { 'content-type': 'application/json' });
   for await (const piece of answer.jsonPieces('protobuf')) if (!(await writePiece(response, piece))) return;
   response.end();

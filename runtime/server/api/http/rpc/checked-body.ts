@@ -7,7 +7,7 @@ import { gunzip, gzipSync } from 'node:zlib';
 import type { DescMessage, Message, MessageShape } from '@bufbuild/protobuf';
 import { type ContextValues, createContextKey, type Interceptor } from '@connectrpc/connect';
 import { etcdError } from '../../etcd/etcd-errors.ts';
-import type { CallRequest } from '../call.ts';
+import { type CallRequest, hold } from '../call.ts';
 import { readRequest } from '../json-request.ts';
 import { turnAfterCopy } from '../turn-after-copy.ts';
 import { isGrpcType } from './grpc-format.ts';
@@ -45,6 +45,7 @@ export async function* checkedBody(
   let bytes = 0;
   let isLeftToLibrary = false;
   for await (const chunk of received) {
+    if (!hold(request, chunk.length)) throw etcdError('tooManyRequests');
     held.push(chunk);
     bytes += chunk.length;
     isLeftToLibrary ||= isTooLong(held, bytes, isEnveloped, options.maxBytes);

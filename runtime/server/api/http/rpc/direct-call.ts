@@ -6,6 +6,7 @@ import { dateNow, Http2Response } from '../../../http2/http2-response.ts';
 import type { ShortMessage } from '../../../http2/response-sender.ts';
 import type { ServerStream, StreamReceiver } from '../../../http2/server-stream.ts';
 import type { Client, Credentials } from '../../etcd/auth/client.ts';
+import type { ClientRequest } from '../../etcd/backend-client.ts';
 import { connectErrorOf } from '../../etcd/etcd-errors.ts';
 import { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
 import type { ShortCall, ShortMethod } from '../../etcd/short-calls/short-call.ts';
@@ -25,7 +26,7 @@ const OK_TRAILERS = encodeHeaders({ 'grpc-status': OK });
 /**
  * Throws if the message is invalid. The returned function carries out the call, and rejects with its error.
  */
-export type DirectMethod = (message: Uint8Array) => (client: Client) => Promise<Uint8Array | KvResponse>;
+export type DirectMethod = (message: Uint8Array) => (call: ClientRequest) => Promise<Uint8Array | KvResponse>;
 
 /** Leaves the call to another handler. `received` is the body up to now. */
 export type PassOn = (stream: ServerStream, received: readonly Buffer[]) => void;
@@ -84,7 +85,7 @@ export class DirectCall implements StreamReceiver, ShortCall, LimitedCall {
     else this.#others.push(chunk);
     this.#receivedBytes += chunk.length;
     this.#stream.release(chunk.length);
-    if (this.#receivedBytes > MAX_DIRECT_BYTES) this.#passOn();
+    if (this.#stream.hold(chunk.length) && this.#receivedBytes > MAX_DIRECT_BYTES) this.#passOn();
   }
 
   onEnd(): void {
@@ -132,7 +133,7 @@ export class DirectCall implements StreamReceiver, ShortCall, LimitedCall {
     this.#stream.receiver?.onEnd();
   }
 
-  get isClosed(): boolean {
+  get aborted(): boolean {
     return this.#stream.closed;
   }
 
@@ -155,7 +156,7 @@ export class DirectCall implements StreamReceiver, ShortCall, LimitedCall {
 
   async #answer(call: ReturnType<DirectMethod>): Promise<void> {
     try {
-      const answer = await call(this.client);
+      const answer = await call({ client: this.client, cancellation: this });
       if (!(answer instanceof KvResponse)) this.#send(answer);
       else if (answer.isLarge) await this.#sendLarge(answer);
       else this.#send(answer.protobuf());

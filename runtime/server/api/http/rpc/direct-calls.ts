@@ -85,8 +85,8 @@ function methodOf<Request extends DescMessage, Response extends DescMessage>(
   return (bytes) => {
     if (hasTooManyParts(input, bytes)) throw etcdError('tooManyOperations');
     const message = fromBinary(input, bytes);
-    return async (client) => {
-      const response = await answer(message, { client });
+    return async (call) => {
+      const response = await answer(message, call);
       return response instanceof KvResponse ? response : toBinary(output, response);
     };
   };

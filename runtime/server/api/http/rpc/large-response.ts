@@ -14,7 +14,7 @@ import {
 import { createContextKey, type HandlerContext } from '@connectrpc/connect';
 import type { UniversalServerResponse } from '@connectrpc/connect/protocol';
 import type { KvResponse, MessagePieces } from '../../etcd/kv-responses/kv-response.ts';
-import type { CallResponse } from '../call.ts';
+import { type CallResponse, hold } from '../call.ts';
 import { sendRouterStream } from './connect-adapter.ts';
 
 /**
@@ -52,6 +52,7 @@ export async function sendLargeResponse(
   router: UniversalServerResponse,
   response: CallResponse,
 ): Promise<void> {
+  if (!hold(response, answer.bytes)) return;
   const timer = timeoutMs === undefined ? undefined : setTimeout(() => cancel(response), timeoutMs);
   try {
     const header = new Headers(router.header);

@@ -15,6 +15,7 @@ import type { TransportFailedError } from '../raft/transport/transport.ts';
 import { codeOf } from '../raft/value-kinds.ts';
 import { RaftNode } from '../shared/raft-node.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
+import { newSecret } from './api/etcd/auth/signing-key.ts';
 import { withCallbackForm } from './api/etcd/callback-proposals.ts';
 import { corruptionCheck } from './api/etcd/corruption/corrupt-members.ts';
 import type {
@@ -70,7 +71,7 @@ export function raftBackend(
     hasCaughtUp: () => hasCaughtUp,
     isCorrupt: corruptionCheck(machine, memberId),
     readLocal: (query, signal) => server.readLocal(query, signal),
-    snapshot: () => machine.snapshot(),
+    snapshot: () => machine.backup(newSecret()),
     changeMembers: (change) => node.reconfigure([memberChange(change, nameOf(change.memberId))]),
     transferLeadership: (memberId) => node.transferLeadership(nameOf(memberId)),
     askLeader: (query) => askLeader(node, clusterToken, query),

@@ -9,7 +9,7 @@ import { Lock } from '../../protocol/lock_pb.ts';
 import { Auth, Cluster, KV, Maintenance } from '../../protocol/rpc_pb.ts';
 import { Client, type Credentials } from '../auth/client.ts';
 import { ruleOfMethod } from '../auth/method-rules.ts';
-import { DEFAULT_TOKEN_LIFE, type TokenLife, Tokens } from '../auth/tokens.ts';
+import { DEFAULT_TOKEN_LIFE, type TokenLife, tokensOf } from '../auth/tokens.ts';
 import { BackendClient, type BackendClientOptions, type Call } from '../backend-client.ts';
 import { KeyQueue } from '../coordination/key-queue.ts';
 import { etcdError, isTemporary } from '../etcd-errors.ts';
@@ -45,7 +45,7 @@ export function servicesOn(
   options: BackendClientOptions & MemberRules & WatchServiceOptions & AuthOptions & LeaderOptions,
 ) {
   const backend = new BackendClient(options);
-  const tokens = new Tokens(options.tokenLife ?? DEFAULT_TOKEN_LIFE);
+  const tokens = tokensOf(options.node, options.tokenLife ?? DEFAULT_TOKEN_LIFE);
   const identities = {
     tokens,
     trustsCommonNames: options.trustsCommonNames === true,
@@ -70,7 +70,7 @@ export function servicesOn(
     lease: gated(Lease, lease),
     cluster: gated(Cluster, new ClusterService(backend, new MemberChanges(backend, options))),
     maintenance: gated(Maintenance, new MaintenanceService(backend)),
-    auth: gated(Auth, new AuthService(backend, tokens)),
+    auth: gated(Auth, new AuthService(backend, tokens, options.node.versions)),
     watch,
     lock: gated(Lock, new LockService(backend, queue)),
     election: gated(Election, new ElectionService(backend, queue, watch)),

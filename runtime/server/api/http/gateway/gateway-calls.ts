@@ -20,6 +20,7 @@ const AUTH_METHODS = {
   'auth/enable': 'authEnable',
   'auth/disable': 'authDisable',
   'auth/status': 'authStatus',
+  'auth/rotate-key': 'rotateSigningKey',
   'auth/authenticate': 'authenticate',
   'auth/user/add': 'userAdd',
   'auth/user/get': 'userGet',

@@ -4,6 +4,8 @@ import { type ClientHttp2Session, connect as connectHttp2, constants } from 'nod
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import type { Cancellation } from '../../runtime/raft/requests/client-request.ts';
+import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';
 import { CallPacer, type PacedConnection } from '../../runtime/server/http2/call-pacer.ts';
 import { type Served, serve } from './served.ts';
 
@@ -72,6 +74,18 @@ it('a cancelled call ends on the server too, so closing does not wait for it', a
   session.close();
 
   await served.server.close(1_000_000);
+});
+
+it('the node learns that a query was cancelled, so that it can drop its slices', async () => {
+  const signals: (Cancellation | undefined)[] = [];
+  const read: EtcdBackend['read'] = (_, signal) => new Promise(() => signals.push(signal));
+  Object.assign(served.node, { read });
+  const call = range();
+  await expect.poll(() => signals[0]?.aborted, longTimeout).toBe(false);
+
+  call.close(constants.NGHTTP2_CANCEL);
+
+  await expect.poll(() => signals[0]?.aborted, longTimeout).toBe(true);
 });
 
 describe('a client that sends many calls at once', () => {

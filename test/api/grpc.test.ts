@@ -5,6 +5,7 @@ import { Etcd3, EtcdLeaseInvalidError } from 'etcd3';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import {
   AnswerTooLargeError,
+  InvalidOptionsError,
   NodeStoppedError,
   NoLeaderError,
   NoRoomError,
@@ -170,6 +171,7 @@ describe('over gRPC', () => {
     ],
     ['etcdserver: mvcc: database space exceeded', 8, new NoRoomError()],
     ['etcdserver: server stopped', 14, new NodeStoppedError('…')],
+    ['raftchart: a lasting refusal', 9, new InvalidOptionsError('a lasting refusal')],
     ['internal error', 13, new TypeError('a defect')],
   ])('a failure of the node is answered with "%s" and code %i', async (rawMessage, code, failure) => {
     served.node.failure = failure;

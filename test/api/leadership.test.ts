@@ -56,6 +56,11 @@ describe('leadership', () => {
       'etcdserver: request timed out, leader transfer took too long',
     ],
     [new TransferRefusedError('unfitTarget'), 9, 'etcdserver: bad leader transferee'],
+    [
+      new TransferRefusedError('changeUnderWay'),
+      9,
+      expect.stringContaining('another change is not committed'),
+    ],
     [new NotLeaderError('…'), 9, 'etcdserver: not leader'],
   ])('that cannot be transferred gives the reason: %s', async (thrown, code, rawMessage) => {
     served.node.outcomes.push(thrown);

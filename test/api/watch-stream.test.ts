@@ -1,4 +1,8 @@
-/** What a client may conclude from a report about progress. Kubernetes answers reads from a cache by it. */
+/**
+ * What a client may conclude from a report about progress. Clients resume from it, and Kubernetes answers
+ * reads from a cache by it.
+ */
+import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NO_WATCHER, type WatchAnswer } from '../../runtime/server/api/etcd/watch/watch-answer.ts';
@@ -7,79 +11,123 @@ import { WorkTurns } from '../../runtime/server/api/etcd/watch/work-turns.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { answerTo, key, put } from '../kv/kv-driver.ts';
 
-/** Puts one key at each revision, and knows what each open watcher has received. */
+const everything = { prevKv: false, withoutPuts: false, withoutDeletions: false };
+
+interface KnownWatch {
+  readonly name: string;
+  readonly startRevision: number;
+  /** The revision from which the client would resume. Undefined until the watch is created. */
+  next: number | undefined;
+}
+
+/** Puts one key at each revision, and checks each answer against what its watchers have received. */
 class Client {
   readonly #machine = new KeyValueMachine();
-  readonly #stream = new WatchStream({
+  readonly stream = new WatchStream({
     watchers: this.#machine.watchers,
     turns: new WorkTurns(),
     fragmentBytes: 1000,
   });
-  #revision = 1;
-  /** The next revision that each watcher has to receive. */
-  readonly #next = new Map<bigint, number>();
-  #waiting = 0;
+  /** The key of each revision. */
+  readonly #keys = ['', ''];
+  readonly #watches = new Map<bigint, KnownWatch>();
+  #isTaking = false;
+  readonly #arrived: WatchAnswer[] = [];
+  readonly answers: WatchAnswer[] = [];
 
-  put(): void {
-    answerTo(this.#machine, put('a', 'new'));
-    this.#revision += 1;
+  put(name: string): void {
+    answerTo(this.#machine, put(name, 'new'));
+    this.#keys.push(name);
   }
 
-  watch(back: number): void {
-    const startRevision = Math.max(2, this.#revision + 1 - back);
-    const watchId = BigInt(this.#next.size + 1);
-    this.#next.set(watchId, startRevision);
-    const everything = { prevKv: false, withoutPuts: false, withoutDeletions: false };
-    const range = { key: key('a'), rangeEnd: key(''), ...everything };
-    this.#stream.watch({ range, startRevision, watchId, allowsFragments: false, wantsProgress: true });
-    this.#waiting += 1;
+  /** `offset` is the distance from the next revision; undefined for a watch without a start revision. */
+  watch(name: string, offset: number | undefined): void {
+    const startRevision = offset === undefined ? 0 : Math.max(2, this.#keys.length + offset);
+    const watchId = BigInt(this.#watches.size + 1);
+    this.#watches.set(watchId, { name, startRevision, next: undefined });
+    const range = { key: key(name), rangeEnd: key(''), ...everything };
+    this.stream.watch({ range, startRevision, watchId, allowsFragments: false, wantsProgress: true });
   }
 
-  requestProgress(): void {
-    this.#stream.requestProgress();
-    this.#waiting += 1;
-  }
-
-  /** Takes answers until all requests have theirs. */
-  async takeAll(): Promise<void> {
-    while (this.#waiting > 0) await this.take();
-  }
-
+  /** Gives the stream one turn. */
   async take(): Promise<void> {
-    if (this.#waiting === 0) return;
-    const answer = await this.#stream.next();
-    if (answer.isCreated || answer.watchId === NO_WATCHER) this.#waiting -= 1;
-    for (const { pair } of answer.events) this.#receive(answer.watchId, pair.modRevision);
-    if (!answer.isCreated && answer.events.length === 0) this.#checkProgress(answer);
+    if (!this.#isTaking) void this.stream.next().then((answer) => this.#arrived.push(answer));
+    await turn();
+    const answer = this.#arrived.shift();
+    this.#isTaking = answer === undefined;
+    if (answer !== undefined) this.#check(answer);
   }
 
-  #receive(id: bigint, revision: number): void {
-    expect(revision).toBe(this.#next.get(id));
-    this.#next.set(id, revision + 1);
+  async takeAll(): Promise<void> {
+    for (let idle = 0; idle < 12; idle = this.#isTaking ? idle + 1 : 0) await this.take();
+    for (const watch of this.#watches.values()) expect(this.#missing(watch, this.#keys.length)).toEqual([]);
   }
 
-  #checkProgress({ watchId, revision }: WatchAnswer): void {
-    const concerned = watchId === NO_WATCHER ? [...this.#next.keys()] : [watchId];
-    for (const id of concerned) expect(this.#next.get(id), `watcher ${id}`).toBeGreaterThan(revision);
+  #check(answer: WatchAnswer): void {
+    const { watchId, revision, isCreated, events } = answer;
+    this.answers.push(answer);
+    for (const [id, watch] of this.#watches) {
+      if (isCreated && id === watchId) watch.next = watch.startRevision || revision + 1;
+      if (isCreated || watch.next === undefined || (id !== watchId && watchId !== NO_WATCHER)) continue;
+      expect(revision).toBeGreaterThanOrEqual(Math.max(watch.startRevision, watch.next - 1));
+      expect(events.map(({ pair }) => pair.modRevision)).toEqual(this.#missing(watch, revision));
+      watch.next = revision + 1;
+    }
+  }
+
+  #missing({ name, next = 0 }: KnownWatch, through: number): number[] {
+    return this.#keys.flatMap((each, at) => (each === name && at >= next && at <= through ? [at] : []));
   }
 }
 
-it('a report about progress comes after all events up to its revision, of each watcher', async () => {
+it('a client that resumes after any answer neither skips nor repeats events, nor gets any before its start', async () => {
+  const name = fc.constantFrom('a', 'b');
+  const offset = fc.option(fc.integer({ min: -5, max: 3 }), { nil: undefined, freq: 3 });
   const step = fc.oneof(
-    fc.constant({ do: 'put' as const }),
-    fc.record({ do: fc.constant('watch' as const), back: fc.nat(5) }),
-    fc.constant({ do: 'requestProgress' as const }),
+    fc.record({ do: fc.constant('put' as const), name }),
+    fc.record({ do: fc.constant('watch' as const), name, offset }),
+    fc.record({ do: fc.constantFrom('requestProgress' as const, 'reportProgress' as const) }),
     fc.constant({ do: 'take' as const }),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
+    fc.asyncProperty(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
       const client = new Client();
       for (const each of steps) {
-        if (each.do === 'watch') client.watch(each.back);
-        else await client[each.do]();
+        if (each.do === 'watch') client.watch(each.name, each.offset);
+        else if (each.do === 'put') client.put(each.name);
+        else if (each.do === 'take') await client.take();
+        else client.stream[each.do]();
       }
       await client.takeAll();
     }),
     { numRuns: 300 },
   );
+});
+
+it('a request for progress is answered while all watches keep getting events', async () => {
+  const client = new Client();
+  for (const name of ['a', 'b']) client.watch(name, undefined);
+
+  client.stream.requestProgress();
+  for (let round = 0; round < 10; round++) {
+    for (const name of ['a', 'b']) client.put(name);
+    await client.take();
+  }
+
+  expect(client.answers.map(({ watchId }) => watchId)).toContain(NO_WATCHER);
+});
+
+it('the watches of a stream are limited in bytes, and a canceled one makes room', async () => {
+  const { stream } = new Client();
+  const range = { key: key('a'.repeat(40 * 1024 * 1024)), rangeEnd: key(''), ...everything };
+  const create = async () => {
+    stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments: false, wantsProgress: false });
+    return (await stream.next()).cancelReason;
+  };
+
+  expect([await create(), await create()]).toEqual(['', expect.stringContaining('limit of 64 MiB')]);
+  stream.cancel(0n);
+  await stream.next();
+
+  expect(await create()).toBe('');
 });

@@ -1,5 +1,6 @@
 /** What a client cannot do to our server: each attack is known from other servers. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { type CallRequest, hold } from '../../runtime/server/api/http/call.ts';
 import { CallPacer, type PacedConnection } from '../../runtime/server/http2/call-pacer.ts';
 import { type ConnectionLimits, DEFAULT_LIMITS } from '../../runtime/server/http2/connection-limits.ts';
 import {
@@ -41,6 +42,23 @@ async function resetOf(client: RawClient, streamId: number): Promise<number | un
     type === FrameType.resetStream && id === streamId;
   return (await client.until(isReset)).at(-1)?.payload.readUInt32BE(0);
 }
+
+it('a call is refused while the other calls of its connection hold too many bytes', async () => {
+  const client = await clientOf(
+    (received, response) => {
+      if (hold(received as CallRequest, 1000)) echo(received, response);
+    },
+    { heldBytes: 1000 },
+  );
+
+  client.send(headers(1, requestFields), request(3));
+  expect(await resetOf(client, 3)).toBe(ErrorCode.enhanceYourCalm);
+  client.send(data(1, 'first', endStream));
+  await client.until(endsStream(1));
+  client.send(request(5));
+
+  expect(dataOf(await client.until(endsStream(5)), 5)).toBe('hello');
+});
 
 describe('a header', () => {
   it('that is too large is refused, and the next request is answered', async () => {

@@ -199,3 +199,34 @@ describe('queries in slices', () => {
     expect(machine.calls.slice(-2).sort()).toEqual(['abandon big 50', 'abandon big 60']);
   });
 });
+
+describe('a request whose caller has given up', () => {
+  it.each(['read', 'readLocal'] as const)('is abandoned before its next slice: %s', async (method) => {
+    await begin(1);
+    const cancel = new AbortController();
+    const outcome = outcomeOf(cluster.node('n1')[method](bytesOf('big 50'), cancel.signal));
+    await until(() => sliceCount('big 50') > 0);
+    const slices = sliceCount('big 50');
+
+    cancel.abort();
+    await until(() => outcome.text !== null);
+
+    expect([sliceCount('big 50'), machine.calls.at(-1)]).toEqual([slices, 'abandon big 50']);
+  });
+
+  it('is not proposed', async () => {
+    await begin(1);
+    const failed: unknown[] = [];
+    const callbacks = {
+      done: () => {},
+      failed: (error: unknown) => failed.push(error),
+      signal: AbortSignal.abort(),
+    };
+
+    cluster.node('n1').proposeFor(bytesOf('dropped'), callbacks);
+    const later = propose('later');
+    await until(() => later.text !== null);
+
+    expect([machine.commands, failed]).toMatchObject([['later'], [{ outcome: 'refused' }]]);
+  });
+});

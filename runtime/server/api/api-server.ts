@@ -218,8 +218,8 @@ export class ApiServer {
   async #answerRootPage(path: string, request: CallRequest, response: CallResponse): Promise<void> {
     const { gate, clientOf } = this.#services;
     const call = { client: clientOf({ headers: request.headers }), signal: abortedOnLoss(response) };
-    const rule = this.#ruleOfPage(path, request);
     try {
+      const rule = this.#ruleOfPage(path, request);
       if (rule !== undefined) await gate.admit(call, rule, undefined);
     } catch (thrown) {
       request.resume();

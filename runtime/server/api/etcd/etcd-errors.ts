@@ -61,12 +61,12 @@ const ETCD_ERRORS = {
   tooManyRequests: [Code.Unknown, 'etcdserver: too many requests'],
   noLeader: [Code.Unavailable, 'etcdserver: no leader'],
   /**
-   * Not an error of etcd: after a restart, its servers accept no clients before there is a leader. After the
+   * Not an error of etcd. For a backup from a server that is starting or has authentication enabled. After the
    * code Unavailable, Go's client would repeat the call for ever, and never show this text.
    */
   noLeaderForBackup: [
     Code.FailedPrecondition,
-    'raftchart: this server has no leader, and only a leader knows whether its data and users are current; start a ' +
+    'raftchart: this server has no leader, and only a leader knows whether its data is complete and its users are current; start a ' +
       'majority of the servers; if they are lost for ever, stop this one and run "raftchart snapshot save ' +
       'FILE --data-dir DIR", or start it with --force-new-cluster',
   ],

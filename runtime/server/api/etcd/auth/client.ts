@@ -35,8 +35,6 @@ export class Client implements Identity {
   readonly #identities: Identities;
   readonly #credentials: Credentials;
   #caller: Caller | undefined;
-  /** The signing key when the caller was identified. */
-  #secret: Uint8Array | undefined;
 
   constructor(identities: Identities, credentials: Credentials) {
     this.#identities = identities;
@@ -45,17 +43,12 @@ export class Client implements Identity {
 
   /**
    * The caller for the requests of this call; undefined while authentication is disabled. It stays the same
-   * until the signing key changes, so that a stream outlives the TTL of its token. Throws a ConnectError if
-   * the token is invalid.
+   * until the call ends, so that a stream outlives its token. Throws a ConnectError if the token is invalid.
    */
   get caller(): Caller | undefined {
     const { auth } = this.#identities;
     if (!auth.isEnabled) return undefined;
-    const { secret } = auth;
-    // A restored snapshot has a copy of the same key.
-    if (secret !== this.#secret && (this.#secret === undefined || Buffer.compare(secret, this.#secret) !== 0))
-      this.#caller = this.#identify(auth);
-    this.#secret = secret;
+    this.#caller ??= this.#identify(auth);
     return this.#caller;
   }
 

@@ -73,7 +73,7 @@ export class Gate {
   /** The same object as long as {@link refusalOf} gives the same results, so that streams can skip it. */
   get basis(): object {
     const { auth } = this;
-    const basis = [auth, auth.revision, auth.isEnabled, auth.secret, this.#isCorrupt()];
+    const basis = [auth, auth.revision, auth.isEnabled, this.#isCorrupt()];
     if (basis.some((part, at) => part !== this.#basis[at])) this.#basis = basis;
     return this.#basis;
   }

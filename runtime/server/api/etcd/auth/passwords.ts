@@ -36,6 +36,8 @@ export const isBlank = (password: string): boolean => !/[^\0]/.test(password);
 /** Decodes etcd's field `hashedPassword`. Throws a ConnectError, which does not quote the hash. */
 export function bcryptHashIn(hashedPassword: string): Uint8Array {
   const hash = Buffer.from(hashedPassword, 'base64');
+  // Without the library, the user would be locked out.
+  bcryptLibrary();
   if (isBcrypt(hash)) return hash;
   throw new ConnectError(
     'raftchart: hashedPassword must be the base64 of a bcrypt hash ($2a$, $2b$ or $2y$) with a cost of 4 to 14; ' +
@@ -114,6 +116,16 @@ function deriveKey(password: string, salt: Uint8Array): Promise<Buffer> {
 
 const isBcrypt = (hash: Uint8Array) => BCRYPT_HASH.test(Buffer.from(hash).toString('latin1'));
 
+/** The path of bcryptjs. Throws a ConnectError in a bundle that has no packages beside it. */
+function bcryptLibrary(): string {
+  try {
+    return module.createRequire(import.meta.url).resolve('bcryptjs');
+  } catch (cause) {
+    const text = 'raftchart: this server cannot verify bcrypt hashes; install the package bcryptjs beside it';
+    throw new ConnectError(text, Code.FailedPrecondition, undefined, undefined, cause);
+  }
+}
+
 /** Works as a script and as a module: a thread inherits the flag `--input-type`. */
 const BCRYPT_THREAD = `
   import('node:worker_threads').then(async ({ parentPort, workerData: { library, password, hash } }) => {
@@ -125,7 +137,7 @@ const BCRYPT_THREAD = `
 async function matchesBcrypt(password: string, hash: Uint8Array, signal?: AbortSignal): Promise<boolean> {
   if (isBlank(password.slice(0, BCRYPT_BYTES))) return false;
   const workerData = {
-    library: module.createRequire(import.meta.url).resolve('bcryptjs'),
+    library: bcryptLibrary(),
     // Each character has at least one byte. One more keeps a surrogate pair at the end whole.
     password: password.slice(0, BCRYPT_BYTES + 1),
     hash: Buffer.from(hash).toString('latin1'),

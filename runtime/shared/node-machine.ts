@@ -5,9 +5,10 @@
 
 import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
-import type { RaftError } from '../raft/errors.ts';
+import { RaftError } from '../raft/errors.ts';
 import { decodeVersion, OutdatedProgramError, type VersionedMachine } from '../raft/machine-version.ts';
 import type { ReportProblem } from '../raft/node-problem.ts';
+import { invalidArgument } from '../raft/option-checks.ts';
 import { SessionMachine, sessionsOf } from '../raft/sessions/session-machine.ts';
 import {
   isSlicedWork,
@@ -17,6 +18,7 @@ import {
   type StateMachine,
 } from '../raft/state-machine.ts';
 import type { DiskImage } from '../raft/storage/storage.ts';
+import { messageOf } from '../raft/value-kinds.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { misreadingOf, missingHalves, refuseLogWithoutSessions } from './machine-checks.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
@@ -112,7 +114,9 @@ export class NodeMachine implements StateMachine, VersionedMachine {
 
   proposalError(command: Uint8Array): RaftError | null {
     if (hasPrefix(command) && isForStore(command)) return null;
-    return this.#machine.proposalError?.(hasPrefix(command) ? withoutMark(command) : command) ?? null;
+    const error = this.#machine.proposalError?.(hasPrefix(command) ? withoutMark(command) : command) ?? null;
+    // A bundled thread and its state machine have different copies of RaftError.
+    return error === null || error instanceof RaftError ? error : invalidArgument(messageOf(error));
   }
 
   query(request: Uint8Array): Uint8Array {

@@ -139,8 +139,7 @@ async function startedWith(options: Partial<RaftNodeOptions>) {
   };
   const propose = async (...commands: readonly Uint8Array[]) => {
     const answers = Promise.all(commands.map((command) => cluster.node('n1').propose(command)));
-    await cluster.settle();
-    await answers;
+    await Promise.all([answers, cluster.settle()]);
   };
   await restart(options);
   return { cluster, problems, restart, propose };
@@ -155,6 +154,15 @@ const call = encodeCommand({
 });
 
 describe('a node with any storage', () => {
+  it('refuses a command for which proposalError returns an error of another class', async () => {
+    const proposalError = () => new Error('No milk.') as never;
+    const { propose } = await startedWith({ stateMachine: { ...recorder(), proposalError } });
+
+    const proposed = propose(bytesOf('milk'));
+
+    await expect(proposed).rejects.toMatchObject({ message: 'No milk.', outcome: 'refused' });
+  });
+
   it('says why a snapshot has no sessions, and does not advise deleting it', async () => {
     const { cluster, restart, propose } = await startedWith({ stateMachine: recorder() });
     await propose(bytesOf('milk'));

@@ -55,6 +55,26 @@ it.each(installedNodes)('opens a node in a thread, until it stops or is refused:
   expect(printed).toBe('InvalidOptionsError\ntrue');
 });
 
+it('has CommonJS for loaders that cannot require ES modules, as that of Jest, and else only one copy', async () => {
+  const options = {
+    id: 'n1',
+    dataDir: 'data-jest',
+    clusterToken: 'packed',
+    peers: { n1: `127.0.0.1:${await freePortRun(1)}` },
+  };
+  const script = `
+    const { openNodeInThread, RaftError } = require('raftchart/node');
+    import('raftchart').then(async (imported) => {
+      const node = await openNodeInThread(${JSON.stringify(options)});
+      console.log(RaftError === require('raftchart').RaftError, RaftError === imported.RaftError);
+      await node.stop();
+    });`;
+  const words = ['--input-type=commonjs', '--eval', script];
+
+  expect(packed.run('--no-experimental-require-module', ...words)).toBe('true false');
+  expect(packed.run(...words)).toBe('true true');
+});
+
 it('has the command line', () => {
   const { version } = JSON.parse(packed.files().find(({ path }) => path === 'package.json')?.text ?? '{}');
 

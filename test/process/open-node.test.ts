@@ -71,12 +71,9 @@ describe('a node that is opened with files and sockets', () => {
     await proposeText(second, 'bread');
     await second.stop();
 
-    const failures: string[] = [];
-    const onFailure = ({ message }: Error) => void failures.push(message);
-    await cluster.open('n1', { stateMachine: undefined as never, onFailure });
-    await eventually('the failure is reported', () => failures.length > 0);
+    const third = cluster.open('n1', { stateMachine: undefined as never });
 
-    expect(failures).toEqual([expect.stringMatching(/opened without a state machine/)]);
+    await expect(third).rejects.toThrow(/Cannot start with no state machine/);
   });
 
   it('refuses data that was written with another token', async () => {

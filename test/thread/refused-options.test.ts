@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { openNodeWith } from '../../runtime/node/thread/open-node-in-thread.ts';
 import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
@@ -59,13 +58,4 @@ it('refuses requests as a node of the same thread does', async () => {
   await expect(node.locks.request('a', undefined as never)).rejects.toThrow(/the job is undefined/);
   await expect(node.locks.request('a', { signal: {} as never }, () => 1)).rejects.toThrow(/signal is Object/);
   await first;
-});
-
-it('names the file that a bundle lacks', async () => {
-  const { peers, directory: dataDir } = await HostedNodes.prepare('n1');
-  const program = pathToFileURL(join(dataDir, 'node-thread.js'));
-
-  const opening = openNodeWith(program, { id: 'n1', dataDir, peers, clusterToken: 'bundled' });
-
-  await expect(opening).rejects.toThrow(/node-thread\.js is missing\. If the program is bundled/);
 });

@@ -1,13 +1,15 @@
 /** Opens a node in a thread of its own, so that a busy main thread does not delay its heartbeats. */
 
 import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import module from 'node:module';
+import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
 import { copyOptions, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
 import type { DeprecatedNodeOptions } from '../deprecated-options.ts';
+import { moduleFile } from '../module-file.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 import { openNodeOptions } from '../open-node-options.ts';
 import { HostedNode } from './hosted-node.ts';
@@ -39,15 +41,17 @@ const threadOptions: TypesOf<OpenNodeInThreadOptions> = {
  * InvalidOptionsError if the module of the state machine cannot be used, or an option contains functions.
  * After a rejection nothing is left open.
  */
-export function openNodeInThread(options: OpenNodeInThreadOptions): Promise<HostedNode> {
-  return openNodeWith(new URL('./node-thread.js', import.meta.url), options);
+export async function openNodeInThread(options: OpenNodeInThreadOptions): Promise<HostedNode> {
+  return await openNodeWith(threadProgram(), options);
 }
 
 /** For tests, which run the sources: `program` is the compiled node-thread.ts. */
-export async function openNodeWith(program: URL, options: OpenNodeInThreadOptions): Promise<HostedNode> {
+export async function openNodeWith(
+  program: URL | string,
+  options: OpenNodeInThreadOptions,
+): Promise<HostedNode> {
   refuseOptions('openNodeInThread', options, threadOptions);
   const start = threadStart(options);
-  refuseMissingProgram(program);
   // A thread inherits the flags of its process. Node accepts this one for `--eval` only.
   const isEvaluated = process.execArgv.some((flag) => flag.startsWith('--input-type'));
   const inherited = isEvaluated ? { execArgv: [] } : {};
@@ -85,12 +89,21 @@ function refuseFunctions(option: string, value: unknown): void {
   );
 }
 
-/** A bundler does not copy the file. */
-function refuseMissingProgram(program: URL): void {
-  const path = fileURLToPath(program);
-  if (existsSync(path)) return;
-  throw new InvalidOptionsError(
-    `Cannot start the thread of a node: ${path} is missing. If the program is bundled, leave raftchart out of the ` +
-      'bundle, and install it beside the program.',
-  );
+/**
+ * A thread needs a file of its own, which bundlers do not copy. The path is not written as `new URL(…)`: webpack
+ * would copy that file without the modules that it imports.
+ */
+function threadProgram(): string {
+  const folder = dirname(moduleFile());
+  const bundled = join(folder, 'raftchart-thread.mjs');
+  const found = [join(folder, 'thread/node-thread.js'), bundled].find((path) => existsSync(path));
+  try {
+    return found ?? module.createRequire(moduleFile()).resolve('raftchart/thread');
+  } catch (cause) {
+    throw new InvalidOptionsError(
+      'Cannot start the thread of a node: the program is bundled, and a thread needs a file of its own. Install the same ' +
+        `version of raftchart beside the bundle, or bundle 'raftchart/thread' as an ES module to ${bundled}, or use openNode.`,
+      { cause },
+    );
+  }
 }

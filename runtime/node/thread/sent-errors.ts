@@ -1,7 +1,6 @@
 /** Errors that cross from one thread to another, with their class and all their fields. */
 
 import * as errors from '../../raft/errors.ts';
-import * as machineErrors from '../../raft/errors.ts';
 import { formatThrown } from '../../raft/format-value.ts';
 import { NoSessionsError, SessionExpiredError } from '../../raft/sessions/client-session.ts';
 import * as storageErrors from '../../raft/storage/storage-errors.ts';
@@ -23,13 +22,15 @@ interface SentInstance {
 /** By the name of the export, because a bundler may rename a class. */
 const knownClasses = new Map<string, Error>(
   Object.entries({
-    ...{ ...errors, ...machineErrors, ...storageErrors },
+    ...{ ...errors, ...storageErrors },
     ...{ NoSessionsError, SessionExpiredError, TransportFailedError },
     ...{ TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError, Error },
   })
     .filter(([, { prototype }]) => prototype !== undefined && 'message' in prototype)
     .map(([name, { prototype }]) => [name, prototype]),
 );
+
+const knownNames = new Map([...knownClasses].map(([name, prototype]) => [prototype, name]));
 
 /** Returns what `postMessage` can send. The value may be anything that was thrown. */
 export function errorToSend(error: unknown): SentError {
@@ -58,7 +59,7 @@ export function receivedError(sent: SentError): unknown {
 function classesOf(error: Error): readonly string[] {
   const names: string[] = [];
   for (let each = Object.getPrototypeOf(error); each !== null; each = Object.getPrototypeOf(each))
-    names.push(String(each.constructor?.name));
+    names.push(knownNames.get(each) ?? String(each.constructor?.name));
   return names;
 }
 

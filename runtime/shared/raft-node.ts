@@ -4,7 +4,7 @@ import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
-import type { AnswerCallbacks } from '../raft/requests/client-request.ts';
+import type { AnswerCallbacks, Cancellation } from '../raft/requests/client-request.ts';
 import { Locks } from './locks/locks.ts';
 import { NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
@@ -57,12 +57,12 @@ export class RaftNode extends RaftServer {
     super.proposeFor(forMachine(command), callbacks);
   }
 
-  override read(query: Uint8Array): Promise<Uint8Array> {
-    return super.read(forMachine(query));
+  override read(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
+    return super.read(forMachine(query), signal);
   }
 
-  override readLocal(query: Uint8Array): Promise<Uint8Array> {
-    return super.readLocal(forMachine(query));
+  override readLocal(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
+    return super.readLocal(forMachine(query), signal);
   }
 
   protected override closeJobs(reason: NodeStoppedError): Promise<unknown> {

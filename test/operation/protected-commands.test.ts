@@ -111,6 +111,23 @@ it('the commands use the variables, and flags before them', async () => {
   );
 });
 
+it('`auth rotate-key` makes all tokens invalid', async () => {
+  const { url, clientOf, files, call, enable, variables } = await protectedServer();
+  await enable();
+  const { token } = (await call('auth/authenticate', { name: 'root', password: 'se:cret' })) as {
+    token: string;
+  };
+  const useToken = async () =>
+    (await clientOf(files).send(`${url}/v3/auth/user/list`, { body: {}, signal }, token)).status;
+  expect(await useToken()).toBe(200);
+
+  expect(await run([COMMAND_LINE, 'auth', 'rotate-key'], variables)).toMatch(
+    /^0: The signing key was replaced/,
+  );
+
+  expect(await useToken()).toBe(401);
+});
+
 it('a new pod adds itself with the same variables', async () => {
   const { url, node, enable, variables } = await protectedServer();
   await enable();

@@ -5,6 +5,7 @@ import { packageVersion } from '../../runtime/node/package-version.ts';
 import { EXIT_USAGE } from '../../runtime/server/command-line/command-errors.ts';
 import { serveCommand, startCommand } from '../../runtime/server/command-line/server-commands.ts';
 import { addSnapshotCommands } from '../../runtime/server/snapshot-files/snapshot-commands.ts';
+import { authCommand } from './auth-command.ts';
 import { judgeCommand, validateTraceCommand } from './judging-commands.ts';
 import { projectCommands, runInKit, runsOwnRaft } from './project-commands.ts';
 import { startInspector } from './start-inspector.ts';
@@ -34,6 +35,7 @@ export async function runCommandLine({ entryPoint, words }: Invocation): Promise
   program.addCommand(validateTraceCommand(end));
   program.addCommand(topCommand());
   program.addCommand(upgradeCommand());
+  program.addCommand(authCommand());
   program.addCommand(traceCommand());
   for (const command of projectCommands(end)) program.addCommand(command);
   if (runsOwnRaft(words)) return runInKit(words);

@@ -1,7 +1,10 @@
 /** `raftchart snapshot restore`, with the flags of etcdctl and etcdutl. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { Command } from 'commander';
 import { endpointOf, hostAndPort, sameEndpoint } from '../../node/endpoint.ts';
-import { CommandRefusedError } from '../command-line/command-errors.ts';
+import { VOTE_FILE } from '../../node/storage/file-system.ts';
+import { CommandRefusedError, say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
 import type { ClusterList } from '../command-line/settings/cluster-list.ts';
 import {
@@ -77,6 +80,8 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
     token,
     skippedRevisions,
   });
+  if (process.geteuid?.() === 0 && statSync(join(dataDir, VOTE_FILE)).uid === 0)
+    say(`The files belong to root. If the server runs as another user: chown -R USER: ${shellWord(dataDir)}`);
   const words = [
     '--name',
     name,

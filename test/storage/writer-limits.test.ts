@@ -1,4 +1,4 @@
-/** Whatever a writer accepts, the next start reads. The rest is refused with the limit, and changes nothing. */
+/** Whatever a writer accepts, the next start reads. The rest is refused with the limit. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -35,7 +35,7 @@ export function decodeSnapshotMetadata(bytes: Uint8Array): SnapshotMetadata | { 
   return { lastIncludedIndex, lastIncludedTerm, configuration, bytes: byteLength };
 }
 
-/** Returns the limit that the configuration exceeds; null if a log and a snapshot with it can be read again. */
+/** Returns the limit that the configuration exceeds; null if it can be read again from a disk. */
 export function configurationProblem(configuration: Configuration): string | null {
   const writer = new ByteWriter();
   writeConfiguration(configuration, writer);

@@ -136,7 +136,7 @@ function tryAcquire(files: FileSystem, directory: string, claim: Claim): string 
   return isHighest ? path : null;
 }
 
-/** Returns the number of the present lock file; 0 if there is none. Throws StorageLockedError if it is held. */
+/** Returns the number of the present lock file, or 0. Throws StorageLockedError if it is held. */
 function freeGeneration(files: FileSystem, directory: string, isAlive: typeof isHeldWithoutProbe): number {
   const highest = highestGeneration(files, directory);
   const holder = highest === 0 ? null : readHolder(files, pathOf(directory, highest));

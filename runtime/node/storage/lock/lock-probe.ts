@@ -16,8 +16,8 @@ const ANSWER_TIMEOUT_MS = 5000;
 const LOOK_FOR_ANSWER_MS = 50;
 
 /**
- * Keeps `record` in the lock file until the returned function is called: answers probes, and writes the record
- * as soon as a full disk has room for it. Does not keep the process alive.
+ * Keeps `record` in the lock file until the returned function is called: answers probes, and writes
+ * the record as soon as a full disk has room for it. Does not keep the process alive.
  */
 export function keepLockRecord(path: string, record: Buffer): () => void {
   const restore = () =>

@@ -7,6 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import module from 'node:module';
+import { moduleFile } from '../../module-file.ts';
 
 /** The timeout, because a network file system may wait for a server that is gone. */
 const MOST_MS = 10_000;
@@ -76,7 +77,7 @@ function systemCall(): SystemCall | null {
 
 function loadSystemCall(): SystemCall | null {
   try {
-    const koffi: typeof import('koffi') = module.createRequire(import.meta.url)('koffi');
+    const koffi: typeof import('koffi') = module.createRequire(moduleFile())('koffi');
     const flock = koffi.load(null).func('int flock(int, int)');
     return (file, kind) => {
       if (flock(file, operations[kind] | DO_NOT_WAIT) === 0) return 'free';

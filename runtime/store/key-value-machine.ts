@@ -197,8 +197,9 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /**
-   * A snapshot in which the random `secret` replaces the key that signs tokens, so that its holder cannot forge
-   * any. The key is not simply left out, because earlier programs would restore it and sign with an empty one.
+   * A snapshot in which the random `secret` replaces the key that signs tokens, so that its holder cannot
+   * forge any. The key is not simply left out, because earlier programs would restore it and sign with an
+   * empty one.
    */
   backup(secret: Uint8Array): SnapshotSource {
     const { auth } = this.#state;

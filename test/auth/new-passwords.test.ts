@@ -33,7 +33,7 @@ describe('without a password in the request', () => {
     await auth.authenticate({ name: 'bob', password: 'bob' });
   });
 
-  it('root is not added, because nobody could give it one', async () => {
+  it('root is not added, because no other user could give it one', async () => {
     const { auth, tokens } = await serveUsers();
 
     await expect(auth.userAdd({ name: 'root' }, by(tokens.root))).rejects.toThrow('must not be empty');

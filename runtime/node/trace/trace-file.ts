@@ -53,8 +53,8 @@ export class TraceFile extends QueuedTrace {
     try {
       const stats = await file.stat();
       const { size } = stats;
-      // A trace has the commands of clients, and an existing file may have any mode. A device keeps its own, and
-      // so does a file of another user, or one on a file system without modes.
+      // A trace has the commands of clients, and an existing file may have any mode. A device keeps its own,
+      // and so does a file of another user, or one on a file system without modes.
       if (stats.isFile()) await file.chmod(0o600).catch(() => undefined);
       const last = Buffer.alloc(1);
       if (size > 0) await file.read(last, 0, 1, size - 1);

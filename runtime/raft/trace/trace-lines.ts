@@ -21,8 +21,8 @@ import { jsonLine } from './visible-text.ts';
 export const TRACE_VERSION = 3;
 
 /**
- * The digest of a chart covers neither its rules nor its state. Raise this number in each release that changes
- * them, so that validators do not call the steps of other releases illegal.
+ * The digest of a chart covers neither its rules nor its state. Raise this number in each release that
+ * changes them, so that validators do not call the steps of other releases illegal.
  */
 export const RULES_VERSION = 1;
 

@@ -9,7 +9,10 @@ import { KeyIntervals } from './key-intervals.ts';
 export interface User {
   /** As in the command that has set it. Empty: the user has no password. */
   readonly password: Uint8Array;
-  /** The auth revision of that command, or of a later replacement of the secret. Tokens from before are invalid. */
+  /**
+   * The auth revision of that command, or of a later replacement of the secret. Tokens from before are
+   * invalid.
+   */
   readonly since: number;
   readonly roles: ReadonlySet<ByteString>;
 }
@@ -200,8 +203,8 @@ export class AuthState implements ReadableAuth {
     if (!this.isUsed || byteString(previous) !== byteString(this.#secret)) return;
     this.#secret = secret;
     if (previous.length === 0) return;
-    // Invalidates the callers whose tokens were verified already: open streams, and commands on their way from
-    // a follower that lags. Sorted, because the order of the map differs after a snapshot was loaded.
+    // Invalidates the callers whose tokens were verified already: open streams, and commands on their way
+    // from a follower that lags. Sorted, because the order of the map differs after a snapshot was loaded.
     for (const name of [...this.#users.keys()].sort()) {
       this.#count();
       this.#users.set(name, { ...(this.#users.get(name) as User), since: this.#revision });

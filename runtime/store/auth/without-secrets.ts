@@ -5,8 +5,8 @@ import { AUTH, type AuthChange } from './auth-requests.ts';
 import { splitCaller } from './caller.ts';
 
 /**
- * Replaces all binary fields of a command about users by zeros, and returns other bytes as they are. The length
- * stays, because the protocol counts bytes.
+ * Replaces all binary fields of a command about users by zeros, and returns other bytes as they are. The
+ * length stays, because the protocol counts bytes.
  */
 export function withoutSecrets(bytes: Uint8Array): Uint8Array {
   const { caller, request = bytes } = splitCaller(bytes) ?? {};

@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import module from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { Code, ConnectError } from '@connectrpc/connect';
+import { moduleFile } from '../../../../node/module-file.ts';
 import { connectErrorOf, etcdError } from '../etcd-errors.ts';
 
 /** About 80 ms of processor time, as much as etcd's default. */
@@ -25,7 +26,9 @@ const NO_HASH = Buffer.alloc(HASH_BYTES);
 /** No password matches this hash. Unlike a user with an empty hash, its user can get a password later. */
 export const LOCKED = Uint8Array.of(0);
 
-/** The costs 4 to 14. Anyone can make a server verify a hash, and cost 14 already takes more than a second. */
+/**
+ * The costs 4 to 14. Anyone can make a server verify a hash, and cost 14 already takes more than a second.
+ */
 const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|1[0-4])\$[./A-Za-z0-9]{53}$/;
 /** bcrypt ignores the rest of a password. */
 const BCRYPT_BYTES = 72;
@@ -48,8 +51,8 @@ export function bcryptHashIn(hashedPassword: string): Uint8Array {
 
 /**
  * Hashes one password at a time: Node.js does it in the threads that also write the log, and many logins at
- * once would delay every write. The methods reject with a ConnectError if too many passwords wait already, and
- * when `signal` aborts.
+ * once would delay every write. The methods reject with a ConnectError if too many passwords wait already,
+ * and when `signal` aborts.
  */
 export class Passwords {
   /** The function that starts each hash, and the size of its password. The first one is running. */
@@ -119,7 +122,8 @@ const isBcrypt = (hash: Uint8Array) => BCRYPT_HASH.test(Buffer.from(hash).toStri
 /** The path of bcryptjs. Throws a ConnectError in a bundle that has no packages beside it. */
 function bcryptLibrary(): string {
   try {
-    return module.createRequire(import.meta.url).resolve('bcryptjs');
+    const require = module.createRequire(moduleFile());
+    return require.resolve('bcryptjs');
   } catch (cause) {
     const text = 'raftchart: this server cannot verify bcrypt hashes; install the package bcryptjs beside it';
     throw new ConnectError(text, Code.FailedPrecondition, undefined, undefined, cause);

@@ -21,9 +21,9 @@ export function replacementOf(previous: Uint8Array, owner = previous.subarray(RA
 }
 
 /**
- * A forced cluster must not share its key with the former one, which may still run elsewhere. Call this at each
- * start, before clients are accepted. The name in the key shows whether it was replaced, so a crash in between
- * is harmless. Rejects if the server cannot write its log.
+ * A forced cluster must not share its key with the former one, which may still run elsewhere. Call this at
+ * each start, before clients are accepted. The name in the key shows whether it was replaced, so a crash in
+ * between is harmless. Rejects if the server cannot write its log.
  *
  * @param forcedName From `forced-cluster.json`; undefined if there is none.
  */

@@ -19,8 +19,8 @@ const NO_PASSWORD = new Uint8Array(0);
 const PERMISSION_TYPES: readonly PermissionType[] = ['read', 'write', 'readwrite'];
 
 /**
- * Before each method except `authenticate`, the gate has confirmed that the users are current, and has checked
- * the caller. Rejects as {@link KvService} does.
+ * Before each method except `authenticate`, the gate has confirmed that the users are current, and has
+ * checked the caller. Rejects as {@link KvService} does.
  */
 export class AuthService {
   readonly #backend: BackendClient;

@@ -21,7 +21,8 @@ interface Story {
 function story(seed: number, changes: Partial<HostsPlan>): HostsPlan {
   const drawn = drawHostsPlan(seed, changes.ticks ?? 0, { hosts: 'groups', servers: 3 });
   const faultRates = { ...drawn.faultRates, drop: 0, mostDrift: 0, mostWriteTicks: 3, mostDelayTicks: 5 };
-  return { ...drawn, groups: [], schedule: [], outageTicks: 0, usualDelayTicks: 1, faultRates, ...changes };
+  const quiet = { groups: [], schedule: [], outageTicks: 0, undisturbedTicks: 0, usualDelayTicks: 1 };
+  return { ...drawn, ...quiet, faultRates, ...changes };
 }
 
 const members = ['h1', 'h2', 'h3'];
@@ -40,9 +41,21 @@ const atRest = (kind: HostFault['kind']) => (seed: number) =>
 /** Its parts are split, united and moved all the time. */
 function table(ticks: number, changes: Partial<TablePlan> = {}): Partial<HostsPlan> {
   const options = { splitBy: 'range', keepTogether: '/' } as const;
-  const usual = { options, clients: 3, families: 2, width: 2, mostThinkTicks: 20, mostOperatorTicks: 100 };
+  const usual = {
+    options,
+    clients: 3,
+    families: 2,
+    width: 2,
+    valueBytes: 0,
+    burstWrites: 0,
+    mostThinkTicks: 20,
+    mostOperatorTicks: 100,
+  };
   return { ticks, busyTicks: ticks, table: { ...usual, ...changes } };
 }
+
+/** The plan that `npm run simulate -- --tables --servers 3 --ticks 2000` draws, without any change. */
+const drawn = (seed: number) => drawHostsPlan(seed, 2000, { hosts: 'tables', servers: 3 });
 
 export const stories: readonly Story[] = [
   {
@@ -68,7 +81,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a job keeps its lock in a group that is not used otherwise',
-    ...{ bug: 'rests-with-lock', check: 'use' },
+    ...{ bug: 'rests-with-lock', check: 'answer' },
     planOf: (seed) => story(seed, { ...group('locks'), faultAtRest: fault('crash') }),
   },
   {
@@ -88,7 +101,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a former leader that goes on with a handover overwrites nothing',
-    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 17 },
+    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 6 },
     planOf: (seed) =>
       story(seed, {
         ...table(4000, { families: 4, mostOperatorTicks: 1500 }),
@@ -103,7 +116,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'the next leader ends a handover after the old part has given up its places',
-    ...{ bug: 'sealed-handover-not-continued', check: 'L2', firstSeed: 9 },
+    ...{ bug: 'sealed-handover-not-continued', check: 'L2' },
     planOf: (seed) =>
       story(seed, {
         ...table(1500, { clients: 0 }),
@@ -119,7 +132,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a part that was given up is removed, also if the directory did not answer at first',
-    ...{ bug: 'removal-not-repeated', check: 'removal', firstSeed: 2 },
+    ...{ bug: 'removal-not-repeated', check: 'removal', firstSeed: 6 },
     planOf: (seed) =>
       story(seed, { ...table(1500, { clients: 0 }), outageTicks: 66_000, awaitsRemoval: true }),
   },
@@ -127,5 +140,33 @@ export const stories: readonly Story[] = [
     promise: 'readers see all changes of changeAll, or none',
     ...{ bug: 'changes-one-by-one', check: 'changeAll' },
     planOf: (seed) => story(seed, table(1500, { mostOperatorTicks: 1e6 })),
+  },
+  {
+    promise: 'a host reads every record that it has written',
+    bug: 'record-too-large-to-read',
+    check: 'stopped',
+    firstSeed: 64,
+    planOf: drawn,
+  },
+  {
+    promise: 'changeAll loses no write, wherever the table is split',
+    bug: 'only-first-key-checked',
+    check: 'I15',
+    firstSeed: 19,
+    planOf: drawn,
+  },
+  {
+    promise: 'the memory of a shard is bounded by its rows and its limits',
+    bug: 'history-bounded-by-count',
+    check: 'memory',
+    firstSeed: 9,
+    planOf: drawn,
+  },
+  {
+    promise: 'without faults, a call succeeds or names a documented limit',
+    bug: 'too-many-changes-sent',
+    check: 'answer',
+    firstSeed: 3,
+    planOf: drawn,
   },
 ];

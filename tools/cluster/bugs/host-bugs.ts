@@ -115,4 +115,42 @@ const tableBugs: readonly KnownBug[] = [
   },
 ];
 
-export const hostBugs: readonly KnownBug[] = [...restBugs, ...tableBugs];
+const sharedLog = 'runtime/node/storage/shared-log/shared-log.ts';
+
+const limitBugs: readonly KnownBug[] = [
+  {
+    id: 'record-too-large-to-read',
+    name: 'the shared log writes a record that is larger than its reader accepts',
+    why: 'After a burst of large writes, hosts refuse their healthy disks.',
+    changes: [
+      { path: sharedLog, from: 'entriesPerRecord(entries, recordBytes)', to: '[entries]' },
+      { path: sharedLog, from: 'withoutSizeLimit(options.codec)', to: 'options.codec' },
+    ],
+  },
+  {
+    id: 'only-first-key-checked',
+    name: 'changeAll checks only its first key against the key range of the shard',
+    why: 'If a split has separated user1 from user1:cart, one of the two writes is lost.',
+    path: 'runtime/tables/part-client.ts',
+    from: 'placesIn(operation).find((each) => !includes(owned, each))',
+    to: 'undefined',
+  },
+  {
+    id: 'history-bounded-by-count',
+    name: 'the history of a shard is compacted after a number of changes, whatever their size',
+    why: 'A large value that is overwritten fills the memory.',
+    path: 'runtime/shared/history-compactor.ts',
+    from: 'const isTooLarge =',
+    to: 'const isTooLarge = false &&',
+  },
+  {
+    id: 'too-many-changes-sent',
+    name: 'changeAll leaves it to the store to refuse too many changes',
+    why: 'The error does not name the limit.',
+    path: 'runtime/tables/table.ts',
+    from: 'changes.length > MAX_CHANGES',
+    to: 'false',
+  },
+];
+
+export const hostBugs: readonly KnownBug[] = [...restBugs, ...tableBugs, ...limitBugs];

@@ -46,6 +46,15 @@ export class GroupClients {
     return typeof outcome !== 'string' && outcome.result;
   }
 
+  /** Resolves with the entries of the maps of this host; null without an answer. */
+  async readMaps(program: HostProgram): Promise<unknown> {
+    const nodes = [...program.nodes].sort(([one], [other]) => (one < other ? -1 : 1));
+    const read = () =>
+      Promise.all(nodes.map(async ([name, node]) => [name, await openMap(node, 'map').entries()]));
+    const outcome = await program.call('read the maps', read);
+    return typeof outcome === 'string' ? null : outcome.result;
+  }
+
   async #use({ name, use }: PlannedGroup, program: HostProgram, random: SeededRandom): Promise<void> {
     if (!program.nodes.has(name)) return;
     const job = this.#jobIn(name, program, random.between(1, random.pick([300, 3000])));

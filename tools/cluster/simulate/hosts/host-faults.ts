@@ -60,7 +60,7 @@ export class HostFaults {
     for (const host of hosts) {
       host.resumeNow();
       host.start();
-      for (const { disk } of host.replicas) disk.stalledUntilTick = 0;
+      if (host.files !== null) host.files.stalledUntilTick = 0;
     }
   }
 
@@ -89,17 +89,17 @@ export class HostFaults {
         host.link?.lose((hosts[fault.other] as SimulatedHost).id);
         break;
       case 'stall':
-        for (const { disk } of host.replicas) disk.stalledUntilTick = world.timeline.tick + fault.ticks;
+        if (host.files !== null) host.files.stalledUntilTick = world.timeline.tick + fault.ticks;
     }
     return () => undefined;
   }
 
-  #crash(hosts: readonly SimulatedHost[], { kind, effects, ticks }: HostFault): () => void {
+  #crash(hosts: readonly SimulatedHost[], { kind, effects, ticks, sides }: HostFault): () => void {
     const { timeline } = this.#dependencies.world;
     const crashes = hosts.map((host) => {
       const { program } = host;
       if (program !== null) program.life.effectsLeft = effects;
-      if (kind === 'powerLoss') host.hasPower = false;
+      if (kind === 'powerLoss' || (kind === 'crashAll' && sides % 2 === 0)) host.hasPower = false;
       return () => host.program === program && host.crash();
     });
     const crashAll = () => crashes.map((crash) => crash());

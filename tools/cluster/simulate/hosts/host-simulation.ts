@@ -1,6 +1,7 @@
 /** Runs one seed with hosts: faults while groups and a table are used, and then their recovery. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import { DIRECTORY } from '../../../../runtime/tables/join.ts';
 import { isLeader } from '../../../../spec/cluster-view.ts';
@@ -58,6 +59,7 @@ class HostsRun {
   readonly #groups: WatchedGroups;
   readonly #faults: HostFaults;
   readonly #recovery: Recovery;
+  readonly #workload: Workload;
   readonly #groupClients: GroupClients;
   readonly #tableClients: TableClients | null;
 
@@ -67,18 +69,22 @@ class HostsRun {
     const owners = new PartOwners(world);
     const groups = new WatchedGroups({ world, hosts, tracedGroup, onGroup: (group) => owners.follow(group) });
     const dependencies: HostDependencies = {
-      ...{ world, hosts, groups, cuts: new Cuts(plan.hosts.length) },
-      onRemove: (replica) => owners.refuteRemoval(replica),
+      world,
+      hosts,
+      groups,
+      owners,
+      cuts: new Cuts(plan.hosts.length),
     };
     for (const number of plan.hosts.keys()) hosts.push(new SimulatedHost(number, dependencies));
     const workload = new Workload(world, hosts);
     this.#world = world;
     this.#groups = groups;
+    this.#workload = workload;
     this.#faults = new HostFaults(dependencies);
     owners.onStep = () => this.#faults.noticeHandoverStep();
     this.#recovery = new Recovery(dependencies);
     this.#groupClients = new GroupClients(workload);
-    this.#tableClients = plan.table && new TableClients(workload, plan.table);
+    this.#tableClients = plan.table && new TableClients(workload, plan.table, owners);
   }
 
   async run(): Promise<void> {
@@ -87,6 +93,7 @@ class HostsRun {
       host.start();
       if (host.joinsLater) timeline.at(plan.joinTick ?? 0, null, () => host.start());
     }
+    this.#workload.start(plan.ticks);
     await this.#advance(plan.ticks);
     if (plan.outageTicks > 0) await this.#outage();
     await this.#recover();
@@ -95,6 +102,7 @@ class HostsRun {
     await this.#useAgain();
     if (plan.awaitsRemoval)
       await this.#await('removal', REMOVAL_TICKS, () => this.#recovery.missingRemoval());
+    await this.#restart();
     const refutation = this.#tableClients?.refute() ?? null;
     if (refutation !== null) this.#world.fail('I15', null, refutation);
   }
@@ -117,6 +125,7 @@ class HostsRun {
     await this.#await('L1', LEADER_TICKS, () => recovery.missingLeader(null));
     await this.#await('L2', workTicks, () => recovery.missingWork());
     await this.#await('rest', workTicks + REST_TICKS, () => recovery.missingWork() ?? recovery.missingRest());
+    await this.#await('memory', REST_TICKS, () => recovery.missingCompaction());
   }
 
   /** No client uses the groups, so only the hosts can notice the fault. */
@@ -131,21 +140,50 @@ class HostsRun {
     await this.#await('L1', LEADER_TICKS, () => this.#recovery.missingLeader(broken));
   }
 
-  /** Without faults, the table can be read, and a lock lasts for as long as its job runs. */
+  /** Without faults, calls succeed, and a lock lasts for as long as its job runs. */
   async #useAgain(): Promise<void> {
-    const programOf = (name?: string) => this.#hosts.find(({ id }) => id === name)?.program as HostProgram;
-    const { groups, hosts } = this.#world.plan;
+    const { groups, undisturbedTicks } = this.#world.plan;
     if (this.#world.failure !== null) return;
+    for (const program of this.#programs) program.isUndisturbed = true;
+    this.#workload.start(undisturbedTicks);
+    await this.#advance(undisturbedTicks);
+    await this.#recover();
     const locked = groups.find(({ use }) => use === 'locks');
-    const missing = new Set<string>();
-    const expect = (work: Promise<boolean> | undefined, problem: string) => {
-      if (work !== undefined) missing.add(problem);
-      void work?.then((isDone) => isDone && missing.delete(problem));
-    };
-    expect(this.#tableClients?.readAll(programOf(hosts[0])), 'The table cannot be read.');
-    const keeping = locked && this.#groupClients.keepLock(locked.name, programOf(locked.members[0]));
-    expect(keeping, `A job in ${locked?.name} does not get or keep its lock without any fault.`);
-    await this.#await('use', 2 * LEADER_TICKS, () => [...missing][0] ?? null);
+    const program = this.#programs.find(({ host }) => host.id === locked?.members[0]);
+    if (locked === undefined || program === undefined) return;
+    const problem = `A job in ${locked.name} does not get or keep its lock without any fault.`;
+    if (!(await this.#finish(this.#groupClients.keepLock(locked.name, program), problem)))
+      this.#world.fail('use', program.host.id, problem);
+  }
+
+  /** All hosts stop in order, and start again. Each must then read the same data as before. */
+  async #restart(): Promise<void> {
+    const before = await this.#readAll();
+    await this.#finish(Promise.all(this.#hosts.map((host) => host.stop())), 'A host does not close.');
+    await this.#recover();
+    if (!isDeepStrictEqual(await this.#readAll(), before))
+      this.#world.fail('restart', null, 'The data differs after an orderly restart of all hosts.');
+  }
+
+  async #readAll(): Promise<unknown> {
+    if (this.#world.failure !== null) return null;
+    const reads = this.#programs.map((program) => {
+      program.isUndisturbed = true;
+      return Promise.all([this.#tableClients?.readAll(program), this.#groupClients.readMaps(program)]);
+    });
+    return await this.#finish(Promise.all(reads), 'The data cannot be read.');
+  }
+
+  get #programs(): readonly HostProgram[] {
+    return this.#hosts.flatMap(({ program }) => program ?? []);
+  }
+
+  /** Runs until the work is done. Undefined if the run has failed. */
+  async #finish<Result>(work: Promise<Result>, problem: string): Promise<Result | undefined> {
+    const results: Result[] = [];
+    void work.then((result) => results.push(result));
+    await this.#await('use', 2 * LEADER_TICKS, () => (results.length === 0 ? problem : null));
+    return results[0];
   }
 
   /** Runs until nothing is missing. If that takes more than `mostTicks`, the check `id` has failed. */

@@ -1,6 +1,6 @@
 /** Draws the plan of a run with hosts from its seed: groups, a table, their use, and the faults. */
 
-import type { CompactionLimits } from '../../../../generated/vocabulary.ts';
+import type { BatchLimits, CompactionLimits, FlowLimits } from '../../../../generated/vocabulary.ts';
 import type { TableOptions } from '../../../../runtime/tables/table.ts';
 import { SeededRandom } from '../../../explore/seeded-random.ts';
 import { partitionShapes } from '../faults.ts';
@@ -53,6 +53,10 @@ export interface TablePlan {
   readonly families: number;
   /** The number of keys that a `changeAll` changes. */
   readonly width: number;
+  /** The mean size of large values. */
+  readonly valueBytes: number;
+  /** The number of writes of that size that a burst makes at once. */
+  readonly burstWrites: number;
   /** Maximum ticks between two calls of a client, and between two orders of the operator. */
   readonly mostThinkTicks: number;
   readonly mostOperatorTicks: number;
@@ -68,7 +72,18 @@ export interface HostsPlan extends BasicPlan {
   readonly table: TablePlan | null;
   /** The table is used for this time, and then not for the same time, in turn. Its groups then rest. */
   readonly busyTicks: number;
-  readonly compactionLimits: CompactionLimits;
+  /** Options of each group. */
+  readonly groupLimits: {
+    readonly compactionLimits: CompactionLimits;
+    readonly batchLimits: Partial<BatchLimits>;
+    readonly flowLimits: Partial<FlowLimits>;
+  };
+  /** Options of the shared log. */
+  readonly logLimits: {
+    readonly segmentBytes: number;
+    readonly spareBytes: number;
+    readonly recordBytes: number;
+  };
   /** True if a cut loses packets. Otherwise they arrive when it ends, as with TCP. */
   readonly cutsLosePackets: boolean;
   /** The time of a packet when the faults have ended. */
@@ -79,6 +94,8 @@ export interface HostsPlan extends BasicPlan {
   readonly outageTicks: number;
   /** The time that hosts may need to end their work when the faults have ended, and then to rest. */
   readonly workTicks: number;
+  /** At the end, clients make calls without any fault for this time. */
+  readonly undisturbedTicks: number;
   /** This fault affects a leader when all groups rest, and lasts until the others have replaced it. */
   readonly faultAtRest: HostFault;
   /** True if the run lasts until the parts that were given up are removed. */
@@ -91,19 +108,15 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
   const hosts = Array.from({ length: limits.servers ?? drawnCount }, (_, at) => `h${at + 1}`);
   const hasTable = limits.hosts === 'tables';
   const joins = random.chance(0.3) && hasTable && hosts.length > 3;
+  const table = hasTable ? drawTable(random.fork('table'), limits) : null;
   const schedule = drawSchedule(random.fork('schedule'), hosts.length, ticks);
   return {
     ...{ seed, ticks, hosts, onlyHarm: limits.onlyHarm ?? false },
     joinTick: joins ? random.fork('join').below(ticks) : null,
     groups: drawGroups(random.fork('groups'), joins ? hosts.slice(0, -1) : hosts, hasTable ? 2 : 6),
-    table: hasTable ? drawTable(random.fork('table'), limits) : null,
+    table,
     busyTicks: random.pick([3000, 6000, ticks]),
-    compactionLimits: {
-      maxEntries: random.pick([20, 100, 1_000_000]),
-      maxBytes: Number.MAX_SAFE_INTEGER,
-      keptEntries: random.pick([0, 5, 50]),
-      pieceBytes: random.pick([4096, 1 << 18]),
-    },
+    ...drawLimits(random.fork('limits'), table?.valueBytes ?? 0),
     cutsLosePackets: random.chance(0.5),
     usualDelayTicks: random.fork('delay').pick([1, 1, 30]),
     eagerTurns: random.chance(0.5),
@@ -112,12 +125,36 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
     outageTicks: random.chance(0.1) ? random.between(55_000, 65_000) : 0,
     // Each lock of a host that has crashed must expire, and a damaged part may wait a minute for its turn.
     workTicks: 120_000,
+    undisturbedTicks: Math.ceil(ticks / 10),
     faultAtRest: {
       ...drawFault(random.fork('at rest'), hosts.length),
       kind: random.pick(['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'] as const),
       shape: random.pick(['isolate', 'deaf', 'mute'] as const),
     },
     awaitsRemoval: random.chance(0.2) && hasTable,
+  };
+}
+
+/** Most limits are near the size of a value, so that one value, or a few, exceed them. */
+function drawLimits(random: SeededRandom, valueBytes: number): Pick<HostsPlan, 'groupLimits' | 'logLimits'> {
+  const near = (least: number, factors: readonly number[]) =>
+    Math.max(least, valueBytes) * random.pick(factors);
+  return {
+    groupLimits: {
+      compactionLimits: {
+        maxEntries: random.pick([20, 100, 1_000_000]),
+        maxBytes: near(4096, [4, 32, 2 ** 16]),
+        keptEntries: random.pick([0, 5, 50]),
+        pieceBytes: Math.min(2 ** 20, near(4096, [1, 64])),
+      },
+      batchLimits: { maxBatchBytes: Math.min(2 ** 24, near(512, [1, 4, 512])) },
+      flowLimits: { maxInFlightBytes: near(4096, [4, 2048]) },
+    },
+    logLimits: {
+      segmentBytes: random.pick([2 ** 15, 2 ** 17, 2 ** 19]),
+      spareBytes: near(2048, [1, 16, 256]),
+      recordBytes: near(256, [1, 4, 4096]),
+    },
   };
 }
 
@@ -135,18 +172,20 @@ export function someOf<Item>(random: SeededRandom, items: readonly Item[], count
   return items.slice(0, count).flatMap(() => left.splice(random.below(left.length), 1));
 }
 
-/** All rows fit into one answer of `entries`, and wide ones need several writes of a handover. */
+/** Wide registers need several writes of a handover, and several answers of `entries`. */
 function drawTable(random: SeededRandom, limits: PlanLimits): TablePlan {
   const clients = random.between(2, 6);
   return {
     options: {
       splitBy: random.chance(0.15) ? 'hash' : 'range',
-      keepTogether: '/',
-      partBytes: random.pick([8192, 1 << 26]),
+      keepTogether: random.pick([':', ':', '/', '::', '→']),
+      partBytes: random.pick([8192, 1 << 17, 1 << 26]),
     },
     clients: Math.min(clients, limits.clients ?? clients),
     families: random.between(2, 8),
-    width: random.pick([2, 2, 2, 60]),
+    width: random.pick([2, 2, 3, 60, 127]),
+    valueBytes: random.pick([10, 1000, 10_000, 100_000]),
+    burstWrites: random.pick([10, 60, 60, 60]),
     mostThinkTicks: clients * random.pick([10, 40, 150]),
     mostOperatorTicks: random.pick([300, 1000, 3000]),
   };

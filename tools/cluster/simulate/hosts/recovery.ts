@@ -7,6 +7,11 @@ import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 import type { WatchedGroup } from './watched-groups.ts';
 
+/** The history of a shard may have this size, or `partBytes` if that is less, or the size of its rows. */
+const HISTORY_BYTES = 8 * 1024 * 1024;
+/** For the state of the shard, and for memory that is allocated in chunks. */
+const SPARE_BYTES = 128 * 1024;
+
 export class Recovery {
   readonly #dependencies: HostDependencies;
 
@@ -79,6 +84,22 @@ export class Recovery {
         ({ number, program }) => replicas[number]?.running && !program?.host.isResting(name),
       );
       if (awake !== undefined) return `${name} does not rest on ${awake.id}.`;
+    }
+    return null;
+  }
+
+  /** The memory of each replica of a shard is bounded by its rows and by the limit for its history. */
+  missingCompaction(): string | null {
+    const { hosts, owners, world } = this.#dependencies;
+    const historyBytes = Math.min(HISTORY_BYTES, world.plan.table?.options.partBytes ?? HISTORY_BYTES);
+    for (const { name } of this.usedGroups) {
+      const liveBytes = owners.liveBytesOf(name);
+      if (liveBytes === undefined) continue;
+      for (const { id, program } of hosts) {
+        const bytes = program?.host.openNodes.get(name)?.sharedStore.bytes ?? 0;
+        if (bytes > liveBytes + Math.max(liveBytes, historyBytes) + SPARE_BYTES)
+          return `${name} takes ${bytes} bytes on ${id}, for rows of ${liveBytes} bytes.`;
+      }
     }
     return null;
   }

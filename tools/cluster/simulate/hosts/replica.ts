@@ -11,12 +11,11 @@ import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-
 import type { Storage } from '../../../../runtime/raft/storage/storage.ts';
 import type { ClusterTrace } from '../../../../runtime/raft/trace/cluster-trace.ts';
 import type { ClusterWatch, WatchedServer } from '../cluster-watch.ts';
-import { Life } from '../life.ts';
+import type { Life } from '../life.ts';
 import { type CoreObserver, observedCore } from '../observed-core.ts';
 import type { ClockFault } from '../simulated-clock.ts';
-import { SimulatedDisk } from '../simulated-disk.ts';
-import { SimulatedStorage } from '../simulated-storage.ts';
 import type { World } from '../world.ts';
+import { AcknowledgedDisk } from './acknowledged-disk.ts';
 import type { HostsPlan } from './hosts-plan.ts';
 
 export interface ReplicaHost {
@@ -43,17 +42,14 @@ export class Replica implements WatchedServer {
   readonly id: NodeId;
   readonly name: string;
   readonly clockFault: ClockFault;
-  readonly disk: SimulatedDisk;
+  readonly disk: AcknowledgedDisk;
   /** While the group is not open, the state that it would start with. */
   state: ServerState;
   role = 'unseen';
-  /** Undefined until the host has opened the group, and after its removal. */
-  initialVoters: readonly string[] | undefined;
-  /** The checks keep the disk, because earlier majorities have counted on it. */
-  isRemoved = false;
   readonly #voters: readonly NodeId[];
   readonly #dependencies: ReplicaDependencies;
-  #life: Life | null = null;
+  /** Stands for the present opening of the group. Null while it is closed. */
+  #opening: object | null = null;
 
   constructor(host: ReplicaHost, voters: readonly string[], dependencies: ReplicaDependencies) {
     this.id = host.id;
@@ -61,24 +57,23 @@ export class Replica implements WatchedServer {
     this.clockFault = host.clockFault;
     this.#voters = voters.toSorted() as NodeId[];
     this.#dependencies = dependencies;
-    this.disk = new SimulatedDisk(dependencies.world, `${host.id}/${dependencies.name}`);
+    this.disk = new AcknowledgedDisk((seen) =>
+      dependencies.world.fail('storage', host.id, `${this.name}: ${seen}`),
+    );
     this.state = this.#stateOnDisk();
   }
 
   get running(): boolean {
-    return this.#life !== null && this.role !== 'booting';
+    return this.#opening !== null && this.role !== 'booting';
   }
 
-  /** The storage for one opening of the group. Closing it loses unsynced writes, as a crash does. */
-  open(hostLife: Life, onClosed: () => void): Storage {
-    const life = new GroupLife(hostLife);
-    this.#life = life;
-    this.role = 'booting';
-    const close = async () => {
-      if (this.#life === life) this.end();
-      onClosed();
-    };
-    return Object.assign(new SimulatedStorage(this.disk, life, this.#dependencies.world), { close });
+  /** Called when the group is opened. Returns the storage with checks. */
+  open(storage: Storage, life: Life): Storage {
+    if (life.isAlive) {
+      this.#opening = storage;
+      this.role = 'booting';
+    }
+    return this.disk.watch(storage, life);
   }
 
   /** The core for the next opening. */
@@ -89,24 +84,22 @@ export class Replica implements WatchedServer {
 
   /** Called when the group is closed, or its host has crashed. */
   end(): void {
-    if (this.#life === null) return;
+    if (this.#opening === null) return;
     const { watch, trace } = this.#dependencies;
     if (this.running) trace?.add({ kind: 'crash', server: this.id, text: 'stops' });
-    this.#life.isAlive = false;
-    this.#life = null;
+    this.#opening = null;
     this.role = 'down';
-    this.disk.loseUnsynced();
     this.state = this.#stateOnDisk();
     watch.onStep(this, null);
   }
 
   #observer(): CoreObserver {
     const { watch, onStep } = this.#dependencies;
-    let life: Life | null = null;
+    let opening: object | null = null;
     return {
       isAlive: () => {
-        life ??= this.#life;
-        return life?.isAlive === true;
+        opening ??= this.#opening;
+        return opening !== null && opening === this.#opening;
       },
       onBoot: (server: Server) => {
         this.state = server;
@@ -128,23 +121,9 @@ export class Replica implements WatchedServer {
 
   #stateOnDisk(): ServerState {
     const { currentTerm, votedFor, snapshot, log } = this.disk;
-    const { compactionLimits } = this.#dependencies.world.plan;
+    const { compactionLimits } = this.#dependencies.world.plan.groupLimits;
     const configuration = simpleConfiguration(this.#voters);
     const image = { currentTerm, votedFor, snapshot, log };
     return bootServerState({ id: this.id, configuration, compactionLimits, ...noLimits, ...image });
-  }
-}
-
-/** The time for which a group is open. Its effects count towards the crash of its host. */
-class GroupLife extends Life {
-  readonly #host: Life;
-
-  constructor(host: Life) {
-    super(host.number, host, () => undefined);
-    this.#host = host;
-  }
-
-  override survives(): boolean {
-    return this.isAlive && this.#host.survives();
   }
 }

@@ -6,10 +6,10 @@
 import { ByteWriter } from '../../../../generated/messages/byte-writer.ts';
 import { isMessageRefusal } from '../../../../generated/messages/message-refusal.ts';
 import { createPeerCodec } from '../../../../generated/messages/peer-codec.ts';
-import type { NodeId, PeerMessage } from '../../../../generated/vocabulary.ts';
+import type { LogEntry, NodeId, PeerMessage } from '../../../../generated/vocabulary.ts';
 import { LabelledCodec } from '../../../../runtime/groups/group-messages.ts';
 import { DEFAULT_LIMITS } from '../../../../runtime/node/transport/tcp-transport-options.ts';
-import { crc32 } from '../../../../runtime/raft/checksum.ts';
+import { zlibChecksum } from '../../../../runtime/node/transport/zlib-checksum.ts';
 import type { Transport, TransportEvents } from '../../../../runtime/raft/transport/transport.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import type { Life } from '../life.ts';
@@ -40,20 +40,26 @@ export interface LinkDependencies {
   readonly onSend: (group: number, to: NodeId, message: PeerMessage) => void;
 }
 
+interface Sent {
+  readonly bytes: Uint8Array;
+  /** The receiver gets these objects: the invariants would compare copies byte by byte, in each step. */
+  readonly entries: readonly LogEntry[];
+}
+
 interface Connection {
   readonly end: LinkEnd;
   /** The life of the other host that has accepted the connection. */
   readonly receiver: SimulatedLink;
   heardTick: number;
   /** The messages since the last flush. */
-  unsent: Uint8Array[];
+  unsent: Sent[];
   /** The oldest one is the first. */
-  inFlight: { readonly atTick: number; readonly messages: readonly Uint8Array[] }[];
+  inFlight: { readonly atTick: number; readonly messages: readonly Sent[] }[];
 }
 
 export class SimulatedLink implements Transport {
   readonly labels = new LabelledCodec();
-  readonly #codec = this.labels.wrap(createPeerCodec(crc32));
+  readonly #codec = this.labels.wrap(createPeerCodec(zlibChecksum));
   readonly #writer = new ByteWriter();
   readonly #dependencies: LinkDependencies;
   readonly #own: LinkEnd;
@@ -89,7 +95,8 @@ export class SimulatedLink implements Transport {
     if (!world.healed && this.#random.chance(world.plan.faultRates.drop)) return;
     this.#writer.reset();
     this.#codec.encodePeerMessage(message, this.#writer);
-    connection.unsent.push(this.#writer.bytes().slice());
+    const entries = 'entries' in message ? [...message.entries] : [];
+    connection.unsent.push({ bytes: this.#writer.bytes().slice(), entries });
   }
 
   /** A crash can happen between any two packets. */
@@ -130,14 +137,15 @@ export class SimulatedLink implements Transport {
       if (isCut && !plan.cutsLosePackets && this.#life.isAlive && this.#open.get(end.id) === connection)
         return timeline.after(RESEND_TICKS, receiver.#life, () => this.#deliver(connection));
       const messages = inFlight.shift()?.messages ?? [];
-      if (!isCut) for (const bytes of messages) receiver.#receive(bytes);
+      if (!isCut) for (const sent of messages) receiver.#receive(sent);
     }
   }
 
-  #receive(bytes: Uint8Array): void {
+  #receive({ bytes, entries }: Sent): void {
     if (!this.#life.isAlive) return;
     const message = this.#codec.decodePeerMessage(bytes, 0, bytes.length);
-    if (!isMessageRefusal(message)) this.#events?.onMessage(message);
+    if (!isMessageRefusal(message))
+      this.#events?.onMessage('entries' in message ? { ...message, entries } : message);
     else this.#dependencies.world.fail('codec', this.#own.id, `${message.reason} at ${message.field}.`);
   }
 

@@ -1,53 +1,73 @@
-/**
- * Clients of the table, and their history. Each family of keys has two registers: one key that is used alone,
- * and several keys that `changeAll` gives the same value.
- */
+/** Clients of the table, and their history. */
 
-import type { Table } from '../../../../runtime/tables/table.ts';
+import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
+import { DEFAULT_PAGE_BYTES } from '../../../../runtime/store/page-query.ts';
+import type { EntriesOptions, Table, TableChange } from '../../../../runtime/tables/table.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import { type CasRegisterInput, casRegister, type RegisterOutput } from '../../../judge/models/register.ts';
 import { type Operation, UNKNOWN } from '../../../judge/operation.ts';
 import { refuteOperations } from '../history.ts';
 import type { HostProgram } from './host-program.ts';
 import { someOf, type TablePlan } from './hosts-plan.ts';
+import type { PartOwners } from './part-owners.ts';
+import {
+  compareKeys,
+  drawRegisters,
+  fitOf,
+  invalidKeys,
+  MOST_BYTES,
+  MOST_CHANGES,
+  type Register,
+  registerOf,
+  Values,
+} from './table-data.ts';
 import type { Workload } from './workload.ts';
 
-interface Register {
-  readonly name: string;
-  readonly family: string;
-  readonly keys: readonly string[];
-  /** The value that a client has written or read last. The next `compareAndSet` expects it. */
-  latest: number | undefined;
-}
+/** After so many times `valueBytes`, clients write only small values, so that a run stays short. */
+const LARGE_VALUES = 150;
 
 interface Caller {
   readonly client: number;
   readonly program: HostProgram;
-  readonly table: Table<number>;
+  readonly table: Table<string>;
   readonly random: SeededRandom;
+}
+
+interface Change {
+  /** The length of each value; null deletes the keys. */
+  readonly length: number | null;
+  readonly compares?: boolean;
+  /** Further keys, with which the call must be refused. */
+  readonly surplus?: readonly string[];
 }
 
 export class TableClients {
   readonly history: Operation<CasRegisterInput, RegisterOutput>[] = [];
   readonly #workload: Workload;
   readonly #plan: TablePlan;
+  readonly #owners: PartOwners;
   readonly #registers: readonly Register[];
+  /** The keys of bursts. */
+  readonly #burst: readonly Register[];
+  readonly #values = new Values();
+  #bytesLeft: number;
   /** Counts calls and answers. A call writes its own number, so all values differ. */
   #moment = 0;
 
-  constructor(workload: Workload, plan: TablePlan) {
+  constructor(workload: Workload, plan: TablePlan, owners: PartOwners) {
+    const random = workload.world.random.fork('keys');
     this.#workload = workload;
     this.#plan = plan;
-    this.#registers = [...'abcdefgh'.slice(0, plan.families)].flatMap((family) => {
-      const keys = Array.from({ length: plan.width }, (_, at) => `${family}/all ${at}`);
-      return [
-        { name: `${family}/all`, family, keys, latest: undefined },
-        { name: `${family}/one`, family, keys: [`${family}/one`], latest: undefined },
-      ];
-    });
+    this.#owners = owners;
+    this.#registers = drawRegisters(random, plan);
+    const prefix = `burst${plan.options.keepTogether}`;
+    this.#burst = Array.from({ length: plan.burstWrites }, (_, at) => registerOf(`${prefix}${at}`));
+    this.#bytesLeft = LARGE_VALUES * plan.valueBytes;
     for (let client = 0; client < plan.clients; client += 1)
       this.#repeat(client, plan.mostThinkTicks, (caller) => this.#use(caller));
     this.#repeat(plan.clients, plan.mostOperatorTicks, (caller) => this.#changeParts(caller));
+    if (plan.clients > 0 && plan.burstWrites > 0)
+      this.#repeat(plan.clients + 1, workload.world.plan.ticks / 2, (caller) => this.#writeAtOnce(caller));
   }
 
   /** Returns why the history is not linearizable, or null. */
@@ -55,9 +75,9 @@ export class TableClients {
     return refuteOperations(this.history, casRegister());
   }
 
-  /** Reads the whole table. Resolves with true if the call was answered. */
-  readAll(program: HostProgram): Promise<boolean> {
-    return this.#scan({ client: -1, program, table: program.table as Table<number> }, this.#registers);
+  /** Reads the whole table. Resolves with the number of each key's value; null without an answer. */
+  readAll(program: HostProgram): Promise<ReadonlyMap<string, number | null> | null> {
+    return this.#scan({ client: -1, program, table: program.table as Table<string> }, {});
   }
 
   #repeat(client: number, mostThinkTicks: number, act: (caller: Caller) => Promise<unknown>): void {
@@ -67,8 +87,12 @@ export class TableClients {
     });
   }
 
+  #drawKey(random: SeededRandom): string {
+    return random.pick(random.pick(this.#registers).keys);
+  }
+
   #changeParts({ program, table, random }: Caller): Promise<unknown> {
-    const key = random.pick(this.#registers).name;
+    const key = this.#drawKey(random);
     const hosts = someOf(random, this.#workload.world.plan.hosts, 3);
     const kind = random.pick(['split', 'split', 'merge', 'merge', 'move'] as const);
     return program.call(`${kind} ${key}`, () =>
@@ -79,14 +103,43 @@ export class TableClients {
   #use(caller: Caller): Promise<unknown> {
     const { random } = caller;
     const register = random.pick(this.#registers);
+    if (random.chance(caller.program.isUndisturbed ? 0.2 : 0.02)) return this.#exceedLimit(caller, register);
     const kind = random.pick(['get', 'get', 'set', 'set', 'set', 'compare', 'compare', 'entries'] as const);
     if (kind === 'get') return this.#get(caller, register);
-    if (kind !== 'entries') return this.#change(caller, register, kind === 'compare');
-    const isWhole = this.#plan.options.splitBy === 'hash' || random.chance(0.3);
-    return this.#scan(
-      caller,
-      this.#registers.filter(({ family }) => isWhole || family === register.family),
-    );
+    if (kind === 'entries') return this.#scan(caller, this.#drawRange(random));
+    const length = random.chance(0.1) ? null : Math.floor(this.#drawLength(random) / register.keys.length);
+    return this.#change(caller, register, { length, compares: kind === 'compare' });
+  }
+
+  #drawRange(random: SeededRandom): EntriesOptions {
+    if (this.#plan.options.splitBy === 'hash' || random.chance(0.3)) return {};
+    const [from = '', to = ''] = [this.#drawKey(random), this.#drawKey(random)].sort(compareKeys);
+    return random.pick([{ from }, { to }, { from, to }, { from, to }]);
+  }
+
+  /** Most values are small. If the others are very large, some are just below or above the limit. */
+  #drawLength(random: SeededRandom): number {
+    const { valueBytes } = this.#plan;
+    if (this.#bytesLeft <= 0 || random.chance(0.7)) return 0;
+    const isAtLimit = this.#bytesLeft > MOST_BYTES && random.chance(0.02);
+    const length = isAtLimit ? MOST_BYTES - random.between(-8, 200) : random.below(2 * valueBytes);
+    this.#bytesLeft -= length;
+    return length;
+  }
+
+  #exceedLimit(caller: Caller, register: Register): Promise<void> {
+    const { random } = caller;
+    if (random.chance(0.5)) return this.#change(caller, registerOf(random.pick(invalidKeys)), { length: 0 });
+    const prefix = `${register.keys.at(-1)}`.slice(0, 50);
+    const count = MOST_CHANGES - register.keys.length + random.pick([1, 100]);
+    const surplus = Array.from({ length: count }, (_, at) => `${prefix} surplus ${at}`);
+    return this.#change(caller, register, { length: 0, surplus });
+  }
+
+  /** Many writes in one turn. They are deleted afterwards, so the live data is small again. */
+  async #writeAtOnce(caller: Caller): Promise<void> {
+    for (const length of [this.#plan.valueBytes, null])
+      await Promise.all(this.#burst.map((register) => this.#change(caller, register, { length })));
   }
 
   async #get({ client, program, table, random }: Caller, register: Register): Promise<void> {
@@ -96,64 +149,94 @@ export class TableClients {
     if (typeof outcome !== 'string') this.#recordRead({ client, call }, register, outcome.result);
   }
 
-  async #change({ client, program, table }: Caller, register: Register, compares: boolean): Promise<void> {
-    const { name: key, keys, latest: expected } = register;
+  async #change(caller: Caller, register: Register, change: Change): Promise<void> {
+    const { client, program, table, random } = caller;
+    const { length, compares = false, surplus = [] } = change;
+    const { name: key, latest: expected } = register;
     const call = this.#now();
-    const outcome = await program.call<unknown>(`change ${key}`, () => {
-      if (keys.length > 1)
-        return table.changeAll(
-          keys.map((each) => ({ key: each, value: call, ...(compares && { expected }) })),
-        );
-      return compares ? table.compareAndSet(key, expected, call) : table.set(key, call);
-    });
+    const value = length === null ? undefined : this.#values.make(call, length);
+    const keys = [...someOf(random, register.keys, register.keys.length), ...surplus];
+    const changes = keys.map((each) => ({ key: each, value, ...(compares && { expected }) }));
+    const what = `change ${keys.length} keys like ${JSON.stringify(key.slice(0, 50))} to ${length} bytes`;
+    const outcome = await program.call(what, () => write(table, changes), fitOf(register, changes));
+    // A refused call is not in the history, so no read may see its value.
     if (outcome === 'refused') return;
+    const to = value === undefined ? null : call;
     const input: CasRegisterInput = compares
-      ? { op: 'cas', key, from: expected ?? null, to: call }
-      : { op: 'write', key, value: call };
+      ? { op: 'cas', key, from: this.#values.numberOf(expected), to }
+      : { op: 'write', key, value: to };
     if (outcome === 'unknown')
       return void this.history.push({ client, input, call, output: UNKNOWN, return: null });
-    const succeeded = outcome.result !== false;
-    if (succeeded) register.latest = call;
+    const succeeded = outcome.result;
+    if (succeeded) register.latest = value;
     this.history.push({ client, input, call, output: compares ? { succeeded } : {}, return: this.#now() });
   }
 
-  /** The registers are those of one family, or all. */
-  async #scan(caller: Omit<Caller, 'random'>, registers: readonly Register[]): Promise<boolean> {
-    const { client, program, table } = caller;
-    const family = registers[0]?.family;
-    const range = registers.length === this.#registers.length ? {} : { from: `${family}/`, to: `${family}0` };
-    const { world } = this.#workload;
+  async #scan({ client, program, table }: Omit<Caller, 'random'>, range: EntriesOptions) {
+    const fail = (id: string, seen: string) => this.#workload.world.fail(id, program.host.id, seen);
     const call = this.#now();
+    const { interruptions } = this.#owners;
     const outcome = await program.call('entries', async () => {
-      const values = new Map<string, number>();
-      for await (const { key, value } of table.entries(range)) {
-        if (values.has(key)) world.fail('entries', program.host.id, `The loop has ${key} twice.`);
-        values.set(key, value);
-      }
-      return values;
+      const entries = [];
+      for await (const { key, value } of table.entries(range)) entries.push([key, value] as const);
+      return entries;
     });
-    if (typeof outcome === 'string') return false;
-    for (const register of registers) {
-      const values = [...new Set(register.keys.map((key) => outcome.result.get(key)))];
-      if (values.length === 1) this.#recordRead({ client, call }, register, values[0]);
-      else
-        world.fail(
-          'changeAll',
-          program.host.id,
-          `${register.name} has the values ${JSON.stringify(values)}.`,
-        );
+    if (typeof outcome === 'string') return null;
+    const values = new Map(outcome.result);
+    const allowedKeys: string[] = [];
+    for (const register of [...this.#registers, ...this.#burst]) {
+      for (const inseparable of register.inseparable) {
+        const keys = inseparable.filter((key) => isWithin(key, range));
+        const seen = [...new Set(keys.map((key) => values.get(key)))];
+        if (seen.length > 1 && (this.#familyFitsPage || this.#owners.interruptions === interruptions))
+          fail(
+            'changeAll',
+            `${register.name} has the values ${seen.map((value) => this.#values.numberOf(value))}.`,
+          );
+        // A key that is missing counts as a read, too, so the history shows if a scan is not complete.
+        for (const value of seen) this.#recordRead({ client, call }, register, value);
+        allowedKeys.push(...keys.filter((key) => values.has(key)));
+      }
     }
-    return true;
+    const keys = outcome.result.map(([key]) => key);
+    if (this.#plan.options.splitBy === 'hash') keys.sort(compareKeys);
+    const [found, expected] = [keys, allowedKeys.sort(compareKeys)].map((list) => JSON.stringify(list));
+    if (found !== expected)
+      fail('entries', `${JSON.stringify(range)} has the keys ${found}, not ${expected}.`);
+    return new Map(outcome.result.map(([key, value]) => [key, this.#values.numberOf(value)]));
   }
 
-  #recordRead(call: Pick<Operation, 'client' | 'call'>, register: Register, value: number | undefined): void {
+  /** True if the rows of a family always fit into one page of a scan, which has a quarter of `partBytes`. */
+  get #familyFitsPage(): boolean {
+    const { width, valueBytes, options } = this.#plan;
+    const mostValueBytes = LARGE_VALUES * valueBytes > MOST_BYTES ? MOST_BYTES : 2 * valueBytes;
+    const familyBytes = 2 * mostValueBytes + MAX_NAME_BYTES + 100 * (width + 1);
+    return familyBytes <= Math.min(DEFAULT_PAGE_BYTES, (options.partBytes ?? Number.POSITIVE_INFINITY) / 4);
+  }
+
+  #recordRead(call: Pick<Operation, 'client' | 'call'>, register: Register, value: string | undefined): void {
     register.latest = value;
     const input = { op: 'read', key: register.name } as const;
-    this.history.push({ ...call, input, output: { value: value ?? null }, return: this.#now() });
+    const output = { value: this.#values.numberOf(value) };
+    this.history.push({ ...call, input, output, return: this.#now() });
   }
 
   #now(): number {
     this.#moment += 1;
     return this.#moment;
   }
+}
+
+/** Uses the simplest method for the changes. Resolves with false if a comparison has failed. */
+async function write(table: Table<string>, changes: readonly TableChange<string>[]): Promise<boolean> {
+  const [change] = changes;
+  if (change === undefined || changes.length > 1) return await table.changeAll(changes);
+  const { key, value, expected } = change;
+  if ('expected' in change) return await table.compareAndSet(key, expected, value);
+  await (value === undefined ? table.delete(key) : table.set(key, value));
+  return true;
+}
+
+function isWithin(key: string, { from = '', to }: EntriesOptions): boolean {
+  return compareKeys(from, key) <= 0 && (to === undefined || compareKeys(key, to) < 0);
 }

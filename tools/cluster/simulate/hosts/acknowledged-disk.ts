@@ -1,0 +1,137 @@
+/**
+ * What the storage of a replica has acknowledged as durable. The invariants take this for its disk, and the
+ * storage must return all of it when it is opened again.
+ */
+
+import {
+  type LogEntry,
+  type LogIndex,
+  type LogPosition,
+  LogRecord,
+  type NodeId,
+  type SnapshotMetadata,
+  type Term,
+} from '../../../../generated/vocabulary.ts';
+import { MemoryLog } from '../../../../runtime/raft/storage/memory-log.ts';
+import { netEntries } from '../../../../runtime/raft/storage/net-entries.ts';
+import type { DiskImage, SaveBatch, Storage } from '../../../../runtime/raft/storage/storage.ts';
+import { DamagedStorageError } from '../../../../runtime/raft/storage/storage-errors.ts';
+import { type DiskView, survivingLog } from '../../../../spec/cluster-view.ts';
+import type { Life } from '../life.ts';
+
+const damage = { path: 'log', offset: 0, expected: 'a checksum', actual: 'another one' };
+const nowhere: LogPosition = { index: 0 as LogIndex, term: 0 as Term };
+const nameOf = ({ index, term }: LogEntry) => `${index}@${term}`;
+
+export class AcknowledgedDisk implements DiskView {
+  currentTerm = 0 as Term;
+  votedFor: NodeId | null = null;
+  snapshot: SnapshotMetadata | null = null;
+  logStart = nowhere;
+  changes = 0;
+  /** True if the group is refused as damaged when it is opened. */
+  isDamaged = false;
+  readonly #fail: (seen: string) => void;
+  #held = MemoryLog.of({ log: [], snapshot: null });
+  /** A write without an answer may have replaced the entries from this index on. */
+  #uncertainFrom = Number.POSITIVE_INFINITY;
+  /**
+   * Each entry that was given to the storage, and the copy that the storage has. The server gets only the
+   * former: the invariants compare entries by identity, and keep them after their file is gone.
+   */
+  readonly #written = new Map<string, { readonly entry: LogEntry; stored: LogEntry }>();
+
+  constructor(fail: (seen: string) => void) {
+    this.#fail = fail;
+  }
+
+  get log(): readonly LogEntry[] {
+    return this.#held.entries;
+  }
+
+  /** The same storage, with checks. */
+  watch(storage: Storage, life: Life): Storage {
+    return {
+      open: async () => {
+        if (this.isDamaged) throw new DamagedStorageError(damage);
+        const image = await storage.open().catch((cause: unknown) => {
+          if (cause instanceof DamagedStorageError) this.#fail(`A healthy disk is refused. ${cause.message}`);
+          throw cause;
+        });
+        return life.isAlive ? this.#reopen(image) : image;
+      },
+      write: async (batch) => {
+        if (!life.isAlive) return await new Promise(() => undefined);
+        await storage.write({ ...batch, entries: [this.#begin(batch)] });
+        if (life.isAlive) this.#acknowledge(batch);
+      },
+      createSnapshot: (metadata) => {
+        const writer = storage.createSnapshot(metadata);
+        const commit = async () => {
+          const snapshot = await writer.commit();
+          if (life.isAlive) this.snapshot = snapshot;
+          this.changes += 1;
+          return snapshot;
+        };
+        return { append: (piece) => writer.append(piece), discard: () => writer.discard(), commit };
+      },
+      hasRoom: () => storage.hasRoom(),
+      readSnapshot: (offset, maxBytes) => storage.readSnapshot(offset, maxBytes),
+      close: () => storage.close(),
+    };
+  }
+
+  /** Returns the copies of the entries for the storage. */
+  #begin({ logStart, entries }: SaveBatch): readonly LogEntry[] {
+    // A server may read any entry of its log from the disk, also after the shared log has moved it.
+    if (logStart !== null) for (const entry of this.log) this.#readBack(entry);
+    const added = netEntries(entries);
+    this.#uncertainFrom = logStart?.keepsRest === false ? 0 : (added[0]?.index ?? Number.POSITIVE_INFINITY);
+    return added.map((entry) => {
+      const stored = new LogRecord(entry, entry.command);
+      this.#written.set(nameOf(entry), { entry, stored });
+      return stored;
+    });
+  }
+
+  #acknowledge({ termAndVote, logStart, entries }: SaveBatch): void {
+    this.changes += 1;
+    this.#uncertainFrom = Number.POSITIVE_INFINITY;
+    Object.assign(this, termAndVote);
+    if (logStart !== null) this.#held.begin(logStart);
+    if (this.#held.before === logStart?.index) this.logStart = { index: logStart.index, term: logStart.term };
+    for (const entry of netEntries(entries)) this.#held.put(entry);
+  }
+
+  /** The invariants check the term and the vote. */
+  #reopen(image: DiskImage): DiskImage {
+    const { currentTerm, votedFor, snapshot } = image;
+    const start = snapshot ? { index: snapshot.lastIncludedIndex, term: snapshot.lastIncludedTerm } : nowhere;
+    const log = image.log.filter(({ index }) => index > start.index).map((stored) => this.#original(stored));
+    if (start.index < (this.snapshot?.lastIncludedIndex ?? 0))
+      this.#fail('An acknowledged snapshot is lost.');
+    Object.assign(this, { currentTerm, votedFor, snapshot });
+    for (const entry of survivingLog(this).log) {
+      const isNeeded = entry.index > start.index && entry.index < this.#uncertainFrom;
+      if (isNeeded && log[entry.index - start.index - 1] !== entry)
+        this.#fail(`The acknowledged entry ${nameOf(entry)} is lost.`);
+    }
+    this.changes += 1;
+    this.logStart = start;
+    this.#held = MemoryLog.of({ log, snapshot });
+    return { ...image, log };
+  }
+
+  #original(stored: LogEntry): LogEntry {
+    const written = this.#written.get(nameOf(stored));
+    if (written !== undefined) written.stored = stored;
+    this.#readBack(stored);
+    return written?.entry ?? stored;
+  }
+
+  #readBack(position: LogEntry): void {
+    const written = this.#written.get(nameOf(position));
+    if (written === undefined || Buffer.compare(written.entry.command, written.stored.command) !== 0)
+      this.#fail(`Entry ${nameOf(position)} is not what was written.`);
+  }
+}

@@ -1,0 +1,91 @@
+/** Awkward keys, and values of all sizes, for the clients of the table. */
+
+import { defaultRequestLimits } from '../../../../runtime/raft/raft-node-options.ts';
+import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
+import type { TableChange } from '../../../../runtime/tables/table.ts';
+import type { SeededRandom } from '../../../explore/seeded-random.ts';
+import type { TablePlan } from './hosts-plan.ts';
+
+/** The documented limits of a call. */
+export const MOST_BYTES = defaultRequestLimits.maxRequestBytes;
+export const MOST_CHANGES = 127;
+/** Up to so many bytes of a call may be needed for its encoding, and as many for each change. */
+const ENVELOPE_BYTES = 256;
+
+/**
+ * Beginnings of keys. Many are prefixes of the next ones, which continue with characters around the
+ * delimiters. UTF-8 and UTF-16 sort the last two differently.
+ */
+const families = ['', 'user', 'user1', 'user10', 'user1;', 'é', 'é\0', 'é!', 'éé', '\uffff', '😀'];
+
+export const invalidKeys = ['', '\ud800', 'é'.repeat(MAX_NAME_BYTES / 2 + 1)];
+
+/** Keys that always have the same value, because each call changes all of them. */
+export interface Register {
+  readonly name: string;
+  readonly keys: readonly string[];
+  /** The keys, in groups that are always in one shard. */
+  readonly inseparable: readonly (readonly string[])[];
+  /** The value that a client has written or read last. The next `compareAndSet` expects it. */
+  latest: string | undefined;
+}
+
+export function registerOf(...keys: readonly string[]): Register {
+  return { name: keys[0] as string, keys, inseparable: [keys], latest: undefined };
+}
+
+/** Each family has two registers: one key, and several keys. One of these often lacks the delimiter. */
+export function drawRegisters(random: SeededRandom, plan: TablePlan): readonly Register[] {
+  const first = random.between(0, families.length - plan.families);
+  return families.slice(first, first + plan.families).flatMap((family) => {
+    const prefix = `${family}${plan.options.keepTogether}`;
+    const longest = prefix + 'z'.repeat(MAX_NAME_BYTES - Buffer.byteLength(prefix));
+    const numbered = Array.from({ length: plan.width }, (_, at) => `${prefix}cart${at}`);
+    const single = registerOf(random.pick([prefix, `${prefix}one`, longest]));
+    if (family === '' || random.chance(0.3)) return [registerOf(...numbered), single];
+    const others = numbered.slice(1);
+    const several = registerOf(family, ...others);
+    return [
+      plan.options.splitBy === 'range' ? { ...several, inseparable: [[family], others] } : several,
+      single,
+    ];
+  });
+}
+
+/** The order of `entries`. */
+export function compareKeys(one: string, other: string): number {
+  return Buffer.compare(Buffer.from(one), Buffer.from(other));
+}
+
+/** Values that differ from each other. Each begins with its number, which stands for it in the history. */
+export class Values {
+  readonly #lengths = new Map<number, number>();
+
+  /** It has at least `length` characters. */
+  make(number: number, length: number): string {
+    const value = `${number} `.padEnd(length, 'x');
+    this.#lengths.set(number, value.length);
+    return value;
+  }
+
+  /** NaN if no client has made this value. */
+  numberOf(value: string | undefined): number | null {
+    if (value === undefined) return null;
+    const number = Number.parseInt(value, 10);
+    return value === `${number} `.padEnd(this.#lengths.get(number) ?? 0, 'x') ? number : Number.NaN;
+  }
+}
+
+/** `near`: the encoding, or the boundaries of shards, decide whether the call is within the limits. */
+export type Fit = 'within' | 'near' | 'beyond';
+
+export function fitOf({ inseparable }: Register, changes: readonly TableChange<string>[]): Fit {
+  if (changes.length > MOST_CHANGES || changes.some(({ key }) => invalidKeys.includes(key))) return 'beyond';
+  let [least, most] = [0, ENVELOPE_BYTES];
+  for (const { key, value = '', expected = '' } of changes) {
+    least += Buffer.byteLength(key) + value.length + expected.length;
+    most += 2 * Buffer.byteLength(key) + value.length + expected.length + ENVELOPE_BYTES;
+  }
+  if (least > MOST_BYTES) return 'beyond';
+  return most > MOST_BYTES || inseparable.length > 1 ? 'near' : 'within';
+}

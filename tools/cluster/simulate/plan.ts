@@ -53,6 +53,14 @@ export interface SessionPlan {
   readonly share: number;
 }
 
+/** Small limits in bytes. Clients put values of all sizes up to and just past them. */
+export interface SizePlan {
+  readonly maxBatchBytes: number;
+  readonly requestLimits: { readonly maxRequestBytes: number; readonly maxOpenBytes: number };
+  /** Clients call only at multiples of this tick, so that their calls arrive in bursts. */
+  readonly burstTicks: number;
+}
+
 export interface Plan {
   readonly seed: number;
   /** True if only harm fails the run, and not a broken rule of this design. */
@@ -101,6 +109,8 @@ export interface Plan {
    * seeds.
    */
   readonly slowMachine?: { readonly chance: number; readonly mostTicks: number };
+  /** Absent in most seeds: then values have a few bytes. */
+  readonly sizes?: SizePlan;
   /** True if all messages pass through the codec, which takes twice as long. */
   readonly encoded: boolean;
   /** True if a server ends its turn after every event, and not once per tick. */
@@ -229,7 +239,7 @@ function drawUsualPlan(random: SeededRandom, ticks: number, limits: PlanLimits):
 /** The features that only some runs use. */
 interface Extras {
   readonly leases: Leases | null;
-  readonly plan: Pick<Plan, 'sessions' | 'storeLeases' | 'usesLocks'>;
+  readonly plan: Pick<Plan, 'sessions' | 'storeLeases' | 'usesLocks' | 'sizes'>;
   /** The drift that leases of any kind allow. Null without leases: then clocks may also jump. */
   readonly leaseDrift: number | null;
 }
@@ -238,13 +248,15 @@ interface Extras {
 function drawExtras(random: SeededRandom, options: ScheduleOptions, limits: PlanLimits): Extras {
   const leases = drawLeases(random.fork('leases'), options);
   const sessions = drawSessions(random.fork('sessions'));
-  if (sessions !== null) return { leases, plan: { sessions }, leaseDrift: leases?.clockDrift ?? null };
+  const sizes = drawSizes(random.fork('sizes'), options);
+  if (sessions !== null)
+    return { leases, plan: { sessions, ...sizes }, leaseDrift: leases?.clockDrift ?? null };
   if (leases !== null) return { leases, plan: {}, leaseDrift: leases.clockDrift };
   const storeLeases = drawStoreLeases(random.fork('store leases'), options, limits);
   if (storeLeases !== null) return { leases, plan: { storeLeases }, leaseDrift: STORE_LEASE_DRIFT };
   const usesLocks = limits.onlyHarm !== true && random.fork('locks').chance(0.25);
   if (usesLocks) return { leases, plan: { usesLocks }, leaseDrift: STORE_LEASE_DRIFT };
-  return { leases, plan: {}, leaseDrift: null };
+  return { leases, plan: sizes, leaseDrift: null };
 }
 
 interface FaultChoice {
@@ -279,6 +291,14 @@ function drawFaults(
 function drawSessions(random: SeededRandom): SessionPlan | null {
   if (!random.chance(0.25)) return null;
   return { maxSessions: random.pick([1, 2, 3, 5, 20]), share: random.pick([0.5, 1, 1]) };
+}
+
+function drawSizes(random: SeededRandom, { heartbeatIntervalMs }: ScheduleOptions): Pick<Plan, 'sizes'> {
+  if (!random.chance(0.25)) return {};
+  const maxRequestBytes = random.pick([200, 500, 2000]);
+  const requestLimits = { maxRequestBytes, maxOpenBytes: maxRequestBytes * random.pick([1, 3, 100]) };
+  const maxBatchBytes = random.pick([0, maxRequestBytes / 2, maxRequestBytes, 3 * maxRequestBytes]);
+  return { sizes: { maxBatchBytes, requestLimits, burstTicks: random.pick([1, 4 * heartbeatIntervalMs]) } };
 }
 
 /** No command blocks its server for longer than a heartbeat interval, so the leader keeps its leadership. */
@@ -368,13 +388,15 @@ const LEAST_PIECE_WITH_LOCKS = 2048;
 function drawCompaction(
   random: SeededRandom,
   isOff: boolean,
-  { usesLocks }: Pick<Plan, 'usesLocks'>,
+  { usesLocks, sizes }: Pick<Plan, 'usesLocks' | 'sizes'>,
 ): CompactionLimits {
   const maxEntries = random.pick([4, 12, 40, 150]);
   const maxBytes = random.pick([200, 2000, never, never]);
   const keptEntries = random.pick([0, 0, 1, 5, 50]);
   const drawnPieceBytes = random.pick([64, 256, 256, 2048, 1 << 20]);
-  const pieceBytes = usesLocks === true ? Math.max(drawnPieceBytes, LEAST_PIECE_WITH_LOCKS) : drawnPieceBytes;
+  const leastPieceBytes =
+    usesLocks === true ? LEAST_PIECE_WITH_LOCKS : 4 * (sizes?.requestLimits.maxRequestBytes ?? 0);
+  const pieceBytes = Math.max(drawnPieceBytes, leastPieceBytes);
   if (isOff) return { maxEntries: never, maxBytes: never, keptEntries, pieceBytes };
   return { maxEntries, maxBytes, keptEntries, pieceBytes };
 }

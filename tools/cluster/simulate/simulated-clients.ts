@@ -1,6 +1,6 @@
 /** Clients of the key-value store. Each makes one call at a time. */
 
-import { RaftError } from '../../../runtime/raft/errors.ts';
+import { RaftError, RequestTooLargeError } from '../../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
 import { decodeAnswer } from '../../../runtime/store/answer-encoding.ts';
 import type { KeyValue, KvAnswer } from '../../../runtime/store/answers.ts';
@@ -31,6 +31,9 @@ const wholeRange = {
   minCreateRevision: 0,
   maxCreateRevision: 0,
 } as const;
+
+/** A put needs up to so many bytes beside its value, also in a session. */
+const ENVELOPE_BYTES = 100;
 
 const usualCalls = ['put', 'put', 'put', 'get', 'get', 'delete'] as const;
 /** A server that does not hear the leader can win an election only while nothing is written. */
@@ -117,7 +120,8 @@ export class SimulatedClients {
     const random = this.#randoms[client] as SeededRandom;
     this.#isBusy.add(client);
     const ticks = random.between(1, healed ? plan.heartbeatIntervalMs : plan.mostThinkTicks);
-    timeline.after(ticks, null, () => {
+    const burstTicks = plan.sizes?.burstTicks ?? 1;
+    timeline.at(Math.ceil((timeline.tick + ticks) / burstTicks) * burstTicks, null, () => {
       if (this.#isStopped) this.#isBusy.delete(client);
       else this.#call(client, random);
     });
@@ -132,7 +136,7 @@ export class SimulatedClients {
     const key = `k${random.below(this.#world.plan.keys)}`;
     if (server === undefined || server.node === null || !server.running) return this.#think(client);
     if (kind === 'put') this.#puts += 1;
-    const value = kind === 'put' ? `v${this.#puts}` : null;
+    const value = kind === 'put' ? `v${this.#puts}`.padEnd(this.#drawLength(random), '.') : null;
     const operation = this.history.call(
       { client, server: server.id, kind, key, value },
       this.#world.timeline.tick,
@@ -146,6 +150,19 @@ export class SimulatedClients {
         (cause: unknown) => this.#fail(operation, cause),
       )
       .catch((cause: unknown) => this.#world.fail('exception', operation.server, String(cause)));
+  }
+
+  /** Half of the large values are just below or above the limit of a request. */
+  #drawLength(random: SeededRandom): number {
+    const most = this.#world.plan.sizes?.requestLimits.maxRequestBytes;
+    if (most === undefined || random.chance(0.6)) return 0;
+    return random.chance(0.5) ? random.below(most) : most - random.between(-2, ENVELOPE_BYTES);
+  }
+
+  /** The bytes by which the value is smaller than the limit of a request. */
+  #roomBeside({ value }: Operation): number {
+    const most = this.#world.plan.sizes?.requestLimits.maxRequestBytes ?? Number.POSITIVE_INFINITY;
+    return most - (value?.length ?? 0);
   }
 
   #begin({ client, kind }: Operation, node: RaftNode, bytes: Uint8Array): Promise<Uint8Array> {
@@ -162,6 +179,8 @@ export class SimulatedClients {
   #succeed(operation: Operation, result: Uint8Array): void {
     if (operation.outcome !== 'open') return;
     const answer = decodeAnswer(result);
+    if (this.#roomBeside(operation) < 0)
+      this.#world.fail('limit', operation.server, 'A put that exceeds maxRequestBytes has succeeded.');
     if (operation.kind === 'compact') return this.#end(operation, 'ok');
     if (answer === undefined || answer.kind === 'refused')
       this.#world.fail(
@@ -177,6 +196,12 @@ export class SimulatedClients {
     if (operation.outcome !== 'open') return;
     const refused = cause instanceof RaftError && cause.outcome === 'refused';
     if (refused && operation.kind === 'put') this.#applied.refuse(operation.server, String(operation.value));
+    if (cause instanceof RequestTooLargeError && this.#roomBeside(operation) >= ENVELOPE_BYTES)
+      this.#world.fail(
+        'limit',
+        operation.server,
+        `A ${operation.kind} within the limit is refused: ${cause}`,
+      );
     if (!(cause instanceof RaftError)) this.#world.fail('client error', operation.server, String(cause));
     this.#end(operation, refused ? 'refused' : 'unknown');
   }

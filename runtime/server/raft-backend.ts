@@ -10,7 +10,6 @@ import { QueryRefusedError, sendPeerQuery } from '../node/transport/peer-query.t
 import { UnsupportedVersionError } from '../node/version-messages.ts';
 import { OutcomeUnknownError } from '../raft/errors.ts';
 import { defaultTimers } from '../raft/raft-node-options.ts';
-import type { RaftServer } from '../raft/raft-server.ts';
 import type { TransportFailedError } from '../raft/transport/transport.ts';
 import { codeOf } from '../raft/value-kinds.ts';
 import { RaftNode } from '../shared/raft-node.ts';
@@ -59,18 +58,17 @@ export function raftBackend(
     return known?.id ?? memberId.toString(16).padStart(16, '0');
   };
   const memberId = memberIdOf(node.id);
-  const server: RaftServer = node;
   let hasCaughtUp = false;
   const backend = {
     propose: proposeTo(node),
     read: async (query, signal) => {
-      const answer = await server.read(query, signal);
+      const answer = await node.read(query, signal);
       hasCaughtUp = true;
       return answer;
     },
     hasCaughtUp: () => hasCaughtUp,
     isCorrupt: corruptionCheck(machine, memberId),
-    readLocal: (query, signal) => server.readLocal(query, signal),
+    readLocal: (query, signal) => node.readLocal(query, signal),
     snapshot: () => machine.backup(newSecret()),
     changeMembers: (change) => node.reconfigure([memberChange(change, nameOf(change.memberId))]),
     transferLeadership: (memberId) => node.transferLeadership(nameOf(memberId)),

@@ -58,6 +58,7 @@ const CALLS: Readonly<Record<string, readonly [Need, object?]>> = {
   'Election/Observe': ['data', { name }],
   'Election/Resign': ['data', { leader }],
   'Cluster/MemberList': ['user'],
+  'Cluster/MemberList, linearizable': ['user', { linearizable: true }],
   'Cluster/MemberAdd': ['root', { peerURLs }],
   'Cluster/MemberRemove': ['root', { ID: 2n }],
   'Cluster/MemberUpdate': ['root', { ID: 2n, peerURLs }],
@@ -229,6 +230,26 @@ describe('without a quorum', () => {
   );
 });
 
+describe('a server that knows no leader', () => {
+  it.each([
+    ['does not call a new token invalid', 'Cluster/MemberList', 'no leader'],
+    [
+      'checks an old token again after a linearizable read',
+      'Cluster/MemberList, linearizable',
+      'invalid auth token',
+    ],
+  ])('%s', async (_, title, outcome) => {
+    const cluster = clusterWith(...USERS, ENABLE);
+    const old = cluster.tokenOf('ann');
+    cluster.commit(newPassword('ann'));
+    cluster.fake.leaderId = null;
+
+    const token = outcome === 'no leader' ? cluster.tokenOf('ann') : old;
+
+    expect(await outcomeOf((await cluster.serve()).transport, title, token)).toBe(outcome);
+  });
+});
+
 describe('a stream that is open', () => {
   it('loses the watches whose permission is revoked, before any later event, and keeps the others', async () => {
     const permission = { type: 'read', key: key('x'), rangeEnd: key('') } as const;
@@ -332,7 +353,7 @@ it.each([
   cancel.abort();
 
   await expect.poll(queue, longTimeout).toMatchObject({ count: 1 });
-  await expect.poll(() => cluster.leader.leases.namesFrom(key(''), 9).length, longTimeout).toBe(2);
+  await expect.poll(() => cluster.leader.leases.count, longTimeout).toBe(2);
 });
 
 describe('pages', () => {

@@ -201,6 +201,19 @@ describe('queries in slices', () => {
 });
 
 describe('a request whose caller has given up', () => {
+  it.each(['read', 'readLocal'] as const)('is abandoned before its next slice: %s', async (method) => {
+    await begin(1);
+    const cancel = new AbortController();
+    const outcome = outcomeOf(cluster.node('n1')[method](bytesOf('big 50'), cancel.signal));
+    await until(() => sliceCount('big 50') > 0);
+    const slices = sliceCount('big 50');
+
+    cancel.abort();
+    await until(() => outcome.text !== null);
+
+    expect([sliceCount('big 50'), machine.calls.at(-1)]).toEqual([slices, 'abandon big 50']);
+  });
+
   it('is not proposed', async () => {
     await begin(1);
     const failed: unknown[] = [];

@@ -2,7 +2,7 @@
  * Decides whether a call may run on this server: who calls, whether this server knows the current users and
  * roles, and whether its data can be trusted. Fast paths, streams, pages and all services ask here.
  */
-import type { ConnectError } from '@connectrpc/connect';
+import { Code, type ConnectError } from '@connectrpc/connect';
 import type { Refusal } from '../../../../store/answers.ts';
 import { AuthState, type ReadableAuth } from '../../../../store/auth/auth-state.ts';
 import type { Caller } from '../../../../store/auth/caller.ts';
@@ -19,7 +19,7 @@ import type { Identity } from './client.ts';
  * - `local`: the answer comes from the applied state. As `confirmed` while authentication is enabled, else as
  *   `diagnostic`.
  * - `patient`: as `local`, but it also tries when there are no users. For rare calls.
- * - `diagnostic`: it tries if there are users. Without a quorum, the applied users decide.
+ * - `diagnostic`: it tries if there are users. Without a quorum, it admits whom the applied users admit.
  */
 export type Freshness = 'ordered' | 'confirmed' | 'local' | 'patient' | 'diagnostic';
 
@@ -42,6 +42,8 @@ export const root: Rule['needs'] = (auth, caller) => auth.refusalOfRoot(caller);
 
 /** How long a call that must work without a quorum waits for ReadIndex. */
 const ATTEMPT_MS = 1000;
+/** Refusals that a newer state may lift. A client would drop a valid token, or give up. */
+const MAY_BE_OUTDATED: ReadonlySet<Code> = new Set([Code.Unauthenticated, Code.PermissionDenied]);
 /** For a backend without users. */
 const NO_USERS: ReadableAuth = new AuthState();
 
@@ -87,12 +89,13 @@ export class Gate {
     const { freshness } = rule;
     // This server may not know a new token or grant yet, so it never refuses by an unconfirmed state.
     if (freshness === 'ordered' && this.refusalOf(client, rule, subject) === undefined) return;
-    if (this.#mustConfirm(rule)) await this.#confirm(signal);
-    else if (this.#triesToConfirm(freshness))
-      await this.#dependencies.confirm(AbortSignal.timeout(ATTEMPT_MS)).catch(() => undefined);
+    const mustConfirm = this.#mustConfirm(rule);
+    if (mustConfirm) await this.#confirm(signal);
+    const isConfirmed = mustConfirm || (this.#triesToConfirm(freshness) && (await this.#attempt()));
     if (signal?.aborted === true) throw connectErrorOf(signal.reason);
     const refusal = this.refusalOf(client, rule, subject);
-    if (refusal !== undefined) throw refusal;
+    if (refusal === undefined) return;
+    throw isConfirmed || !MAY_BE_OUTDATED.has(refusal.code) ? refusal : etcdError('noLeader', refusal);
   }
 
   /**
@@ -135,6 +138,13 @@ export class Gate {
 
   #hasLeader(): boolean {
     return this.#node.status().leaderId !== null;
+  }
+
+  #attempt(): Promise<boolean> {
+    return this.#dependencies.confirm(AbortSignal.timeout(ATTEMPT_MS)).then(
+      () => true,
+      () => false,
+    );
   }
 
   async #confirm(signal: AbortSignal | undefined): Promise<void> {

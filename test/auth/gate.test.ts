@@ -27,7 +27,7 @@ const leader = { name, key: bytes('a/1'), rev: 3n };
 const peerURLs = ['http://127.0.0.1:1'];
 
 /** `keys`: permissions on the keys. `data` is the same, and the answer has keys or values. */
-type Need = 'nobody' | 'user' | 'keys' | 'data' | 'root';
+type Need = 'nothing' | 'user' | 'keys' | 'data' | 'root';
 
 /** A call of each method. Further calls of the same method follow a comma. */
 const CALLS: Readonly<Record<string, readonly [Need, object?]>> = {
@@ -72,7 +72,7 @@ const CALLS: Readonly<Record<string, readonly [Need, object?]>> = {
   'Maintenance/Snapshot': ['root'],
   'Maintenance/MoveLeader': ['root', { targetID: 2n }],
   'Auth/UserAdd': ['root', { name: 'other', options: { noPassword: true } }],
-  'Auth/Authenticate': ['nobody'],
+  'Auth/Authenticate': ['nothing'],
   'Auth/UserGet, of the caller': ['user', { name: 'eve' }],
   ...Object.fromEntries(
     [
@@ -142,7 +142,7 @@ it('the table has each method of each service', () => {
   expect(new Set(Object.keys(CALLS).map((title) => title.split(',')[0]))).toEqual(new Set(methods.keys()));
 });
 
-describe.each(Object.entries(CALLS).filter(([, [need]]) => need !== 'nobody'))('%s', (title, [need]) => {
+describe.each(Object.entries(CALLS).filter(([, [need]]) => need !== 'nothing'))('%s', (title, [need]) => {
   it('refuses by changes that this server has not applied', async () => {
     const cluster = clusterWith(...USERS);
     const { transport } = await cluster.serve();

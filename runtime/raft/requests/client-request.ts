@@ -14,7 +14,7 @@ export interface Cancellation {
   readonly aborted: boolean;
 }
 
-/** One error for all requests, because nobody reads it and its stack trace is expensive. */
+/** One error for all requests, because their callers have left and its stack trace is expensive. */
 const cancelled = new RequestTimeoutError('The request was dropped: its caller has cancelled it.', 'refused');
 
 /**

@@ -15,7 +15,7 @@ export interface EtcdBackend {
    * applied. Rejects with a RaftError, whose `outcome` says whether the command may still take effect.
    */
   propose(command: Uint8Array): Promise<Uint8Array>;
-  /** Answers a linearizable query of `runtime/store`. Rejects with a RaftError, and may do so after `signal` aborts. */
+  /** Answers a linearizable query of `runtime/store`. Rejects with a RaftError, also if `signal` aborts. */
   read(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array>;
   /**
    * Answers a query from the applied state of this server, for requests with `serializable`. That state may

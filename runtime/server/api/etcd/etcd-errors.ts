@@ -61,7 +61,7 @@ const ETCD_ERRORS = {
   tooManyRequests: [Code.Unknown, 'etcdserver: too many requests'],
   noLeader: [Code.Unavailable, 'etcdserver: no leader'],
   /**
-   * Not an error of etcd. For a backup from a server that is starting or has authentication enabled. After the
+   * Not an error of etcd. For a backup while a server starts or has authentication enabled. After the
    * code Unavailable, Go's client would repeat the call for ever, and never show this text.
    */
   noLeaderForBackup: [

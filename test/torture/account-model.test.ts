@@ -22,7 +22,7 @@ function verdictOf(steps: readonly Step[]) {
 it.each<[string, Step, Step]>([
   ['accepts a replaced password', ['changePassword', 'new', true], ['authenticate', 'old', true]],
   ['refuses a new password', ['changePassword', 'new', true], ['authenticate', 'new', false]],
-  ['accepts the token of a replaced password', ['changePassword', 'new', true], ['listMembers', 'old', true]],
+  ['accepts the token of a replaced password', ['changePassword', 'new', true], ['getUser', 'old', true]],
   ['accepts the token of a deleted user', ['deleteUser', '', true], ['get', 'old', true]],
   ['ignores a revoked role', ['revokeRole', '', true], ['put', 'old', true]],
   ['ignores a revoked permission', ['revokePermission', '', true], ['watch', 'old', true]],

@@ -191,9 +191,7 @@ export class Gateway {
       if (response.statusCode === 200) return { kind: 'ok', answer };
       const reason: string = answer.message ?? `status ${response.statusCode}`;
       const isDenied = DENIAL.test(reason);
-      // A serializable read may be checked against outdated users.
-      const mayBeStale = 'serializable' in body && body.serializable === true;
-      if (isDenied && options.token === undefined && !mayBeStale)
+      if (isDenied && options.token === undefined)
         this.#access.onDenied?.(`${endpoint} denied root the call ${path}: ${reason}.`);
       return { kind: isDenied || REFUSALS.includes(reason) ? 'refused' : 'unknown', reason };
     } catch (thrown) {

@@ -33,8 +33,9 @@ const isAuthorized: Rule = (account, password) =>
 /** No password is set twice, so a token is valid exactly while the password of its login is the current one. */
 const probes = {
   authenticate: isAuthenticated,
-  listMembers: isAuthenticated,
+  getUser: isAuthenticated,
   get: isAuthorized,
+  serializableGet: isAuthorized,
   put: isAuthorized,
   watch: isAuthorized,
 } satisfies Record<string, Rule>;

@@ -53,7 +53,7 @@ const CHANGES: readonly AccountChange[] = [
   'revokeRole',
   'revokePermission',
 ];
-const WITH_TOKEN = ['get', 'put', 'watch', 'listMembers'] as const;
+const WITH_TOKEN = ['get', 'serializableGet', 'put', 'watch', 'getUser'] as const;
 /** The errors for a change that does not fit the state of the user. */
 const REJECTION = /user name (already exists|not found)|is not granted/;
 
@@ -81,8 +81,12 @@ export class AuthClients {
     await insist('auth/user/add', root, REJECTION);
     await insist('auth/user/grant', { user: 'root', role: 'root' }, REJECTION);
     await insist('auth/enable', {}, DENIAL);
-    const login = () => this.#callAny<{ token: string }>('auth/authenticate', root, { token: null });
-    this.#options.access.token = (await eventually('the login of root', login)).token;
+    // A server that has not heard of users yet may answer without them. After a login it has.
+    for (const { endpoint } of this.#options.servers) {
+      const login = () =>
+        this.#gateway.call<{ token: string }>(endpoint, 'auth/authenticate', root, { token: null });
+      this.#options.access.token = (await eventually('the login of root', login)).token;
+    }
   }
 
   start(): void {
@@ -185,8 +189,9 @@ export class AuthClients {
     const call = (path: string, body: object) => this.#gateway.call(server.endpoint, path, body, { token });
     const asks = {
       get: () => call('kv/range', { key }),
+      serializableGet: () => call('kv/range', { key, serializable: true }),
       put: () => call('kv/put', { key, value: key }),
-      listMembers: () => call('cluster/member/list', {}),
+      getUser: () => call('auth/user/get', { name: user.name }),
       watch: () => this.#createWatch(server, key, token),
     };
     return this.#record(server, { op, user: user.name, password }, asks[op]);
@@ -220,9 +225,9 @@ export class AuthClients {
     return outcome;
   }
 
-  #callAny<Answer>(path: string, body: object, options: { readonly token?: null } = {}) {
+  #callAny(path: string, body: object, options: { readonly token?: null } = {}) {
     const { random, servers } = this.#options;
-    return this.#gateway.call<Answer>(random.pick(servers).endpoint, path, body, options);
+    return this.#gateway.call(random.pick(servers).endpoint, path, body, options);
   }
 
   #unique(word: string): string {

@@ -2,9 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
-import { DataClients } from '../../tools/processes/torture/data/data-clients.ts';
-import { RegisterHistory } from '../../tools/processes/torture/data/register-history.ts';
-import { compareKeys } from '../../tools/processes/torture/data/registers.ts';
+import type { Outcome } from '../../tools/processes/torture/gateway.ts';
+import { DataClients } from '../../tools/processes/torture/workload/data-clients.ts';
+import { RegisterHistory } from '../../tools/processes/torture/workload/register-history.ts';
+import { compareKeys } from '../../tools/processes/torture/workload/registers.ts';
 import {
   type Change,
   type KeyRange,
@@ -12,8 +13,7 @@ import {
   type Store,
   sizeOf,
   valueWith,
-} from '../../tools/processes/torture/data/store.ts';
-import type { Outcome } from '../../tools/processes/torture/gateway.ts';
+} from '../../tools/processes/torture/workload/store.ts';
 import { eventually } from '../process/eventually.ts';
 
 type Bug = 'loses a key' | 'applies refused changes' | 'has no limit' | 'sorts by UTF-16' | null;

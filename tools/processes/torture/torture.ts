@@ -9,8 +9,6 @@ import type { Verdict } from '../../judge/verdict.ts';
 import { EXIT_ILLEGAL, validateTraces } from '../../trace/validate-traces.ts';
 import { AuthClients } from './auth/auth-clients.ts';
 import { Clients } from './clients.ts';
-import { DataClients } from './data/data-clients.ts';
-import { etcdGuarantees, etcdStore } from './data/etcd-store.ts';
 import { reportedTo } from './eventually.ts';
 import { awaitProgress, differences } from './final-check.ts';
 import { Gateway } from './gateway.ts';
@@ -22,6 +20,8 @@ import type { ScheduledFault } from './schedule.ts';
 import { TortureCluster } from './torture-cluster.ts';
 import type { TortureServer } from './torture-server.ts';
 import { WatchRun } from './watches/watch-run.ts';
+import { DataClients } from './workload/data-clients.ts';
+import { etcdGuarantees, etcdStore } from './workload/etcd-store.ts';
 
 /** A known bug, to test that the checks find it. */
 export type InjectedBug = 'lying-disk' | 'stale-reads' | 'lost-events';

@@ -1,8 +1,8 @@
 /** Checks that the memory of each host is bounded by the live data, however much has been written. */
 
-import type { DataClients } from '../data/data-clients.ts';
 import { eventually } from '../eventually.ts';
 import { inMiB } from '../memory.ts';
+import type { DataClients } from '../workload/data-clients.ts';
 import type { TableWorker } from './table-worker.ts';
 import type { HostMemory } from './worker-messages.ts';
 

@@ -1,10 +1,10 @@
 /** A host of the table as the checking process sees it. It can be killed, stopped and started again. */
 
 import { TABLE_WORKER } from '../../../build/built-program.ts';
-import type { Change, Entry, KeyRange, Label, Store } from '../data/store.ts';
 import type { Outcome } from '../gateway.ts';
 import { ProxiedProcess } from '../proxied-process.ts';
 import type { ProxyPorts } from '../proxy-ports.ts';
+import type { Change, Entry, KeyRange, Label, Store } from '../workload/store.ts';
 import type { TableCall, TableReport, TableWorkerOptions } from './worker-messages.ts';
 
 export class TableWorker extends ProxiedProcess implements Store {

@@ -1,7 +1,7 @@
 /** The messages between the checking process and the hosts of a table. */
 
-import type { Change, KeyRange } from '../data/store.ts';
 import type { Outcome } from '../gateway.ts';
+import type { Change, KeyRange } from '../workload/store.ts';
 
 /** Given to a worker as JSON, on its command line. */
 export interface TableWorkerOptions {

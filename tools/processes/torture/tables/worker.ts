@@ -5,10 +5,10 @@ import { openHost } from '../../../../runtime/node/hosts/open-host.ts';
 import { HostTables } from '../../../../runtime/tables/host-tables.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import { runningParts, type TableRecord } from '../../../../runtime/tables/table-record.ts';
-import { DELIMITER } from '../data/registers.ts';
-import { type Change, type Entry, type Label, labelOf, valueWith } from '../data/store.ts';
 import type { Outcome } from '../gateway.ts';
 import { measureMemory } from '../process-memory.ts';
+import { DELIMITER } from '../workload/registers.ts';
+import { type Change, type Entry, type Label, labelOf, valueWith } from '../workload/store.ts';
 import { sharedPlace } from './part-owners.ts';
 import type { TableCall, TableOrder, TableReport, TableWorkerOptions } from './worker-messages.ts';
 

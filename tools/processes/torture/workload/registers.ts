@@ -1,0 +1,50 @@
+/** The keys of one round of the clients. */
+
+import type { SeededRandom } from '../../../explore/seeded-random.ts';
+import type { Guarantees } from './store.ts';
+
+/**
+ * Keys that are only written together, with the same value. If such writes are atomic, the keys behave as one
+ * register, whichever of them is read. Its name in the history is the first key.
+ */
+export type Register = readonly [string, ...string[]];
+
+/** A table keeps keys together that are equal before it. */
+export const DELIMITER = ':';
+
+/**
+ * Prefixes of each other, followed by characters before and after the delimiter. The last two have another
+ * order in UTF-8 than in JavaScript's strings.
+ */
+const NAMES = ['user', 'user1', 'user1!', 'user10', 'user1;', 'üser', '\uffee', '😀'];
+const ENDINGS = ['', ':', ':\0', ':cart', ':cart:ü'];
+const BURST_KEYS = 48;
+const LONG_KEY_BYTES = 1024;
+
+export function registersOf(round: number, limits: Guarantees, random: SeededRandom) {
+  const prefix = `${round}/`;
+  const awkward = NAMES.flatMap((name): Register[] => {
+    const keys = ENDINGS.map((ending) => prefix + name + ending);
+    const [alone] = keys.splice(random.below(keys.length), 1);
+    return [[alone as string], keys as unknown as Register];
+  });
+  const longest: Register = [`${prefix}long`.padEnd(limits.keyBytes?.accepted ?? LONG_KEY_BYTES, '-')];
+  const widest = numberedKeys(`${prefix}wide`, limits.keysPerChange.accepted);
+  return {
+    usual: [...awkward, longest, widest],
+    /** They are in one shard, and before the usual keys, so that scans between those stay small. */
+    burst: numberedKeys(`${prefix}burst`, BURST_KEYS).map((key): Register => [key]),
+  };
+}
+
+/** A split may separate `user1` from `user1:cart`. A table then refuses to change them together. */
+export const staysTogether = (keys: Register): boolean =>
+  keys.length === 1 || keys.every((key) => key.includes(DELIMITER));
+
+export function numberedKeys(name: string, count: number): Register {
+  return Array.from({ length: count }, (_, at) => `${name}${DELIMITER}${at}`) as unknown as Register;
+}
+
+/** The order of keys is that of their bytes in UTF-8. */
+export const compareKeys = (one: string, other: string): number =>
+  Buffer.compare(Buffer.from(one), Buffer.from(other));

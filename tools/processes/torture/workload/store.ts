@@ -1,0 +1,59 @@
+/** What the clients in this folder need of a server or host. They use labels in place of values. */
+
+import type { Outcome } from '../gateway.ts';
+
+/** A unique number and a size in bytes, such as `17/4096`. Null: the key does not exist. */
+export type Label = string | null;
+
+export interface Change {
+  /** All get the same value, or none does. */
+  readonly keys: readonly string[];
+  readonly label: Label;
+  /** If present, the change takes effect only if the last key has this value. */
+  readonly expected?: Label;
+}
+
+/** Without `to`, the range has no end. */
+export interface KeyRange {
+  readonly from?: string;
+  readonly to?: string;
+}
+
+export type Entry = readonly [key: string, label: string];
+
+export interface Store {
+  readonly name: string;
+  read(key: string): Promise<Outcome<Label>>;
+  /** The answer is false if the key did not have the expected value. */
+  change(change: Change): Promise<Outcome<boolean>>;
+  scan(range: KeyRange): Promise<Outcome<readonly Entry[]>>;
+}
+
+/** Up to `accepted`, a call must succeed. From `refused` on, it must be refused with this error. */
+export interface Limit {
+  readonly accepted: number;
+  readonly refused: number;
+  readonly error: RegExp;
+}
+
+export interface Guarantees {
+  /** For the value of one key. The limit is that of the whole request, so both outcomes are right just below it. */
+  readonly valueBytes: Limit;
+  readonly keysPerChange: Limit;
+  /** Absent if only the size of the request limits a key. */
+  readonly keyBytes?: Limit;
+  /** True if a scan reads all keys at one moment. */
+  readonly hasAtomicScans: boolean;
+}
+
+export const sizeOf = (label: Label): number => Number(label?.split('/')[1] ?? 0);
+
+/** The label is repeated, so that bytes of another value, or at another offset, are noticed. */
+export const valueWith = (label: string): string => `${label} `.padEnd(sizeOf(label), `${label} `);
+
+/** A damaged value gets a label that no client has written. */
+export function labelOf(value: string): string {
+  // A slice of the value would keep all of it in memory.
+  const [label = ''] = Buffer.from(value.slice(0, 40)).toString().split(' ');
+  return /^\d+\/\d{1,8}$/.test(label) && value === valueWith(label) ? label : `damaged: ${label}`;
+}

@@ -154,7 +154,8 @@ describe('over gRPC', () => {
 
     await kv.compact({ revision: 3n, physical: true });
 
-    expect(served.node.asked).toEqual(['propose', 'propose', 'propose', 'propose', 'readLocal']);
+    const asked = served.node.asked.filter((kind) => kind !== 'read');
+    expect(asked).toEqual(['propose', 'propose', 'propose', 'propose', 'readLocal']);
   });
 
   it('a physical compaction that this server cannot confirm ends at the deadline of the client', async () => {

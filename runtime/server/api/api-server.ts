@@ -22,11 +22,12 @@ import { DirectCalls } from './http/rpc/direct-calls.ts';
 import { type RpcHandler, rpcHandlers } from './http/rpc/rpc-handler.ts';
 import { answerUnimplemented, isGrpc } from './http/unimplemented.ts';
 import { answerFaults } from './pages/fault-page.ts';
+import { gatedTrace, ruleOfTrace } from './pages/gated-trace.ts';
 import { countersOf, type ServerCounters } from './pages/metrics/server-counters.ts';
 import { answerMetrics } from './pages/metrics-page.ts';
 import { answerProbe, probeAt } from './pages/probe-pages.ts';
 import { answerHealth, answerVersion } from './pages/status-pages.ts';
-import { answerTrace, gatedTrace, ruleOfTrace, type ServedTrace } from './pages/trace-page.ts';
+import { answerTrace, type ServedTrace } from './pages/trace-page.ts';
 import { answerUpgrade } from './pages/upgrade-page.ts';
 
 /** As in etcd. */

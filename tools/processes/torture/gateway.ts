@@ -100,8 +100,8 @@ export class Gateway {
   }
 
   /**
-   * Puts the same value into all keys at one revision, or removes them if it is null. With `expected`, only if
-   * the last key has this value.
+   * Puts the same value into all keys at one revision, or removes them if it is null. With `expected`, only
+   * if the last key has this value.
    */
   async changeTogether(
     endpoint: string,

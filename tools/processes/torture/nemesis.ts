@@ -38,8 +38,8 @@ export class Nemesis {
   }
 
   /**
-   * Resolves when the last fault has ended, or soon after the signal. No fault begins after `forMs`: on a busy
-   * machine, faults take longer than scheduled.
+   * Resolves when the last fault has ended, or soon after the signal. No fault begins after `forMs`: on a
+   * busy machine, faults take longer than scheduled.
    */
   async run(schedule: readonly ScheduledFault[], forMs: number): Promise<void> {
     const beganMs = performance.now();

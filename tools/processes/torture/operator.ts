@@ -58,7 +58,9 @@ export class Operator {
     });
   }
 
-  /** Saves the snapshot of a server. Resolves with true if the server has sent all of it, by its own account. */
+  /**
+   * Saves the snapshot of a server. Resolves with true if the server has sent all of it, by its own account.
+   */
   async backUp(endpoint: string, path: string): Promise<boolean> {
     await rm(path, { force: true });
     try {

@@ -32,7 +32,10 @@ export interface TortureOptions {
   readonly serverCount: number;
   readonly clientCount: number;
   readonly schedule: readonly ScheduledFault[];
-  /** The time in which faults begin; 0 for as long as the schedule takes. Clients run until the last has ended. */
+  /**
+   * The time in which faults begin; 0 for as long as the schedule takes. Clients run until the last has
+   * ended.
+   */
   readonly forMs: number;
   /** The number of successful calls before the first fault, and again after the last one. */
   readonly minCalls: number;

@@ -30,10 +30,13 @@ const isAuthenticated: Rule = (account, password) => account.password === passwo
 const isAuthorized: Rule = (account, password) =>
   account.hasRole && account.isPermitted && isAuthenticated(account, password);
 
-/** No password is set twice, so a token is valid exactly while the password of its login is the current one. */
+/**
+ * No password is set twice, so a token is valid exactly while the password of its login is the current one.
+ */
 const probes = {
   authenticate: isAuthenticated,
   getUser: isAuthenticated,
+  listMembers: isAuthenticated,
   get: isAuthorized,
   serializableGet: isAuthorized,
   put: isAuthorized,

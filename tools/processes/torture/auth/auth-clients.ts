@@ -1,6 +1,6 @@
 /**
- * Clients that change users and permissions at random servers, and then try old and new passwords and tokens at
- * all of them.
+ * Clients that change users and permissions at random servers, and then try old and new passwords and tokens
+ * at all of them.
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
@@ -53,7 +53,7 @@ const CHANGES: readonly AccountChange[] = [
   'revokeRole',
   'revokePermission',
 ];
-const WITH_TOKEN = ['get', 'serializableGet', 'put', 'watch', 'getUser'] as const;
+const WITH_TOKEN = ['get', 'serializableGet', 'put', 'watch', 'getUser', 'listMembers'] as const;
 /** The errors for a change that does not fit the state of the user. */
 const REJECTION = /user name (already exists|not found)|is not granted/;
 
@@ -191,6 +191,7 @@ export class AuthClients {
       get: () => call('kv/range', { key }),
       serializableGet: () => call('kv/range', { key, serializable: true }),
       put: () => call('kv/put', { key, value: key }),
+      listMembers: () => call('cluster/member/list', { linearizable: true }),
       getUser: () => call('auth/user/get', { name: user.name }),
       watch: () => this.#createWatch(server, key, token),
     };
@@ -238,7 +239,9 @@ export class AuthClients {
 
 const setsPassword = (op: AccountChange) => op === 'addUser' || op === 'changePassword';
 
-/** True if the call was accepted, and false if it got this error. Any other error says nothing about the user. */
+/**
+ * True if the call was accepted, and false if it got this error. Any other error says nothing about the user.
+ */
 function decided(outcome: Outcome<unknown>, error: RegExp): Outcome<boolean> {
   if (outcome.kind === 'ok') return { kind: 'ok', answer: true };
   return error.test(outcome.reason) ? { kind: 'ok', answer: false } : outcome;

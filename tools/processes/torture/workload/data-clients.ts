@@ -1,6 +1,6 @@
 /**
- * Clients with awkward keys, multi-key changes, scans, and values of all sizes. They work with tables and with
- * etcd's API.
+ * Clients with awkward keys, multi-key changes, scans, and values of all sizes. They work with tables and
+ * with etcd's API.
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
@@ -77,7 +77,9 @@ export class DataClients {
     await this.#work;
   }
 
-  /** Without faults, each store must accept calls at the limits, and refuse those past them with the limit. */
+  /**
+   * Without faults, each store must accept calls at the limits, and refuse those past them with the limit.
+   */
   async checkLimits(): Promise<void> {
     const { stores, guarantees, largeBytesPerSecond } = this.#options;
     const { usual, burst } = this.#registers;

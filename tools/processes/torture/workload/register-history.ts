@@ -79,8 +79,8 @@ export class RegisterHistory {
   }
 
   /**
-   * Scans everything and judges the history. No other call may be in progress. The next history begins with what
-   * the scan has read, and with the writes that may still take effect, so it does not grow with the run.
+   * Scans everything and judges the history. No other call may be in progress. The next history begins with
+   * what the scan has read, and with the writes that may still take effect, so it does not grow with the run.
    */
   async checkpoint(store: Store): Promise<Outcome<unknown>> {
     const { calls } = this.#history;

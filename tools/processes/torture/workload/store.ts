@@ -37,7 +37,10 @@ export interface Limit {
 }
 
 export interface Guarantees {
-  /** For the value of one key. The limit is that of the whole request, so both outcomes are right just below it. */
+  /**
+   * For the value of one key. The limit is that of the whole request, so both outcomes are right just below
+   * it.
+   */
   readonly valueBytes: Limit;
   readonly keysPerChange: Limit;
   /** Absent if only the size of the request limits a key. */

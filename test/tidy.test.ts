@@ -69,6 +69,7 @@ describe('a planted violation is found:', () => {
     ['runtime/node/a.ts', `const a = ${'1 + '.repeat(40)}1;`],
     ['runtime/node/a.ts', 'const isFailure = cause instanceof Error;'],
     ['spec/a.ts', 'const isInMemory = source instanceof Uint8Array;'],
+    ['runtime/node/a.ts', 'const folder = import.meta.dirname;'],
     ['runtime/node/utils.ts', ''],
     ['runtime/node/string-helpers.ts', ''],
     ['runtime/node/a.ts', 'const idx = 1;'],

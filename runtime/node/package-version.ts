@@ -1,2 +1,2 @@
-/** The version in package.json. It is not read from there, because a bundle would find that of the program. */
+/** The version in package.json. It is not read from there: a bundle would find that of its program. */
 export const packageVersion = (): string => '0.1.0';

@@ -14,7 +14,13 @@ import * as raftchart from '../../runtime/server/index.ts';
 import { repository } from '../../tools/build/repository.ts';
 
 /** Plain objects that are no options, but data of the node itself. */
-const notOptions: ReadonlySet<string> = new Set(['Caller', 'NodeWithStore', 'SaveBatch', 'ThreadStart']);
+const notOptions: ReadonlySet<string> = new Set([
+  'Caller',
+  'Cancellation',
+  'NodeWithStore',
+  'SaveBatch',
+  'ThreadStart',
+]);
 
 /**
  * `openNode` has options; so has its option `openNode timers`, and each element of the list `new TcpTransport

@@ -105,7 +105,14 @@ const anyRealm: FileRule = ({ path, text }) => {
     .map(([found]) => `"${found}" is false for values of another realm: use runtime/raft/value-kinds.ts`);
 };
 
+const anyBundle: FileRule = ({ path, text }) => {
+  if (!/^runtime\/.*\.ts$/.test(path) || path === 'runtime/node/module-file.ts') return [];
+  const isUsed = withoutStrings(text).includes('import.meta');
+  return isUsed ? ['import.meta is empty in a CommonJS bundle: use runtime/node/module-file.ts'] : [];
+};
+
 const rules = [
+  anyBundle,
   anyRealm,
   purity,
   size,

@@ -94,10 +94,11 @@ export class ClientSession {
   }
 
   /**
-   * Proposes a command, and repeats it while its outcome is unknown and a leader can be reached. Resolves with
-   * the answer of the state machine; the command has taken effect exactly once. Calls may overlap. Rejects with
-   * SessionExpiredError, and with the errors of the node's `propose`: 'refused' if the command never takes
-   * effect. After 'unknown', another `propose` is another command: use {@link prepare} to continue a call.
+   * Proposes a command, and repeats it while its outcome is unknown and a leader can be reached. Resolves
+   * with the answer of the state machine; the command has taken effect exactly once. Calls may overlap.
+   * Rejects with SessionExpiredError, and with the errors of the node's `propose`: 'refused' if the command
+   * never takes effect. After 'unknown', another `propose` is another command: use {@link prepare} to
+   * continue a call.
    */
   async propose(payload: Uint8Array): Promise<Uint8Array> {
     const call = this.begin(payload);
@@ -109,8 +110,8 @@ export class ClientSession {
   }
 
   /**
-   * Returns a call that can be continued after an outage of any length, as long as the session has not expired.
-   * Nothing is sent yet. Do not change the bytes afterwards.
+   * Returns a call that can be continued after an outage of any length, as long as the session has not
+   * expired. Nothing is sent yet. Do not change the bytes afterwards.
    */
   prepare(payload: Uint8Array): SessionCall {
     let call: Call | null = null;

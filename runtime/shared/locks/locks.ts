@@ -19,7 +19,7 @@ import { LockRequest } from './lock-request.ts';
 const DEFAULT_TTL_MS = 10_000;
 /** The lock must outlive an election, in which it cannot be renewed. */
 const LEAST_ELECTION_TIMEOUTS = 3;
-/** For one process. A name has at most 1 KiB, so this also bounds the bytes that every server keeps for it. */
+/** For one process. A name has at most 1 KiB, so this also bounds the bytes that the servers keep. */
 const MAX_REQUESTS = 32_768;
 const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 

@@ -109,8 +109,8 @@ export class MapUpdates {
   }
 
   /**
-   * A value may be too large because of one of the functions. And a function that has thrown had no part in the
-   * command, so its outcome is not unknown. Both are called again alone.
+   * A value may be too large because of one of the functions. And a function that has thrown had no part in
+   * the command, so its outcome is not unknown. Both are called again alone.
    */
   #fail(key: ByteString, { updates, outcomes }: Omit<Round, 'found'>, error: unknown): void {
     const isShared = error instanceof RequestTooLargeError && updates.length > 1;

@@ -8,7 +8,7 @@ import { InvalidOptionsError } from '../raft/errors.ts';
 import { sessionsOf } from '../raft/sessions/session-machine.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import type { DiskImage } from '../raft/storage/storage.ts';
-import { machineCommandOf } from '../shared/machine-checks.ts';
+import { isLogOfSessions, machineCommandOf } from '../shared/machine-checks.ts';
 import { nodeFileSystem as files } from './storage/file-system.ts';
 import { replaceFileSync } from './storage/replace-file.ts';
 
@@ -26,6 +26,8 @@ function kindOfMachine(machine: StateMachine | undefined): string {
 export class MachineFile {
   readonly #path: string;
   readonly #kind: string;
+  /** True if the node may still stop when it applies its log, because the machine lacks sessions. */
+  #isInDoubt = false;
 
   constructor(dataDir: string, machine: StateMachine | undefined) {
     this.#path = join(dataDir, 'state-machine.json');
@@ -35,6 +37,7 @@ export class MachineFile {
   /** Throws InvalidOptionsError if the directory has commands or a snapshot for another kind of machine. */
   refuseOtherKind({ snapshot, log }: DiskImage): void {
     const recorded = this.#read();
+    this.#isInDoubt = [NONE, PLAIN].includes(this.#kind) && isLogOfSessions({ snapshot, log });
     if (recorded === undefined || recorded === this.#kind) return;
     // A server without a machine has stopped before the first command, and may continue with one.
     const hasCommands = recorded !== NONE && log.some((entry) => machineCommandOf(entry) !== null);
@@ -52,7 +55,7 @@ export class MachineFile {
 
   /** Call it when the node has started: a machine that was refused must not be recorded. */
   record(): void {
-    if (this.#read() === this.#kind) return;
+    if (this.#isInDoubt || this.#read() === this.#kind) return;
     try {
       replaceFileSync(files, this.#path, `${JSON.stringify({ writtenFor: this.#kind })}\n`);
     } catch {

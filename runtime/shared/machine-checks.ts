@@ -5,6 +5,7 @@ import { InvalidOptionsError } from '../raft/errors.ts';
 import { decodeCommand, encodeAnswer as encodeSessionAnswer, isAnswer } from '../raft/sessions/envelope.ts';
 import { sessionsOf } from '../raft/sessions/session-machine.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
+import type { DiskImage } from '../raft/storage/storage.ts';
 import { encodeAnswer } from '../store/answer-encoding.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { isSame } from './maps/map-values.ts';
@@ -56,6 +57,32 @@ export function refuseLogWithoutSessions(log: readonly LogEntry[]): void {
   throw new InvalidOptionsError(
     `Cannot start with a SessionMachine: entry ${foreign.index} of the log was written without one, so its command ` +
       'would be lost. Start without SessionMachine. To add sessions, copy the state into a new cluster.',
+  );
+}
+
+/**
+ * Whether the log has a session call, and only commands for a SessionMachine. One other command disproves it,
+ * so a client that tries sessions on a machine without them cannot keep the servers from starting.
+ */
+export function isLogOfSessions({ snapshot, log }: Pick<DiskImage, 'snapshot' | 'log'>): boolean {
+  let hasCall = false;
+  for (const entry of snapshot === null ? log : []) {
+    const command = machineCommandOf(entry);
+    if (command === null) continue;
+    const decoded = decodeCommand(command);
+    if (decoded === null) return false;
+    hasCall ||= decoded.kind === 'call';
+  }
+  return hasCall;
+}
+
+/** For a log of sessions. Throws InvalidOptionsError if the machine has not opened the session. */
+export function refuseAnswerWithoutSessions(command: Uint8Array, answer: Uint8Array): void {
+  const isOpened = answer[0] === 0 && answer.length === 1 + Float64Array.BYTES_PER_ELEMENT;
+  if (isOpened || decodeCommand(command)?.kind !== 'open') return;
+  throw new InvalidOptionsError(
+    'Cannot apply the log: it was written for a SessionMachine, and this state machine would misread its commands. ' +
+      'Wrap it in SessionMachine again. To remove sessions, copy the state into a new cluster.',
   );
 }
 

@@ -20,7 +20,13 @@ import {
 import type { DiskImage } from '../raft/storage/storage.ts';
 import { messageOf } from '../raft/value-kinds.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
-import { misreadingOf, missingHalves, refuseLogWithoutSessions } from './machine-checks.ts';
+import {
+  isLogOfSessions,
+  misreadingOf,
+  missingHalves,
+  refuseAnswerWithoutSessions,
+  refuseLogWithoutSessions,
+} from './machine-checks.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
@@ -44,6 +50,8 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   readonly #store: Required<StateMachine>;
   /** True if the log has contained a command for the store. */
   #isUsed = false;
+  /** A wrapper of the program may hide a SessionMachine, so only the answers show whether it fits. */
+  #mustShowSessions = false;
   #onFirstUse: (() => void) | undefined;
   #onCommand: (command: Uint8Array, answer: Uint8Array) => void = () => undefined;
 
@@ -71,14 +79,16 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     this.#onCommand = onCommand;
   }
 
-  checkStart({ snapshot, log }: DiskImage, report: ReportProblem): void {
+  checkStart(image: DiskImage, report: ReportProblem): void {
+    if (sessionsOf(this.#machine) === undefined) this.#mustShowSessions = isLogOfSessions(image);
     // A snapshot without sessions was refused when it was restored.
-    if (sessionsOf(this.#machine) !== undefined && snapshot === null) refuseLogWithoutSessions(log);
+    else if (image.snapshot === null) refuseLogWithoutSessions(image.log);
     for (const detail of this.hasMachine ? missingHalves(this.#machine, this.#supported) : [])
       report({ kind: 'incompleteStateMachine', peer: null, detail });
   }
 
   misreadingOf(command: Uint8Array, answer: Uint8Array): string | null {
+    if (this.#mustShowSessions) refuseAnswerWithoutSessions(command, answer);
     if (!hasPrefix(command)) return misreadingOf(this.#machine, command, answer);
     return misreadingOf(isForStore(command) ? this.#store : this.#machine, withoutMark(command), answer);
   }

@@ -115,6 +115,20 @@ describe('openNode', () => {
     await expect(open('plain')).rejects.toThrow(/single byte 0/);
   });
 
+  it('stops before it misreads the sessions in a directory of an earlier version', async () => {
+    const { dataDir, open } = await directory();
+    const before = await open('sessions');
+    await kinds.sessions.write(before);
+    await before.stop();
+    rmSync(join(dataDir, 'state-machine.json'));
+
+    const unwrapped = await open('plain');
+    await expect(unwrapped.read(bytesOf(''))).rejects.toThrow(/written for a SessionMachine/);
+    await unwrapped.stop();
+
+    expect(textOf(await (await open('sessions')).read(bytesOf('')))).toBe('0,7');
+  });
+
   it('does not record a machine that it refuses in a directory of an earlier version', async () => {
     const { dataDir, open } = await directory();
     const before = await open('plain');
@@ -154,6 +168,27 @@ const call = encodeCommand({
 });
 
 describe('a node with any storage', () => {
+  it('starts again after a client has tried sessions on a machine without them', async () => {
+    const { cluster, restart, propose } = await startedWith({ stateMachine: recorder() });
+    await propose(encodeCommand({ kind: 'open' }), call, bytesOf('milk'));
+
+    await restart({ stateMachine: recorder() });
+
+    expect(cluster.failures).toEqual([]);
+  });
+
+  it('accepts a SessionMachine that a wrapper of the program hides', async () => {
+    const { cluster, restart, propose } = await startedWith({ stateMachine: new SessionMachine(recorder()) });
+    await propose(encodeCommand({ kind: 'open' }), call);
+    const hidden = new SessionMachine(recorder());
+
+    await restart({
+      stateMachine: { apply: (command) => hidden.apply(command), query: (query) => hidden.query(query) },
+    });
+
+    expect([textOf(hidden.query(bytesOf(''))), cluster.failures]).toEqual(['5', []]);
+  });
+
   it('refuses a command for which proposalError returns an error of another class', async () => {
     const proposalError = () => new Error('No milk.') as never;
     const { propose } = await startedWith({ stateMachine: { ...recorder(), proposalError } });

@@ -26,7 +26,10 @@ export interface WatchedMachine {
   readonly storeMs?: number;
   /** Called before the first command. Throws InvalidOptionsError if the disk is not for this machine. */
   checkStart?(image: DiskImage, report: ReportProblem): void;
-  /** Why the machine has not understood a command, judging by its answer; null if it has. */
+  /**
+   * Why the machine has not understood a command, judging by its answer; null if it has. Throws if
+   * the whole log is for another machine.
+   */
   misreadingOf?(command: Uint8Array, answer: Uint8Array): string | null;
 }
 

@@ -169,4 +169,28 @@ export const stories: readonly Story[] = [
     firstSeed: 3,
     planOf: drawn,
   },
+  {
+    promise: 'a scan has only the keys of its range',
+    bug: 'scan-ignores-its-end',
+    check: 'entries',
+    planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
+  },
+  {
+    promise: 'a healthy disk opens after a power loss',
+    bug: 'group-directory-not-synced',
+    check: 'storage',
+    firstSeed: 4,
+    planOf: (seed) =>
+      story(seed, {
+        ...table(1000, { mostOperatorTicks: 1e6 }),
+        schedule: [{ ...fault('powerLoss', 900, 50), aimsAtHandover: false }],
+      }),
+  },
+  {
+    promise: 'all data is there after an orderly restart',
+    bug: 'snapshot-omits-rows',
+    check: 'restart',
+    firstSeed: 5,
+    planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
+  },
 ];

@@ -117,7 +117,7 @@ const tableBugs: readonly KnownBug[] = [
 
 const sharedLog = 'runtime/node/storage/shared-log/shared-log.ts';
 
-const limitBugs: readonly KnownBug[] = [
+const dataBugs: readonly KnownBug[] = [
   {
     id: 'record-too-large-to-read',
     name: 'the shared log writes a record that is larger than its reader accepts',
@@ -151,6 +151,30 @@ const limitBugs: readonly KnownBug[] = [
     from: 'changes.length > MAX_CHANGES',
     to: 'false',
   },
+  {
+    id: 'scan-ignores-its-end',
+    name: 'a scan reads its last shard to the end',
+    why: 'It returns keys outside its range.',
+    path: 'runtime/tables/table-scan.ts',
+    from: '? this.#end : owned.end',
+    to: '? owned.end : owned.end',
+  },
+  {
+    id: 'group-directory-not-synced',
+    name: 'the name of the directory of a group is not synced',
+    why: 'A power loss takes a snapshot after which the log begins.',
+    path: 'runtime/node/storage/shared-log/group-storage.ts',
+    from: 'files.flushDirectory(this.#options.directory), ',
+    to: '',
+  },
+  {
+    id: 'snapshot-omits-rows',
+    name: 'the snapshot of a shard lacks some rows',
+    why: 'They are gone when all replicas have restarted.',
+    path: 'runtime/store/snapshot-source.ts',
+    from: '      yield record;\n',
+    to: "      if (!record.key.endsWith('one')) yield record;\n",
+  },
 ];
 
-export const hostBugs: readonly KnownBug[] = [...restBugs, ...tableBugs, ...limitBugs];
+export const hostBugs: readonly KnownBug[] = [...restBugs, ...tableBugs, ...dataBugs];

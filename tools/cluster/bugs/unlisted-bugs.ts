@@ -255,6 +255,11 @@ const ofOwners: readonly KnownBug[] = [
     from: '    if (this.#isRevoking) return;\n',
     to: '    if (!this.#isRevoking) return;\n',
   }),
+  bug('request-of-any-size', 'A command beyond the documented limit enters the log.', {
+    path: 'runtime/raft/requests/request-limits.ts',
+    from: 'bytes > maxRequestBytes',
+    to: 'false',
+  }),
   bug('lock-trusted-after-pause', 'Another process may have the lock meanwhile.', {
     path: 'tools/cluster/simulate/lock-clients.ts',
     from: 'this.#locks.get(server)?.isHeld() === true',

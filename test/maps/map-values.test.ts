@@ -51,7 +51,6 @@ it.each<readonly [string, unknown]>([
   ['a Set of another realm', runInNewContext('new Set([1])')],
   ['NaN', Number.NaN],
   ['a boxed Infinity', Object(Number.POSITIVE_INFINITY)],
-  ['a Buffer', Buffer.of(1)],
   ['an ArrayBuffer', new ArrayBuffer(1)],
   ['a RegExp', /a/],
   ['an Error', new Error('lost')],
@@ -78,11 +77,17 @@ it('dates, undefined fields, instances and awkward names are stored', () => {
 
   const found = readBack({
     at: new Date(0),
+    bytes: Buffer.of(1),
     none: undefined,
     point: new Point(),
     other: runInNewContext('({})'),
   });
 
-  expect(found).toStrictEqual({ at: '1970-01-01T00:00:00.000Z', point: { x: 1 }, other: {} });
+  expect(found).toStrictEqual({
+    at: '1970-01-01T00:00:00.000Z',
+    bytes: { type: 'Buffer', data: [1] },
+    point: { x: 1 },
+    other: {},
+  });
   expect(JSON.stringify(readBack(awkward))).toBe(JSON.stringify(awkward));
 });

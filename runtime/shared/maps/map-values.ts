@@ -42,15 +42,13 @@ export function encode(value: unknown): Uint8Array {
   return bytesOfText(text);
 }
 
-/** A replacer that changes nothing. It sees the results of toJSON(), so it accepts a Date. */
+/** A replacer that changes nothing. It sees the results of toJSON(), so it accepts a Date and a Buffer. */
 function refusingLosses() {
   /** The objects from the value down to the present one, and the key of each in the one before. */
   const ancestors: { readonly object: unknown; readonly key: string }[] = [];
-  return function (this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {
+  return function (this: unknown, key: string, value: unknown): unknown {
     while (ancestors.length > 0 && ancestors.at(-1)?.object !== this) ancestors.pop();
-    // A Buffer has toJSON(), but is read back as a plain object.
-    const isBuffer = typeof value === 'object' && ArrayBuffer.isView(this[key]);
-    const loss = lossOf(isBuffer ? this[key] : value, Array.isArray(this));
+    const loss = lossOf(value, Array.isArray(this));
     if (loss !== null) {
       const [, ...keys] = [...ancestors.map((each) => each.key), key];
       throw unusableValue(`value${keys.map(accessorOf).join('')} is ${loss}, which JSON would not keep`);

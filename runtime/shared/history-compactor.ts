@@ -1,4 +1,4 @@
-/** Bounds the earlier versions of keys in the shared store, by number and by size. The leader compacts them. */
+/** Lets the leader compact the earlier versions of keys in the shared store, by number and by size. */
 
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';

@@ -18,11 +18,16 @@ export function bytesOfText(text: string): Uint8Array {
   return bytes;
 }
 
-type Decoder = new (label: string, options: { ignoreBOM: boolean }) => { decode(bytes: Uint8Array): string };
+declare const TextDecoder:
+  | (new (
+      label: string,
+      options: { ignoreBOM: boolean },
+    ) => { decode(bytes: Uint8Array): string })
+  | undefined;
 
-/** Missing in some JavaScript environments. */
-const { TextDecoder } = globalThis as { TextDecoder?: Decoder };
-const decoder = TextDecoder && new TextDecoder('utf-8', { ignoreBOM: true });
+/** Some JavaScript environments have none. */
+const decoder =
+  typeof TextDecoder === 'undefined' ? undefined : new TextDecoder('utf-8', { ignoreBOM: true });
 /** `readUtf8` is faster for short strings, but would block the event loop for a value of a megabyte. */
 const SHORT_BYTES = 64;
 

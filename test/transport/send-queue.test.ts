@@ -10,7 +10,13 @@ import { FrameReader, MessageEncoder } from '../../runtime/raft/transport/messag
 
 const from = 'n1' as NodeId;
 const limits = { maxFrameBytes: 2 ** 22, maxQueueBytes: 2 ** 20 };
-const raftMessage = { type: 'TimeoutNowRequest', from, term: 1 as Term, lastLogIndex: 1, priority: 0 } as PeerMessage;
+const raftMessage = {
+  type: 'TimeoutNowRequest',
+  from,
+  term: 1 as Term,
+  lastLogIndex: 1,
+  priority: 0,
+} as PeerMessage;
 
 function request(requestId: number, bytes: number): PeerMessage {
   const payload = new Uint8Array(bytes);

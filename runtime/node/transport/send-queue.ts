@@ -1,7 +1,7 @@
 /**
  * The messages that wait for one connection. Raft's own messages are dropped if too many bytes wait, because
- * the leader sends them again. Nobody would resend a forwarded request or its response, so these wait in a
- * backlog, and enter the socket only as fast as it drains: heartbeats are not stuck behind a burst.
+ * the leader sends them again. No server resends a forwarded request or its response, so these wait in a
+ * backlog, and enter the socket only as fast as it drains: heartbeats do not wait behind a burst.
  */
 
 import type { Socket } from 'node:net';

@@ -28,7 +28,7 @@ export class OpenedBatches {
   #openedBytes = 0;
   #openedBefore = this.#opened;
   #window: Window | null = null;
-  /** A command that holds the entries of a group is read for each of them, and must not be checked each time. */
+  /** A record of a shared log is read once for each entry in it. Its checksum is only computed once. */
   #lastCommand: { readonly batch: Buffer; readonly start: number; readonly command: Uint8Array } | null =
     null;
   /** For the next window. New memory would take longer than the reading. */

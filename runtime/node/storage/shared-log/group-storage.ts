@@ -62,8 +62,8 @@ export class GroupStorage implements Storage {
     const directory = snapshotDirectory(this.#options.directory, group);
     if (group.isDamaged) throw lostRecords(this.#options.directory, group);
     files.makeDirectory(directory);
-    // The log will start after a snapshot in this directory, so a power loss must not take the directory, or a
-    // snapshot that a killed process has renamed without syncing.
+    // The log will start after a snapshot in this directory, so a power loss must not take the directory,
+    // or a snapshot that a killed process has renamed without syncing.
     await Promise.all([files.flushDirectory(this.#options.directory), files.flushDirectory(directory)]);
     const health = {
       refuseIfUnusable: () => void this.#usable(),

@@ -64,7 +64,7 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'lease-renewed-without-majority': 208,
   'lease-ignores-clock-drift': 36,
   'lock-trusted-after-pause': 88,
-  'request-of-any-size': 2,
+  'request-of-any-size': 53,
   'vote-written-before-term': 8,
   'candidate-forgets-its-vote': 2,
   'acknowledgement-before-durable': 2,

@@ -45,6 +45,8 @@ export function answerCalls({ calls }: Links, storeOf: (id: number) => Promise<S
 
 /** The next host is asked when one has refused, or has not answered for so long. */
 const PATIENCE_MS = 1000;
+/** A large call gets a millisecond more for each so many bytes. */
+const BYTES_PER_MS = 1000;
 
 class RemotePart {
   readonly #id: number;
@@ -52,6 +54,8 @@ class RemotePart {
   #members: readonly NodeId[];
   readonly #links: Links;
   readonly #clock: Clock;
+  /** The number of responses from each host. */
+  readonly #responses = new Map<NodeId, number>();
 
   constructor(id: number, members: readonly NodeId[], { links, clock }: CallingHost) {
     this.#id = id;
@@ -75,10 +79,11 @@ class RemotePart {
         const member = waiting.shift();
         if (member === undefined) return open === 0 && reject(unknown ?? overLimit ?? this.#noLeader());
         open += 1;
-        timer = this.#clock.startTimer(PATIENCE_MS, askNext);
+        waitFor(member);
         return this.#links.calls.call(member, kind, call).then(
           (answer) => {
             timer.cancel();
+            this.#responses.set(member, (this.#responses.get(member) ?? 0) + 1);
             this.#members = [member, ...this.#members.filter((other) => other !== member)];
             resolve(answer);
           },
@@ -90,6 +95,13 @@ class RemotePart {
           },
         );
       };
+      // A host that responds to other calls is only busy. Asking the next one, too, would multiply the load.
+      const waitFor = (member: NodeId) => {
+        const before = this.#responses.get(member);
+        timer = this.#clock.startTimer(PATIENCE_MS + Math.floor(call.length / BYTES_PER_MS), () =>
+          this.#responses.get(member) === before ? askNext() : waitFor(member),
+        );
+      };
       let timer: RunningTimer = { cancel: () => undefined };
       askNext();
     });
@@ -97,7 +109,7 @@ class RemotePart {
 
   #noLeader(): NoLeaderError {
     return new NoLeaderError(
-      `None of the hosts ${this.#members.toSorted().join(', ')} answers. Start them, then try again.`,
+      `None of the hosts ${this.#members.toSorted().join(', ')} can serve the shard. Check that a majority of them runs, then try again.`,
     );
   }
 }

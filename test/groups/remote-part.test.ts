@@ -43,6 +43,19 @@ it('asks another host if one does not answer, and then begins with that one', as
   expect(asked).toEqual(['h1', 'h2', 'h3', 'h3']);
 });
 
+it('asks no other host while the first one responds to other calls', async () => {
+  let calls = 0;
+  const { asked, ask } = partOn({ h1: () => (calls++ === 0 ? hangs() : answers()), h2: answers });
+
+  void ask();
+  await ask();
+  await vi.advanceTimersByTimeAsync(1999);
+  expect(asked).toEqual(['h1', 'h1']);
+  await vi.advanceTimersByTimeAsync(1);
+
+  expect(asked).toEqual(['h1', 'h1', 'h2']);
+});
+
 it.each([
   ['is refused if all hosts refuse it', refuses, NoLeaderError],
   ['has an unknown outcome if one host may have carried it out', fails, OutcomeUnknownError],

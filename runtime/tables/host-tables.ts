@@ -7,6 +7,7 @@ import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
 import { InvalidOptionsError, type NodeStoppedError, NotLeaderError } from '../raft/errors.ts';
 import { formatValue } from '../raft/format-value.ts';
+import { invalidArgument } from '../raft/option-checks.ts';
 import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
@@ -129,9 +130,9 @@ export class HostTables implements Directory {
 
   /** Throws InvalidOptionsError if a part cannot have copies on these hosts. */
   refuseUnknown(hosts: readonly string[]): void {
-    const isGood = hosts.length > 0 && new Set(hosts).size === hosts.length;
+    const isGood = Array.isArray(hosts) && hosts.length > 0 && new Set(hosts).size === hosts.length;
     if (isGood && hosts.every((host) => this.hosts.includes(host))) return;
-    throw new InvalidOptionsError(
+    throw invalidArgument(
       `Cannot move the part to ${formatValue(hosts)}: the hosts are ${this.hosts.join(', ')}. Name some of them, each once.`,
     );
   }

@@ -1,7 +1,7 @@
 /** A table whose parts are on different leaders. Keys are texts, and values are what JSON can express. */
 
 import type { RaftHost } from '../groups/raft-host.ts';
-import { InvalidOptionsError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
+import { RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
 import { formatValue } from '../raft/format-value.ts';
 import { invalidArgument, refuseOptions, type TypesOf } from '../raft/option-checks.ts';
 import { defaultRequestLimits } from '../raft/raft-node-options.ts';
@@ -94,8 +94,8 @@ const RETRY_MS = 5;
 
 /**
  * Opens the table with this name, and makes it if there is none. Every host of the cluster must do so,
- * because each has copies of some parts. Rejects with InvalidOptionsError, also if the table has other
- * options.
+ * because each has copies of some parts. Rejects with InvalidOptionsError, also if the table has another
+ * `splitBy` or `keepTogether`. `copies` and `partBytes` count only when the table is created.
  */
 export async function openTable<Value>(
   host: RaftHost,
@@ -112,7 +112,7 @@ export async function openTable<Value>(
   const record = tables.record(name) ?? (await begin(tables, tables.hosts.length, name, options));
   if (record.splitBy !== splitBy || record.keepTogether !== keepTogether) {
     const found = `splitBy '${record.splitBy}' and keepTogether ${formatValue(record.keepTogether)}`;
-    throw new InvalidOptionsError(
+    throw invalidArgument(
       `Cannot open the table "${name}" with these options: it has ${found}. Use the same on every host.`,
     );
   }
@@ -180,6 +180,8 @@ export class Table<Value> {
    * from those with it. Rejects with RequestTooLargeError above 127 changes or 4 MiB.
    */
   async changeAll(changes: readonly TableChange<Value>[]): Promise<boolean> {
+    if (!Array.isArray(changes))
+      throw invalidArgument(`Cannot make the changes ${formatValue(changes)}: they are not an array.`);
     for (const change of changes) refuseOptions('changeAll', change, changeOptions);
     const [first] = changes;
     if (first === undefined) return true;

@@ -79,7 +79,7 @@ export class PlannedTable {
   async #plan({ id, start, members }: PartRecord): Promise<void> {
     const served = this.#serve(id);
     const store = {
-      bytes: (this.sizes.get(start) ?? 1) * MIB,
+      liveBytes: (this.sizes.get(start) ?? 1) * MIB,
       revision: served.revision,
       latestKeys: (_: unknown, count: number) =>
         served.latest

@@ -43,6 +43,15 @@ describe('a split between a key and the keys that extend it', () => {
   });
 });
 
+it('refuses arguments of the wrong kind', async () => {
+  const [table] = await sharedHosts().table('arguments', { splitBy: 'range' });
+  const refusal = { name: 'InvalidOptionsError', outcome: 'refused' };
+
+  for (const hosts of [[], ['h9'], 'h1'])
+    await expect(table.move('a', hosts as never)).rejects.toMatchObject(refusal);
+  await expect(table.changeAll({} as never)).rejects.toMatchObject(refusal);
+});
+
 describe('a table with one replica', () => {
   const MEBIBYTE = 2 ** 20;
   const refusal = (limit: string) => ({

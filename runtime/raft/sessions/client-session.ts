@@ -36,7 +36,8 @@ export class NoSessionsError extends RaftError {
   override readonly name = 'NoSessionsError';
   constructor() {
     super(
-      'Cannot use a session: the state machine of this cluster has none. Wrap it in SessionMachine on every server.',
+      'Cannot use a session: the state machine of this cluster has none, and has received the request as an ordinary ' +
+        'command. Wrap it in SessionMachine on every server, before the cluster stores data.',
       { outcome: 'refused' },
     );
   }

@@ -1,7 +1,10 @@
 /** Reads the trace of a running server over HTTP. */
 
 import { z } from 'zod';
-import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
+import {
+  ClusterClient,
+  ServerRefusalError,
+} from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
 
 /** The number of log entries that a server sends first: enough for the page. */
@@ -27,7 +30,14 @@ export interface TraceConnection {
 export async function connectToTrace(server: WatchedServer, signal: AbortSignal): Promise<TraceConnection> {
   const { endpoint, client = new ClusterClient() } = server;
   // The first request authenticates, which may take longer than the list of members may.
-  const { body } = await client.request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { signal });
+  const { body } = await client
+    .request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { signal })
+    .catch((cause: unknown) => {
+      const isOtherServer = cause instanceof ServerRefusalError && cause.message.startsWith('status ');
+      throw isOtherServer
+        ? new ServerRefusalError(`/trace answers with status ${cause.status}`, cause.status)
+        : cause;
+    });
   const members = await membersAt(client, endpoint);
   const ids = new Map<string, string>();
   const withNames = (line: string) =>

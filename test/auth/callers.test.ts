@@ -1,4 +1,5 @@
 /** In whose name a call runs, for each protocol and way of a call. */
+import { writeFileSync } from 'node:fs';
 import { createClient, type Transport } from '@connectrpc/connect';
 import {
   createConnectTransport,
@@ -9,6 +10,8 @@ import { describe, expect, it } from 'vitest';
 import { Client } from '../../runtime/server/api/etcd/auth/client.ts';
 import { DEFAULT_TOKEN_LIFE, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { Auth, KV, Watch } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { clientSettings } from '../../runtime/server/command-line/client/client-settings.ts';
+import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
 import { put } from '../../runtime/store/build-requests.ts';
 import { byteString } from '../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
@@ -99,7 +102,7 @@ describe('the name in a certificate', () => {
     await auth.userAdd({ name: 'bob', password: 'bob' });
     await auth.userGrantRole({ user: 'root', role: 'root' });
     await auth.authEnable({});
-    return { node, auth, clientOf };
+    return { node, auth, clientOf, baseUrl };
   }
 
   it('is the user of a client without a token', async () => {
@@ -112,6 +115,25 @@ describe('the name in a certificate', () => {
     await expect(createClient(KV, clientOf('eve')).range(permitted)).rejects.toMatchObject({ code: 7 });
     const { token } = await auth.authenticate({ name: 'bob', password: 'bob' });
     await expect(auth.userList({}, by(token))).rejects.toMatchObject({ code: 7 });
+  });
+
+  it('is the user of our commands, but not of other clients of the gateway and the pages', async () => {
+    const { auth, baseUrl } = await serveWithCertificates(true);
+    const { trustedCaFile, certFile, keyFile } = certificateDirectory(authority);
+    const { cert, key } = certificateFrom(authority, 'root');
+    writeFileSync(certFile, cert);
+    writeFileSync(keyFile, key);
+    const files = { cacert: trustedCaFile, cert: certFile, key: keyFile };
+    const call = { body: {}, signal: new AbortController().signal };
+    const command = new ClusterClient(clientSettings(files, {}));
+    // With a user, `send` has the certificate and no further header, like a browser.
+    const browser = new ClusterClient(clientSettings({ ...files, user: 'bob:bob' }, {}));
+
+    const { users } = await auth.userList({});
+    expect(await command.json(baseUrl, '/v3/auth/user/list', call)).toMatchObject({ users });
+    await expect(command.json(baseUrl, '/upgrade', call)).rejects.toThrow('has no versions');
+    for (const path of ['/v3/auth/user/list', '/upgrade'])
+      expect(await (await browser.send(baseUrl + path, call)).text()).toContain('user name is empty');
   });
 
   it('has no meaning without --client-cert-auth', async () => {

@@ -13,6 +13,7 @@ import type { TokenLife } from './etcd/auth/tokens.ts';
 import type { EtcdBackend } from './etcd/etcd-backend.ts';
 import { type Services, servicesOn } from './etcd/services/services.ts';
 import type { CallRequest, CallResponse } from './http/call.ts';
+import { certificateOf } from './http/certificate-user.ts';
 import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAliveOptions } from './http/connections/keep-alive.ts';
 import { SharedPort } from './http/connections/shared-port.ts';
 import { ANY_ORIGIN, allowOrigin } from './http/cross-origin.ts';
@@ -218,7 +219,8 @@ export class ApiServer {
 
   async #answerRootPage(path: string, request: CallRequest, response: CallResponse): Promise<void> {
     const { gate, clientOf } = this.#services;
-    const call = { client: clientOf({ headers: request.headers }), signal: abortedOnLoss(response) };
+    const client = clientOf({ headers: request.headers, ...certificateOf(request) });
+    const call = { client, signal: abortedOnLoss(response) };
     try {
       const rule = this.#ruleOfPage(path, request);
       if (rule !== undefined) await gate.admit(call, rule, undefined);

@@ -6,6 +6,7 @@ import { readTrustedAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { visibleText } from '../../../raft/trace/visible-text.ts';
 import { codeOf, isError, messageOf } from '../../../raft/value-kinds.ts';
+import { CERTIFICATE_USER_HEADER } from '../../api/http/certificate-user.ts';
 import { CommandRefusedError, say } from '../command-errors.ts';
 import type { ClientSettings, ClientTls, User } from './client-settings.ts';
 
@@ -64,7 +65,8 @@ export class ClusterClient {
 
   /** Like `fetch`, with the certificates. For pages that need no user. */
   send(url: string, { body, signal }: Call, token: string | null = null): Promise<Response> {
-    const headers = token === null ? {} : { authorization: token };
+    const headers: Record<string, string> = token === null ? {} : { authorization: token };
+    if (this.#user === null) headers[CERTIFICATE_USER_HEADER] = 'true';
     const text = body === undefined ? null : JSON.stringify(body);
     const options = { method: text === null ? 'GET' : 'POST', headers, signal };
     if (!url.startsWith('https:')) return fetch(url, { ...options, body: text });

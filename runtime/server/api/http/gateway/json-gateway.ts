@@ -8,6 +8,7 @@ import type { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
 import type { Services } from '../../etcd/services/services.ts';
 import type { CallCounters } from '../../pages/metrics/call-counters.ts';
 import { type CallRequest, type CallResponse, hold } from '../call.ts';
+import { certificateOf } from '../certificate-user.ts';
 import { readBody } from '../request-body.ts';
 import { abortedOnLoss, LONGEST_TIMER_MS, MS_PER_UNIT } from '../rpc/connect-adapter.ts';
 import { isOnlyEtcds, notImplementedText } from '../unimplemented.ts';
@@ -52,9 +53,11 @@ export class JsonGateway {
       const requiresLeader = request.headers['grpc-metadata-hasleader'] === 'true';
       // The service Watch waits for the next leader.
       if (requiresLeader && method !== 'watch' && this.#services.hasLostLeader()) throw etcdError('noLeader');
-      // A page in a browser may call the gateway with the certificate of its user, but not with a token.
       const { authorization, 'grpc-metadata-token': token } = request.headers;
-      const client = this.#services.clientOf({ headers: { authorization, token } });
+      const client = this.#services.clientOf({
+        headers: { authorization, token },
+        ...certificateOf(request),
+      });
       if (stream !== undefined) {
         const signal = gatewaySignal(request, response);
         const objects = objectsIn(request, this.#maxBodyBytes);

@@ -310,6 +310,35 @@ describe('a stream that is open', () => {
     await expect(readAll()).rejects.toThrow(text);
     expect(cluster.openSnapshots).toBe(0);
   });
+
+  it.each([
+    ['a new signing key', rotation, Code.Unavailable],
+    ['a new password', newPassword('ann'), Code.Unavailable],
+    ['the deletion of its user', { action: 'deleteUser', user: key('ann') } as const, Code.Unauthenticated],
+  ])('tells a watcher whether to resume after %s, and sends no event', async (_, change, code) => {
+    const cluster = clusterWith(...USERS, ENABLE);
+    const stream = openWatch((await cluster.serve()).url, [{ key: 'a' }], { token: cluster.tokenOf('ann') });
+    await stream.next();
+
+    cluster.commit(change, put('a', '2'));
+    cluster.catchUp();
+
+    await expect(stream.next()).rejects.toMatchObject({ code });
+  });
+
+  it('lets a watcher try again that resumes with a token of the previous key', async () => {
+    const cluster = clusterWith(...USERS, ENABLE);
+    const { url } = await cluster.serve();
+    const token = cluster.tokenOf('ann');
+    const resume = (token: string) => openWatch(url, [{ key: 'a', startRevision: 1n }], { token }).next();
+    expect(await resume(token)).toMatchObject({ canceled: false });
+    expect(await resume('rubbish')).toMatchObject({ canceled: true });
+
+    cluster.commit(rotation);
+    cluster.catchUp();
+
+    await expect(resume(token)).rejects.toMatchObject({ code: Code.Unavailable });
+  });
 });
 
 it.each([

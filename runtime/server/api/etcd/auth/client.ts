@@ -29,6 +29,8 @@ const BEARER = /^bearer +/i;
 export interface Identity {
   /** Undefined while authentication is disabled. */
   readonly caller: Caller | undefined;
+  /** True if a new login is likely to help after the token was refused. */
+  readonly mayRenewToken?: boolean;
 }
 
 export class Client implements Identity {
@@ -50,6 +52,12 @@ export class Client implements Identity {
     if (!auth.isEnabled) return undefined;
     this.#caller ??= this.#identify(auth);
     return this.#caller;
+  }
+
+  /** A token that could not be verified names no user, but may have been signed with the previous key. */
+  get mayRenewToken(): boolean {
+    const { auth, tokens } = this.#identities;
+    return this.#caller === undefined ? tokens.isKeyNew : auth.users.has(this.#caller.name);
   }
 
   #identify({ secret }: ReadableAuth): Caller {

@@ -21,6 +21,7 @@ export const DEFAULT_TOKEN_LIFE: TokenLife = { lifeMs: 300_000, isRenewedByUse: 
 const TOKEN = /^(([\w-]*)\.([1-9]\d{0,15})\.(\d{1,16}))\.([\w-]{43})$/;
 /** Expired tokens are forgotten when there are so many, or twice as many as the last time. */
 const FEW_TOKENS = 1000;
+const NEW_KEY_MS = 60_000;
 
 interface KnownToken {
   readonly caller: Caller;
@@ -47,6 +48,7 @@ export class Tokens {
   readonly #known = new Map<string, KnownToken>();
   /** The key that has signed them. */
   #secret: Uint8Array = new Uint8Array(0);
+  #replacedMs = Number.NEGATIVE_INFINITY;
   #mostKnown = FEW_TOKENS;
   readonly #uses: TokenUses | undefined;
 
@@ -55,6 +57,11 @@ export class Tokens {
     this.#life = life;
     this.#nowMs = nowMs;
     this.#uses = uses;
+  }
+
+  /** True for a minute after {@link callerOf} has noticed that the key was replaced. */
+  get isKeyNew(): boolean {
+    return this.#nowMs() - this.#replacedMs < NEW_KEY_MS;
   }
 
   issue({ name, since }: Caller, secret: Uint8Array): string {
@@ -66,9 +73,12 @@ export class Tokens {
   callerOf(token: string, secret: Uint8Array): Caller | undefined {
     // A restored cluster has no key until the first login, and anyone can sign with an empty one.
     if (secret.length === 0) return undefined;
-    if (secret !== this.#secret && Buffer.compare(secret, this.#secret) !== 0) this.#known.clear();
-    this.#secret = secret;
     const nowMs = this.#nowMs();
+    if (secret !== this.#secret && Buffer.compare(secret, this.#secret) !== 0) {
+      this.#known.clear();
+      if (this.#secret.length > 0) this.#replacedMs = nowMs;
+    }
+    this.#secret = secret;
     const known = this.#known.get(token) ?? this.#read(token, secret);
     if (known === undefined || known.endMs <= nowMs) return undefined;
     if (this.#life.isRenewedByUse) known.endMs = nowMs + this.#life.lifeMs;

@@ -1,6 +1,6 @@
 /** etcd's service Watch, for whatever transport: requests come in, and answers are taken one by one. */
 
-import { Code } from '@connectrpc/connect';
+import { Code, ConnectError } from '@connectrpc/connect';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watchers } from '../../../../store/watch/watchers.ts';
 import type { ResponseHeader, WatchCreateRequest, WatchRequest } from '../../protocol/rpc_pb.ts';
@@ -22,6 +22,8 @@ const PROGRESS_JITTER = 0.1;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** Before the next attempt to reach a leader, which itself waits for one. */
 const RETRY_MS = 50;
+/** Some clients resume at once and with the same token. This pause keeps them from spinning. */
+const RESUME_MS = 500;
 
 export interface WatchServiceOptions {
   readonly maxRequestBytes: number;
@@ -58,6 +60,11 @@ export class WatchService {
     try {
       for await (const answer of this.#answers(stream, call.signal))
         yield { answer, header: this.#headerAt(answer.revision) };
+    } catch (thrown) {
+      // After Unauthenticated, Go's client gives up its watches. After Unavailable, it logs in and resumes them.
+      throw needsNewToken(thrown, call)
+        ? new ConnectError(connectErrorOf(thrown).rawMessage, Code.Unavailable)
+        : thrown;
     } finally {
       clearInterval(progress);
     }
@@ -124,6 +131,11 @@ export class WatchService {
       stream.watch(options);
     } catch (thrown) {
       if (isTemporary(thrown) || connectErrorOf(thrown).code === Code.DataLoss) throw thrown;
+      if (options.startRevision > 0 && needsNewToken(thrown, call)) {
+        // npm's etcd3 resumes with its old token until another call has renewed it. A refusal would be final.
+        await pause(RESUME_MS, call.signal);
+        throw thrown;
+      }
       stream.refuse(cancelReasonOf(connectErrorOf(thrown)));
     }
   }
@@ -193,3 +205,6 @@ export class WatchService {
     return { ...this.#header, revision: BigInt(revision) };
   }
 }
+
+const needsNewToken = (thrown: unknown, { client }: Call): boolean =>
+  connectErrorOf(thrown).code === Code.Unauthenticated && client.mayRenewToken === true;

@@ -107,7 +107,7 @@ export interface ServedLeases {
 
 export interface ServedVersions {
   report(): Promise<VersionReport>;
-  /** The version then rises only if a client needs it, or an operator asks for it. Throws a RaftError. */
+  /** The version then rises only if an operator asks for it. Throws a RaftError. */
   hold(): void;
 }
 

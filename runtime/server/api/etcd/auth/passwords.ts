@@ -117,7 +117,7 @@ function deriveKey(password: string, salt: Uint8Array): Promise<Buffer> {
   });
 }
 
-const isBcrypt = (hash: Uint8Array) => BCRYPT_HASH.test(Buffer.from(hash).toString('latin1'));
+export const isBcrypt = (hash: Uint8Array) => BCRYPT_HASH.test(Buffer.from(hash).toString('latin1'));
 
 /** The path of bcryptjs. Throws a ConnectError in a bundle that has no packages beside it. */
 function bcryptLibrary(): string {

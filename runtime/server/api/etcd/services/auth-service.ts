@@ -2,16 +2,16 @@
 import { create } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import type { AuthChange, Permission, PermissionType } from '../../../../store/auth/auth-requests.ts';
-import { ROOT } from '../../../../store/auth/auth-state.ts';
+import { AuthState, ROOT } from '../../../../store/auth/auth-state.ts';
 import { type ByteString, byteString, bytesOf } from '../../../../store/byte-string.ts';
 import { WITH_KEY_ROTATION, WITH_USERS } from '../../../../store/command-version.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
-import { bcryptHashIn, isBlank, LOCKED, Passwords } from '../auth/passwords.ts';
+import { bcryptHashIn, isBcrypt, isBlank, LOCKED, Passwords } from '../auth/passwords.ts';
 import { newSecret, replacementOf } from '../auth/signing-key.ts';
 import type { Tokens } from '../auth/tokens.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import type { ServedVersions } from '../etcd-backend.ts';
-import { etcdError } from '../etcd-errors.ts';
+import { errorOfRefusal, etcdError } from '../etcd-errors.ts';
 import { keyOf } from '../request-translation.ts';
 
 const NO_PASSWORD = new Uint8Array(0);
@@ -39,15 +39,17 @@ export class AuthService {
   /** As in etcd, tokens from before authentication was disabled stay invalid. */
   async authEnable(_: rpc.AuthEnableRequest, call: Call): Promise<rpc.AuthEnableResponse> {
     const { isEnabled, secret } = this.#backend.auth;
-    if (!isEnabled && secret.length > 0 && (await this.#supportsRotation()))
-      await this.#change(replacementOf(secret), call, WITH_KEY_ROTATION);
     const change = { action: 'enable', secret: newSecret() } as const;
+    if (!isEnabled && secret.length > 0 && (await this.#supportsRotation())) {
+      this.#refuseIfInvalid(change);
+      await this.#change(replacementOf(secret), call);
+    }
     return create(rpc.AuthEnableResponseSchema, await this.#change(change, call));
   }
 
   async rotateSigningKey(_: rpc.RotateSigningKeyRequest, call: Call): Promise<rpc.RotateSigningKeyResponse> {
     const change = replacementOf(this.#backend.auth.secret);
-    return create(rpc.RotateSigningKeyResponseSchema, await this.#change(change, call, WITH_KEY_ROTATION));
+    return create(rpc.RotateSigningKeyResponseSchema, await this.#change(change, call));
   }
 
   async authDisable(_: rpc.AuthDisableRequest, call: Call): Promise<rpc.AuthDisableResponse> {
@@ -176,11 +178,7 @@ export class AuthService {
   /** Resolves with undefined if the request has no password. As in etcd, a password overrides a hash. */
   async #hashIn({ password, hashedPassword }: NewPassword, { signal }: Call) {
     if (!isBlank(password)) return await this.#newPasswords.hash(password, signal);
-    if (hashedPassword === '') return undefined;
-    const hash = bcryptHashIn(hashedPassword);
-    // An earlier program would refuse this user's password.
-    await this.#backend.requireVersion(WITH_KEY_ROTATION, signal);
-    return hash;
+    return hashedPassword === '' ? undefined : bcryptHashIn(hashedPassword);
   }
 
   /** The key that signs tokens. The first login after a restore creates it. */
@@ -199,7 +197,29 @@ export class AuthService {
     return version >= WITH_KEY_ROTATION || isReady;
   }
 
-  async #change(change: AuthChange, call: Call, version = WITH_USERS) {
+  /** Tries the change on a copy, so that a refused call does not raise the version: that cannot be undone. */
+  #refuseIfInvalid(change: AuthChange): void {
+    const refusal = new AuthState(this.#backend.auth).change(change);
+    if (refusal !== undefined) throw errorOfRefusal(refusal);
+  }
+
+  async #refuseIfHeld(version: number): Promise<void> {
+    const report = await this.#versions?.report();
+    if (report === undefined || report.version >= version || !report.members.some(({ isHeld }) => isHeld))
+      return;
+    throw new ConnectError(
+      `raftchart: this call needs version ${version} of the store, which \`raftchart upgrade --hold\` holds back; ` +
+        'run `raftchart upgrade --now` first',
+      Code.FailedPrecondition,
+    );
+  }
+
+  async #change(change: AuthChange, call: Call) {
+    const version = versionFor(change);
+    if ((this.#backend.status().machineVersion ?? version) < version) {
+      this.#refuseIfInvalid(change);
+      await this.#refuseIfHeld(version);
+    }
     await this.#backend.requireVersion(version, call.signal);
     const { revision } = await this.#backend.ask('done', { kind: 'auth', change }, call);
     return { header: this.#backend.header(revision) };
@@ -214,6 +234,12 @@ export class AuthService {
 }
 
 type NewPassword = Pick<rpc.AuthUserAddRequest, 'password' | 'hashedPassword'>;
+
+/** An earlier program would refuse the password of a user with a bcrypt hash. */
+function versionFor(change: AuthChange): number {
+  const hasBcrypt = 'password' in change && isBcrypt(change.password);
+  return hasBcrypt || change.action === 'replaceSecret' ? WITH_KEY_ROTATION : WITH_USERS;
+}
 
 function passwordMissing(): ConnectError {
   const text = 'raftchart: the password must not be empty; set password or hashedPassword';

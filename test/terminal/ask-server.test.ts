@@ -2,6 +2,7 @@
 
 import { createServer } from 'node:http';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { etcdError } from '../../runtime/server/api/etcd/etcd-errors.ts';
 import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
 import { askServer, type ServerAnswer } from '../../tools/members/ask-server.ts';
 import { busyFollower } from '../api/fake-node.ts';
@@ -41,6 +42,19 @@ describe('a request to a server', () => {
       expect.objectContaining({ term: 2 }),
       expect.objectContaining({ term: 2 }),
     ]);
+  });
+
+  it('says that the server runs if the login fails for lack of a leader', async () => {
+    const { url, node } = await serveUsers();
+    node.leaderId = null;
+    node.read = () => Promise.reject(etcdError('noLeader'));
+
+    const answer = await askServer(
+      60_000,
+      new ClusterClient({ user: { name: 'eve', password: 'eve' } }),
+    )(url);
+
+    expect(answer).toEqual({ reason: expect.stringContaining('runs but has no leader'), isRefusal: true });
   });
 
   it('returns a short reason if the server does not answer as expected', async () => {

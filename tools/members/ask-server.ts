@@ -73,16 +73,23 @@ export function askServer(timeoutMs: number, client = new ClusterClient()): AskS
   return async (endpoint) => {
     const signal = AbortSignal.timeout(timeoutMs);
     const call = { body: {}, signal };
+    // This page needs no user, so it also answers when a login is not possible.
+    const metrics = client
+      .send(`${endpoint}/metrics`, { signal })
+      .then(metricsOf)
+      .catch((): Metrics => new Map());
     try {
       // The first request authenticates for the others.
       const own = status.parse(await client.json(endpoint, '/v3/maintenance/status', call));
-      const [list, metrics] = await Promise.all([
-        client.json(endpoint, '/v3/cluster/member/list', call),
-        client.send(`${endpoint}/metrics`, { signal }).then(metricsOf),
-      ]);
-      return answerOf(own, memberList.parse(list), metrics);
+      const list = await client.json(endpoint, '/v3/cluster/member/list', call);
+      return answerOf(own, memberList.parse(list), await metrics);
     } catch (thrown) {
       const isRefusal = thrown instanceof ServerRefusalError && [400, 401, 403].includes(thrown.status);
+      if (!isRefusal && (await metrics).get('etcd_server_has_leader')?.[0]?.value === 0)
+        return {
+          reason: `${endpoint} runs but has no leader, and a login needs one; start a majority of the servers`,
+          isRefusal: true,
+        };
       return { reason: reasonOf(thrown, timeoutMs), ...(isRefusal ? { isRefusal } : {}) };
     }
   };

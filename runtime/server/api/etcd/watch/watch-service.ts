@@ -61,7 +61,7 @@ export class WatchService {
       for await (const answer of this.#answers(stream, call.signal))
         yield { answer, header: this.#headerAt(answer.revision) };
     } catch (thrown) {
-      // After Unauthenticated, Go's client gives up its watches. After Unavailable, it logs in and resumes them.
+      // Go's client gives up its watches after Unauthenticated. After Unavailable, it logs in and resumes.
       throw needsNewToken(thrown, call)
         ? new ConnectError(connectErrorOf(thrown).rawMessage, Code.Unavailable)
         : thrown;

@@ -26,7 +26,7 @@ interface OpenStream {
 export class OpenStreams {
   readonly #backend: BackendClient;
   readonly #electionTimeoutMs: number;
-  readonly #streams = new Set<OpenStream>();
+  readonly #streams = new Map<OpenStream, Call['client']>();
   /** For streams with Go's `clientv3.WithRequireLeader`: how many checks in succession found no leader. */
   readonly #checksWithoutLeader = new Map<OpenStream, number>();
   #basis: object | undefined;
@@ -37,9 +37,9 @@ export class OpenStreams {
     this.#electionTimeoutMs = electionTimeoutMs;
   }
 
-  add(stream: OpenStream, requiresLeader = false): void {
-    this.#streams.add(stream);
-    if (requiresLeader) this.#checksWithoutLeader.set(stream, 0);
+  add(stream: OpenStream, { client, requiresLeader }: Call): void {
+    this.#streams.set(stream, client);
+    if (requiresLeader === true) this.#checksWithoutLeader.set(stream, 0);
     this.#timer ??= setInterval(() => this.#check(), this.#electionTimeoutMs).unref();
   }
 
@@ -55,15 +55,12 @@ export class OpenStreams {
    * Passes the answers of a stream on until the call is cancelled, `recheck` returns an error, or a required
    * leader is missing for some time.
    */
-  async *guard<Answer>(
-    answers: AsyncIterable<Answer>,
-    { signal, requiresLeader }: Call,
-    recheck: Recheck,
-  ): AsyncGenerator<Answer> {
+  async *guard<Answer>(answers: AsyncIterable<Answer>, call: Call, recheck: Recheck): AsyncGenerator<Answer> {
+    const { signal } = call;
     const stream = new GuardedStream(answers[Symbol.asyncIterator](), recheck);
     const cancel = () => stream.fail(connectErrorOf(signal.reason));
     signal.addEventListener('abort', cancel, { once: true });
-    this.add(stream, requiresLeader);
+    this.add(stream, call);
     try {
       if (signal.aborted) cancel();
       for (let next = await stream.next(); next.done !== true; next = await stream.next()) yield next.value;
@@ -76,13 +73,14 @@ export class OpenStreams {
 
   #check(): void {
     const { basis } = this.#backend.gate;
-    if (basis !== this.#basis) for (const stream of this.#streams) stream.review();
+    if (basis !== this.#basis) for (const stream of this.#streams.keys()) stream.review();
     this.#basis = basis;
+    for (const client of this.#streams.values()) client.keepTokenForRestart?.();
     try {
       if (this.#checksWithoutLeader.size > 0) this.#checkLeader();
     } catch (thrown) {
       // The node has stopped.
-      for (const stream of this.#streams) stream.fail(connectErrorOf(thrown));
+      for (const stream of this.#streams.keys()) stream.fail(connectErrorOf(thrown));
     }
   }
 

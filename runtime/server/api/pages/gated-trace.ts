@@ -43,7 +43,7 @@ export function gatedTrace(trace: ServedTrace, { gate, streams }: Services, call
       review: () => gate.refusalOf(call.client, TRACE, undefined) && stream.fail(),
       fail: (): void => void gated.destroy(),
     };
-    streams.add(stream);
+    streams.add(stream, call);
     sink.once('close', stream.fail);
     gated.once('close', () => {
       streams.delete(stream);

@@ -31,6 +31,8 @@ export interface Identity {
   readonly caller: Caller | undefined;
   /** True if a new login is likely to help after the token was refused. */
   readonly mayRenewToken?: boolean;
+  /** Called regularly while the client has an open stream. */
+  keepTokenForRestart?(): void;
 }
 
 export class Client implements Identity {
@@ -58,6 +60,11 @@ export class Client implements Identity {
   get mayRenewToken(): boolean {
     const { auth, tokens } = this.#identities;
     return this.#caller === undefined ? tokens.isKeyNew : auth.users.has(this.#caller.name);
+  }
+
+  keepTokenForRestart(): void {
+    const token = this.#caller && tokenIn(this.#credentials.headers);
+    if (token !== undefined) this.#identities.tokens.keepForRestart(token);
   }
 
   #identify({ secret }: ReadableAuth): Caller {

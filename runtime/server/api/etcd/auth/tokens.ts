@@ -82,11 +82,21 @@ export class Tokens {
     const known = this.#known.get(token) ?? this.#read(token, secret);
     if (known === undefined || known.endMs <= nowMs) return undefined;
     if (this.#life.isRenewedByUse) known.endMs = nowMs + this.#life.lifeMs;
-    if (this.#uses !== undefined && nowMs - known.savedUseMs >= this.#uses.intervalMs) {
-      known.savedUseMs = nowMs;
-      void this.#uses.save(token, nowMs);
-    }
+    this.#saveUse(token, known, nowMs);
     return known.caller;
+  }
+
+  /** For the verified token of an open stream: after a restart, its client opens the stream again with it. */
+  keepForRestart(token: string): void {
+    if (this.#uses === undefined) return;
+    const known = this.#known.get(token) ?? this.#read(token, this.#secret);
+    if (known !== undefined) this.#saveUse(token, known, this.#nowMs());
+  }
+
+  #saveUse(token: string, known: KnownToken, nowMs: number): void {
+    if (this.#uses === undefined || nowMs - known.savedUseMs < this.#uses.intervalMs) return;
+    known.savedUseMs = nowMs;
+    void this.#uses.save(token, nowMs);
   }
 
   #read(token: string, secret: Uint8Array): KnownToken | undefined {

@@ -167,7 +167,8 @@ export class WatchService {
     }
   }
 
-  #open({ client, requiresLeader }: Call): WatchStream {
+  #open(call: Call): WatchStream {
+    const { client } = call;
     const { gate } = this.#backend;
     const stream = new WatchStream({
       watchers: this.#watchers,
@@ -176,7 +177,7 @@ export class WatchService {
       access: { basis: () => gate.basis, refusalOf: (range) => gate.refusalOf(client, READ_LOCALLY, range) },
     });
     this.#streams.add(stream);
-    this.#openStreams.add(stream, requiresLeader);
+    this.#openStreams.add(stream, call);
     if (this.#ending.signal.aborted) stream.fail(etcdError('stopped'));
     return stream;
   }

@@ -39,6 +39,12 @@ export function splitPlace(table: Arrangement, place: ByteString): ByteString {
   return keyOfText(togetherWith(table, textOfKey(place)));
 }
 
+/** A shard key after all that cannot be separated from this one. No key contains the byte 0xff. */
+export function placeAfter(table: Arrangement, place: ByteString): ByteString {
+  const delimiter = table.splitBy === 'range' ? keyOfText(table.keepTogether ?? '') : '';
+  return `${splitPlace(table, place)}${delimiter}\xff` as ByteString;
+}
+
 /** A table has at least as many parts, also if they are small. */
 export function leastParts({ splitBy }: Pick<TableRecord, 'splitBy'>, hosts: number): number {
   return splitBy === 'hash' ? PARTS_PER_HOST * hosts : 1;

@@ -5,8 +5,8 @@ import type { ByteString } from '../store/byte-string.ts';
 import type { Directory } from './directory.ts';
 import { mergeOrder, moveOrder, type NewPart, splitOrder } from './handover-orders.ts';
 import { canMerge, type PartPlanner } from './part-planner.ts';
-import { leastParts, splitPlace } from './places.ts';
-import { latestWrites, middleOfRows } from './split-place.ts';
+import { leastParts, placeAfter, splitPlace } from './places.ts';
+import { firstOfRows, latestWrites, middleOfRows } from './split-place.ts';
 import {
   type HandoverOrder,
   isBusy,
@@ -55,10 +55,21 @@ async function placeToSplit(
   const places = placesOf(record, id) as Places;
   const hostWrites = () => [...tables.writes.values()].reduce((sum, writes) => sum + writes, 0);
   let place: ByteString | undefined;
-  if (planner.isLarge) place = await middleOfRows(store, places);
+  if (planner.isLarge) place = await middleOfLargePart(store, record, places);
   else if (isMinute) place = planner.middleOfWrites(hostWrites(), () => latestWrites(store, places));
   const nearest = place && splitPlace(record, place);
   return nearest !== undefined && nearest > places.start ? nearest : undefined;
+}
+
+/** If the keys that are kept together with the middle one begin the shard, it is split after them. */
+async function middleOfLargePart(
+  store: SharedStore,
+  record: TableRecord,
+  places: Places,
+): Promise<ByteString | undefined> {
+  const middle = await middleOfRows(store, places);
+  if (middle === undefined || splitPlace(record, middle) > places.start) return middle;
+  return await firstOfRows(store, { start: placeAfter(record, middle), end: places.end });
 }
 
 /** Neighbours learn from the record that the part is small. */

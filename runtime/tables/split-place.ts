@@ -28,6 +28,13 @@ export async function middleOfRows(store: SharedStore, places: Places): Promise<
   return undefined;
 }
 
+/** The shard key of the first row in the range. Undefined if there is none. */
+export async function firstOfRows(store: SharedStore, places: Places): Promise<ByteString | undefined> {
+  const answer = await store.read(range(rowsOf(places), { limit: 1, keysOnly: true }));
+  const key = answer.kind === 'range' ? answer.kvs[0]?.key : undefined;
+  return key && placeOfRow(key);
+}
+
 /** The places of the latest writes, each as often as it was written. */
 export function latestWrites(store: SharedStore, places: Places): readonly ByteString[] {
   return store.latestKeys(rowsOf(places), LATEST_WRITES).map(placeOfRow);

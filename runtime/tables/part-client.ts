@@ -1,11 +1,13 @@
 /** Sends the requests of a table to one of its parts. */
 
+import { isBytes } from '../raft/value-kinds.ts';
 import { revisionOf, type SharedStore } from '../shared/shared-store.ts';
 import type { KvAnswer, OperationAnswer } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
 import { isState, type KnownState, placeOfRow, readState, stateIn } from './part-state.ts';
 import { includes, type Places } from './table-record.ts';
+import { WriteWindow } from './write-window.ts';
 
 export interface PartAnswer {
   readonly answer: OperationAnswer;
@@ -25,6 +27,7 @@ export class SeparatedKeys extends Error {
 
 export class PartClient {
   readonly #store: SharedStore;
+  readonly #window = new WriteWindow();
   #known: KnownState | undefined;
   #learning: Promise<void> | undefined;
   #onLearned = () => {};
@@ -70,15 +73,21 @@ export class PartClient {
    * transaction. So no row is written outside the range, even if the shard is split meanwhile.
    */
   change(place: string, operation: Operation): Promise<PartAnswer | undefined> {
-    return this.#ask(place, async (isCurrent, owned) => {
+    const rows = rowsIn(operation);
+    const bytes = rows.reduce(
+      (sum, { key, value }) => sum + key.length + (isBytes(value) ? value.length : 0),
+      0,
+    );
+    const change = async (isCurrent: Comparison, owned: Places) => {
       const check = { kind: 'txn', comparisons: [isCurrent], success: [], failure: [readState] } as const;
-      const outside = placesIn(operation).find((each) => !includes(owned, each));
+      const outside = rows.map(({ key }) => placeOfRow(key)).find((each) => !includes(owned, each));
       if (outside === undefined) return await this.#store.change({ ...check, success: [operation] });
       // The shard may have grown since this host learned its range.
       const answer = await this.#store.read(check);
       if (answer.kind === 'txn' && answer.succeeded) throw new SeparatedKeys(outside);
       return answer;
-    });
+    };
+    return this.#window.run(bytes, () => this.#ask(place, change));
   }
 
   async #ask(
@@ -113,9 +122,8 @@ export class PartClient {
   }
 }
 
-/** The shard keys of all rows that the operation compares or changes. */
-function placesIn(operation: Operation): readonly ByteString[] {
-  if (operation.kind !== 'txn') return [placeOfRow(operation.key)];
-  const compared = operation.comparisons.map(({ key }) => placeOfRow(key));
-  return [...compared, ...[...operation.success, ...operation.failure].flatMap(placesIn)];
+/** All rows that the operation compares or changes. */
+function rowsIn(operation: Operation): readonly { readonly key: ByteString; readonly value?: unknown }[] {
+  if (operation.kind !== 'txn') return [operation];
+  return [...operation.comparisons, ...[...operation.success, ...operation.failure].flatMap(rowsIn)];
 }

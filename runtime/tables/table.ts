@@ -306,12 +306,14 @@ export class Table<Value> {
     ask: (part: PartClient) => Promise<Answer | undefined>,
   ): Promise<Answer> {
     const { requestTimeoutMs } = defaultRequestLimits;
-    const deadlineMs = this.#tables.nowMs() + requestTimeoutMs;
+    let deadlineMs: number | undefined;
     for (;;) {
       for (const part of await this.#partsWith(place)) {
         const answer = await ask(part);
         if (answer !== undefined) return answer;
       }
+      // Not from the call on: a change may have waited behind others.
+      deadlineMs ??= this.#tables.nowMs() + requestTimeoutMs;
       if (this.#tables.nowMs() > deadlineMs) throw noPart(this.name, requestTimeoutMs);
       await this.#tables.changed(RETRY_MS);
     }

@@ -3,6 +3,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { revisionOf, SharedStore } from '../../runtime/shared/shared-store.ts';
 import { readState } from '../../runtime/tables/part-state.ts';
+import { eventually } from '../process/eventually.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 const sharedHosts = OpenedHosts.forFile();
@@ -41,6 +42,19 @@ describe('a split between a key and the keys that extend it', () => {
     expect(await table.changeAll(both('user1:', 'user1:cart', 'new'))).toBe(true);
     expect([await table.get('user1:'), await table.get('user1:cart')]).toEqual(['new', 'new']);
   });
+});
+
+it('splits a large shard whose first prefix has most of the keys', async () => {
+  const [table] = await sharedHosts().table('lopsided', {
+    splitBy: 'range',
+    keepTogether: '/',
+    partBytes: 20_000,
+  });
+  await table.changeAll(Array.from({ length: 20 }, (_, at) => ({ key: `a/${at}`, value: at })));
+
+  for (const key of ['b/1', 'c/1']) await table.set(key, 'x'.repeat(15_000));
+
+  await eventually('each large value has a shard', () => table.parts.includes('c'));
 });
 
 it('refuses arguments of the wrong kind', async () => {

@@ -132,7 +132,7 @@ const dataBugs: readonly KnownBug[] = [
     name: 'changeAll checks only its first key against the key range of the shard',
     why: 'If a split has separated user1 from user1:cart, one of the two writes is lost.',
     path: 'runtime/tables/part-client.ts',
-    from: 'placesIn(operation).find((each) => !includes(owned, each))',
+    from: 'rows.map(({ key }) => placeOfRow(key)).find((each) => !includes(owned, each))',
     to: 'undefined',
   },
   {

@@ -51,7 +51,7 @@ export function upgradeCommand(): Command {
         'day after the last server was replaced. There is no way back to an earlier program then.',
     )
     .addOption(new Option('--now', 'begin the next version now').conflicts('hold'))
-    .option('--hold', 'do not begin it before --now; calls that need it fail')
+    .option('--hold', 'do not begin it before --now, or before the first user is added')
     .option('--timeout <seconds>', 'time that a server has for its answer', seconds, 10)
     .exitOverride()
     .action(async ({ now, hold, timeout, ...flags }: UpgradeFlags) => {

@@ -107,7 +107,7 @@ export interface ServedLeases {
 
 export interface ServedVersions {
   report(): Promise<VersionReport>;
-  /** The version then rises only if an operator asks for it. Throws a RaftError. */
+  /** The version then rises only if an operator asks for it, or for the first user. Throws a RaftError. */
   hold(): void;
 }
 

@@ -218,7 +218,8 @@ export class AuthService {
     const version = versionFor(change);
     if ((this.#backend.status().machineVersion ?? version) < version) {
       this.#refuseIfInvalid(change);
-      await this.#refuseIfHeld(version);
+      // The first user begins version 2 in spite of a hold: scripts that set up a cluster rely on that.
+      if (version > WITH_USERS) await this.#refuseIfHeld(version);
     }
     await this.#backend.requireVersion(version, call.signal);
     const { revision } = await this.#backend.ask('done', { kind: 'auth', change }, call);

@@ -136,10 +136,18 @@ export class TableClients {
     return this.#change(caller, register, { length: 0, surplus });
   }
 
-  /** Many writes in one turn. They are deleted afterwards, so the live data is small again. */
+  /**
+   * Many writes in one turn. If values are very large, one is near the limit: a host sends the others a few at
+   * a time. They are deleted afterwards, so the live data is small again.
+   */
   async #writeAtOnce(caller: Caller): Promise<void> {
-    for (const length of [this.#plan.valueBytes, null])
-      await Promise.all(this.#burst.map((register) => this.#change(caller, register, { length })));
+    const { valueBytes } = this.#plan;
+    const largest = LARGE_VALUES * valueBytes > MOST_BYTES ? caller.random.pick(this.#burst) : null;
+    const lengthOf = (register: Register) => (register === largest ? MOST_BYTES - valueBytes : valueBytes);
+    await Promise.all(
+      this.#burst.map((register) => this.#change(caller, register, { length: lengthOf(register) })),
+    );
+    await Promise.all(this.#burst.map((register) => this.#change(caller, register, { length: null })));
   }
 
   async #get({ client, program, table, random }: Caller, register: Register): Promise<void> {

@@ -137,8 +137,8 @@ export class TableClients {
   }
 
   /**
-   * Many writes in one turn. If values are very large, one is near the limit: a host sends the others a few at
-   * a time. They are deleted afterwards, so the live data is small again.
+   * Many writes in one turn. If values are very large, one is near the limit: a host sends the others a few
+   * at a time. They are deleted afterwards, so the live data is small again.
    */
   async #writeAtOnce(caller: Caller): Promise<void> {
     const { valueBytes } = this.#plan;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatChange } from '../../tools/edit/verify/differences/accepted-sentences.ts';
+import { formatChange } from '../../tools/edit/verify/differences/accepted-failures.ts';
 import { describeFailure } from '../../tools/edit/verify/differences/describe-failure.ts';
 import { appendEntries } from '../paper/events.ts';
 import { members } from '../paper/members.ts';

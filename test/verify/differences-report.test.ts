@@ -16,8 +16,8 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 const path = 'test/paper/commitment.test.ts';
 
-function broken(sentence: string, before: string, after: string): Difference {
-  return { kind: 'sentence', path, line: 1, sentence, changes: [{ name: 'commitIndex', before, after }] };
+function broken(testName: string, before: string, after: string): Difference {
+  return { kind: 'test', path, line: 1, testName, changes: [{ name: 'commitIndex', before, after }] };
 }
 
 function scenario(name: string, leader: string, commits: string): Difference {
@@ -31,7 +31,7 @@ test('no differences give an empty report', () => {
   expect(reportDifferences(root, [])).toBe('');
 });
 
-test('sentences with the same change are shown together, and scenarios with the same first change', () => {
+test('tests with the same change are shown together, and scenarios with the same first change', () => {
   const differences = [
     broken('four voters need three copies (§5.3)', '0', '1'),
     scenario('first', 'n1', 'commit 1'),
@@ -42,12 +42,12 @@ test('sentences with the same change are shown together, and scenarios with the 
   const report = reportDifferences(root, differences);
 
   expect(report.split('\n')).toEqual([
-    'No longer true: 2 sentences (expected → now)',
+    'Now failing: 2 tests (expected → actual)',
     '  four voters need three copies (§5.3)',
     '  six voters need four copies (§5.3)',
     '      commitIndex: 0 → 1',
     '',
-    'Different course: 2 scenarios (- before, + now)',
+    'Changed transcripts: 2 scenarios (- before, + after)',
     '  A commit in first (first.scenario.txt)',
     '      settle',
     '          n1 gets from B AppendEntriesResponse',
@@ -57,14 +57,12 @@ test('sentences with the same change are shown together, and scenarios with the 
 });
 
 test('a report has at most 40 lines, and a file has all differences', () => {
-  const sentences = Array.from({ length: 60 }, (_, place) =>
-    broken(`sentence ${place}`, '0', `${place + 1}`),
-  );
+  const tests = Array.from({ length: 60 }, (_, index) => broken(`test ${index}`, '0', `${index + 1}`));
 
-  const report = reportDifferences(root, [...sentences, scenario('first', 'n1', 'commit 1')]).split('\n');
+  const report = reportDifferences(root, [...tests, scenario('first', 'n1', 'commit 1')]).split('\n');
 
   expect(report.length).toBeLessThanOrEqual(40);
-  expect(report).toContain('Different course: 1 scenario (- before, + now)');
+  expect(report).toContain('Changed transcripts: 1 scenario (- before, + after)');
   expect(report.at(-1)).toBe(`All differences: ${ALL_DIFFERENCES}`);
-  expect(readFileSync(join(root, ALL_DIFFERENCES), 'utf8')).toContain('sentence 59');
+  expect(readFileSync(join(root, ALL_DIFFERENCES), 'utf8')).toContain('test 59');
 });

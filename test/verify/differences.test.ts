@@ -13,9 +13,9 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import {
-  ACCEPTED_SENTENCES,
+  ACCEPTED_FAILURES,
   acceptDifferences,
-} from '../../tools/edit/verify/differences/accepted-sentences.ts';
+} from '../../tools/edit/verify/differences/accepted-failures.ts';
 import { findDifferences } from '../../tools/edit/verify/differences/find-differences.ts';
 
 const repository = fileURLToPath(new URL('../..', import.meta.url));
@@ -43,7 +43,7 @@ const files = {
       });
     });`,
   'test/scenarios/commit.scenario.txt': 'settle\n    n1: commit 0',
-  [ACCEPTED_SENTENCES]: `# Accepted
+  [ACCEPTED_FAILURES]: `# Accepted
 test/paper/quorums.test.ts: a candidate needs two votes (§5.2)
     role: candidate → leader
 
@@ -59,9 +59,12 @@ test/paper/quorums.test.ts: a learner has no vote (thesis §4.2.1)
 };
 
 /** It cannot be accepted. */
-const harm = {
-  ...{ kind: 'failure', path: 'test/scenarios/leaders.scenario.txt', title: 'Two leaders' },
-  ...{ isHarm: true, message: 'line 7: n2 leads, too' },
+const violation = {
+  kind: 'failure',
+  path: 'test/scenarios/leaders.scenario.txt',
+  title: 'Two leaders',
+  isViolation: true,
+  message: 'line 7: n2 leads, too',
 };
 
 let root = '';
@@ -76,34 +79,43 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-test('changed sentences and scenarios are found, and accepted ones are expected from then on', async () => {
+test('failing tests and changed scenarios are found, and accepted ones are expected from then on', async () => {
   const path = 'test/paper/quorums.test.ts';
 
   const found = await findDifferences(root);
   const changed = acceptDifferences(root, found);
 
-  const sentences = found.filter(({ kind }) => kind === 'sentence');
-  expect(sentences).toEqual([
+  const tests = found.filter(({ kind }) => kind === 'test');
+  expect(tests).toEqual([
     {
-      ...{ kind: 'sentence', path, line: 5, sentence: 'a majority of three is two (§5.2)' },
+      kind: 'test',
+      path,
+      line: 5,
+      testName: 'a majority of three is two (§5.2)',
       changes: [{ name: 'majority', before: '2', after: '3' }],
     },
     {
-      ...{ kind: 'sentence', path, line: 8, sentence: 'each server has one vote (§5.2)' },
+      kind: 'test',
+      path,
+      line: 8,
+      testName: 'each server has one vote (§5.2)',
       changes: [{ name: 'votes', before: 'n1', after: 'n1, n2' }],
     },
   ]);
-  expect(found.filter(({ kind }) => kind !== 'sentence')).toEqual([
-    { kind: 'outdated', path, sentence: 'a duplicate vote counts once (§5.2)' },
+  expect(found.filter(({ kind }) => kind !== 'test')).toEqual([
+    { kind: 'outdated', path, testName: 'a duplicate vote counts once (§5.2)' },
     {
-      ...{ kind: 'scenario', path: 'test/scenarios/commit.scenario.txt', title: 'A commit' },
-      ...{ before: 'settle\n    n1: commit 0', after: 'settle\n    n1: commit 1' },
+      kind: 'scenario',
+      path: 'test/scenarios/commit.scenario.txt',
+      title: 'A commit',
+      before: 'settle\n    n1: commit 0',
+      after: 'settle\n    n1: commit 1',
     },
-    harm,
-    { kind: 'outdated', path, sentence: 'a learner has no vote (thesis §4.2.1)' },
+    violation,
+    { kind: 'outdated', path, testName: 'a learner has no vote (thesis §4.2.1)' },
   ]);
-  expect(changed).toEqual([ACCEPTED_SENTENCES, 'test/scenarios/commit.scenario.txt']);
-  expect(readFileSync(join(root, ACCEPTED_SENTENCES), 'utf8').split('\n').slice(3)).toEqual([
+  expect(changed).toEqual([ACCEPTED_FAILURES, 'test/scenarios/commit.scenario.txt']);
+  expect(readFileSync(join(root, ACCEPTED_FAILURES), 'utf8').split('\n').slice(3)).toEqual([
     `${path}: a candidate needs two votes (§5.2)`,
     '    role: candidate → leader',
     '',
@@ -114,17 +126,17 @@ test('changed sentences and scenarios are found, and accepted ones are expected 
     '    votes: n1 → n1, n2',
     '',
   ]);
-  expect(await findDifferences(root)).toEqual([harm]);
+  expect(await findDifferences(root)).toEqual([violation]);
 });
 
-test('the list of accepted sentences disappears with its last sentence', () => {
-  const sentences = [...files[ACCEPTED_SENTENCES].matchAll(/^(test\S+): (.*)$/gm)];
-  const holdAgain = sentences.map(
-    ([, path = '', sentence = '']) => ({ kind: 'outdated', path, sentence }) as const,
+test('the list of accepted failures is removed with its last entry', () => {
+  const tests = [...files[ACCEPTED_FAILURES].matchAll(/^(test\S+): (.*)$/gm)];
+  const holdAgain = tests.map(
+    ([, path = '', testName = '']) => ({ kind: 'outdated', path, testName }) as const,
   );
 
   acceptDifferences(root, holdAgain);
 
   expect(holdAgain).toHaveLength(4);
-  expect(existsSync(join(root, ACCEPTED_SENTENCES))).toBe(false);
+  expect(existsSync(join(root, ACCEPTED_FAILURES))).toBe(false);
 });

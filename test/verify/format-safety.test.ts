@@ -1,4 +1,4 @@
-/** How `npm run verify` explains harm, with a fault that is planted into the core. */
+/** How `npm run verify` explains a violation, with a bug planted in the core. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import type { Finding } from '../../tools/cluster/search/finding.ts';
 import { recordRun } from '../../tools/cluster/search/record-run.ts';
 import { search } from '../../tools/cluster/search/search.ts';
 import { type FirstEffect, firstEffectOf } from '../../tools/edit/verify/safety/first-effect.ts';
-import { describeHarm, describeSafety } from '../../tools/edit/verify/safety/format-safety.ts';
+import { describeCounterexample, describeSafety } from '../../tools/edit/verify/safety/format-safety.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -51,34 +51,38 @@ async function describe(
     firstEffect,
   };
   const edited = { affected: new Set<number>(), functions: new Set(['countVote']) };
-  const lines = await describeHarm(root, finding, edited);
+  const lines = await describeCounterexample(root, finding, edited);
   rmSync(folder, { recursive: true });
   return { lines, trace };
 }
 
-it('harm is explained with the property, the run, and the places of the last rules', async () => {
+it('a violation is explained with the property, the run, and the locations of the last rules', async () => {
   const { lines, trace } = await describe();
 
-  expect(lines[0]).toBe('UNSAFE. Broken guarantee: At most one leader is elected in a term.');
+  expect(lines[0]).toBe(
+    'SAFETY VIOLATION. This property does not hold: At most one leader is elected in a term.',
+  );
   expect(lines.some((line) => line.includes('RequestVoteRequest'))).toBe(true);
-  expect(lines.filter((line) => line.includes('VIOLATION'))).toHaveLength(1);
+  expect(lines.slice(1).filter((line) => line.includes('VIOLATION'))).toHaveLength(1);
   expect(lines.some((line) => /^ {2}countVote \(spec\/rules\/elections\.ts:\d+\)/.test(line))).toBe(true);
-  expect(lines[lines.indexOf('The edited functions, and the steps that used them directly:') + 1]).toMatch(
+  expect(lines[lines.indexOf('Edited functions, and the steps that called them directly:') + 1]).toMatch(
     /^ {2}countVote .*: steps 3, 7$/,
   );
   expect(lines.at(-1)).toBe(`Open it in the inspector: npm run inspect -- ${trace}`);
 });
 
-it('harm is explained with the first step in which the edit matters', async () => {
+it('a violation is explained with the first step in which the edit matters', async () => {
   const { lines } = await describe();
 
-  const place = lines.findIndex((line) => /^The edit first matters in step \d+\. Then n\d has:$/.test(line));
-  expect(lines.slice(place).some((line) => /^ {2}votedFor: n\d; without the edit: n\d$/.test(line))).toBe(
+  const index = lines.findIndex((line) =>
+    /^The edit first takes effect in step \d+\. State of n\d after that step:$/.test(line),
+  );
+  expect(lines.slice(index).some((line) => /^ {2}votedFor: n\d; without the edit: n\d$/.test(line))).toBe(
     true,
   );
 });
 
-it('of two long values, the places with the first difference are shown', async () => {
+it('of two long values, the parts with the first difference are shown', async () => {
   const value = (end: string) => `{${'members, '.repeat(20)}${end}}`;
   const changes = [{ name: 'configurations', before: value('n1 n2'), after: value('n1 n3') }];
 
@@ -93,7 +97,7 @@ it('if a server fails, the edited function is named first', async () => {
   const { lines } = await describe((violation) => ({ ...violation, id: 'halt' }));
 
   expect(lines[0]).toMatch(
-    /^UNSAFE\. .* because of the edit of countVote \(spec\/rules\/elections\.ts:\d+\)$/,
+    /^SAFETY VIOLATION\. .* because of the edit of countVote \(spec\/rules\/elections\.ts:\d+\)$/,
   );
 });
 
@@ -104,6 +108,6 @@ it('edited transitions that no run has taken are named', () => {
   const text = describeSafety(safety, edited).join('\n');
 
   expect(text).toContain('5,000 random runs');
-  expect(text).toContain('Not checked, because no run has taken these transitions');
+  expect(text).toContain('Not checked, because no run took these transitions');
   expect(text).toContain('only the runtime calls it: leadershipEndMs');
 });

@@ -14,20 +14,20 @@ const outcomeOf = (output: string) => ({ name: 'simulation', isPassed: false, se
 
 const outcome = (...ids: string[]) => outcomeOf(JSON.stringify({ failures: ids.map(failure), shrunk: null }));
 
-it('a request that stays open is a difference, not harm', () => {
-  const { harm, brokenRules } = judgeSimulation(outcome('I19'));
+it('a request that stays open is a difference, not a violation', () => {
+  const { violation, brokenRules } = judgeSimulation(outcome('I19'));
 
-  expect(harm).toBeNull();
+  expect(violation).toBeNull();
   expect(brokenRules).toEqual(['Every request is answered when nothing fails any more.']);
 });
 
-it('harm is told with the command that replays it', () => {
-  const { harm } = judgeSimulation(outcome('I19', 'I1'));
+it('a violation is reported with the command that replays it', () => {
+  const { violation } = judgeSimulation(outcome('I19', 'I1'));
 
-  expect(harm?.[0]).toBe('In a simulated cluster, after 50 ms on n1: It breaks I1.');
-  expect(harm?.join('\n')).toContain('npm …');
+  expect(violation?.[0]).toBe('In a simulated cluster, after 50 ms on n1: It breaks I1.');
+  expect(violation?.join('\n')).toContain('npm …');
 });
 
-it('a simulator that crashes counts as harm', () => {
-  expect(judgeSimulation(outcomeOf('TypeError: x\n')).harm).toEqual(['TypeError: x']);
+it('a simulator that crashes counts as a violation', () => {
+  expect(judgeSimulation(outcomeOf('TypeError: x\n')).violation).toEqual(['TypeError: x']);
 });

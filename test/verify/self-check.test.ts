@@ -1,4 +1,4 @@
-/** The search for harm is not blind: it finds mistakes that are planted into the specification. */
+/** The search finds bugs that are planted in the specification. */
 
 import { afterAll, describe, expect, it } from 'vitest';
 import type { SearchedEdit } from '../../tools/edit/verify/self-check/edit-worker.ts';
@@ -33,7 +33,7 @@ describe('the self-check', () => {
     expect(judged(editOf(id), found).judgement).toBe(judgement);
   });
 
-  it('tells which edits were found, and gives reasons for the others', () => {
+  it('reports which edits were found, and gives reasons for the others', () => {
     const edits = [
       judged(editOf('B85'), foundStaleRead),
       judged(editOf('B87'), foundNothing),
@@ -43,7 +43,7 @@ describe('the self-check', () => {
 
     const text = describeSelfCheck(edits, 6).join('\n');
 
-    expect(text).toContain('Found: 1 of 3 harmful edits');
+    expect(text).toContain('Found: 1 of 3 planted bugs');
     expect(text).toContain('0.4 s  B85 a read is answered before');
     expect(text).toContain(`B20 all election timeouts are equal\n    ${hiddenBugs.get('B20')}`);
     expect(text).toContain('6 named bugs');

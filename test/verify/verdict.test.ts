@@ -1,8 +1,8 @@
-/** The last line of `npm run verify`, if no harm was found. */
+/** The last line of `npm run verify`, if no violation was found. */
 
 import { expect, it } from 'vitest';
 import { searchedBranches } from '../../tools/cluster/search/searched-branches.ts';
-import { isAboutSafety } from '../../tools/edit/verify/differences/safety-sentences.ts';
+import { isSafetyCritical } from '../../tools/edit/verify/differences/difference.ts';
 import { type Evidence, verdictOf } from '../../tools/edit/verify/verdict.ts';
 
 const [first, second] = searchedBranches as [
@@ -19,7 +19,7 @@ const evidence: Evidence = {
   comparison: { steps: 5000, differences: 3 },
   differences: 0,
   unsafeDifferences: 0,
-  isTidy: true,
+  passesChecks: true,
 };
 
 it('an edit that no run has used is not checked, whatever the tests say', () => {
@@ -34,7 +34,7 @@ it('a function that only the runtime calls is not checked', () => {
 
   const { text } = verdictOf({ ...evidence, affected: [], unsearched: ['leadershipEndMs'], comparison });
 
-  expect(text).toBe('NOT CHECKED: no run has used leadershipEndMs.');
+  expect(text).toBe('NOT CHECKED: no run exercised leadershipEndMs.');
 });
 
 it('an edit after which every step is the same makes no difference', () => {
@@ -44,17 +44,17 @@ it('an edit after which every step is the same makes no difference', () => {
   expect(text).toContain('5,000 steps');
 });
 
-it('differences and untidiness are told, with the transitions that were not checked', () => {
+it('differences and failed checks are reported, with the transitions that were not checked', () => {
   const different = verdictOf({ ...evidence, differences: 1, missed: [second] });
 
   expect(different.verdict).toBe('different');
-  expect(different.text).toMatch(/^NO VIOLATION FOUND, BUT DIFFERENT\.\n/);
+  expect(different.text).toMatch(/^NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED\.\n/);
   expect(different.text).toContain('Not checked: 1 transition, listed above.');
-  expect(verdictOf({ ...evidence, isTidy: false }).verdict).toBe('untidy');
+  expect(verdictOf({ ...evidence, passesChecks: false }).verdict).toBe('untidy');
   expect(verdictOf(evidence).verdict).toBe('unchanged');
 });
 
-it('without harm, it says how much was searched, and that this proves nothing', () => {
+it('without a violation, it says how much was searched, and that this proves nothing', () => {
   const { text } = verdictOf(evidence);
   const { text: withoutEvidence } = verdictOf({ ...evidence, affectedCount: 0, comparison: null });
 
@@ -63,23 +63,23 @@ it('without harm, it says how much was searched, and that this proves nothing', 
     '200,000 random runs took edited transitions 1,500 times and differed at least 3 times',
   );
   expect(text).toContain('This does not prove that the edit is safe');
-  expect(withoutEvidence).toContain('200,000 random runs did no harm.');
+  expect(withoutEvidence).toContain('200,000 random runs found no violation.');
 });
 
-it('an edit is not called safe if it breaks a sentence about safety', () => {
+it('an edit is not called safe if it breaks a safety-critical test', () => {
   const { verdict, text } = verdictOf({ ...evidence, differences: 2, unsafeDifferences: 1 });
 
   expect(verdict).toBe('uncertain');
-  expect(text).toMatch(/^NOT SHOWN TO BE SAFE: .* 1 sentence that the edit breaks\.$/);
+  expect(text).toMatch(/^NOT SHOWN TO BE SAFE: .* breaks 1 test on which the safety of Raft depends\.$/);
 });
 
-it('sentences of the section on safety cannot be accepted', () => {
-  const sentence = (text: string) =>
-    isAboutSafety({ kind: 'sentence', path: 'test/paper/a.test.ts', sentence: text, line: 1, changes: [] });
+it('tests of the section on safety cannot be accepted', () => {
+  const isCritical = (text: string) =>
+    isSafetyCritical({ kind: 'test', path: 'test/paper/a.test.ts', testName: text, line: 1, changes: [] });
 
-  expect(sentence('only entries of its own term are committed by counting (§5.4.2)')).toBe(true);
-  expect(sentence('I6: The term of a server never decreases, and its vote in a term never changes.')).toBe(
+  expect(isCritical('only entries of its own term are committed by counting (§5.4.2)')).toBe(true);
+  expect(isCritical('I6: The term of a server never decreases, and its vote in a term never changes.')).toBe(
     true,
   );
-  expect(sentence('a leader sends heartbeats (§5.2)')).toBe(false);
+  expect(isCritical('a leader sends heartbeats (§5.2)')).toBe(false);
 });

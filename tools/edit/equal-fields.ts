@@ -1,16 +1,15 @@
-/** How the tests of the protocol compare messages and states. */
+/** How the protocol tests compare messages and states. */
 
-interface Comparing {
+interface TesterContext {
   equals(actual: unknown, expected: unknown, testers: never): boolean;
 }
 
 /**
- * An equality tester of vitest: an object may have fields that the expected one lacks. A new field in a
- * message then breaks no sentence about the others. The types already ensure that no field appears by
- * mistake.
+ * A vitest equality tester that ignores fields missing from the expected object, so that adding a field to a
+ * message does not break the tests of its other fields. The type checker already rejects unintended fields.
  */
 export function equalFields(
-  this: Comparing,
+  this: TesterContext,
   actual: unknown,
   expected: unknown,
   testers: unknown,

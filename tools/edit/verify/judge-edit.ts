@@ -1,23 +1,23 @@
-/** Judges an edited specification. Each part of the verdict is printed when it is known. */
+/** Checks an edited specification. Each part of the verdict is printed as soon as it is known. */
 
 import { searchedBranches } from '../../cluster/search/searched-branches.ts';
-import { acceptDifferences } from './differences/accepted-sentences.ts';
+import { acceptDifferences } from './differences/accepted-failures.ts';
 import type { Difference } from './differences/difference.ts';
+import { isSafetyCritical } from './differences/difference.ts';
 import { findDifferences } from './differences/find-differences.ts';
 import { reportDifferences } from './differences/format-differences.ts';
-import { isAboutSafety } from './differences/safety-sentences.ts';
 import { type Outcome, runSteps, stepRunner } from './run-steps.ts';
 import { type EditedBranches, findEditedBranches } from './safety/edited-branches.ts';
-import { describeHarm, describeSafety, meaningOf } from './safety/format-safety.ts';
+import { describeCounterexample, describeSafety, meaningOf } from './safety/format-safety.ts';
 import { judgeSimulation } from './safety/judge-simulation.ts';
 import { type Safety, searchSafety } from './safety/search-safety.ts';
 import { simulation, tidiness } from './steps.ts';
 import { type Verdict, verdictOf } from './verdict.ts';
 import type { VerifyOptions } from './verify.ts';
 
-/** Processor time of each process that searches for harm. */
+/** CPU time of each search process. */
 export const SEARCH_SECONDS = 20;
-/** Output of a failed step. */
+/** How many lines of a failed step's output are shown. */
 const MAX_LINES = 40;
 
 export async function judgeEdit(options: VerifyOptions): Promise<Verdict> {
@@ -26,34 +26,34 @@ export async function judgeEdit(options: VerifyOptions): Promise<Verdict> {
   const safety = await searchSafety(root, {
     seconds: SEARCH_SECONDS,
     affectedBranches: edited.affected,
-    onProgress: (share) => printProgress(`looking for harm: ${percent(share)}`),
+    onProgress: (fraction) => printProgress(`searching for violations: ${percent(fraction)}`),
   });
-  if (safety.harm !== null) {
-    for (const line of await describeHarm(root, safety.harm, edited)) print(line);
-    return safety.harm.violation.id === 'standstill' ? 'stuck' : 'unsafe';
+  if (safety.counterexample !== null) {
+    for (const line of await describeCounterexample(root, safety.counterexample, edited)) print(line);
+    return safety.counterexample.violation.id === 'standstill' ? 'stuck' : 'unsafe';
   }
   for (const line of describeSafety(safety, edited)) print(line);
   return judgeRest(options, safety, edited);
 }
 
-/** Whole clusters, differences and tidiness, at the same time. */
+/** Runs the simulation, the protocol tests and the static checks concurrently. */
 async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedBranches): Promise<Verdict> {
   const { root, print, printProgress } = options;
   const others = tidiness(root, edited.changesPaths);
   const steps = runSteps([simulation, ...others], stepRunner(root), () => undefined);
-  const onProgress = (share: number) => printProgress(`comparing with the tests: ${percent(share)}`);
+  const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
   const found = await findDifferences(root, { onProgress });
-  const [simulated, ...tidied] = (await steps) as [Outcome, ...Outcome[]];
-  const { harm, brokenRules } = judgeSimulation(simulated);
-  if (harm !== null) {
-    for (const line of ['', 'UNSAFE', ...harm]) print(line);
+  const [simulated, ...checked] = (await steps) as [Outcome, ...Outcome[]];
+  const { violation, brokenRules } = judgeSimulation(simulated);
+  if (violation !== null) {
+    for (const line of ['', 'SAFETY VIOLATION', ...violation]) print(line);
     return 'unsafe';
   }
   const rules = safety.brokenRules.map(({ violation }) => `${violation.id}: ${meaningOf(violation)}`);
   const differences = withBrokenRules(found, [...rules, ...brokenRules]);
   const isAccepted = differences.length > 0 && reportDifferent(options, differences);
-  const untidy = tidied.filter(({ isPassed }) => isPassed === false);
-  for (const outcome of untidy) print(`\nUNTIDY: ${outcome.name}\n${lastLines(outcome)}`);
+  const failedChecks = checked.filter(({ isPassed }) => isPassed === false);
+  for (const outcome of failedChecks) print(`\nFAILED: ${outcome.name}\n${lastLines(outcome)}`);
   const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
   const { verdict, text } = verdictOf({
     affected,
@@ -61,10 +61,10 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
     unsearched: edited.unsearched,
     runs: safety.phases,
     affectedCount: safety.affectedCount,
-    comparison: edited.isBesideCore ? null : safety.comparison,
+    comparison: edited.isCalledOutsideCore ? null : safety.comparison,
     differences: isAccepted ? 0 : differences.length,
-    unsafeDifferences: differences.filter(isAboutSafety).length,
-    isTidy: untidy.length === 0,
+    unsafeDifferences: differences.filter(isSafetyCritical).length,
+    passesChecks: failedChecks.length === 0,
   });
   print(`\n${text}`);
   return verdict;
@@ -75,14 +75,14 @@ function reportDifferent(
   { root, accepts, print }: VerifyOptions,
   differences: readonly Difference[],
 ): boolean {
-  print(`\nDIFFERENT:\n\n${reportDifferences(root, differences)}`);
-  const unsafe = differences.filter(isAboutSafety);
+  print(`\nCHANGED BEHAVIOUR:\n\n${reportDifferences(root, differences)}`);
+  const unsafe = differences.filter(isSafetyCritical);
   if (unsafe.length > 0) {
     print(
-      `\nNot to be accepted, because the safety of Raft depends on ${unsafe.length === 1 ? 'this sentence' : 'these sentences'}:`,
+      `\nCannot be accepted: the safety of Raft depends on ${unsafe.length === 1 ? 'this test' : 'these tests'}:`,
     );
-    for (const one of unsafe) print(`  ${one.sentence} (${one.path})`);
-    print('If the edited protocol is safe without it, change the test, and say there why.');
+    for (const one of unsafe) print(`  ${one.testName} (${one.path})`);
+    print('If the edited protocol is safe nevertheless, change the test and explain why in a comment.');
     return false;
   }
   if (!accepts) {
@@ -93,22 +93,22 @@ function reportDifferent(
   return true;
 }
 
-/** Rules of the design are accepted like other sentences. */
+/** Violations of internal invariants are accepted like failing tests, under this path. */
 const RULES = 'spec/invariants.ts';
 
 function withBrokenRules(found: readonly Difference[], broken: readonly string[]): readonly Difference[] {
   const accepted = found.flatMap((one) =>
-    one.kind === 'outdated' && one.path === RULES ? [one.sentence] : [],
+    one.kind === 'outdated' && one.path === RULES ? [one.testName] : [],
   );
   const isKnown = (one: Difference) =>
-    one.kind === 'outdated' && one.path === RULES && broken.includes(one.sentence);
-  const news = broken
-    .filter((sentence) => !accepted.includes(sentence))
-    .map((sentence): Difference => ({ kind: 'sentence', path: RULES, sentence, line: null, changes: [] }));
-  return [...news, ...found.filter((one) => !isKnown(one))];
+    one.kind === 'outdated' && one.path === RULES && broken.includes(one.testName);
+  const added = broken
+    .filter((testName) => !accepted.includes(testName))
+    .map((testName): Difference => ({ kind: 'test', path: RULES, testName, line: null, changes: [] }));
+  return [...added, ...found.filter((one) => !isKnown(one))];
 }
 
-const percent = (share: number) => `${Math.round(100 * share)} %`;
+const percent = (fraction: number) => `${Math.round(100 * fraction)} %`;
 
 function lastLines({ output }: Outcome): string {
   const lines = output.trimEnd().split('\n');

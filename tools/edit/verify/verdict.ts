@@ -1,6 +1,6 @@
 /**
- * The verdict on an edit in which no harm was found. Random runs never prove that an edit is safe, so it is
- * not called safe.
+ * The verdict on an edit for which no violation was found. Random runs never prove safety, so no verdict says
+ * "safe".
  */
 
 import type { Branch } from '../../../generated/branch.ts';
@@ -20,50 +20,57 @@ export type Verdict =
 export interface Evidence {
   /** The transitions that the edit affects. */
   readonly affected: readonly Branch[];
-  /** Those of them that no run has taken. */
+  /** The affected transitions that no run took. */
   readonly missed: readonly Branch[];
-  /** Edited functions that no run can use. */
+  /** Edited functions that the search never calls. */
   readonly unsearched: readonly string[];
   /** The number of random runs. */
   readonly runs: number;
-  /** How often they have taken affected transitions. */
+  /** How often the runs took an affected transition. */
   readonly affectedCount: number;
-  /** With the core from before the edit. Only some of the steps are compared. */
+  /** The comparison with the core before the edit. Only some of the steps are compared. */
   readonly comparison: Comparison | null;
-  /** The number of tested sentences and scenarios that have changed. */
+  /** The number of tests and scenarios whose result changed. */
   readonly differences: number;
-  /** The number of those on which the safety of Raft depends. */
+  /** How many of these are safety-critical. */
   readonly unsafeDifferences: number;
-  readonly isTidy: boolean;
+  readonly passesChecks: boolean;
 }
 
 export function verdictOf(evidence: Evidence): { readonly verdict: Verdict; readonly text: string } {
-  const { affected, missed, unsearched, comparison, differences, unsafeDifferences, isTidy } = evidence;
+  const { affected, missed, unsearched, comparison, differences, unsafeDifferences, passesChecks } = evidence;
   const isSame = comparison !== null && comparison.differences === 0;
   const isUnused = affected.length > 0 ? missed.length === affected.length : unsearched.length > 0 && isSame;
-  if (isUnused) return { verdict: 'not checked', text: `NOT CHECKED: no run has used ${what(evidence)}.` };
+  if (isUnused) return { verdict: 'not checked', text: `NOT CHECKED: no run exercised ${what(evidence)}.` };
   const rest =
     missed.length === 0 ? '' : ` Not checked: ${counted(missed.length, 'transition')}, listed above.`;
   if (unsafeDifferences > 0)
     return {
       verdict: 'uncertain',
-      text: `NOT SHOWN TO BE SAFE: no run has done harm, but the safety of Raft depends on ${counted(unsafeDifferences, 'sentence')} that the edit breaks.${rest}`,
+      text:
+        'NOT SHOWN TO BE SAFE: no violation was found, but the edit breaks ' +
+        `${counted(unsafeDifferences, 'test')} on which the safety of Raft depends.${rest}`,
     };
   const extent = `${extentOf(evidence)}${rest}\n${NO_PROOF}`;
-  if (differences > 0) return { verdict: 'different', text: `NO VIOLATION FOUND, BUT DIFFERENT.\n${extent}` };
-  if (!isTidy) return { verdict: 'untidy', text: `NO VIOLATION FOUND, BUT UNTIDY.\n${extent}` };
+  if (differences > 0)
+    return { verdict: 'different', text: `NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED.\n${extent}` };
+  if (!passesChecks)
+    return {
+      verdict: 'untidy',
+      text: `NO VIOLATION FOUND, BUT STATIC CHECKS OR COVERAGE FAILED.\n${extent}`,
+    };
   if (isSame && missed.length === 0)
     return {
       verdict: 'no difference',
-      text: `NO DIFFERENCE FOUND: before and after the edit, ${comparison.steps.toLocaleString('en')} steps were the same.`,
+      text: `NO DIFFERENCE FOUND: ${comparison.steps.toLocaleString('en')} steps were identical before and after the edit.`,
     };
   return {
     verdict: 'unchanged',
-    text: `NO VIOLATION FOUND, and every tested sentence and scenario is as expected.\n${extent}`,
+    text: `NO VIOLATION FOUND, and all tests and scenarios pass.\n${extent}`,
   };
 }
 
-const NO_PROOF = 'This does not prove that the edit is safe, because random runs miss some mistakes.';
+const NO_PROOF = 'This does not prove that the edit is safe: a random search can miss bugs.';
 
 /** How thoroughly the edit was searched. */
 function extentOf({ runs, affectedCount, comparison }: Evidence): string {
@@ -73,7 +80,7 @@ function extentOf({ runs, affectedCount, comparison }: Evidence): string {
     comparison === null || comparison.differences === 0
       ? ''
       : ` ${taken === '' ? '' : 'and '}differed at least ${number(comparison.differences)} times from the protocol before the edit`;
-  return `${number(runs)} random runs${taken}${differed}${taken + differed === '' ? ' did no harm' : ''}.`;
+  return `${number(runs)} random runs${taken}${differed}${taken + differed === '' ? ' found no violation' : ''}.`;
 }
 
 function what({ affected, unsearched }: Evidence): string {

@@ -1,4 +1,4 @@
-/** Compiles an edited specification, and judges it. */
+/** Compiles an edited specification and checks it. */
 
 import { stepRunner } from './run-steps.ts';
 import { generate } from './steps.ts';
@@ -6,7 +6,7 @@ import type { Verdict } from './verdict.ts';
 
 export interface VerifyOptions {
   readonly root: string;
-  /** Records the differences, so that the tests expect them from then on. */
+  /** Record the differences as intended, so that the tests expect them from now on. */
   readonly accepts: boolean;
   readonly print: (line: string) => void;
   readonly printProgress: (line: string) => void;
@@ -17,10 +17,10 @@ export async function verify(options: VerifyOptions): Promise<Verdict> {
   printProgress('compiling the specification');
   const generated = await stepRunner(root)(generate);
   if (generated.isPassed === false) {
-    print(`This is not a valid specification yet.\n\n${generated.output.trim()}`);
+    print(`The specification has errors.\n\n${generated.output.trim()}`);
     return 'invalid';
   }
-  // Only now, because it imports the generated code.
+  // Imported late, because it loads the code that was just generated.
   const { judgeEdit } = await import('./judge-edit.ts');
   return judgeEdit(options);
 }

@@ -11,8 +11,8 @@ interface Comparison {
 }
 
 /**
- * Objects of the same type are compared by the expected fields, and lists of the same length item by item.
- * `name` is the name of the whole.
+ * Compares objects of the same type by their expected fields, and arrays of equal length element by element.
+ * `name` is the prefix of the reported paths.
  */
 export function changesBetween(comparison: Comparison): readonly Change[] {
   const { name, expected, actual } = comparison;
@@ -30,19 +30,19 @@ function isMatcher(value: unknown): value is { asymmetricMatch(actual: unknown):
 }
 
 /**
- * Null unless both are lists of objects with the same length. Lists of names or numbers are clearer whole.
+ * Null unless both are arrays of objects with equal length. Arrays of primitives are easier to read whole.
  */
 function itemsOf({ name, expected, actual }: Comparison): readonly Comparison[] | null {
   if (!Array.isArray(expected) || !Array.isArray(actual) || expected.length !== actual.length) return null;
   if (!expected.some((item) => typeof item === 'object' && item !== null)) return null;
-  return expected.map((item: unknown, place) => ({
-    name: `${name}[${place}]`,
+  return expected.map((item: unknown, index) => ({
+    name: `${name}[${index}]`,
     expected: item,
-    actual: actual[place] as unknown,
+    actual: actual[index] as unknown,
   }));
 }
 
-/** Null unless both are objects without a notation of their own, and messages of the same type. */
+/** Null unless both are objects without a special notation and, for messages, of the same type. */
 function fieldsOf({ name, expected, actual }: Comparison): readonly Comparison[] | null {
   if (!isFields(expected) || !isFields(actual) || notationOf(expected) !== null) return null;
   if ('type' in expected && expected.type !== actual.type) return null;
@@ -55,7 +55,7 @@ function fieldsOf({ name, expected, actual }: Comparison): readonly Comparison[]
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Neither a list nor a class with a content of its own. */
+/** True for objects other than iterables and asymmetric matchers. */
 function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !isList(value) && !('asymmetricMatch' in value);
 }
@@ -79,7 +79,7 @@ function formatValue(value: unknown): string {
   return notationOf(value) ?? formatFields(value);
 }
 
-/** Entries and configurations are written as in a scenario. The commands in tests have no meaning. */
+/** Formats entries and configurations as in a scenario. Commands are omitted: in tests they are arbitrary. */
 function notationOf(value: Fields): string | null {
   if (has(value, 'voters', 'oldVoters', 'learners', 'futureVoters'))
     return formatConfiguration(value as unknown as Configuration);
@@ -89,8 +89,8 @@ function notationOf(value: Fields): string | null {
 }
 
 function formatFields({ type, ...fields }: Fields): string {
-  const texts = Object.entries(fields).map(([name, value]) => `${name}: ${formatNested(value)}`);
-  const all = texts.length === 0 ? '{}' : `{ ${texts.join(', ')} }`;
+  const formatted = Object.entries(fields).map(([name, value]) => `${name}: ${formatNested(value)}`);
+  const all = formatted.length === 0 ? '{}' : `{ ${formatted.join(', ')} }`;
   return typeof type === 'string' ? `${type} ${all}` : all;
 }
 

@@ -1,10 +1,10 @@
-/** Describes a failed test by the values that differ, without the vocabulary of the test. */
+/** Describes a failed test by the values that differ, using the protocol's names rather than the test's. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { changesBetween } from './changes-between.ts';
 import type { Change } from './difference.ts';
 
-/** What vitest adds to the error of an expectation. */
+/** The fields that vitest adds to an assertion error. */
 export interface ExpectationError extends Error {
   readonly showDiff?: boolean;
   readonly expected?: unknown;
@@ -18,10 +18,10 @@ export interface DescribedFailure {
 }
 
 export function describeFailure(error: ExpectationError): DescribedFailure {
-  const place = placeInTest(error);
-  const expression = place === null ? '' : checkedExpressionAt(place);
+  const location = locationInTest(error);
+  const expression = location === null ? '' : checkedExpressionAt(location);
   const changes = error.showDiff === true ? valuesThatDiffer(expression, error) : [];
-  const line = place?.line ?? null;
+  const line = location?.line ?? null;
   if (changes.length > 0) return { line, changes };
   const message = (error.message.split('\n')[0] ?? '').replace(' // Object.is equality', '');
   const isExpectation = 'showDiff' in error;
@@ -34,31 +34,31 @@ function valuesThatDiffer(expression: string, { expected, actual }: ExpectationE
   const isListed = Array.isArray(expected) && Array.isArray(actual) && elements?.length === expected.length;
   if (elements === null || !isListed)
     return changesBetween({ name: nameOfExpression(expression), expected, actual });
-  return elements.flatMap((element, place) =>
+  return elements.flatMap((element, index) =>
     changesBetween({
       name: nameOfExpression(element),
-      expected: expected[place] as unknown,
-      actual: actual[place] as unknown,
+      expected: expected[index] as unknown,
+      actual: actual[index] as unknown,
     }),
   );
 }
 
-interface Place {
+interface SourceLocation {
   readonly path: string;
   readonly line: number;
   readonly column: number;
 }
 
-/** The place in a test from which the error comes; null if it comes from elsewhere. */
-function placeInTest(error: Error): Place | null {
+/** The location in a test file at which the error was thrown; null if the stack has no test file. */
+function locationInTest(error: Error): SourceLocation | null {
   const found = /(?:\(|at |file:\/\/)(\/[^():]+\.test\.ts):(\d+):(\d+)/.exec(error.stack ?? '');
   if (found === null) return null;
   const [, path = '', line, column] = found;
   return { path, line: Number(line), column: Number(column) };
 }
 
-/** The argument of the `expect(…)` whose matcher is at this place; empty if it is not found. */
-function checkedExpressionAt({ path, line, column }: Place): string {
+/** The argument of the `expect(…)` whose matcher is at this location; empty if it is not found. */
+function checkedExpressionAt({ path, line, column }: SourceLocation): string {
   if (!existsSync(path)) return '';
   const lines = readFileSync(path, 'utf8').split('\n');
   const before = [...lines.slice(0, line - 1), (lines[line - 1] ?? '').slice(0, column - 1)].join('\n');
@@ -71,7 +71,7 @@ function elementsOf(expression: string): readonly string[] | null {
   return /^\[(?!\.\.\.)/.test(expression) ? splitAtCommas(expression.slice(1)) : null;
 }
 
-/** The parts of a list, up to the bracket that closes it. */
+/** Splits a list at its top-level commas, up to the closing bracket. */
 function splitAtCommas(text: string): readonly string[] {
   const parts = [''];
   let depth = 0;
@@ -85,9 +85,9 @@ function splitAtCommas(text: string): readonly string[] {
   return parts.map((part) => part.replace(/\s+/g, ' ').trim()).filter((part) => part !== '');
 }
 
-const shorter: readonly (readonly [RegExp, string])[] = [
+const abbreviations: readonly (readonly [RegExp, string])[] = [
   [/^\w+\.last\.to\('(\w+)'\)/, 'messages to $1'],
-  // The test's own name for the server does not matter, because a sentence is mostly about one server.
+  // Drop the test's variable name for the server: most tests involve only one.
   [/^\w+\.(server|last)\b\.?/, ''],
   [/^(\w+)\((\w+)\)$/, '$1'],
   [/^\w+\.(\w+)\('(\w+)'\)/, '$1 of $2'],
@@ -100,5 +100,8 @@ const shorter: readonly (readonly [RegExp, string])[] = [
 
 /** `commitIndex` for `leading.server.commitIndex`; empty for the whole server. */
 function nameOfExpression(expression: string): string {
-  return shorter.reduce((name, [pattern, replacement]) => name.replace(pattern, replacement), expression);
+  return abbreviations.reduce(
+    (name, [pattern, replacement]) => name.replace(pattern, replacement),
+    expression,
+  );
 }

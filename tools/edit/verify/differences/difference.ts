@@ -1,10 +1,10 @@
-/** Differences between the behaviour that the tests describe and the present one. */
+/** Differences between the behaviour that the tests expect and the behaviour of the edited protocol. */
 
-/** A value that a test expects, and the value now. */
+/** An expected value and the actual one. */
 export interface Change {
   /** `commitIndex`, `sent[0].message.term`; empty if the test names nothing. */
   readonly name: string;
-  /** Empty if the test does not expect a certain value. */
+  /** Empty if the assertion has no single expected value. */
   readonly before: string;
   readonly after: string;
 }
@@ -14,18 +14,18 @@ interface InFile {
   readonly path: string;
 }
 
-/** A sentence of the paper, or about this design, that no longer holds. */
-export interface SentenceDifference extends InFile {
-  readonly kind: 'sentence';
+/** A test in `test/paper`, or an internal invariant, that now fails. */
+export interface TestDifference extends InFile {
+  readonly kind: 'test';
   /** The title of the test, with its citation. */
-  readonly sentence: string;
+  readonly testName: string;
   /** The line of the expectation that fails; null if it is unknown. */
   readonly line: number | null;
   /** The first values that differ. */
   readonly changes: readonly Change[];
 }
 
-/** A scenario whose trace has changed. */
+/** A scenario whose transcript has changed. */
 export interface ScenarioDifference extends InFile {
   readonly kind: 'scenario';
   readonly title: string;
@@ -35,21 +35,33 @@ export interface ScenarioDifference extends InFile {
 }
 
 /**
- * A test that cannot run to its end, so its new result is unknown: a scenario in which harm is done, or a
- * file that cannot be loaded. It cannot be accepted.
+ * A test that did not run to completion, so its new result is unknown: a scenario that violates an invariant,
+ * or a file that fails to load. It cannot be accepted.
  */
 export interface FailureDifference extends InFile {
   readonly kind: 'failure';
   readonly title: string;
-  /** The scenario has violated an invariant whose violation is harm, so the protocol is unsafe. */
-  readonly isHarm: boolean;
+  /** True if the scenario violated a safety property. */
+  readonly isViolation: boolean;
   readonly message: string;
 }
 
-/** An accepted sentence that holds again, or has no test any more. */
+/** An accepted failure whose test passes again, or no longer exists. */
 export interface OutdatedDifference extends InFile {
   readonly kind: 'outdated';
-  readonly sentence: string;
+  readonly testName: string;
 }
 
-export type Difference = SentenceDifference | ScenarioDifference | FailureDifference | OutdatedDifference;
+export type Difference = TestDifference | ScenarioDifference | FailureDifference | OutdatedDifference;
+
+/**
+ * Matches the paper's section "Safety", its list of safety properties and its example of an unsafe commit,
+ * and the internal invariants about votes (I6, I20), logs (I2, I3, I5, I12, I21, I22), disks (I13, I14) and
+ * membership (I10, I11, I30).
+ */
+const SAFETY = /§5\.4|Figure [38]\b|^I(2|3|5|6|10|11|12|13|14|20|21|22|30):/;
+
+/** True if the safety of Raft depends on the test. `--accept` refuses it: the test has to be edited. */
+export function isSafetyCritical(difference: Difference): difference is TestDifference {
+  return difference.kind === 'test' && SAFETY.test(difference.testName);
+}

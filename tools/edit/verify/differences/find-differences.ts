@@ -1,5 +1,5 @@
 /**
- * Finds what an edited protocol does differently, with the tests of single servers and of scenarios.
+ * Finds the behaviour that an edit changes, by running the single-server tests and the scenarios.
  *
  *     const differences = await findDifferences(root, { onProgress: (share) => print(share) });
  *     print(reportDifferences(root, differences));
@@ -8,18 +8,22 @@
 
 import { fork } from 'node:child_process';
 import { join } from 'node:path';
-import { readAcceptedSentences, sentenceKey } from './accepted-sentences.ts';
+import { readAcceptedFailures, testKey } from './accepted-failures.ts';
 import type { Difference } from './difference.ts';
 import type { FailedTest, FileOutcome } from './outcome-reporter.ts';
 
 export interface FindOptions {
-  /** Gets the share of the tests that are done, from 0 to 1. */
+  /** Called with the fraction of the tests that have finished, from 0 to 1. */
   readonly onProgress?: (share: number) => void;
 }
 
 const vitestArguments = [
-  ...['run', '--config', 'test/vitest.config.ts', '--root', '.', '--project', 'protocol'],
-  ...['--maxWorkers', '1', '--reporter', './tools/edit/verify/differences/outcome-reporter.ts'],
+  'run',
+  '--config=test/vitest.config.ts',
+  '--root=.',
+  '--project=protocol',
+  '--maxWorkers=1',
+  '--reporter=./tools/edit/verify/differences/outcome-reporter.ts',
 ];
 
 /**
@@ -32,16 +36,16 @@ export async function findDifferences(
   { onProgress }: FindOptions = {},
 ): Promise<readonly Difference[]> {
   const outcomes = await runTests(root, ({ progress }) => onProgress?.(progress));
-  const sentences = new Set(
-    outcomes.flatMap(({ path, sentences: all }) => all.map((one) => sentenceKey(path, one))),
+  const existing = new Set(
+    outcomes.flatMap(({ path, testNames }) => testNames.map((one) => testKey(path, one))),
   );
-  const missing = [...readAcceptedSentences(root).keys()].filter((key) => !sentences.has(key));
+  const missing = [...readAcceptedFailures(root).keys()].filter((key) => !existing.has(key));
   return [...outcomes.flatMap(differencesIn), ...missing.map(outdated)];
 }
 
 function outdated(key: string): Difference {
   const [path = '', ...rest] = key.split(': ');
-  return { kind: 'outdated', path, sentence: rest.join(': ') };
+  return { kind: 'outdated', path, testName: rest.join(': ') };
 }
 
 function runTests(root: string, onOutcome: (outcome: FileOutcome) => void): Promise<readonly FileOutcome[]> {
@@ -59,27 +63,29 @@ function runTests(root: string, onOutcome: (outcome: FileOutcome) => void): Prom
     child.once('error', reject);
     child.once('close', () => {
       if (outcomes.at(-1)?.progress === 1) return resolve(inOrder(outcomes));
-      reject(new Error(`The tests of the protocol did not run to the end:\n${Buffer.concat(output)}`));
+      reject(new Error(`The protocol tests did not complete:\n${Buffer.concat(output)}`));
     });
   });
 }
 
-/** The order in which the files end depends on their duration. */
+/** Sorts by path, because the order of completion varies between runs. */
 function inOrder(outcomes: readonly FileOutcome[]): readonly FileOutcome[] {
   return [...outcomes].sort((one, other) => (one.path < other.path ? -1 : 1));
 }
 
 function differencesIn({ path, failed, errors }: FileOutcome): readonly Difference[] {
   return [
-    ...errors.map((message): Difference => ({ kind: 'failure', path, title: path, isHarm: false, message })),
+    ...errors.map(
+      (message): Difference => ({ kind: 'failure', path, title: path, isViolation: false, message }),
+    ),
     ...failed.map((test) => differenceOf(path, test)),
   ];
 }
 
-function differenceOf(path: string, { sentence, failure, message }: FailedTest): Difference {
-  const [, title = sentence, scenario] = /^scenarios (.*) \[(.*)\]$/.exec(sentence) ?? [];
+function differenceOf(path: string, { testName, failure, message }: FailedTest): Difference {
+  const [, title = testName, scenario] = /^scenarios (.*) \[(.*)\]$/.exec(testName) ?? [];
   const own = scenario === undefined ? path : `test/scenarios/${scenario}`;
-  if (failure === undefined) return { kind: 'failure', path: own, title, isHarm: false, message };
+  if (failure === undefined) return { kind: 'failure', path: own, title, isViolation: false, message };
   if (failure.kind === 'scenario' || failure.kind === 'failure') return { path: own, title, ...failure };
-  return { path, sentence, ...failure };
+  return { path, testName, ...failure };
 }

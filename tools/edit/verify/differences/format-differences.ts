@@ -1,16 +1,16 @@
-/** Shows differences to readers who know Raft, but not the tests. */
+/** Formats differences for readers who know Raft but not the tests. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { formatChange } from './accepted-sentences.ts';
-import type { Difference, FailureDifference, OutdatedDifference, SentenceDifference } from './difference.ts';
+import { formatChange } from './accepted-failures.ts';
+import type { Difference, FailureDifference, OutdatedDifference, TestDifference } from './difference.ts';
 import {
   type ChangedLine,
   type ComparedScenario,
   changedCount,
   type Group,
   groupScenarios,
-  groupSentences,
+  groupTests,
   isCause,
 } from './group-differences.ts';
 
@@ -19,9 +19,9 @@ export const ALL_DIFFERENCES = '.cache/differences.txt';
 
 const MAX_LINES = 40;
 const MAX_COLUMNS = 150;
-const MAX_SENTENCES = 4;
+const MAX_TESTS = 4;
 const MAX_CHANGED_LINES = 8;
-/** Of scenarios with the same first change. */
+/** How many scenarios with the same first change are named. */
 const MAX_NAMES = 6;
 
 /** The lines of a group of differences. */
@@ -43,7 +43,7 @@ export function reportDifferences(root: string, differences: readonly Difference
   writeFileSync(path, all.join('\n'));
   if (all.length <= MAX_LINES) return all.join('\n').trimEnd();
   const counts = shownCounts(sections);
-  const shown = sections.flatMap((section, place) => linesOf(section, counts[place] as number));
+  const shown = sections.flatMap((section, index) => linesOf(section, counts[index] as number));
   return [...shown, `All differences: ${ALL_DIFFERENCES}`].join('\n');
 }
 
@@ -53,17 +53,17 @@ function linesOf({ title, blocks }: Section, shownCount: number): readonly strin
   return [title, ...shown.map((line) => `  ${line}`), ...(rest === 0 ? [] : [`  … ${rest} more`]), ''];
 }
 
-/** The number of blocks to show of each section: first one of each, then a second one, while they fit. */
+/** How many blocks of each section to show. Blocks are added round-robin while they fit. */
 function shownCounts(sections: readonly Section[]): readonly number[] {
   const counts = sections.map(() => 0);
   let left = MAX_LINES - 1 - 3 * sections.length;
   const longest = Math.max(...sections.map(({ blocks }) => blocks.length));
   for (let round = 0; round < longest; round += 1) {
-    for (const [place, { blocks }] of sections.entries()) {
+    for (const [index, { blocks }] of sections.entries()) {
       const block = blocks[round];
-      if (block === undefined || counts[place] !== round || block.length > left) continue;
+      if (block === undefined || counts[index] !== round || block.length > left) continue;
       left -= block.length;
-      counts[place] = round + 1;
+      counts[index] = round + 1;
     }
   }
   return counts;
@@ -75,23 +75,23 @@ function counted(items: readonly unknown[], name: string): string {
 
 function sectionsOf(differences: readonly Difference[]): readonly Section[] {
   const failures = differences.filter((one) => one.kind === 'failure');
-  const harms = failures.filter(({ isHarm }) => isHarm);
-  const errors = failures.filter(({ isHarm }) => !isHarm);
+  const violations = failures.filter(({ isViolation }) => isViolation);
+  const errors = failures.filter(({ isViolation }) => !isViolation);
   const outdated = differences.filter((one) => one.kind === 'outdated');
-  const [sentences, scenarios] = [groupSentences(differences), groupScenarios(differences)];
+  const [tests, scenarios] = [groupTests(differences), groupScenarios(differences)];
   return [
-    { title: `Harm: ${counted(harms, 'scenario')}`, blocks: harms.map(failureBlock) },
-    { title: `Stopped by an error: ${counted(errors, 'test')}`, blocks: errors.map(failureBlock) },
+    { title: `Safety violations: ${counted(violations, 'scenario')}`, blocks: violations.map(failureBlock) },
+    { title: `Aborted by an error: ${counted(errors, 'test')}`, blocks: errors.map(failureBlock) },
     {
-      title: `No longer true: ${counted(sentences.flat(), 'sentence')} (expected → now)`,
-      blocks: sentences.map(sentenceBlock),
+      title: `Now failing: ${counted(tests.flat(), 'test')} (expected → actual)`,
+      blocks: tests.map(testBlock),
     },
     {
-      title: `Different course: ${counted(scenarios.flat(), 'scenario')} (- before, + now)`,
+      title: `Changed transcripts: ${counted(scenarios.flat(), 'scenario')} (- before, + after)`,
       blocks: scenarios.map(scenarioBlock),
     },
     {
-      title: `Accepted as different, but true again: ${counted(outdated, 'sentence')}`,
+      title: `Accepted as failing, but passing again: ${counted(outdated, 'test')}`,
       blocks: outdated.map(outdatedBlock),
     },
   ];
@@ -106,16 +106,16 @@ function failureBlock({ title, path, message }: FailureDifference): Block {
   ];
 }
 
-function outdatedBlock({ sentence }: OutdatedDifference): Block {
-  return [sentence];
+function outdatedBlock({ testName }: OutdatedDifference): Block {
+  return [testName];
 }
 
-function sentenceBlock(group: Group<SentenceDifference>): Block {
+function testBlock(group: Group<TestDifference>): Block {
   const [{ changes }] = group;
-  const rest = group.length - MAX_SENTENCES;
+  const rest = group.length - MAX_TESTS;
   return [
-    ...group.slice(0, MAX_SENTENCES).map(({ sentence }) => sentence),
-    ...(rest > 0 ? [`… ${counted(group.slice(MAX_SENTENCES), 'more sentence')} with the same change:`] : []),
+    ...group.slice(0, MAX_TESTS).map(({ testName }) => testName),
+    ...(rest > 0 ? [`… ${counted(group.slice(MAX_TESTS), 'more test')} with the same change:`] : []),
     ...changes.map((change) => detail(formatChange(change))),
   ];
 }
@@ -134,7 +134,7 @@ function scenarioBlock(group: Group<ComparedScenario>): Block {
 
 const marks = { same: ' ', removed: '-', added: '+' };
 
-/** The first lines that differ, below their command, their cause and the effect before them. */
+/** The first changed lines, preceded by their command, their cause and the previous line for context. */
 function firstChanges(scenario: ComparedScenario): readonly string[] {
   const { lines } = scenario;
   const start = lines.findIndex(({ kind }) => kind !== 'same');
@@ -142,8 +142,8 @@ function firstChanges(scenario: ComparedScenario): readonly string[] {
   const end = Math.min(length === -1 ? lines.length : start + length, start + MAX_CHANGED_LINES);
   const command = lines.slice(0, start).findLastIndex(({ text }) => /^\w/.test(text));
   const cause = lines.slice(0, start).findLastIndex(({ text }) => isCause(text));
-  const above = [...new Set([command, cause, start - 1])].filter((place) => place >= command);
-  const shown = [...above.map((place) => lines[place] as ChangedLine), ...lines.slice(start, end)];
+  const above = [...new Set([command, cause, start - 1])].filter((index) => index >= command);
+  const shown = [...above.map((index) => lines[index] as ChangedLine), ...lines.slice(start, end)];
   const rest = changedCount(scenario) - (end - start);
   return [
     ...shown.map(({ kind, text }) => shortened(`  ${marks[kind]} ${text}`)),

@@ -1,20 +1,20 @@
-/** Groups differences that probably have the same cause, the most telling first. */
+/** Groups differences that probably have the same cause, the most informative first. */
 
-import { formatChange } from './accepted-sentences.ts';
-import type { Difference, ScenarioDifference, SentenceDifference } from './difference.ts';
+import { formatChange } from './accepted-failures.ts';
+import type { Difference, ScenarioDifference, TestDifference } from './difference.ts';
 
 /** Not empty. The first one explains the others best. */
 export type Group<Kind> = readonly [Kind, ...Kind[]];
 
-/** Sentences with the same changed values. */
-export function groupSentences(differences: readonly Difference[]): readonly Group<SentenceDifference>[] {
-  const sentences = differences.filter((one): one is SentenceDifference => one.kind === 'sentence');
-  const changes = (one: SentenceDifference) => one.changes.map(formatChange).sort().join('\n');
-  return grouped(sentences, changes).sort(([one], [other]) => effortOf(one) - effortOf(other));
+/** Groups tests with the same changed values. */
+export function groupTests(differences: readonly Difference[]): readonly Group<TestDifference>[] {
+  const tests = differences.filter((one): one is TestDifference => one.kind === 'test');
+  const changes = (one: TestDifference) => one.changes.map(formatChange).sort().join('\n');
+  return grouped(tests, changes).sort(([one], [other]) => readingCostOf(one) - readingCostOf(other));
 }
 
-/** The length of the values that a reader must compare. Code instead of a name is harder to read. */
-function effortOf({ changes }: SentenceDifference): number {
+/** The length of the values that a reader must compare, plus a penalty for expressions in place of names. */
+function readingCostOf({ changes }: TestDifference): number {
   const lengths = changes.map(
     (change) => formatChange(change).length + (change.name.includes('(') ? 100 : 0),
   );
@@ -25,7 +25,7 @@ export interface ComparedScenario extends ScenarioDifference {
   readonly lines: readonly ChangedLine[];
 }
 
-/** Scenarios in which the same kind of line is the first that differs. What follows is a consequence. */
+/** Groups scenarios by their first changed line. Later changes are usually consequences of it. */
 export function groupScenarios(differences: readonly Difference[]): readonly Group<ComparedScenario>[] {
   const compared = differences
     .filter((one): one is ScenarioDifference => one.kind === 'scenario')
@@ -38,7 +38,7 @@ export function changedCount({ lines }: ComparedScenario): number {
   return lines.filter(({ kind }) => kind !== 'same').length;
 }
 
-/** The first effect that differs, without the names of servers, numbers and the time that a write takes. */
+/** The first effect that differs, with server names and numbers masked, and ignoring when writes complete. */
 function firstChange({ before, lines }: ComparedScenario): string {
   const changed = lines.filter(({ kind }) => kind !== 'same');
   const first = changed.find(({ text }) => !isCause(text)) ?? changed[0];
@@ -67,18 +67,18 @@ export interface ChangedLine {
   readonly text: string;
 }
 
-/** True for commands, and for the messages and writes that arrive. The lines after them are the effects. */
+/** True for commands, delivered messages and completed writes. The lines after them are their effects. */
 export function isCause(line: string): boolean {
   return /^\S| gets from | has saved: /.test(line);
 }
 
-/** Causes stay in place if possible, so that an effect that now has another cause is shown as moved. */
+/** Causes weigh more, so that the diff keeps them aligned and shows an effect with a new cause as moved. */
 function weightOf(line: string): number {
   if (/^\S/.test(line)) return 10_000;
   return isCause(line) ? 100 : 1;
 }
 
-/** All lines of both versions, in order. The lines that stay have the highest possible total weight. */
+/** A line diff, based on the common subsequence with the highest total weight. */
 function compareScenarios(before: string, after: string): readonly ChangedLine[] {
   const [old, now] = [before.split('\n'), after.split('\n')];
   let start = 0;
@@ -108,7 +108,7 @@ function compareLines(old: readonly string[], now: readonly string[]): readonly 
   return lines;
 }
 
-/** The highest total weight of the common lines from each pair of positions on. */
+/** The dynamic programming table: the highest total weight of common lines for each pair of suffixes. */
 function bestWeights(old: readonly string[], now: readonly string[]): readonly Int32Array[] {
   const best = Array.from({ length: old.length + 1 }, () => new Int32Array(now.length + 1));
   for (let from = old.length - 1; from >= 0; from -= 1) {

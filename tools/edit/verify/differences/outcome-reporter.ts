@@ -1,10 +1,10 @@
-/** A reporter of vitest that sends the outcome of each test file to the process that started vitest. */
+/** A vitest reporter that sends the outcome of each test file to the parent process. */
 
 import type { Reporter, TestCase, TestModule, TestSpecification } from 'vitest/node';
 import type { TestFailure } from './sentence-runner.ts';
 
 export interface FailedTest {
-  readonly sentence: string;
+  readonly testName: string;
   /** Absent if the test failed outside its own code. */
   readonly failure: TestFailure | undefined;
   readonly message: string;
@@ -12,16 +12,16 @@ export interface FailedTest {
 
 export interface FileOutcome {
   readonly path: string;
-  /** Between 0 and 1: the share of the files that are done. */
+  /** The fraction of the files that have finished, from 0 to 1. */
   readonly progress: number;
   /** The titles of all tests. */
-  readonly sentences: readonly string[];
+  readonly testNames: readonly string[];
   readonly failed: readonly FailedTest[];
   /** Why the file could not be loaded. */
   readonly errors: readonly string[];
 }
 
-const sentenceOf = ({ fullName }: TestCase) => fullName.replaceAll(' > ', ' ');
+const testNameOf = ({ fullName }: TestCase) => fullName.replaceAll(' > ', ' ');
 
 // biome-ignore lint/style/noDefaultExport: vitest reads the default export.
 export default class OutcomeReporter implements Reporter {
@@ -38,7 +38,7 @@ export default class OutcomeReporter implements Reporter {
     const outcome: FileOutcome = {
       path: module.relativeModuleId,
       progress: this.#doneCount / this.#fileCount,
-      sentences: tests.map(sentenceOf),
+      testNames: tests.map(testNameOf),
       failed: tests.filter((test) => test.result().state === 'failed').map(failedTest),
       errors: module.errors().map(({ message }) => message),
     };
@@ -48,5 +48,5 @@ export default class OutcomeReporter implements Reporter {
 
 function failedTest(test: TestCase): FailedTest {
   const message = test.result().errors?.[0]?.message ?? '';
-  return { sentence: sentenceOf(test), failure: test.meta().failure, message };
+  return { testName: testNameOf(test), failure: test.meta().failure, message };
 }

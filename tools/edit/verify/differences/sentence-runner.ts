@@ -1,6 +1,6 @@
 /**
- * Runs the tests of `test/paper` and `test/scenarios` in vitest: see `runner` in test/vitest.config.ts. An
- * accepted sentence must fail as it is recorded, and each other failure is described for `findDifferences`.
+ * The vitest runner for `test/paper` and `test/scenarios`: see `runner` in test/vitest.config.ts. A test with
+ * an accepted failure must fail exactly as recorded. Other failures are described for `findDifferences`.
  */
 
 import { relative } from 'node:path';
@@ -8,20 +8,20 @@ import { expect, type RunnerTestCase, type RunnerTestSuite, TestRunner } from 'v
 import { HarmDone } from '../../../cluster/scenario/scenario-observer.ts';
 import { equalFields } from '../../equal-fields.ts';
 import {
-  ACCEPTED_SENTENCES,
-  type AcceptedSentences,
+  ACCEPTED_FAILURES,
+  type AcceptedFailures,
   formatChange,
-  readAcceptedSentences,
-  sentenceKey,
-} from './accepted-sentences.ts';
+  readAcceptedFailures,
+  testKey,
+} from './accepted-failures.ts';
 import { type DescribedFailure, describeFailure, type ExpectationError } from './describe-failure.ts';
 import type { FailureDifference, OutdatedDifference, ScenarioDifference } from './difference.ts';
 
 /** What a failed test says about the protocol. `kind` is that of the difference. */
 export type TestFailure =
-  | ({ readonly kind: 'sentence' } & DescribedFailure)
+  | ({ readonly kind: 'test' } & DescribedFailure)
   | Pick<ScenarioDifference, 'kind' | 'before' | 'after'>
-  | Pick<FailureDifference, 'kind' | 'isHarm' | 'message'>
+  | Pick<FailureDifference, 'kind' | 'isViolation' | 'message'>
   | Pick<OutdatedDifference, 'kind'>;
 
 declare module 'vitest' {
@@ -31,19 +31,19 @@ declare module 'vitest' {
 }
 
 const SCENARIO_TESTS = 'test/scenarios/scenarios.test.ts';
-const hint = 'If this is right, run `npm run verify -- --accept`.';
+const hint = 'If this is intended, run `npm run verify -- --accept`.';
 
 function failureOf(path: string, error: ExpectationError): TestFailure {
-  if (path !== SCENARIO_TESTS) return { kind: 'sentence', ...describeFailure(error) };
+  if (path !== SCENARIO_TESTS) return { kind: 'test', ...describeFailure(error) };
   const { expected, actual, message, cause } = error;
-  // A scenario is compared as a whole. Any other error has ended it.
+  // A scenario is compared as a whole. Any other error aborted it.
   if (typeof expected === 'string' && typeof actual === 'string')
     return { kind: 'scenario', before: expected, after: actual };
-  return { kind: 'failure', isHarm: cause instanceof HarmDone, message };
+  return { kind: 'failure', isViolation: cause instanceof HarmDone, message };
 }
 
 /** The titles of the test and of the blocks around it. */
-export function sentenceOf(task: RunnerTestCase): string {
+export function testNameOf(task: RunnerTestCase): string {
   const titles = [task.name];
   for (let { suite } = task as { suite?: RunnerTestSuite | undefined }; suite; suite = suite.suite)
     titles.unshift(suite.name);
@@ -53,25 +53,25 @@ export function sentenceOf(task: RunnerTestCase): string {
 expect.addEqualityTesters([equalFields]);
 
 // biome-ignore lint/style/noDefaultExport: vitest reads the default export.
-export default class SentenceRunner extends TestRunner {
-  readonly #accepted: AcceptedSentences = readAcceptedSentences(this.config.root);
+export default class ProtocolTestRunner extends TestRunner {
+  readonly #accepted: AcceptedFailures = readAcceptedFailures(this.config.root);
 
   async runTask(test: RunnerTestCase): Promise<void> {
     const path = relative(this.config.root, test.file.filepath);
-    const key = sentenceKey(path, sentenceOf(test));
+    const key = testKey(path, testNameOf(test));
     const accepted = this.#accepted.get(key)?.join('\n');
     const error = await errorOf(TestRunner.getTestFn(test));
     if (error === null) {
       if (accepted === undefined) return;
       test.meta.failure = { kind: 'outdated' };
-      throw new Error(`This sentence holds, but ${ACCEPTED_SENTENCES} says that it does not. ${hint}`);
+      throw new Error(`This test passes, but ${ACCEPTED_FAILURES} lists it as failing. ${hint}`);
     }
     const failure = failureOf(path, error);
-    const now = failure.kind === 'sentence' ? failure.changes.map(formatChange).join('\n') : null;
+    const now = failure.kind === 'test' ? failure.changes.map(formatChange).join('\n') : null;
     if (accepted !== undefined && now === accepted) return;
     test.meta.failure = failure;
     if (accepted === undefined) throw error;
-    const message = `This sentence no longer fails as ${ACCEPTED_SENTENCES} says. ${hint}`;
+    const message = `This test fails differently than recorded in ${ACCEPTED_FAILURES}. ${hint}`;
     throw new Error(`${message}\nRecorded: ${accepted}\nNow: ${now}`, { cause: error });
   }
 }

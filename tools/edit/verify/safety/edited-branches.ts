@@ -1,14 +1,14 @@
 /**
- * Finds the transitions that an edit of the specification can affect. The search for harm prefers them, and
- * the verdict says which of them no run has taken.
+ * Finds the transitions that an edit of the specification can affect. The search is biased towards them, and
+ * the verdict lists those that no run took.
  */
 
 import type { Branch } from '../../../../generated/branch.ts';
 import { allRulesOf, rulesOf } from './rules-of-branch.ts';
 import { findSpecEdit, protocolFunctions, type SpecEdit } from './spec-edit.ts';
 
-/** An edit that affects more of the chart than this says nothing about where to look. */
-const MAX_SHARE = 0.4;
+/** If an edit affects a larger fraction of the transitions, biasing the search is pointless. */
+const MAX_AFFECTED_FRACTION = 0.4;
 
 /** Functions that the search itself calls, as the runtime does. */
 const calledBySearch = [
@@ -28,10 +28,10 @@ export interface EditedBranches {
   readonly affected: ReadonlySet<number>;
   /** The functions whose own code was edited. */
   readonly functions: ReadonlySet<string>;
-  /** Edited functions that only the runtime calls, so that no run of the search uses them. */
+  /** Edited functions that only the runtime calls, so the search never exercises them. */
   readonly unsearched: readonly string[];
-  /** The search itself calls an edited function, so steps of the core do not show all that changes. */
-  readonly isBesideCore: boolean;
+  /** The search calls an edited function directly, so comparing the steps of the core misses some changes. */
+  readonly isCalledOutsideCore: boolean;
   /** A chart, an event or a guard was edited, so path tests may miss a transition. */
   readonly changesPaths: boolean;
 }
@@ -41,7 +41,7 @@ export function findEditedBranches(root: string, branches: readonly Branch[]): E
   const callers = callersIn(root);
   const withCallers = new Set([...edit.functions].flatMap((name) => [...callers(name)]));
   const affected = branches.filter((branch) => isAffected(branch, edit, withCallers));
-  const isEverywhere = affected.length > MAX_SHARE * branches.length;
+  const isEverywhere = affected.length > MAX_AFFECTED_FRACTION * branches.length;
   const searched = new Set([...calledBySearch, ...branches.flatMap(allRulesOf)]);
   const beside = new Set(calledBySearch);
   const isCalledBy = (names: ReadonlySet<string>) => (name: string) =>
@@ -50,7 +50,7 @@ export function findEditedBranches(root: string, branches: readonly Branch[]): E
     affected: new Set(isEverywhere ? [] : affected.map(({ number }) => number)),
     functions: edit.functions,
     unsearched: [...edit.functions].filter((name) => !isCalledBy(searched)(name)),
-    isBesideCore: [...edit.functions].some(isCalledBy(beside)),
+    isCalledOutsideCore: [...edit.functions].some(isCalledBy(beside)),
     changesPaths:
       edit.events.size > 0 ||
       edit.namesInCharts.size > 0 ||
@@ -65,7 +65,7 @@ function isAffected(branch: Branch, edit: SpecEdit, functions: ReadonlySet<strin
   return isOnlyInCharts && used.length > 0 && used.every((name) => edit.namesInCharts.has(name));
 }
 
-/** For a function, its name and those of all functions that depend on it. */
+/** Returns a lookup from a function to itself and all its transitive callers. */
 function callersIn(root: string): (name: string) => ReadonlySet<string> {
   const functions = protocolFunctions(root).map(({ name, code }) => ({
     name,

@@ -1,4 +1,4 @@
-/** Where a run shows the edit first: the first step that the core from before the edit takes otherwise. */
+/** Finds the first step of a run in which the core behaves differently with and without the edit. */
 
 import type { ServerCore } from '../../../../runtime/raft/server-core.ts';
 import type { Finding } from '../../../cluster/search/finding.ts';
@@ -16,7 +16,7 @@ export interface FirstEffect {
   readonly changes: readonly Change[];
 }
 
-/** Null if the run does not show it, or not on one server. */
+/** Null if no step differs, or if the first such step does not belong to a single server. */
 export function firstEffectOf(
   { settings, actions }: Finding,
   oldCore: ServerCore,

@@ -1,4 +1,4 @@
-/** Explains to a reader how an edited protocol does harm, or how much was searched without finding any. */
+/** Formats a counterexample or, if none was found, the extent of the search. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,29 +8,29 @@ import { eventOfBranch, nameOfBranch, searchedBranches } from '../../../cluster/
 import { drawTrace } from '../../../trace/drawing/draw-trace.ts';
 import type { EditedBranches } from './edited-branches.ts';
 import type { FirstEffect } from './first-effect.ts';
-import type { ReportedFinding, TakenBranch } from './harm-worker.ts';
 import { allRulesOf } from './rules-of-branch.ts';
 import type { Safety } from './search-safety.ts';
+import type { ReportedFinding, TakenBranch } from './search-worker.ts';
 import { changedLines, protocolFunctions } from './spec-edit.ts';
 
 const DIAGRAM_COLUMNS = 130;
 const MAX_TRANSITIONS = 5;
 const MAX_CHANGED_LINES = 16;
 const MAX_CHANGES = 8;
-/** Longer values are cut. */
+/** Longer values are truncated. */
 const MAX_VALUE = 80;
 const SHOWN_BEFORE_DIFFERENCE = 20;
 
 /** Properties that are checked outside of spec/invariants.ts. */
 const otherMeanings: Readonly<Record<string, string>> = {
   I15: 'A read must see every write that was committed before it began.',
-  answer: 'A command that was reported as done is in the log, and one that was refused is not.',
-  lease: 'At most one server is sure to lead. Jobs that must not run twice depend on it.',
-  lock: 'At most one process has a lock.',
-  lockResult: 'Every request for a lock gets one result, and it is true.',
-  lockStandstill: 'When nothing fails any more, every process gets the lock in its turn.',
-  halt: 'A server must not fail, and must not see a guarantee broken.',
-  standstill: 'When nothing fails any more, a leader must commit new entries, and all must agree with it.',
+  answer: 'An acknowledged command is in the log, and a rejected one is not.',
+  lease: 'At most one server holds the leader lease. Singleton jobs depend on this.',
+  lock: 'At most one process holds a lock.',
+  lockResult: 'Every lock request gets exactly one result, and that result is correct.',
+  lockStandstill: 'Once all faults have ended, every waiting process eventually acquires the lock.',
+  halt: 'A server must not throw, and must not halt on a violated invariant.',
+  standstill: 'Once all faults have ended, a leader must commit new entries, and all servers must converge.',
 };
 
 /** The violated property in a sentence. */
@@ -38,36 +38,39 @@ export function meaningOf({ id, name }: Violation): string {
   return invariants.find((one) => one.id === id)?.meaning ?? otherMeanings[id] ?? name;
 }
 
-/** The lines of the verdict "unsafe" or "stuck": the property, the run, the edit, and how to see it again. */
-export async function describeHarm(
+/** Describes a safety or liveness violation: the property, the run, the edit, and how to replay it. */
+export async function describeCounterexample(
   root: string,
   finding: ReportedFinding,
   edited: Pick<EditedBranches, 'affected' | 'functions'>,
 ): Promise<readonly string[]> {
   const { kind, violation, eventCount, trace, fatal, affected, story, firstEffect } = finding;
   const isStuck = kind === 'cluster' && story.length > 0;
-  const place = placesIn(root);
-  const course =
+  const locate = locatorFor(root);
+  const run =
     kind === 'locks'
       ? story
       : [...(await diagramOf(join(root, trace), eventCount)), '1@2 is the entry at index 1 of term 2.'];
   return [
-    headline(violation, { isStuck, places: [...edited.functions].map((name) => `${name} (${place(name)})`) }),
-    `After ${eventCount} steps${isStuck ? '' : ` this is violated on ${violation.server}`}: ${violation.seen}`,
+    headline(violation, {
+      isStuck,
+      functions: [...edited.functions].map((name) => `${name} (${locate(name)})`),
+    }),
+    `${isStuck ? 'After' : `Violated on ${violation.server} after`} ${eventCount} steps: ${violation.seen}`,
     '',
-    ...course,
+    ...run,
     '',
     ...(isStuck
-      ? ['When nothing fails any more after these steps:', ...story.map((line) => `  ${line}`), '']
+      ? ['Then all faults end, but the cluster makes no progress:', ...story.map((line) => `  ${line}`), '']
       : []),
     ...describeLines(changedLines(root)),
     ...describeFirstEffect(firstEffect),
-    ...describeEdit(affected, edited, place),
+    ...describeEdit(affected, edited, locate),
     ...(isStuck || affected.length > 0
       ? []
       : [
-          'The rules of the last step:',
-          ...new Set(fatal.flatMap((branch) => describeActions(branch, place))),
+          'Rules that ran in the last step:',
+          ...new Set(fatal.flatMap((branch) => describeActions(branch, locate))),
         ]),
     '',
     ...(kind === 'locks' ? [] : [`Replay it on the chart:   npm run validate-trace -- ${trace}`]),
@@ -75,21 +78,22 @@ export async function describeHarm(
   ];
 }
 
-/** If a server fails, the edited functions say more than the general rule that it must not. */
+/** If a server halts, the edited functions are more informative than the property that it must not. */
 function headline(
   violation: Violation,
-  { isStuck, places }: { readonly isStuck: boolean; readonly places: readonly string[] },
+  { isStuck, functions }: { readonly isStuck: boolean; readonly functions: readonly string[] },
 ): string {
-  if (isStuck) return `STUCK. No run has lost data, but this does not hold: ${meaningOf(violation)}`;
-  if (violation.id !== 'halt' || places.length === 0)
-    return `UNSAFE. Broken guarantee: ${meaningOf(violation)}`;
-  return `UNSAFE. A server fails, or sees a guarantee broken, because of the edit of ${places.join(', ')}`;
+  if (isStuck)
+    return `LIVENESS VIOLATION. No run lost data, but this property does not hold: ${meaningOf(violation)}`;
+  if (violation.id !== 'halt' || functions.length === 0)
+    return `SAFETY VIOLATION. This property does not hold: ${meaningOf(violation)}`;
+  return `SAFETY VIOLATION. A server throws or halts because of the edit of ${functions.join(', ')}`;
 }
 
-/** Messages that never arrive are left out, because the run does not need them. */
+/** Omits messages that are never delivered, because they do not affect the run. */
 async function diagramOf(path: string, eventCount: number): Promise<readonly string[]> {
   const lines: string[] = [];
-  // A trace of a cluster that stands still goes on.
+  // The trace of a liveness violation continues beyond the counterexample.
   const options = { from: null, to: { step: eventCount }, only: null, width: DIAGRAM_COLUMNS };
   await drawTrace([path], options, (line) => {
     if (!line.includes('(never arrives)')) lines.push(line);
@@ -106,7 +110,7 @@ function describeLines(lines: readonly string[]): readonly string[] {
     : ['The edit:', ...shown, ...(rest > 0 ? [`  … ${rest} more lines`] : []), ''];
 }
 
-/** The mistake itself, which may do harm only many steps later. */
+/** Describes the root cause, which may lead to a violation only many steps later. */
 function describeFirstEffect(effect: FirstEffect | null): readonly string[] {
   if (effect === null || effect.changes.length === 0) return [];
   const { step, server, changes } = effect;
@@ -116,14 +120,14 @@ function describeFirstEffect(effect: FirstEffect | null): readonly string[] {
   });
   const rest = lines.length - MAX_CHANGES;
   return [
-    `The edit first matters in step ${step}. Then ${server} has:`,
+    `The edit first takes effect in step ${step}. State of ${server} after that step:`,
     ...lines.slice(0, MAX_CHANGES),
     ...(rest > 0 ? [`  … ${rest} more differences`] : []),
     '',
   ];
 }
 
-/** Where to begin with long texts, so that the first difference is seen. */
+/** The offset from which to show long strings so that their first difference is visible. */
 function startOfDifference(before: string, after: string): number {
   if (Math.max(before.length, after.length) <= MAX_VALUE) return 0;
   let same = 0;
@@ -137,33 +141,33 @@ function shortened(text: string, start: number): string {
   return start === 0 ? cut : `… ${cut}`;
 }
 
-type PlaceOf = (name: string) => string;
+type Locate = (name: string) => string;
 
 /** `  adoptCommitIndex (spec/rules/replication.ts:210): follower.silent, CommitIndexResponse`. */
-function describeActions(branch: Branch, place: PlaceOf): readonly string[] {
-  return branch.actions.map((name) => `  ${name} (${place(name)}): ${eventOfBranch(branch)}`);
+function describeActions(branch: Branch, locate: Locate): readonly string[] {
+  return branch.actions.map((name) => `  ${name} (${locate(name)}): ${eventOfBranch(branch)}`);
 }
 
 /** What was edited, with the steps that used it, and the transitions that depend on it. */
 function describeEdit(
   affected: readonly TakenBranch[],
   edited: Pick<EditedBranches, 'affected' | 'functions'>,
-  place: PlaceOf,
+  locate: Locate,
 ): readonly string[] {
   const stepsOf = new Map<string, number[]>([...edited.functions].map((name) => [name, []]));
   for (const { branch, steps } of affected)
     for (const rule of allRulesOf(branch)) stepsOf.get(rule)?.push(...steps);
   const functions = [...stepsOf].map(([name, steps]) =>
-    steps.length === 0 ? `  ${name} (${place(name)})` : `  ${name} (${place(name)}): ${stepText(steps)}`,
+    steps.length === 0 ? `  ${name} (${locate(name)})` : `  ${name} (${locate(name)}): ${stepText(steps)}`,
   );
   const isIndirect = [...stepsOf.values()].every(({ length }) => length === 0);
   const transitions = affected.map(({ branch, steps }) => `  ${nameOfBranch(branch)}: ${stepText(steps)}`);
-  // A cluster that stands still may take them only after the steps of the run.
+  // In a liveness violation, the affected transitions may be taken only after the recorded steps.
   const others =
     transitions.length > 0 ? [] : searchedBranches.filter(({ number }) => edited.affected.has(number));
   return [
     ...(functions.length > 0
-      ? ['The edited functions, and the steps that used them directly:', ...functions]
+      ? ['Edited functions, and the steps that called them directly:', ...functions]
       : []),
     ...(isIndirect && transitions.length > 0
       ? ['Transitions in this run that the edit affects:', ...transitions]
@@ -183,8 +187,8 @@ function stepText(steps: readonly number[]): string {
   return `step${numbers.length === 1 ? '' : 's'} ${numbers.join(', ')}`;
 }
 
-/** For a function, the file and line in which it is declared. */
-function placesIn(root: string): PlaceOf {
+/** Returns a lookup from a function to the file and line of its declaration. */
+function locatorFor(root: string): Locate {
   const known = new Map(protocolFunctions(root).map(({ name, path }) => [name, path]));
   return (name) => {
     const path = known.get(name);
@@ -194,7 +198,7 @@ function placesIn(root: string): PlaceOf {
   };
 }
 
-/** How much was searched, and what the edit affects and no run has used. */
+/** Describes the extent of the search, and the edited code that no run exercised. */
 export function describeSafety(
   { phases, branches }: Pick<Safety, 'phases' | 'branches'>,
   { affected, unsearched }: Pick<EditedBranches, 'affected' | 'unsearched'>,
@@ -206,7 +210,7 @@ export function describeSafety(
       `${branches.size} of ${searchedBranches.length} transitions were taken.`,
     ...(missed.length === 0
       ? []
-      : ['Not checked, because no run has taken these transitions, which the edit affects:']),
+      : ['Not checked, because no run took these transitions, which the edit affects:']),
     ...missed.slice(0, MAX_TRANSITIONS).map((branch) => `  ${nameOfBranch(branch)}`),
     ...more,
     ...(unsearched.length === 0

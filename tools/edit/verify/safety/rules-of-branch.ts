@@ -13,7 +13,7 @@ interface ChartState {
   readonly initial: { readonly target: readonly ChartState[] };
 }
 
-/** By the prefix of the states in searched-branches.ts. */
+/** Keyed by the prefix that searched-branches.ts gives to their states. */
 const charts: readonly (readonly [prefix: string, root: ChartState])[] = [
   ['follower:', followerProgressMachine.root],
   ['lock request:', lockRequestMachine.root],
@@ -25,7 +25,9 @@ export function rulesOf({ guard, actions }: Branch): readonly string[] {
   return [...(guard?.match(/\w+/g) ?? []), ...actions];
 }
 
-/** Also the entry and exit actions. It may leave fewer states, because not all inner ones are active. */
+/**
+ * Includes entry and exit actions. An over-approximation: not all substates of an exited state are active.
+ */
 export function allRulesOf(branch: Branch): readonly string[] {
   const { state, target, reenter } = branch;
   if (target === null) return rulesOf(branch);
@@ -34,16 +36,16 @@ export function allRulesOf(branch: Branch): readonly string[] {
   const to = pathOf(target);
   const shared = sharedLength(from, to, reenter);
   const left = inside(stateAt(root, from.slice(0, shared)), from.slice(shared));
-  const entered = [...to.keys()].slice(shared).map((place) => stateAt(root, to.slice(0, place + 1)));
+  const entered = [...to.keys()].slice(shared).map((index) => stateAt(root, to.slice(0, index + 1)));
   const rules = [...left.flatMap(({ exit }) => exit), ...withInitial(entered).flatMap(({ entry }) => entry)];
   return [...rulesOf(branch), ...rules.map(nameOf)];
 }
 
 const pathOf = (state: string): readonly string[] => (state === '' ? [] : state.split('.'));
 
-/** The number of outer states that stay active. */
+/** The number of ancestors that stay active. */
 function sharedLength(from: readonly string[], to: readonly string[], reenter: boolean): number {
-  const different = from.findIndex((name, place) => name !== to[place]);
+  const different = from.findIndex((name, index) => name !== to[index]);
   if (different >= 0) return different;
   return reenter || to.length === from.length ? Math.max(0, from.length - 1) : from.length;
 }
@@ -51,13 +53,13 @@ function sharedLength(from: readonly string[], to: readonly string[], reenter: b
 const stateAt = (root: ChartState, path: readonly string[]): ChartState =>
   path.reduce((state, name) => state.states[name] as ChartState, root);
 
-/** The states on the path inside of `outer`, and all that are inside of the last one. */
+/** The states on the path below `outer`, and all descendants of the last one. */
 function inside(outer: ChartState, [next, ...rest]: readonly string[]): readonly ChartState[] {
   const inner = next === undefined ? Object.values(outer.states) : [outer.states[next] as ChartState];
   return inner.flatMap((state) => [state, ...inside(state, rest)]);
 }
 
-/** Entering a state also enters its initial ones. */
+/** Entering a state also enters its initial substates. */
 function withInitial(entered: readonly ChartState[]): readonly ChartState[] {
   const [first] =
     Object.keys(entered.at(-1)?.states ?? {}).length > 0 ? (entered.at(-1)?.initial.target ?? []) : [];

@@ -1,6 +1,6 @@
 /**
- * Bundles the search for harm, and the core from before the edit. A process that reads one file starts
- * seconds sooner than one that compiles hundreds.
+ * Bundles the search worker, and the core from before the edit. A process that loads one file starts seconds
+ * faster than one that compiles hundreds.
  */
 
 import { join, resolve } from 'node:path';
@@ -15,17 +15,17 @@ export interface SearchProgram {
 }
 
 /**
- * As deep as tools/build/, where the program finds its repository from its own path. In a project made from
- * Raft, `.cache/verify` is a link to another place.
+ * Must be as deep as tools/build/, because that code locates the repository relative to its own path. It is
+ * not below `.cache/verify`, which is a symlink in a project created from the Raft template.
  */
 const folder = '.cache/search';
 
 export async function bundleSearch(root: string): Promise<SearchProgram> {
-  const worker = `${folder}/harm-worker.mjs`;
-  const before = textsBefore(root);
+  const worker = `${folder}/search-worker.mjs`;
+  const before = sourcesBefore(root);
   const oldCore = before && `${folder}/old-core.mjs`;
   await Promise.all([
-    bundle(root, 'tools/edit/verify/safety/harm-worker.ts', worker),
+    bundle(root, 'tools/edit/verify/safety/search-worker.ts', worker),
     oldCore && bundle(root, 'generated/server/step.ts', oldCore, [replacing(before)]),
   ]);
   return { worker, oldCore };
@@ -38,14 +38,21 @@ async function bundle(
   plugins: readonly Plugin[] = [],
 ): Promise<void> {
   await build({
-    ...{ absWorkingDir: root, entryPoints: [entry], outfile, plugins: [...plugins] },
-    ...{ bundle: true, packages: 'external', platform: 'node', format: 'esm', target: 'node20' },
+    absWorkingDir: root,
+    entryPoints: [entry],
+    outfile,
+    plugins: [...plugins],
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
     logLevel: 'silent',
   });
 }
 
-/** The changed and removed files of the protocol as they were before the edit, by their full paths. */
-function textsBefore(root: string): ReadonlyMap<string, string> | null {
+/** The previous contents of the protocol files that the edit changed or removed, by absolute path. */
+function sourcesBefore(root: string): ReadonlyMap<string, string> | null {
   const base = baseOfEdit(root);
   if (base === null) return null;
   const git = gitIn(root);
@@ -66,14 +73,14 @@ function textsBefore(root: string): ReadonlyMap<string, string> | null {
   );
 }
 
-function replacing(texts: ReadonlyMap<string, string>): Plugin {
+function replacing(sources: ReadonlyMap<string, string>): Plugin {
   return {
     name: 'before the edit',
     setup(builder) {
       // The edit may have removed the file.
       builder.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => ({ path: resolve(resolveDir, path) }));
       builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        const contents = texts.get(path);
+        const contents = sources.get(path);
         return contents === undefined
           ? undefined
           : { contents, loader: 'ts', resolveDir: resolve(path, '..') };

@@ -1,32 +1,34 @@
 /**
- * Searches for harm in several processes. The first one that finds any ends the others, except if a cluster
- * stands still: it may also lose data.
+ * Searches for violations in several processes. The first safety violation stops all of them. A liveness
+ * violation does not, because the same edit may also lose data.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { STANDSTILL } from '../../../cluster/search/finding.ts';
 import type { Comparison } from '../../../cluster/search/phase-comparison.ts';
-import type { HarmReport, HarmTask, ReportedFinding } from './harm-worker.ts';
 import { bundleSearch } from './search-program.ts';
+import type { ReportedFinding, SearchTask, WorkerReport } from './search-worker.ts';
 
 export interface SafetyOptions {
-  /** Of processor time, for each process. */
+  /** CPU time per process. */
   readonly seconds: number;
   readonly affectedBranches: ReadonlySet<number>;
-  /** Gets the share of the search that is done, from 0 to 1. */
-  readonly onProgress?: (share: number) => void;
+  /** Called with the completed fraction of the search, from 0 to 1. */
+  readonly onProgress?: (fraction: number) => void;
 }
 
 export interface Safety {
-  readonly harm: ReportedFinding | null;
-  /** The shortest run for each design rule that was broken without harm. */
+  readonly counterexample: ReportedFinding | null;
+  /** The shortest run for each internal invariant that was violated without a safety violation. */
   readonly brokenRules: readonly ReportedFinding[];
-  /** Random phases, over all processes. Each one continues an earlier run, and so makes another run. */
+  /**
+   * The number of random phases in all processes. Each extends an earlier run, and so counts as a new run.
+   */
   readonly phases: number;
   /** The transitions that were taken, by their numbers. */
   readonly branches: ReadonlySet<number>;
-  /** How often transitions were taken that the edit affects. */
+  /** How often an affected transition was taken. */
   readonly affectedCount: number;
   /** Null if there is no core from before the edit. */
   readonly comparison: Comparison | null;
@@ -35,48 +37,48 @@ export interface Safety {
 /** Where traces are written, relative to the root. */
 export const TRACE_FOLDER = '.cache/verify';
 
-type Result = Extract<HarmReport, { kind: 'result' }>;
+type Result = Extract<WorkerReport, { kind: 'result' }>;
 
-/** Deterministic, except that the first harm of several processes is reported. */
+/** Deterministic, except that the processes race to report the first violation. */
 export async function searchSafety(root: string, options: SafetyOptions): Promise<Safety> {
   const { seconds, affectedBranches, onProgress } = options;
   const { worker, oldCore } = await bundleSearch(root);
   const shared = { seconds, affectedBranches: [...affectedBranches], folder: TRACE_FOLDER, oldCore };
-  const tasks: readonly HarmTask[] = [1, 2].map((seed) => ({ ...shared, seed }));
+  const tasks: readonly SearchTask[] = [1, 2].map((seed) => ({ ...shared, seed }));
   const done = tasks.map(() => 0);
   const children: ChildProcess[] = [];
-  const endAll = () => {
+  const killAll = () => {
     for (const child of children) if (child.exitCode === null) child.kill();
   };
   const searches = Promise.all(
-    tasks.map((task, place) =>
+    tasks.map((task, index) =>
       runWorker({ root, worker }, task, {
         onStart: (child) => children.push(child),
-        onShare: (share) => {
-          done[place] = share;
+        onProgress: (fraction) => {
+          done[index] = fraction;
           onProgress?.(Math.min(...done));
         },
-        onHarm: endAll,
+        onViolation: killAll,
       }),
     ),
   );
   try {
     return merged((await searches).filter((result) => result !== null));
   } finally {
-    endAll();
+    killAll();
   }
 }
 
 interface WorkerEvents {
   readonly onStart: (child: ChildProcess) => void;
-  readonly onShare: (share: number) => void;
-  readonly onHarm: () => void;
+  readonly onProgress: (fraction: number) => void;
+  readonly onViolation: () => void;
 }
 
-/** Resolves with null if the process was ended because another one has found harm. */
+/** Returns null if the process was killed because another one found a violation. */
 function runWorker(
   { root, worker }: { readonly root: string; readonly worker: string },
-  task: HarmTask,
+  task: SearchTask,
   events: WorkerEvents,
 ): Promise<Result | null> {
   return new Promise((resolve, reject) => {
@@ -91,15 +93,15 @@ function runWorker(
     let result: Result | null = null;
     events.onStart(child);
     child.stderr?.on('data', (chunk: Buffer) => output.push(chunk));
-    child.on('message', (report: HarmReport) => {
-      if (report.kind === 'progress') return events.onShare(report.share);
+    child.on('message', (report: WorkerReport) => {
+      if (report.kind === 'progress') return events.onProgress(report.fraction);
       result = report;
-      if (report.harm !== null && !isStandstill(report.harm)) events.onHarm();
+      if (report.counterexample !== null && !isStandstill(report.counterexample)) events.onViolation();
     });
     child.once('error', reject);
     child.once('close', (code) => {
       if (code === 0 || result !== null || child.killed) resolve(result);
-      else reject(new Error(`The search for harm failed:\n${Buffer.concat(output).toString('utf8')}`));
+      else reject(new Error(`The search process failed:\n${Buffer.concat(output).toString('utf8')}`));
     });
     child.send(task);
   });
@@ -107,16 +109,17 @@ function runWorker(
 
 const isStandstill = ({ violation }: ReportedFinding) => violation.id === STANDSTILL;
 
-/** Several processes may report the same design rule. The shortest run explains it best. */
+/** Merges the results of all processes, and keeps the shortest run for each internal invariant. */
 function merged(results: readonly Result[]): Safety {
   const rules = new Map<string, ReportedFinding>();
   for (const rule of results.flatMap(({ brokenRules }) => brokenRules)) {
     const known = rules.get(rule.violation.id);
     if (known === undefined || rule.eventCount < known.eventCount) rules.set(rule.violation.id, rule);
   }
-  const harms = results.flatMap(({ harm }) => harm ?? []);
+  const counterexamples = results.flatMap(({ counterexample }) => counterexample ?? []);
   return {
-    harm: harms.find((harm) => !isStandstill(harm)) ?? harms[0] ?? null,
+    counterexample:
+      counterexamples.find((counterexample) => !isStandstill(counterexample)) ?? counterexamples[0] ?? null,
     brokenRules: [...rules.values()],
     phases: results.reduce((sum, { phases }) => sum + phases, 0),
     branches: new Set(results.flatMap(({ branches }) => branches)),

@@ -13,21 +13,23 @@ export interface SpecEdit {
   readonly namesInCharts: ReadonlySet<string>;
 }
 
-/** The charts are compared by their lines. The invariants check the protocol, and are no part of it. */
+/** Charts are compared line by line instead. The invariants check the protocol and are not part of it. */
 const hasFunctions = (path: string) =>
   path.endsWith('.ts') && !/^spec\/(machines|variants|invariant|cluster-view|server-changes)/.test(path);
 
-/** In a project made from Raft, `spec/` is a link, and the history is that of the project. */
+/** In a project created from the Raft template, `spec/` is a symlink, and git must run in the project. */
 export function gitIn(root: string): (...words: string[]) => string {
   const cwd = dirname(realpathSync(join(root, 'spec')));
   return (...words) =>
     execFileSync('git', words, {
-      ...{ cwd, encoding: 'utf8', maxBuffer: 1 << 28 },
+      cwd,
+      encoding: 'utf8',
+      maxBuffer: 1 << 28,
       stdio: ['ignore', 'pipe', 'ignore'],
     });
 }
 
-/** Null: there is nothing to compare with. */
+/** The extent of an edit in git's history. */
 interface Edited {
   /** The commit before the edit. */
   readonly base: string;
@@ -35,7 +37,10 @@ interface Edited {
   readonly paths: readonly string[];
 }
 
-/** An edit is what differs from the last commit, or if nothing does, the last commit that changed `spec/`. */
+/**
+ * The uncommitted changes of `spec/` or, if there are none, the last commit that changed it. Null if there is
+ * no history.
+ */
 function findEdited(root: string): Edited | null {
   const git = gitIn(root);
   try {
@@ -66,7 +71,7 @@ export function findSpecEdit(root: string): SpecEdit {
   return edit;
 }
 
-/** The changed lines of code, as git shows them: `- old`, `+ new`. Comments and lists of names are left out. */
+/** The changed lines as git shows them: `- old`, `+ new`. Omits comments and lists of names. */
 export function changedLines(root: string): readonly string[] {
   const edited = findEdited(root);
   if (edited === null) return [];
@@ -80,7 +85,7 @@ export function changedLines(root: string): readonly string[] {
     .map((line) => `${line[0]} ${line.slice(1).trimEnd()}`);
 }
 
-/** The paths of TypeScript files in a list of git, after the given number of other characters. */
+/** The TypeScript paths in git's output. `start` is the column at which a path begins. */
 function pathsIn(list: string, start = 0): readonly string[] {
   return list
     .split('\n')

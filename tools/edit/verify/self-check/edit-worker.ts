@@ -1,26 +1,26 @@
-/** A process that plants one edit after the other, and searches for the harm that it does. */
+/** A worker process that plants one edit at a time and searches for a violation. */
 
 import { ATTACK_RUNS } from '../../../cluster/search/attack-search.ts';
 import { plantedEdits } from './planted-edits.ts';
 import { EditPlanter } from './search-edit.ts';
 
 export interface EditTask {
-  /** The place in `plantedEdits`. */
-  readonly place: number;
-  /** One search for each. The first harm ends them. */
+  /** The index in `plantedEdits`. */
+  readonly index: number;
+  /** One search per seed, until a violation is found. */
   readonly seeds: readonly number[];
-  /** Of processor time, for each search. */
+  /** CPU time per search. */
   readonly seconds: number;
 }
 
 export interface SearchedEdit {
-  /** The violated property, see spec/invariants.ts and finding.ts. Null: no harm was found. */
+  /** The violated property, see spec/invariants.ts and finding.ts. Null if none was found. */
   readonly violation: string | null;
-  /** What the run shows. */
+  /** The description of the violation. */
   readonly seen: string | null;
   /** The seed of the last search. */
   readonly seed: number;
-  /** Of processor time, in the last search. */
+  /** CPU time of the last search. */
   readonly seconds: number;
   /** Random phases in the last search. */
   readonly phases: number;
@@ -28,11 +28,11 @@ export interface SearchedEdit {
 
 const planter = new EditPlanter();
 
-async function searchEdit({ place, seeds, seconds }: EditTask): Promise<SearchedEdit> {
-  const search = await planter.plant(plantedEdits[place] as (typeof plantedEdits)[number]);
+async function searchEdit({ index, seeds, seconds }: EditTask): Promise<SearchedEdit> {
+  const search = await planter.plant(plantedEdits[index] as (typeof plantedEdits)[number]);
   let last: SearchedEdit | null = null;
   for (const seed of seeds) {
-    const spentSeconds = processorClock();
+    const spentSeconds = cpuClock();
     const { harm, phases } = search({
       seed,
       attackRuns: ATTACK_RUNS,
@@ -45,7 +45,7 @@ async function searchEdit({ place, seeds, seconds }: EditTask): Promise<Searched
   return last as SearchedEdit;
 }
 
-function processorClock(): () => number {
+function cpuClock(): () => number {
   const before = process.cpuUsage();
   return () => {
     const { user, system } = process.cpuUsage(before);

@@ -1,11 +1,11 @@
-/** Named bugs whose harm the search cannot see, by their ids, with the reasons. */
+/** The named bugs that the search cannot detect, by id, each with the reason. */
 
 const disturbs =
-  'It only causes needless elections. The search judges whether the cluster recovers, not when.';
+  'It only causes needless elections. The search checks whether the cluster recovers, not when.';
 const needsFault =
-  'The cluster stands still only while a fault lasts. The search judges it after all faults.';
-const isNoVoter = 'The new leader has the votes of a majority. Only a rule of the design is broken.';
-const countsLater = 'A vote for itself counts when it is durable. Only a rule of the design is broken.';
+  'The cluster stalls only during a fault. The search checks liveness after all faults have ended.';
+const isNoVoter = 'The new leader has the votes of a majority. Only an internal invariant is violated.';
+const countsLater = 'Its own vote counts only once it is durable. Only an internal invariant is violated.';
 
 export const hiddenBugs: ReadonlyMap<string, string> = new Map([
   ['B02', countsLater],
@@ -17,19 +17,19 @@ export const hiddenBugs: ReadonlyMap<string, string> = new Map([
   ['B15a', disturbs],
   ['B17a', disturbs],
   ['B17b', disturbs],
-  ['B18', 'The transfer does not complete, but the old leader goes on.'],
-  ['B20', 'The search draws which timer expires first, not how long each one runs.'],
+  ['B18', 'The transfer does not complete, but the old leader keeps leading.'],
+  ['B20', 'The search chooses which timer fires first, and ignores durations.'],
   ['B23a', disturbs],
   ['B23b', disturbs],
   ['B24a', 'Clients are sent to a leader that does not respond. The search has no such clients.'],
   ['B26', needsFault],
   ['B29', needsFault],
   ['B31', disturbs],
-  ['B40', 'The server must have lost its disk before it was added again. Searched disks are never lost.'],
-  ['B43', 'The server cannot lead before its entries are durable. Only its state machine is too early.'],
-  ['B51', 'A searched state machine starts again from its snapshot, so it is never ahead of the log.'],
-  ['B56', 'Joint consensus keeps such changes safe. Only a sentence of the thesis is broken.'],
+  ['B40', 'The server must have lost its disk before it was added again. The search never loses a disk.'],
+  ['B43', 'The server cannot lead before its entries are durable. It only applies them too early.'],
+  ['B51', 'In the search, a state machine restarts from its snapshot, so it is never ahead of the log.'],
+  ['B56', 'Joint consensus keeps such changes safe. Only a rule of the thesis is violated.'],
   ['B71a', 'Commits only wait until the new voter has caught up.'],
-  ['B71b', 'The learner also answers heartbeats, so it only gets its vote later.'],
+  ['B71b', 'The learner also responds to heartbeats, so its promotion is only delayed.'],
   ['B81', disturbs],
 ]);

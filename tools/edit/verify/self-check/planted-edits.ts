@@ -1,4 +1,4 @@
-/** The edits of the specification that the self-check plants, and the harm that the search should find. */
+/** The edits that the self-check plants in the specification, and the verdict expected for each. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,13 +16,13 @@ export interface PlantedEdit {
   readonly id: string;
   readonly name: string;
   readonly verdict: Variant['verdict'];
-  /** Makes the edit in the copy. Returns the changed files, also those that the generator changes. */
+  /** Applies the edit to the copy. Returns the changed files, including regenerated ones. */
   readonly plant: (copy: SpecCopy) => Promise<Overlay>;
 }
 
 /**
- * `violation` is the id of the harm that a search has found. A cluster that stands still may also be the first
- * harm of an unsafe edit.
+ * `violation` is the id of the violated property, if any. For an unsafe edit, a liveness violation also
+ * counts, because the search may find it first.
  */
 export function isExpected(verdict: PlantedEdit['verdict'], violation: string | null): boolean {
   if (verdict === 'safe, but different') return violation === null;
@@ -31,7 +31,7 @@ export function isExpected(verdict: PlantedEdit['verdict'], violation: string | 
 
 const changesSpec = (bug: KnownBug) => changesOf(bug).every(({ path }) => path.startsWith('spec/'));
 
-/** Named bugs outside of spec/. The search has models of what they change. */
+/** Named bugs outside spec/. They cannot be planted, because the search only models the code they change. */
 export const otherBugs: readonly KnownBug[] = namedBugs.filter((bug) => !changesSpec(bug));
 
 const unedited: PlantedEdit = {
@@ -42,16 +42,20 @@ const unedited: PlantedEdit = {
 };
 
 const plantedVariant = ({ name, patch, verdict }: Variant): PlantedEdit => ({
-  ...{ id: name, name: `(${verdict})`, verdict },
+  id: name,
+  name: `(${verdict})`,
+  verdict,
   plant: (copy) => withGenerated(copy.apply(patch)),
 });
 
 const plantedBug = (bug: KnownBug): PlantedEdit => ({
-  ...{ id: bug.id, name: bug.name, verdict: 'unsafe' },
+  id: bug.id,
+  name: bug.name,
+  verdict: 'unsafe',
   plant: async (copy) => {
-    const texts = textsWith(bug, (path) => readFileSync(join(repository, path), 'utf8'));
-    copy.write(texts);
-    return touchesChart(texts) ? withGenerated(texts) : texts;
+    const sources = textsWith(bug, (path) => readFileSync(join(repository, path), 'utf8'));
+    copy.write(sources);
+    return touchesChart(sources) ? withGenerated(sources) : sources;
   },
 });
 

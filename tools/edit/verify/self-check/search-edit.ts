@@ -1,4 +1,4 @@
-/** Searches for the harm that a planted edit does, as `npm run verify` would. */
+/** Plants an edit and searches for a violation, as `npm run verify` would. */
 
 import { generatedCore as oldCore } from '../../../../runtime/raft/server-core.ts';
 import { loadEditedSearch } from '../../../cluster/bugs/edited-search.ts';

@@ -34,7 +34,7 @@ export async function searchEdits(
 function send(worker: ChildProcess, task: EditTask): Promise<SearchedEdit> {
   return new Promise((resolve, reject) => {
     const onExit = (code: number | null) =>
-      reject(new Error(`The process that searches edits ended with ${code ?? 'a signal'}.`));
+      reject(new Error(`The self-check worker exited with ${code ?? 'a signal'}.`));
     worker.once('exit', onExit);
     worker.once('message', (result) => {
       worker.off('exit', onExit);

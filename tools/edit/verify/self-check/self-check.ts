@@ -1,4 +1,4 @@
-/** `npm run verify -- --self-check`: plants edits with known verdicts, and tells which the search finds. */
+/** `npm run verify -- --self-check`: plants edits with known verdicts and reports which the search finds. */
 
 import { StatusLine } from '../../../terminal/status-line.ts';
 import { SEARCH_SECONDS } from '../judge-edit.ts';
@@ -7,24 +7,24 @@ import { hiddenBugs } from './hidden-bugs.ts';
 import { isExpected, otherBugs, type PlantedEdit, plantedEdits } from './planted-edits.ts';
 import { searchEdits } from './search-edits.ts';
 
-/** Those of `npm run verify`. */
+/** The seeds that `npm run verify` uses. */
 const SEEDS = [1, 2];
 
 export type Judgement = 'found' | 'missed' | 'hidden' | 'silent' | 'false alarm';
 
 export interface JudgedEdit extends Omit<PlantedEdit, 'plant'>, SearchedEdit {
   readonly judgement: Judgement;
-  /** Why the search cannot see the harm. */
+  /** Why the search cannot detect the bug. */
   readonly reason: string | null;
 }
 
-/** Returns true if the search finds every edit that it should, and is silent about safe ones. */
+/** Returns true if the search finds every bug that it should, and reports nothing for safe edits. */
 export async function selfCheck(json: boolean): Promise<boolean> {
-  const tasks = plantedEdits.map((_, place) => ({ place, seeds: SEEDS, seconds: SEARCH_SECONDS }));
+  const tasks = plantedEdits.map((_, index) => ({ index, seeds: SEEDS, seconds: SEARCH_SECONDS }));
   const status = new StatusLine();
   const found = await searchEdits(tasks, (done) => status.show(`${done} of ${tasks.length} edits searched`));
   status.clear();
-  const edits = plantedEdits.map((edit, place) => judged(edit, found[place] as SearchedEdit));
+  const edits = plantedEdits.map((edit, index) => judged(edit, found[index] as SearchedEdit));
   const isPassed = edits.every(({ judgement }) => judgement !== 'missed' && judgement !== 'false alarm');
   const notPlanted = otherBugs.map(({ id, name }) => ({ id, name }));
   if (json) console.log(JSON.stringify({ isPassed, edits, notPlanted }));
@@ -49,19 +49,19 @@ export function describeSelfCheck(edits: readonly JudgedEdit[], notPlanted: numb
   const [silent, alarms] = [having('silent'), having('false alarm')];
   const outdated = found.filter(({ reason }) => reason !== null);
   return [
-    `Found: ${found.length} of ${found.length + missed.length + hidden.length} harmful edits. Processor time:`,
+    `Found: ${found.length} of ${found.length + missed.length + hidden.length} planted bugs. CPU time:`,
     ...found.map((edit) => `${edit.seconds.toFixed(1).padStart(6)} s  ${titleOf(edit)}`),
     '',
-    `Not found, because this search cannot see the harm: ${hidden.length}`,
+    `Not found, because this search cannot detect them: ${hidden.length}`,
     ...hidden.map((edit) => `  ${titleOf(edit)}\n    ${edit.reason}`),
     `Not planted, because they are outside of spec/: ${notPlanted} named bugs`,
-    `No harm found in safe edits: ${silent.length} of ${silent.length + alarms.length}`,
+    `No violation found in safe edits: ${silent.length} of ${silent.length + alarms.length}`,
     ...section(
       'FALSE ALARMS',
       alarms.map((edit) => `${titleOf(edit)}\n    ${edit.seen}`),
     ),
     ...section('MISSED', missed.map(titleOf)),
-    ...section('Found, although hidden-bugs.ts has a reason why not', outdated.map(titleOf)),
+    ...section('Found, although hidden-bugs.ts lists them as undetectable', outdated.map(titleOf)),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** A process that searches for harm, and reports to the process that has started it. */
+/** A worker process that searches for violations and reports to its parent. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -20,9 +20,9 @@ import { storyOfStandstill } from '../../../cluster/search/standstill-story.ts';
 import { type FirstEffect, firstEffectOf } from './first-effect.ts';
 
 /** What to search. Sent to the worker once. */
-export interface HarmTask {
+export interface SearchTask {
   readonly seed: number;
-  /** Of processor time. */
+  /** CPU time. */
   readonly seconds: number;
   readonly affectedBranches: readonly number[];
   /** The folder for traces. */
@@ -33,21 +33,22 @@ export interface HarmTask {
 
 /** A finding that can be sent to another process. */
 export interface ReportedFinding {
-  /** A run of a cluster, or of processes that want a lock. */
+  /** A run of a cluster, or of processes that compete for a lock. */
   readonly kind: 'cluster' | 'locks';
   readonly violation: Violation;
   readonly eventCount: number;
-  /** The file with the run. */
+  /** The path of the trace file. */
   readonly trace: string;
   /** The transitions of the last event. */
   readonly fatal: readonly Branch[];
   /** The transitions of the run that the edit affects, each once. */
   readonly affected: readonly TakenBranch[];
   /**
-   * If the cluster stands still: who could lead or commit, and why it does not. For locks: what has happened.
+   * For a liveness violation: which servers could lead or commit, and why they do not. For locks: the
+   * history.
    */
   readonly story: readonly string[];
-  /** Null if the run does not show it, or if there is no core from before the edit. */
+  /** Null if no step differs, or if there is no core from before the edit. */
   readonly firstEffect: FirstEffect | null;
 }
 
@@ -57,23 +58,23 @@ export interface TakenBranch {
   readonly steps: readonly number[];
 }
 
-export type HarmReport =
-  | { readonly kind: 'progress'; readonly share: number }
+export type WorkerReport =
+  | { readonly kind: 'progress'; readonly fraction: number }
   | {
       readonly kind: 'result';
-      readonly harm: ReportedFinding | null;
+      readonly counterexample: ReportedFinding | null;
       readonly brokenRules: readonly ReportedFinding[];
       readonly phases: number;
       readonly branches: readonly number[];
-      /** How often transitions were taken that the edit affects. */
+      /** How often an affected transition was taken. */
       readonly affectedCount: number;
       /** Null if there is no core from before the edit. */
       readonly comparison: Comparison | null;
     };
 
-const report = (message: HarmReport) => process.send?.(message);
+const report = (message: WorkerReport) => process.send?.(message);
 
-async function runTask(task: HarmTask): Promise<void> {
+async function runTask(task: SearchTask): Promise<void> {
   const { seed, seconds, affectedBranches, folder } = task;
   const context = { core: generatedCore, effects: new RunEffects() };
   const oldCore: ServerCore | null =
@@ -114,7 +115,7 @@ async function runTask(task: HarmTask): Promise<void> {
   });
   report({
     kind: 'result',
-    harm: found.harm && reported(found.harm),
+    counterexample: found.harm && reported(found.harm),
     brokenRules: found.brokenRules.map(reported),
     phases: found.phases,
     branches: [...found.branches],
@@ -126,28 +127,28 @@ async function runTask(task: HarmTask): Promise<void> {
 /** The clock is read, and progress reported, after this many phases. */
 const PHASES_BETWEEN = 256;
 
-/** Other programs on the machine do not shorten the search. */
+/** Measures CPU time, so that load from other processes does not shorten the search. */
 function within(seconds: number): (phases: number) => boolean {
   let spent = 0;
   return (phases) => {
     if (phases % PHASES_BETWEEN !== 0) return spent < seconds;
     const { user, system } = process.cpuUsage();
     spent = (user + system) / 1e6;
-    report({ kind: 'progress', share: Math.min(1, spent / seconds) });
+    report({ kind: 'progress', fraction: Math.min(1, spent / seconds) });
     return spent < seconds;
   };
 }
 
 function takenIn(branches: readonly (readonly number[])[]): readonly TakenBranch[] {
   const stepsOf = new Map<number, number[]>();
-  for (const [place, numbers] of branches.entries())
-    for (const number of new Set(numbers)) stepsOf.set(number, [...(stepsOf.get(number) ?? []), place + 1]);
+  for (const [index, numbers] of branches.entries())
+    for (const number of new Set(numbers)) stepsOf.set(number, [...(stepsOf.get(number) ?? []), index + 1]);
   return [...stepsOf].flatMap(([number, steps]) => {
     const branch = searchedBranches[number];
     return branch === undefined ? [] : [{ branch, steps }];
   });
 }
 
-process.once('message', (task: HarmTask) => {
+process.once('message', (task: SearchTask) => {
   void runTask(task).then(() => process.disconnect());
 });

@@ -1,23 +1,21 @@
-/** The sentences that deliberately do not hold, as they are recorded in the repository. */
+/** Reads and writes the list of protocol tests that are expected to fail. */
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Change, Difference } from './difference.ts';
 
-export const ACCEPTED_SENTENCES = 'test/paper/accepted-differences.txt';
+export const ACCEPTED_FAILURES = 'test/paper/accepted-differences.txt';
 
-const header = `# Sentences that do not hold in this protocol, and the values that differ: expected → actual.
-# The tests expect exactly these. \`npm run verify -- --accept\` writes this file.
+const header = `# Tests that are expected to fail with this protocol, and the values that differ: expected → actual.
+# Each must fail in exactly this way. \`npm run verify -- --accept\` writes this file.
 `;
 
-/**
- * The changes of each sentence, as \`formatChange\` writes them. The key is its test: see \`sentenceKey\`.
- */
-export type AcceptedSentences = ReadonlyMap<string, readonly string[]>;
+/** The changes of each test, formatted by `formatChange` and keyed by `testKey`. */
+export type AcceptedFailures = ReadonlyMap<string, readonly string[]>;
 
 /** `test/paper/elections.test.ts: a duplicate vote counts once (§5.2)`. */
-export function sentenceKey(path: string, sentence: string): string {
-  return `${path}: ${sentence}`;
+export function testKey(path: string, testName: string): string {
+  return `${path}: ${testName}`;
 }
 
 export function formatChange({ name, before, after }: Change): string {
@@ -26,8 +24,8 @@ export function formatChange({ name, before, after }: Change): string {
 }
 
 /** Empty if there is no file. */
-export function readAcceptedSentences(root: string): AcceptedSentences {
-  const path = join(root, ACCEPTED_SENTENCES);
+export function readAcceptedFailures(root: string): AcceptedFailures {
+  const path = join(root, ACCEPTED_FAILURES);
   const accepted = new Map<string, string[]>();
   let key = '';
   for (const line of existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []) {
@@ -38,9 +36,9 @@ export function readAcceptedSentences(root: string): AcceptedSentences {
   return accepted;
 }
 
-/** Removes the file if every sentence holds. */
-function writeAcceptedSentences(root: string, accepted: AcceptedSentences): void {
-  const path = join(root, ACCEPTED_SENTENCES);
+/** Removes the file if no failure is accepted. */
+function writeAcceptedFailures(root: string, accepted: AcceptedFailures): void {
+  const path = join(root, ACCEPTED_FAILURES);
   if (accepted.size === 0) return rmSync(path, { force: true });
   const records = [...accepted]
     .sort()
@@ -49,12 +47,12 @@ function writeAcceptedSentences(root: string, accepted: AcceptedSentences): void
 }
 
 /**
- * Writes the new traces into the scenarios, and the other sentences into
- * `test/paper/accepted-differences.txt`. Returns the changed paths, relative to the root. Failures cannot be
- * accepted, and remain.
+ * Writes the new transcripts to the scenario files, and the failing tests to
+ * `test/paper/accepted-differences.txt`. Returns the changed paths, relative to the root. Differences of the
+ * kind `failure` cannot be accepted and are skipped.
  */
 export function acceptDifferences(root: string, differences: readonly Difference[]): readonly string[] {
-  const accepted = new Map(readAcceptedSentences(root));
+  const accepted = new Map(readAcceptedFailures(root));
   const paths = new Set<string>();
   for (const difference of differences) {
     if (difference.kind === 'failure') continue;
@@ -63,11 +61,11 @@ export function acceptDifferences(root: string, differences: readonly Difference
       paths.add(difference.path);
       continue;
     }
-    const key = sentenceKey(difference.path, difference.sentence);
+    const key = testKey(difference.path, difference.testName);
     if (difference.kind === 'outdated') accepted.delete(key);
     else accepted.set(key, difference.changes.map(formatChange));
-    paths.add(ACCEPTED_SENTENCES);
+    paths.add(ACCEPTED_FAILURES);
   }
-  if (paths.has(ACCEPTED_SENTENCES)) writeAcceptedSentences(root, accepted);
+  if (paths.has(ACCEPTED_FAILURES)) writeAcceptedFailures(root, accepted);
   return [...paths];
 }

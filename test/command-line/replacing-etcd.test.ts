@@ -175,15 +175,15 @@ describe('a flag', () => {
     expect(optionsIn(...Object.entries(flags).map(([name, text]) => `-${name}=${text}`))).toBeDefined();
   });
 
-  it('of etcd is listed in README.md', () => {
-    const readme = readFileSync('runtime/server/command-line/README.md', 'utf8');
+  it('of etcd is listed in the manual', () => {
+    const page = readFileSync('docs/server/configuration.md', 'utf8');
     const words = { noEffect: 'no effect', missing: 'no effect, with a warning', refused: 'refused' };
 
     for (const { fate, reason, flags } of etcdFlagGroups)
-      expect(readme).toContain(
+      expect(page).toContain(
         `| ${flags.map((flag) => `\`${flag}\``).join(' ')} | ${words[fate]} | ${reason} |`,
       );
-    for (const name of settingNames) expect(readme).toContain(`\`${name}\``);
+    for (const name of settingNames) expect(page).toContain(`\`${name}\``);
     expect(new Set([...etcdFlagNames, ...settingNames]).size).toBe(
       etcdFlagNames.length + settingNames.length,
     );

@@ -11,12 +11,12 @@ import {
 } from '../../runtime/index.ts';
 import { appendEntries, proposal } from '../paper/events.ts';
 
-const readme = readFileSync(new URL('../../runtime/README.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/library/testing.md', import.meta.url), 'utf8');
 const voters = ['n1', 'n2', 'n3'];
 
 describe('a manual server', () => {
-  test('gives the result that the README shows', () => {
-    const [, example = ''] = readme.match(/```ts\nimport .*\n([^`]+)```/) ?? [];
+  test('gives the result that the manual shows', () => {
+    const [, example = ''] = page.match(/```ts\nimport .*\n([^`]+)```/) ?? [];
     const [, expected = ''] = example.match(/answers; \/\/ (.+)\n$/) ?? [];
 
     const run = new Function('ManualServer', `${example}return [n1.answers, ${expected}];`);

@@ -197,7 +197,7 @@ export class RaftServer {
    * server calls this. Resolves with the result of the job. If leadership is lost, the job is told by its
    * signal, and runs again when this server leads again. Rejects with the error of the job, after which
    * another server leads. Resolves with undefined if the node is stopped, and rejects with NodeStoppedError
-   * if it has stopped itself. See leadership/README.md.
+   * if it has stopped itself. See docs/library/leader-election.md.
    */
   whileLeading<Result>(
     job: LeaderJob<Result>,

@@ -10,8 +10,8 @@ import type { RaftError } from './errors.ts';
  * All methods are synchronous, and the node makes one call at a time. `apply` should not throw for any input:
  * every server stops before an entry whose command throws, and again after each restart, until the code is
  * corrected. If a command is not valid, return an answer that says so, in your own encoding. If a `query`
- * throws, only that query fails. README.md says what a node does about a state machine that breaks this
- * contract.
+ * throws, only that query fails. docs/library/nodes.md says what a node does about a state machine that
+ * breaks this contract.
  *
  * Equal sequences of commands must give equal answers and equal states on every server. Use no clock, no
  * randomness, and no iteration order that depends on anything but the commands.

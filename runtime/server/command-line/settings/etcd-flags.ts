@@ -1,6 +1,6 @@
 /**
  * Flags of etcd 3.4 to 3.6 that raftchart does not have. Units and files for etcd contain many of them,
- * mostly with their defaults. README.md lists them for users.
+ * mostly with their defaults. docs/server/configuration.md lists them for users.
  */
 
 /** How raftchart treats a group of flags that it does not have. */

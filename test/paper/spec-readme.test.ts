@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { serverMachine } from '../../spec/machines/server.machine.ts';
 
 const spec = new URL('../../spec/', import.meta.url);
-const [readme = '', reference = '', paper = ''] = ['README.md', 'reference.md', 'paper.md'].map((name) =>
+const [readme = '', paper = ''] = ['README.md', 'paper.md'].map((name) =>
   readFileSync(new URL(name, spec), 'utf8'),
 );
 
@@ -31,7 +31,7 @@ function missingFrom(folder: URL, { names, target }: Link): readonly string[] {
 }
 
 test('every name that the documents link to is exported by its file (Figure 2)', () => {
-  const links = [readme, reference, paper].flatMap(linksOf);
+  const links = [readme, paper].flatMap(linksOf);
 
   expect(links.length).toBeGreaterThan(30);
   expect(links.flatMap((link) => missingFrom(spec, link))).toEqual([]);
@@ -56,7 +56,7 @@ function leavesOf(state: State): readonly string[] {
 test('the table of states lists every state of the chart (Figure 4)', () => {
   const leaves = leavesOf(serverMachine.root);
 
-  const missing = leaves.filter((path) => !reference.includes(`| \`${path}\` `));
+  const missing = leaves.filter((path) => !readme.includes(`| \`${path}\` `));
 
   expect(leaves.length).toBeGreaterThan(4);
   expect(missing).toEqual([]);

@@ -8,6 +8,8 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { brokenLinksIn, fileTreeOf } from '../tidy/documents.ts';
+import { compilePrograms, programsIn } from './documented-programs.ts';
 import { installedNodes, PackedPackage } from './packed-package.ts';
 import { commonJs, compile, projects } from './typescript-programs.ts';
 
@@ -81,6 +83,20 @@ it('has the command line', () => {
   const printed = packed.run('node_modules/raftchart/dist/tools/command-line/main.js', '--version');
 
   expect(printed).toBe(version);
+});
+
+it('has the manual, with no broken link or image', () => {
+  const installed = fileTreeOf(join(packed.project, 'node_modules/raftchart'));
+
+  expect(installed.paths).toEqual(expect.arrayContaining(['README.md', 'docs/README.md']));
+  expect(brokenLinksIn(installed)).toEqual([]);
+});
+
+it('compiles the examples of its manual', () => {
+  const programs = fileTreeOf(join(packed.project, 'node_modules/raftchart')).documents.flatMap(programsIn);
+
+  expect(programs.length).toBeGreaterThan(5);
+  expect(compilePrograms(join(packed.project, 'manual'), programs)).toBe('');
 });
 
 it('refers to no missing source map', () => {

@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 const repository = fileURLToPath(new URL('../..', import.meta.url));
 const readme = readFileSync(join(repository, 'README.md'), 'utf8');
 
-/** The first example of the README, and every export. `@ts-expect-error` is an error if a role is `any`. */
-const esModule = `${/```ts\n(.*?)```/s.exec(readme)?.[1]}
+/** The library example of the README, and every export. `@ts-expect-error` is an error if a role is `any`. */
+const esModule = `${/```ts\n(import .*?)```/s.exec(readme)?.[1]}
 import * as everything from 'raftchart/node';
 // @ts-expect-error: a role is a string.
 export const role: number = node.status().role;

@@ -8,6 +8,7 @@ import { repository } from '../../tools/build/repository.ts';
 import { compilerWords } from '../packaging/typescript-programs.ts';
 import { putForSure } from '../process/gateway-client.ts';
 import { LaunchedCluster } from '../process/launched-cluster.ts';
+import { brokenLinksIn, fileTreeOf } from '../tidy/documents.ts';
 import { KitProcess } from './kit-process.ts';
 import { type Ended, KitProjects, runRaftchart } from './kit-projects.ts';
 
@@ -35,6 +36,15 @@ function run(cwd: string, ...words: readonly string[]): Ended {
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
   return { code: status, text: stdout + stderr };
 }
+
+it('the installed kit has the manual, with no broken link or image', () => {
+  const installed = fileTreeOf(join(lock, 'node_modules/raftchart-kit'));
+  // The links of a template are for the project that is made from it.
+  const documents = installed.documents.filter(({ path }) => !path.startsWith('templates/'));
+
+  expect(installed.paths).toEqual(expect.arrayContaining(['README.md', 'docs/kit.md']));
+  expect(brokenLinksIn(installed, documents)).toEqual([]);
+});
 
 describe('the example', () => {
   it('is complete even if npm cannot install its packages, and says how to go on', () => {
@@ -76,9 +86,9 @@ describe('the example', () => {
   });
 });
 
-describe('the guide', () => {
-  const guide = readFileSync(join(repository, 'tools/project/README.md'), 'utf8');
-  /** In their order. One file has two versions, and the first one has a mistake. */
+describe('the tutorial', () => {
+  const guide = readFileSync(join(repository, 'docs/kit.md'), 'utf8');
+  /** In their order. One file has two versions, and the first one has a bug. */
   const files = [...guide.matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```/gms)].map(([, path = '', text = '']) => ({
     path,
     text,
@@ -102,7 +112,7 @@ describe('the guide', () => {
     write(corrected, files.slice(correction));
   });
 
-  it('begins with a mistake, which verify shows as printed there', async () => {
+  it('begins with a bug, which verify shows as printed there', async () => {
     const { code, text } = await kit.run(shop, 'verify');
 
     const [, printed = ''] = /^\$ npm run verify\n(.*?)^```/ms.exec(guide) ?? [];
@@ -159,6 +169,22 @@ describe('a project made from Raft', () => {
     raft = projects.install('my-raft');
   });
 
+  it('has the pages about its spec, whose links lead to the manual of the installed kit', () => {
+    const kitFolder = 'node_modules/raftchart-kit';
+    const own = fileTreeOf(raft);
+    const manual = fileTreeOf(join(raft, kitFolder));
+    const reachable = {
+      paths: [...own.paths, ...manual.paths.map((path) => `${kitFolder}/${path}`)],
+      documents: [
+        ...own.documents,
+        ...manual.documents.map(({ path, text }) => ({ path: `${kitFolder}/${path}`, text })),
+      ],
+    };
+
+    expect(own.paths).toEqual(expect.arrayContaining(['spec/README.md', 'spec/paper.md']));
+    expect(brokenLinksIn(reachable, own.documents)).toEqual([]);
+  });
+
   it('compiles its own protocol, and a cluster of three runs it', async () => {
     edit(join(raft, 'spec/machines/follower.ts'), 'The request comes from', 'An edited comment about');
     edit(join(raft, 'spec/rules/elections.ts'), 'state.currentTerm + 1', 'state.currentTerm + 1000');
@@ -180,13 +206,13 @@ describe('a project made from Raft', () => {
     expect(existsSync(join(raft, '.raftchart/node_modules/vitest/vitest.mjs'))).toBe(true);
   });
 
-  it('is searched for harm', () => {
+  it('is searched for safety violations', () => {
     const canVote = 'state.votedFor === null || state.votedFor === event.candidateId';
     edit(join(raft, 'spec/rules/elections.ts'), canVote, 'event.candidateId !== state.id');
 
     const { code, text } = runRaftchart(raft, ['verify']);
 
-    expect(text).toContain('UNSAFE. Broken guarantee: ');
+    expect(text).toContain('SAFETY VIOLATION. This property does not hold: ');
     expect(code).toBe(1);
   });
 });

@@ -1,68 +1,87 @@
-/** The documents refer to files and sections that exist. */
+/** The documents refer to files and sections that exist, and quote the sources correctly. */
 
 import { readFileSync } from 'node:fs';
-import { posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { manualFiles } from '../../tools/build/packages/manifest.ts';
+import { repository } from '../../tools/build/repository.ts';
+import { brokenLinks, brokenLinksIn, isWithin, typeScriptBlocks, withoutCodeBlocks } from './documents.ts';
 import { floors } from './import-table.ts';
 import { repositoryFiles, type SourceFile } from './source-file.ts';
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
-const documents = repositoryFiles(root, /\.md$/).map(({ path, text }) => ({
-  path,
-  text: text.replaceAll(/```.*?```/gs, ''),
-}));
-const paths = repositoryFiles(root, /./).map(({ path }) => `/${path}`);
+const documents = repositoryFiles(repository, /\.md$/);
+const paths = repositoryFiles(repository, /./).map(({ path }) => path);
+const tree = { paths, documents };
 /** Readers create these, or the generator when it has to split a file. */
 const createdFiles = new Set(['job.ts', 'leader-2.ts']);
 
-/** As GitHub names the sections of a document. */
-function sectionsOf(text: string): readonly string[] {
-  return [...text.matchAll(/^#+ (.*)$/gm)].map(([, title = '']) =>
-    title
-      .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1')
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N}\- _]/gu, '')
-      .replaceAll(' ', '-'),
+/** The manual names files that are not shipped by their path, instead of linking to them. */
+function unknownFiles({ text }: SourceFile): readonly string[] {
+  const matches = withoutCodeBlocks(text).matchAll(/`(?:\.\.\/)*([\w./-]+\.(?:ts|md))`/g);
+  return Array.from(matches, ([, name = '']) => name).filter(
+    (name) => !createdFiles.has(name) && !paths.some((known) => `/${known}`.endsWith(`/${name}`)),
   );
 }
 
-function brokenLinks({ path, text }: SourceFile): readonly string[] {
-  const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
-  return links.filter((link) => {
-    if (/^https?:/.test(link)) return false;
-    const [file = '', section] = link.split('#');
-    const target = file === '' ? path : posix.join(posix.dirname(path), file).replace(/\/$/, '');
-    if (!paths.some((known) => `${known}/`.startsWith(`/${target}/`))) return true;
-    const document = documents.find((one) => one.path === target);
-    return section !== undefined && document !== undefined && !sectionsOf(document.text).includes(section);
+/** The files whose excerpts differ from them in more than indentation. */
+function outdatedExcerpts({ text }: SourceFile): readonly string[] {
+  const unindented = (code: string) => code.replaceAll(/^ +/gm, '');
+  return typeScriptBlocks(text).flatMap(({ code, file = '', isExcerpt }) => {
+    if (!isExcerpt) return [];
+    const quoted = unindented(code.slice(code.indexOf('\n')));
+    return unindented(readFileSync(join(repository, file), 'utf8')).includes(quoted) ? [] : [file];
   });
 }
 
-function unknownSources({ text }: SourceFile): readonly string[] {
-  const names = [...text.matchAll(/`(?:\.\.\/)*([\w./-]+\.ts)`/g)].map(([, name = '']) => name);
-  return names.filter(
-    (name) => !createdFiles.has(name) && !paths.some((known) => known.endsWith(`/${name}`)),
-  );
-}
-
 it.each(documents)('$path refers to files and sections that exist', (document) => {
-  expect([...brokenLinks(document), ...unknownSources(document)]).toEqual([]);
+  expect([...brokenLinks(document, tree), ...unknownFiles(document)]).toEqual([]);
 });
 
-it('a missing file, section or source is found', () => {
-  const text = '[a](missing.md) [b](README.md#missing) [c](README.md) `spec/missing.ts`';
+it('a missing file, section, image or source is found', () => {
+  const links = '[a](missing.md) [b](README.md#missing) [c](README.md) <img src="missing.png" />';
+  const names = '`spec/missing.ts` `spec/missing.md` `spec/paper.md`';
 
-  expect(brokenLinks({ path: 'a.md', text })).toEqual(['missing.md', 'README.md#missing']);
-  expect(unknownSources({ path: 'a.md', text })).toEqual(['spec/missing.ts']);
+  expect(brokenLinks({ path: 'a.md', text: links }, tree)).toEqual([
+    'missing.md',
+    'README.md#missing',
+    'missing.png',
+  ]);
+  expect(unknownFiles({ path: 'a.md', text: names })).toEqual(['spec/missing.ts', 'spec/missing.md']);
 });
 
-it('CONTRIBUTING.md lists the folders in the order in which they may import each other', () => {
-  const text = readFileSync(new URL('../../CONTRIBUTING.md', import.meta.url), 'utf8');
+it('the documents that are shipped link only to files that are shipped', () => {
+  const isShipped = (path: string) => ['README.md', ...manualFiles].some((each) => isWithin(path, each));
+  const shipped = {
+    paths: paths.filter(isShipped),
+    documents: documents.filter(({ path }) => isShipped(path)),
+  };
+  const planted = { path: 'docs/a.md', text: '[a](../runtime/index.ts)' };
+
+  expect(brokenLinksIn(shipped)).toEqual([]);
+  expect(brokenLinks(planted, shipped)).toEqual(['../runtime/index.ts']);
+});
+
+it('the table of contents lists every page of the manual', () => {
+  const contents = readFileSync(join(repository, 'docs/README.md'), 'utf8');
+  const pages = documents.flatMap(({ path }) => /^docs\/(?!README)(.*)/.exec(path)?.[1] ?? []);
+
+  expect(pages.length).toBeGreaterThan(5);
+  expect(pages.filter((page) => !contents.includes(`](${page})`))).toEqual([]);
+});
+
+it('excerpts match the files that they quote', () => {
+  const planted = { path: 'a.md', text: '```ts\n// spec/timers.ts\nconst missing = 1;\n```' };
+
+  expect(documents.flatMap(outdatedExcerpts)).toEqual([]);
+  expect(outdatedExcerpts(planted)).toEqual(['spec/timers.ts']);
+});
+
+it('architecture.md lists the folders in the order in which they may import each other', () => {
+  const text = readFileSync(join(repository, 'docs/internals/architecture.md'), 'utf8');
 
   const listed = Object.keys(floors).map((top) => {
-    const [, tree = ''] = new RegExp(`^${top}/\n((?: .*\n)+)`, 'm').exec(text) ?? [];
-    return [top, Array.from(tree.matchAll(/^ {2}([\w-]+)\//gm), ([, name]) => name)];
+    const [, folders = ''] = new RegExp(`^${top}/\n((?: .*\n)+)`, 'm').exec(text) ?? [];
+    return [top, Array.from(folders.matchAll(/^ {2}([\w-]+)\//gm), ([, name]) => name)];
   });
 
   expect(Object.fromEntries(listed)).toEqual(floors);

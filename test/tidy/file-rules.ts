@@ -131,9 +131,9 @@ export function untidiness(file: SourceFile): readonly Violation[] {
 }
 
 const rootNames = new Set(['spec', 'generated', 'runtime', 'tools', 'test', 'package.json', 'tsconfig.json']);
-const customary = new Set(['package-lock.json', 'README.md', 'CONTRIBUTING.md', 'LICENSE']);
+const customary = new Set(['package-lock.json', 'README.md', 'docs', 'CONTRIBUTING.md', 'LICENSE']);
 
-/** The root holds the five layers and what every repository has; everything else belongs in one of them. */
+/** The root holds only the five layers, the manual, and what every repository has. */
 export function unexpectedAtTheRoot(paths: readonly string[]): readonly string[] {
   const names = new Set(paths.map((path) => path.split('/')[0] as string));
   return [...names].filter((name) => !rootNames.has(name) && !customary.has(name) && !name.startsWith('.'));

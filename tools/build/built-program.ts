@@ -17,7 +17,7 @@ export const BENCH_SERVER = join(built, 'tools/processes/bench/cluster-server.js
 export const RESTART_SERVER = join(built, 'tools/processes/bench/restart-server.js');
 /** A host of many groups, in `npm run bench -- --groups`. */
 export const GROUPS_HOST = join(built, 'tools/processes/bench/groups-host.js');
-/** A process that has a job for its leader, in `npm run torture -- --leader-jobs`. */
+/** A process that runs a leader job, in `npm run torture -- --leader-jobs`. */
 export const LEADER_JOB_WORKER = join(built, 'tools/processes/torture/leadership/worker.js');
 /** A host with a table, in `npm run bench -- --tables`. */
 export const TABLES_HOST = join(built, 'tools/processes/bench/tables-host.js');
@@ -29,7 +29,7 @@ export const JOURNAL_MACHINE = join(built, 'test/thread/journal-machine.js');
 export const BLOCKING_PROGRAM = join(built, 'test/thread/blocking-program.js');
 /** A process that locks a directory, for tests of the lock. */
 export const LOCK_HOLDER = join(built, 'test/storage/storage-holding-process.js');
-/** A process that answers lock probes, for tests of the lock. */
+/** A process that responds to lock probes, for tests of the lock. */
 export const LOCK_ANSWERER = join(built, 'test/storage/lock-answering-process.js');
 /** A process that writes to a storage until it is killed, for tests of the lock. */
 export const STORAGE_WRITER = join(built, 'test/storage/storage-process.js');

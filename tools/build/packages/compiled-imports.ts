@@ -6,9 +6,9 @@ import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 
 export interface CompiledImports {
-  /** From the given folder, with their declarations. Sorted. */
+  /** Relative to the given folder, including declaration files. Sorted. */
   readonly files: readonly string[];
-  /** The names of packages, without those of Node. Sorted. */
+  /** Package names, without Node's built-in modules. Sorted. */
   readonly packages: readonly string[];
 }
 
@@ -45,16 +45,16 @@ const packageOf = (path: string): string =>
     .slice(0, path.startsWith('@') ? 2 : 1)
     .join('/');
 
-/** Declarations also import files that only have types, which the code does not import. */
+/** Declarations also import type-only files, which the code does not import. */
 function declarationsFrom(folder: string, paths: readonly string[]): ReadonlySet<string> {
   const found = new Set<string>();
-  const waiting = [...paths];
-  for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
+  const pending = [...paths];
+  for (let path = pending.pop(); path !== undefined; path = pending.pop()) {
     if (found.has(path) || !existsSync(join(folder, path))) continue;
     found.add(path);
     const text = readFileSync(join(folder, path), 'utf8');
     for (const [, target = ''] of text.matchAll(/(?:from |import\()["'](\.[^"']+)["']/g))
-      waiting.push(relative(folder, join(folder, dirname(path), target.replace(/(\.d)?\.[jt]s$/, '.d.ts'))));
+      pending.push(relative(folder, join(folder, dirname(path), target.replace(/(\.d)?\.[jt]s$/, '.d.ts'))));
   }
   return found;
 }

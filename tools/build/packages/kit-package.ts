@@ -1,13 +1,13 @@
 /**
- * Assembles the package raftchart-kit, the tools for a protocol of one's own, from dist/. It has only the
- * files and dependencies that its commands use.
+ * Assembles the package raftchart-kit from dist/. It contains the manual, and only the files and dependencies
+ * that its commands use.
  */
 
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../repository.ts';
 import { compiledImports } from './compiled-imports.ts';
-import { ownManifest, versionsOf, writeManifest } from './manifest.ts';
+import { manualFiles, ownManifest, versionsOf, writeManifest } from './manifest.ts';
 import { addRaftSources, addTemplates } from './templates.ts';
 
 /** `import { system } from 'raftchart-kit'` */
@@ -22,7 +22,7 @@ const copied = [
   'tools/build/strict.tsconfig.json',
   ...templates.map((file) => `tools/generate/project/templates/${file}`),
 ];
-/** Packages that are found by their paths, so that no import names them. */
+/** Dependencies that are resolved by path, so no import names them. */
 const foundByPath = ['typescript'];
 
 /** Empties the folder first. */
@@ -30,15 +30,20 @@ export async function assembleKit(folder: string): Promise<void> {
   const built = join(repository, 'dist');
   const { files, packages } = await compiledImports(built, [`${library}.js`, `${commands}.js`]);
   rmSync(folder, { recursive: true, force: true });
-  for (const path of [...files.map((file) => `dist/${file}`), ...copied])
+  for (const path of [...files.map((file) => `dist/${file}`), ...copied, ...manualFiles])
     cpSync(join(repository, path), join(folder, path), { recursive: true });
-  cpSync(join(repository, 'tools/project/README.md'), join(folder, 'README.md'));
+  writeFileSync(join(folder, 'README.md'), readme());
   const names = new Set([...packages, ...foundByPath]);
   const { optionalDependencies, peerDependencies } = ownManifest;
   for (const name of Object.keys({ ...optionalDependencies, ...peerDependencies })) names.delete(name);
   writeManifest(join(folder, 'package.json'), manifest([...names].sort()));
   addTemplates(folder);
   addRaftSources(folder);
+}
+
+/** The kit's page of the manual, with its relative links adjusted to the root of the package. */
+function readme(): string {
+  return readFileSync(join(repository, 'docs/kit.md'), 'utf8').replaceAll(/\]\((?!#|https?:)/g, '](docs/');
 }
 
 function manifest(dependencies: readonly string[]): object {

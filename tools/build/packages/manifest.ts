@@ -8,6 +8,7 @@ interface Manifest {
   readonly version: string;
   readonly license: string;
   readonly engines: object;
+  readonly files: readonly string[];
   readonly dependencies: Versions;
   readonly devDependencies: Versions;
   readonly optionalDependencies: Versions;
@@ -23,6 +24,9 @@ export const writeManifest = (path: string, content: object): void =>
 
 /** The manifest of the repository. */
 export const ownManifest = readManifest(join(repository, 'package.json'));
+
+/** The manual, and the files and folders that it links to. Both packages ship them at these paths. */
+export const manualFiles = ownManifest.files.filter((path) => !/^!?dist\//.test(path));
 
 /** The versions with which this repository is tested. */
 export function versionsOf(names: readonly string[]): Versions {

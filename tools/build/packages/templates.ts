@@ -10,7 +10,7 @@ import { ownManifest, readManifest, versionsOf, writeManifest } from './manifest
 export function addTemplates(kit: string): void {
   const lock = join(kit, 'templates/lock');
   cpSync(join(repository, 'tools/project/lock'), lock, { recursive: true });
-  // In the repository, the example is a test of the present sources.
+  // In the repository, the example imports the kit's sources, so that it is tested against them.
   for (const path of filesIn(lock).filter((each) => each.endsWith('.ts')))
     writeFileSync(
       path,
@@ -20,10 +20,16 @@ export function addTemplates(kit: string): void {
   cpSync(join(repository, 'tools/project/raft/template'), raft, { recursive: true });
   for (const path of ['spec', 'generated', 'tools/build/strict.tsconfig.json'])
     cpSync(join(repository, path), join(raft, path), { recursive: true });
+  // A project has its own spec/, but no docs/: it uses the manual of the installed kit.
+  for (const path of filesIn(join(raft, 'spec')).filter((each) => each.endsWith('.md')))
+    writeFileSync(
+      path,
+      readFileSync(path, 'utf8').replaceAll('../docs/', '../node_modules/raftchart-kit/docs/'),
+    );
   for (const folder of [lock, raft]) addVersions(join(folder, 'package.json'));
 }
 
-/** A template names its packages, and this repository their versions. */
+/** A template lists its dependencies, and takes their versions from this repository. */
 function addVersions(path: string): void {
   const template = readManifest(path);
   const devDependencies = versionsOf(Object.keys(template.devDependencies));
@@ -31,12 +37,12 @@ function addVersions(path: string): void {
 }
 
 const sources = ['runtime', 'tools', 'test/paper', 'test/scenarios'];
-/** The kit has the built page and the templates, and a project lacks the other documents. */
+/** The kit already has the built inspector and the templates. A project need not maintain the documents. */
 const omitted = ['tools/inspect/page/', 'tools/project/', 'test/paper/spec-readme.test.ts'];
 
 /**
- * Adds everything beside spec/ and generated/ that judges and runs a changed Raft. It is one file, because
- * two thousand would double the size of the kit.
+ * Adds the sources, other than spec/ and generated/, that verify and run a modified Raft. They form one
+ * archive, because two thousand separate files would double the size of the kit.
  */
 export function addRaftSources(kit: string): void {
   const files: Record<string, string> = {};

@@ -48,11 +48,12 @@ export async function awaitProgress(
 
 /**
  * Compares the data of all servers with each other, and with the histories of the clients. Returns a sentence
- * per difference. No client may write at the same time.
+ * per difference. No client may write at the same time. Each server has `maxMs` to catch up and respond.
  */
 export async function differences(
   cluster: CheckedCluster,
   clients: Clients,
+  maxMs = PROGRESS_MS,
   minRevision = 0,
 ): Promise<readonly string[]> {
   const views: View[] = [];
@@ -61,7 +62,7 @@ export async function differences(
   for (const serializable of [false, true]) {
     for (const { name, endpoint } of cluster.servers) {
       const title = `${name} (${serializable ? 'serializable' : 'linearizable'} read)`;
-      const view = await viewOf({ clients, endpoint, title, serializable, minRevision: revision });
+      const view = await viewOf({ clients, endpoint, title, serializable, minRevision: revision, maxMs });
       if (typeof view === 'string') found.push(view);
       else {
         views.push(view);
@@ -72,7 +73,7 @@ export async function differences(
   const [first] = views;
   if (first === undefined) return found;
   // A write whose client gave up may have taken effect between two reads.
-  if (first.revision < revision) return differences(cluster, clients, revision);
+  if (first.revision < revision) return differences(cluster, clients, maxMs, revision);
   found.push(...views.flatMap((view) => disagreement(first, view) ?? []));
   const byKey = new Map(first.stored.map((stored) => [stored.key, stored]));
   found.push(
@@ -90,10 +91,11 @@ interface ReadOptions {
   readonly serializable: boolean;
   /** The read is repeated until the server has applied this revision. */
   readonly minRevision: number;
+  readonly maxMs: number;
 }
 
-async function viewOf({ clients, endpoint, title, ...options }: ReadOptions): Promise<View | string> {
-  const endMs = performance.now() + PROGRESS_MS;
+async function viewOf({ clients, endpoint, title, maxMs, ...options }: ReadOptions): Promise<View | string> {
+  const endMs = performance.now() + maxMs;
   for (;;) {
     const outcome = await clients.gateway.getPrefix(endpoint, KEY_PREFIX, options.serializable);
     if (outcome.kind === 'ok' && outcome.answer.revision >= options.minRevision) {
@@ -102,7 +104,7 @@ async function viewOf({ clients, endpoint, title, ...options }: ReadOptions): Pr
     }
     if (performance.now() > endMs) {
       const reason = outcome.kind === 'ok' ? `it is at revision ${outcome.answer.revision}` : outcome.reason;
-      return `${title} did not reach revision ${options.minRevision} within ${PROGRESS_MS} ms: ${reason}.`;
+      return `${title} did not reach revision ${options.minRevision} within ${maxMs} ms: ${reason}.`;
     }
     await pause(POLL_MS);
   }

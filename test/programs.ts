@@ -11,11 +11,8 @@ type Program = keyof typeof packages;
 
 const prefix = join(import.meta.dirname, '../.cache/programs');
 
-/** The `PATH` of the tests. Programs of the machine come first. */
-export const PATH = [process.env.PATH, join(prefix, 'bin')].join(delimiter);
-
 const isInstalled = (program: string) =>
-  PATH.split(delimiter).some((folder) => existsSync(join(folder, program)));
+  (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, program)));
 
 /** Ends the test and reports it as skipped if the program is missing. */
 export function requireProgram({ skip }: Pick<TestContext, 'skip'>, program: Program): void {
@@ -24,6 +21,8 @@ export function requireProgram({ skip }: Pick<TestContext, 'skip'>, program: Pro
 
 /** The global setup of the system tier: installs missing programs, if the machine has micromamba. */
 export function setup(): void {
+  // The tests inherit this variable. Programs of the machine come first.
+  process.env.PATH = [process.env.PATH, join(prefix, 'bin')].join(delimiter);
   if (Object.keys(packages).every(isInstalled) || !isInstalled('micromamba')) return;
   const names = Object.values(packages);
   console.info(`Installing ${names.join(' and ')} from conda-forge into .cache/programs.`);

@@ -3,29 +3,75 @@ import { posix } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Tests that start servers. */
-const processFiles = ['test/{command-line,process,torture,upgrade}/**/*.test.ts'];
-const browserFiles = ['test/browser/**/*.test.ts'];
-/**
- * Tests that create many buffers. V8 looks at all objects of a process whenever 64 MiB of new buffers exist,
- * so these files do not share their processes with the compiler and with graphs of states.
- */
-const runtimeFiles = [
-  'test/{api,auth,contracts,fuzz,groups,http2,kv,runtime,storage,thread,tls}/**/*.test.ts',
-];
-const everything = ['test/**/*.test.ts'];
-/** An edit of the spec may change what these expect: see tools/edit/verify/differences. */
-const protocolFiles = ['test/paper/**/*.test.ts', 'test/scenarios/**/*.test.ts'];
+const bundledServer = './test/process/bundle-program.ts';
+const bundledThread = './test/thread/bundle-thread.ts';
+const externalPrograms = './test/programs.ts';
 
 /**
- * Long files of the project that runs last, the longest first. A processor would have nothing to do at the
- * end if one of them began last.
+ * A file belongs to the first project that includes it. `npm run test:system` runs the projects `system:*`.
+ * `npm test` runs the others, which need only Node and git, and have three minutes on two cores.
+ *
+ * Projects do not share processes. That matters for `runtime`, whose tests create many buffers: V8 scans the
+ * whole heap after every 64 MiB of them, which is slow beside the compiler and graphs of states.
+ */
+const projects = [
+  {
+    name: 'protocol',
+    include: ['test/{paper,scenarios}/**/*.test.ts'],
+    // An edit of the spec may change what these tests expect: see tools/edit/verify/differences.
+    runner: './tools/edit/verify/differences/sentence-runner.ts',
+  },
+  { name: 'cluster', include: ['test/process/killed-leader.test.ts'], globalSetup: bundledServer },
+  {
+    name: 'system:browser',
+    include: ['test/browser/**/*.test.ts'],
+    globalSetup: [bundledServer, './test/browser/prepare.ts'],
+  },
+  {
+    name: 'system:processes',
+    include: ['test/{command-line,process,torture,upgrade}/**/*.test.ts', 'test/{api,auth}/etcdctl.test.ts'],
+    globalSetup: [bundledServer, externalPrograms],
+  },
+  {
+    name: 'system:runtime',
+    include: [
+      'test/{fuzz,thread}/**/*.test.ts',
+      'test/auth/{new-passwords,signing-key}.test.ts',
+      'test/groups/{cut-host,hosts,paused-host,resting-groups,snapshot-turns,table-limits,tables}.test.ts',
+      'test/storage/{format-5,lock-namespaces,random-restarts,released-cluster,shared-log-sizes}.test.ts',
+    ],
+    globalSetup: bundledThread,
+  },
+  {
+    name: 'system:tools',
+    include: [
+      'test/{bench,inspect,operation,packaging,project,system,trace}/**/*.test.ts',
+      'test/{explore,mutate,search,variants,verify}/**/*.test.ts',
+      'test/generator/single-mistakes.test.ts',
+      'test/model/server/cluster-sizes.test.ts',
+      'test/simulate/{injected-bugs,new-messages,replay}.test.ts',
+    ],
+    globalSetup: bundledThread,
+  },
+  {
+    name: 'runtime',
+    include: [
+      'test/{contracts,groups,kv,locks,maps,runtime,sessions,storage}/**/*.test.ts',
+      'test/{api,auth,http2,tls,transport}/**/*.test.ts',
+    ],
+  },
+  { name: 'tools', include: ['test/**/*.test.ts'] },
+];
+
+/**
+ * Long files of the project that runs last in each tier, the longest first. A processor would have nothing to
+ * do at the end if one of them began last.
  */
 const longFiles = [
   ...['variants/variants', 'model/server/graphs', 'inspect/spec-watch', 'project/new-projects'],
   ...['packaging/packed-package', 'model/server/cluster-sizes', 'simulate/injected-bugs'],
   ...['verify/self-check', 'generator/single-mistakes', 'inspect/variants-differ', 'mutate/explored-bugs'],
-  ...['simulate/sample', 'explore/closed', 'mutate/layers', 'model/server/random-walks', 'search/search'],
+  ...['simulate/hosts', 'explore/closed', 'mutate/layers', 'model/server/random-walks', 'search/search'],
   ...['simulate/new-messages', 'trace/simulated'],
 ];
 
@@ -38,8 +84,7 @@ function placeOf({ moduleId }: TestSpecification): number {
 class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    const projects = [...new Set(sorted.map(({ project }) => project))];
-    return projects.flatMap((project) =>
+    return [...new Set(sorted.map(({ project }) => project))].flatMap((project) =>
       sorted.filter((file) => file.project === project).sort((one, other) => placeOf(one) - placeOf(other)),
     );
   }
@@ -88,7 +133,7 @@ const v8Options = knownToV8([
 export default defineConfig(({ mode }) => ({
   plugins: mode === 'compiled' ? [compiledModules] : [],
   test: {
-    reporters: ['default', ['json', { outputFile: '.cache/test-report.json' }]],
+    reporters: ['./test/reporter.ts', ['json', { outputFile: '.cache/test-report.json' }]],
     // Only what hangs is ended: how fast a test is, is no claim of it.
     testTimeout: 900_000,
     hookTimeout: 900_000,
@@ -107,49 +152,11 @@ export default defineConfig(({ mode }) => ({
     // Twice the processors of a small machine, because tests of real processes often wait.
     maxWorkers: 4,
     sequence: { sequencer: LongFilesFirst },
-    // Each project reads this file anew, and needs the mode for that. `protocol` always imports the sources.
-    projects: [
-      {
-        extends: true,
-        mode,
-        test: {
-          name: 'processes',
-          include: processFiles,
-          globalSetup: './test/process/bundle-program.ts',
-        },
-      },
-      {
-        extends: true,
-        mode,
-        test: { name: 'runtime', include: runtimeFiles, globalSetup: './test/thread/bundle-thread.ts' },
-      },
-      {
-        extends: true,
-        mode,
-        test: {
-          name: 'together',
-          include: everything,
-          exclude: [...processFiles, ...runtimeFiles, ...browserFiles, ...protocolFiles],
-          globalSetup: './test/thread/bundle-thread.ts',
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'protocol',
-          include: protocolFiles,
-          runner: './tools/edit/verify/differences/sentence-runner.ts',
-        },
-      },
-      {
-        extends: true,
-        mode,
-        test: {
-          name: 'browser',
-          include: browserFiles,
-          globalSetup: ['./test/process/bundle-program.ts', './test/browser/prepare.ts'],
-        },
-      },
-    ],
+    projects: projects.map((project, index) => ({
+      extends: true as const,
+      // Each project reads this file anew, and needs the mode for that. `protocol` always imports the sources.
+      ...(project.name !== 'protocol' && { mode }),
+      test: { ...project, exclude: projects.slice(0, index).flatMap(({ include }) => include) },
+    })),
   },
 }));

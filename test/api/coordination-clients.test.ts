@@ -1,10 +1,8 @@
 /** Popular clients of etcd coordinate processes: they use leases, locks, elections and watches. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type Campaign, Etcd3, EtcdLeaseInvalidError, EtcdLockFailedError } from 'etcd3';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../process/eventually.ts';
-import { isEtcdctlInstalled, runEtcdctl } from '../process/key-value-clients.ts';
 import { type Served, serve } from './served.ts';
 
 let served: Served;
@@ -85,58 +83,5 @@ describe('the client library etcd3', () => {
     await lock.release();
     await tenant.delete().all();
     expect(await client.getAll().keys()).toEqual(['outside']);
-  });
-});
-
-describe('etcdctl', () => {
-  /** Starts a command that ends with the test. */
-  const started = (...words: string[]) => {
-    const environment = { env: { ...process.env, ETCDCTL_API: '3' } };
-    const child: ChildProcess = spawn(
-      '/usr/bin/env',
-      ['etcdctl', `--endpoints=${served.url}`, ...words],
-      environment,
-    );
-    // Told to end, etcdctl first asks the server, which may have stopped.
-    onTestFinished(() => void child.kill('SIGKILL'));
-    const output = { text: '', child };
-    child.stdout?.setEncoding('utf8').on('data', (text: string) => {
-      output.text += text;
-    });
-    return output;
-  };
-  const run = (...words: string[]) => runEtcdctl(served.url, words);
-
-  it('grants, renews and revokes leases', async () => {
-    if (!(await isEtcdctlInstalled())) return console.info('No etcdctl is installed.');
-    const [, id = ''] = /^lease (\w+) granted with TTL\(60s\)/.exec(await run('lease', 'grant', '60')) ?? [];
-    await run('put', 'key', 'value', `--lease=${id}`);
-
-    expect(await run('lease', 'keep-alive', '--once', id)).toBe(`lease ${id} keepalived with TTL(60)\n`);
-    expect(await run('lease', 'timetolive', id, '--keys')).toContain('attached keys([key])');
-    expect(await run('lease', 'revoke', id)).toBe(`lease ${id} revoked\n`);
-    expect(await run('get', 'key')).toBe('');
-  });
-
-  it('waits for a lock, and for its turn to lead', async () => {
-    if (!(await isEtcdctlInstalled())) return console.info('No etcdctl is installed.');
-    const holder = started('lock', 'job');
-    const leader = started('elect', 'boss', 'one');
-    await eventually('both have printed their keys', () =>
-      [holder, leader].every(({ text }) => text.includes('\n')),
-    );
-
-    const nextHolder = started('lock', 'job', 'echo', 'locked');
-    const nextLeader = started('elect', 'boss', 'two');
-    while ((await run('get', '', '--prefix', '--keys-only')).split('\n\n').length <= 4)
-      await new Promise(setImmediate);
-    expect([nextHolder.text, nextLeader.text]).toEqual(['', '']);
-    for (const { child } of [holder, leader]) child.kill('SIGINT');
-
-    await eventually('both have their turn', () =>
-      [nextHolder, nextLeader].every(({ text }) => text.includes('\n')),
-    );
-    expect(nextHolder.text).toBe('locked\n');
-    expect(nextLeader.text).toMatch(/^boss\/\w+\ntwo\n$/);
   });
 });

@@ -11,7 +11,8 @@ import { createGrpcTransport } from '@connectrpc/connect-node';
 import { expect, it } from 'vitest';
 import { Auth, KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { serve } from '../api/served.ts';
-import { isEtcdctlInstalled, runEtcdctl } from '../process/key-value-clients.ts';
+import { runEtcdctl } from '../process/key-value-clients.ts';
+import { requireProgram } from '../programs.ts';
 
 const recording = readFileSync(join(import.meta.dirname, 'fixtures/etcdctl.txt'), 'utf8');
 const commands = recording
@@ -76,13 +77,12 @@ it('the calls of etcdctl for users, roles and logins have the answers of etcd', 
   expect(calls).toEqual(commands.flatMap((command) => command.calls));
 });
 
-// The calls above are those of this program, so other machines miss only what it makes of the answers.
-if (await isEtcdctlInstalled())
-  it('etcdctl prints for each command what it prints with etcd', async () => {
-    const { url } = await serve();
+it('etcdctl prints for each command what it prints with etcd', async (context) => {
+  requireProgram(context, 'etcdctl');
+  const { url } = await serve();
 
-    for (const { words, printed } of commands) {
-      const text = await runEtcdctl(url, words).catch(({ stderr }) => stderr);
-      expect(text, words.join(' ')).toContain(printed);
-    }
-  });
+  for (const { words, printed } of commands) {
+    const text = await runEtcdctl(url, words).catch(({ stderr }) => stderr);
+    expect(text, words.join(' ')).toContain(printed);
+  }
+});

@@ -12,16 +12,15 @@ import { imageIn, newDirectory } from './storage-directory.ts';
 
 const ownProcesses = ['--pid', '--fork', '--kill-child'];
 
-/** Commands that start a program in a namespace. Those that this machine does not allow are left out. */
+/** Commands that start a program in a namespace. */
 const places: readonly (readonly [where: string, command: readonly string[]])[] = [
   ['as a process beside it', []],
   ['in a container', ['unshare', ...ownProcesses, '--mount-proc', '--net', '--uts', '--ipc']],
   ['in a PID namespace that shows the processes of another one', ['unshare', ...ownProcesses]],
   ['in a container without root', ['unshare', '--user', '--map-root-user', ...ownProcesses, '--mount-proc']],
 ];
-const possible = places.filter(([, [unshare, ...flags]]) => {
-  return unshare === undefined || spawnSync(unshare, [...flags, 'true']).status === 0;
-});
+const isPossible = ([unshare, ...flags]: readonly string[]) =>
+  unshare === undefined || spawnSync(unshare, [...flags, 'true']).status === 0;
 
 function lockIn(directory: string): string {
   return join(directory, readdirSync(directory).find((name) => /^lock-\d+$/.test(name)) ?? '');
@@ -60,9 +59,10 @@ function firstOutput({ stdout }: ChildProcess): Promise<boolean> {
 }
 
 describe('a locked directory', () => {
-  it.each(possible)(
+  it.for(places)(
     '%s is held for all others, also while the holder is paused and its lock file deleted',
-    async (_, command) => {
+    async ([, command], { skip }) => {
+      skip(!isPossible(command), `this machine does not allow \`${command.join(' ')}\``);
       const directory = newDirectory();
       const holder = await holderOf(command, directory);
       expect(holder.complaint).toBe('');

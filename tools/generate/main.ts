@@ -5,10 +5,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { reportFailure } from '../build/script-command.ts';
 import { type GenerateSettings, generateCommand, readCommandLine } from './command-line.ts';
-import { writeStately } from './emit-stately.ts';
-import { emitters } from './emitters.ts';
 import type { Emitter } from './generate.ts';
 import { run } from './run.ts';
+import { RunCache } from './run-cache.ts';
 import { watchSpec } from './watch.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -31,12 +30,23 @@ if (settings?.isWatch) {
   console.log('Watching spec/. Press Ctrl+C to stop.');
   await watchSpec(join(root, 'spec'), generateInAnotherProcess).ended;
 } else if (settings !== null) {
-  const stately: Emitter = async (_source, charts) => {
-    writeStately(join(root, 'dist/stately'), charts);
-    return [];
-  };
-  const all = settings.isStately ? [...emitters, stately] : emitters;
-  process.exitCode = await run({ root, isCheck: settings.isCheck, emitters: all, print: console.log });
+  const { isCheck, isStately } = settings;
+  const emitters = isStately ? [emitStandardFiles, emitStately] : [emitStandardFiles];
+  // The cache knows nothing of the files in dist/stately.
+  const cache = isStately ? undefined : new RunCache(root);
+  process.exitCode = await run({ root, isCheck, emitters, print: console.log, cache });
+}
+
+/** The emitters are imported on demand, because a cached run does not need them. */
+async function emitStandardFiles(...[source, charts]: Parameters<Emitter>): ReturnType<Emitter> {
+  const { emitters } = await import('./emitters.ts');
+  return (await Promise.all(emitters.map((emit) => emit(source, charts)))).flat();
+}
+
+async function emitStately(...[, charts]: Parameters<Emitter>): ReturnType<Emitter> {
+  const { writeStately } = await import('./emit-stately.ts');
+  writeStately(join(root, 'dist/stately'), charts);
+  return [];
 }
 
 /** Each run has a process of its own, because Node.js never reads an imported module again. */

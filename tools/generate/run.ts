@@ -2,9 +2,8 @@
 
 import { join } from 'node:path';
 import type { Emitter } from './generate.ts';
-import { generateOrExplain } from './mistakes/explain.ts';
 import type { GeneratedFile } from './printer.ts';
-import { ChartRefused, textOf } from './refusal.ts';
+import type { CachedRun, RunCache } from './run-cache.ts';
 import { type Difference, differences, writeFiles } from './write-files.ts';
 
 export interface Run {
@@ -14,20 +13,23 @@ export interface Run {
   readonly isCheck: boolean;
   readonly emitters: readonly Emitter[];
   readonly print: (line: string) => void;
+  /** All runs with a cache must have the same emitters. */
+  readonly cache?: RunCache | undefined;
 }
 
 /**
  * Gives the exit code. Mistakes in the specification are printed without a stack, because they are no fault
  * of the generator.
  */
-export async function run({ root, isCheck, emitters, print }: Run): Promise<0 | 1> {
+export async function run(options: Run): Promise<0 | 1> {
+  const { root, isCheck, print, cache } = options;
   const began = performance.now();
   try {
     const folder = join(root, 'generated');
-    // Files that are unchanged in generated/ are type-checked with the rest of the repository.
-    const areTyped = (made: readonly GeneratedFile[]) => isCheck && isSame(differences(folder, made));
-    const { files, unfinished } = await generateOrExplain({ root, emitters, areTyped });
-    if (isCheck && unfinished.length > 0) throw new ChartRefused(unfinished);
+    const cached = cache?.find() ?? null;
+    // A check refuses unfinished work, with a message that is not in the cache.
+    const isUsable = cached !== null && !(isCheck && cached.unfinished !== '');
+    const { files, unfinished } = isUsable ? cached : await generateAndSave(options);
     const { missing, changed, stale } = isCheck ? differences(folder, files) : writeFiles(folder, files);
     const lines = [
       ...missing.map((path) => `${isCheck ? 'missing' : 'new'} generated/${path}`),
@@ -38,7 +40,7 @@ export async function run({ root, isCheck, emitters, print }: Run): Promise<0 | 
     const seconds = ((performance.now() - began) / 1000).toFixed(1);
     if (!isCheck)
       print(`Generated ${files.length} files in ${seconds} s, ${lines.length || 'none'} of them different.`);
-    if (unfinished.length > 0) print(`Before a commit:\n${textOf(unfinished)}`);
+    if (unfinished !== '') print(`Before a commit:\n${unfinished}`);
     if (!isCheck || lines.length === 0) return 0;
     print('generated/ does not match spec/. Run `npm run generate` and commit the result.');
   } catch (error) {
@@ -46,6 +48,27 @@ export async function run({ root, isCheck, emitters, print }: Run): Promise<0 | 
     print(isNamed ? error.message : String(error instanceof Error ? error.stack : error));
   }
   return 1;
+}
+
+async function generateAndSave({ root, isCheck, emitters, cache }: Run): Promise<CachedRun> {
+  // Loading these modules takes longer than a whole cached run.
+  const { generateOrExplain } = await import('./mistakes/explain.ts');
+  const { ChartRefused, textOf } = await import('./refusal.ts');
+  const { generatedProblems } = await import('./type-check.ts');
+  // Files that are unchanged in generated/ are type-checked with the rest of the repository.
+  let isTypeCheckSkipped = false;
+  const areTyped = (made: readonly GeneratedFile[]) => {
+    isTypeCheckSkipped = isCheck && isSame(differences(join(root, 'generated'), made));
+    return isTypeCheckSkipped;
+  };
+  const { files, unfinished } = await generateOrExplain({ root, emitters, areTyped });
+  if (isCheck && unfinished.length > 0) throw new ChartRefused(unfinished);
+  const result = { files, unfinished: unfinished.length > 0 ? textOf(unfinished) : '' };
+  if (cache === undefined) return result;
+  // The saved run also stands in for runs without --check, which refuse files with type errors.
+  const problems = isTypeCheckSkipped ? await generatedProblems(root, files).catch(() => null) : [];
+  if (problems?.length === 0) cache.save(result);
+  return result;
 }
 
 function isSame({ missing, changed, stale }: Difference): boolean {

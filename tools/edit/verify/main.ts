@@ -46,7 +46,9 @@ interface Flags {
 async function check(json: boolean): Promise<void> {
   const began = performance.now();
   const print = json ? console.error : console.log;
-  const outcomes = await runSteps(checks, stepRunner(root), (outcome) => print(lineOf(outcome)));
+  const report = (outcome: Outcome) => print(lineOf(outcome));
+  // All at once, because a step that started late would leave a core idle at the end.
+  const outcomes = await runSteps(checks, stepRunner(root), report, checks.length);
   const seconds = (performance.now() - began) / 1000;
   const failed = outcomes.filter(({ isPassed }) => isPassed === false);
   if (failed.length > 0) process.exitCode = 1;

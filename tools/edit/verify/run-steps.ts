@@ -21,7 +21,8 @@ export function stepRunner(root: string): RunStep {
     new Promise((resolve, reject) => {
       const began = performance.now();
       const [program, ...words] = step.command;
-      const child = spawn(program, words, { cwd: root, env: withPrograms(process.env, root) });
+      const env = withPrograms({ ...step.environment, ...process.env }, root);
+      const child = spawn(program, words, { cwd: root, env });
       const chunks: Buffer[] = [];
       child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
       child.stderr.on('data', (chunk: Buffer) => chunks.push(chunk));

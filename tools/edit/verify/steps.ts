@@ -1,6 +1,7 @@
 /** The programs that `npm run check` and `npm run verify` run. */
 
 import { existsSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { delimiter, join } from 'node:path';
 
 export interface Step {
@@ -9,11 +10,28 @@ export interface Step {
   readonly question: string;
   /** The program and its arguments. Programs of packages are found as npm finds them. */
   readonly command: readonly [string, ...string[]];
+  /** Environment variables for the program, unless the user has set them. */
+  readonly environment?: Readonly<Record<string, string>>;
   /** Runs alone before the others. If it fails, they are skipped. */
   readonly isPrerequisite?: boolean;
 }
 
-const types: Step = { name: 'types', question: 'Does the code compile?', command: ['tsc', '-b'] };
+/**
+ * The compiler's threads repeat much of each other's work, so it gets only half of the cores, and at most its
+ * default of 4. The other steps run beside it.
+ */
+const checkers = Math.min(4, Math.ceil(availableParallelism() / 2));
+
+/** The `tsx` command would start a second process. */
+const generator = [process.execPath, '--import', 'tsx', 'tools/generate/main.ts'] as const;
+
+const types: Step = {
+  name: 'types',
+  question: 'Does the code compile?',
+  command: ['tsc', '-b', '--checkers', String(checkers)],
+  // The compiler is a Go program. Collecting garbage less often saves a fifth of its time.
+  environment: { GOGC: '400' },
+};
 const lint: Step = {
   name: 'lint and format',
   question: 'Does the code follow the rules for style and format?',
@@ -25,12 +43,12 @@ const unusedCode: Step = {
   command: ['knip', '--cache', '--cache-location', '.cache/knip'],
 };
 
-/** `npm run check`: runs no Raft code. The slowest step comes first. */
+/** `npm run check`: runs no Raft code. */
 export const checks: readonly Step[] = [
   {
     name: 'generated',
     question: 'Does generated/ match the specification?',
-    command: ['tsx', 'tools/generate/main.ts', '--check'],
+    command: [...generator, '--check'],
     // A mistake in the specification makes the other steps fail, too.
     isPrerequisite: true,
   },
@@ -43,7 +61,7 @@ export const checks: readonly Step[] = [
 export const generate: Step = {
   name: 'generate',
   question: 'Is the specification valid?',
-  command: ['tsx', 'tools/generate/main.ts'],
+  command: generator,
 };
 
 export const simulation: Step = {

@@ -6,6 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const bundledServer = './test/process/bundle-program.ts';
 const bundledThread = './test/thread/bundle-thread.ts';
 const externalPrograms = './test/programs.ts';
+const pacedClock = './test/paced-clock.ts';
 
 /**
  * A file belongs to the first project that includes it. `npm run test:system` runs the projects `system:*`.
@@ -29,18 +30,22 @@ const projects = [
   },
   {
     name: 'system:processes',
-    include: ['test/{command-line,process,torture,upgrade}/**/*.test.ts', 'test/{api,auth}/etcdctl.test.ts'],
-    globalSetup: [bundledServer, externalPrograms],
+    include: [
+      'test/{command-line,process,thread,torture,upgrade}/**/*.test.ts',
+      'test/{api,auth}/etcdctl.test.ts',
+      'test/groups/{cut,paused}-host.test.ts',
+    ],
+    globalSetup: [bundledServer, bundledThread, externalPrograms],
   },
   {
     name: 'system:runtime',
     include: [
-      'test/{fuzz,thread}/**/*.test.ts',
+      'test/fuzz/**/*.test.ts',
       'test/auth/{new-passwords,signing-key}.test.ts',
-      'test/groups/{cut-host,hosts,paused-host,resting-groups,snapshot-turns,table-limits,tables}.test.ts',
+      'test/groups/{hosts,resting-groups,snapshot-turns,table-limits,tables}.test.ts',
       'test/storage/{format-5,lock-namespaces,random-restarts,released-cluster,shared-log-sizes}.test.ts',
     ],
-    globalSetup: bundledThread,
+    setupFiles: pacedClock,
   },
   {
     name: 'system:tools',
@@ -52,6 +57,7 @@ const projects = [
       'test/simulate/{injected-bugs,new-messages,replay}.test.ts',
     ],
     globalSetup: bundledThread,
+    setupFiles: pacedClock,
   },
   {
     name: 'runtime',
@@ -59,6 +65,7 @@ const projects = [
       'test/{contracts,groups,kv,locks,maps,runtime,sessions,storage}/**/*.test.ts',
       'test/{api,auth,http2,tls,transport}/**/*.test.ts',
     ],
+    setupFiles: pacedClock,
   },
   { name: 'tools', include: ['test/**/*.test.ts'] },
 ];
@@ -134,9 +141,10 @@ export default defineConfig(({ mode }) => ({
   plugins: mode === 'compiled' ? [compiledModules] : [],
   test: {
     reporters: ['./test/reporter.ts', ['json', { outputFile: '.cache/test-report.json' }]],
-    // Only what hangs is ended: how fast a test is, is no claim of it.
+    // These limits only end what hangs. No test makes a claim about speed.
     testTimeout: 900_000,
     hookTimeout: 900_000,
+    expect: { poll: { timeout: 240_000 } },
     pool: 'forks',
     execArgv: v8Options,
     env: {

@@ -1,12 +1,9 @@
 /** A part that this host has no copy of. */
 
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { systemClock } from '../../runtime/node/system-clock.ts';
+import { expect, it } from 'vitest';
+import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { NoLeaderError, NotLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import { type Links, remoteStore } from '../../runtime/tables/remote-part.ts';
-
-beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
 
 type Answer = () => Promise<Uint8Array>;
 
@@ -28,15 +25,16 @@ function partOn(hosts: Readonly<Record<string, Answer>>) {
     return hosts[host]?.();
   };
   const links = { calls: { call }, isReachable: () => true } as unknown as Links;
-  const store = remoteStore(1, Object.keys(hosts), { links, clock: systemClock });
-  return { asked, ask: () => store.relay('command', new Uint8Array(1)) };
+  const clock = new VirtualClock();
+  const store = remoteStore(1, Object.keys(hosts), { links, clock });
+  return { asked, clock, ask: () => store.relay('command', new Uint8Array(1)) };
 }
 
 it('asks another host if one does not answer, and then begins with that one', async () => {
-  const { asked, ask } = partOn({ h1: hangs, h2: refuses, h3: answers });
+  const { asked, clock, ask } = partOn({ h1: hangs, h2: refuses, h3: answers });
 
   const first = ask();
-  await vi.advanceTimersByTimeAsync(1000);
+  clock.advance(1000);
 
   expect(await first).toBe(answer);
   expect(await ask()).toBe(answer);
@@ -45,13 +43,13 @@ it('asks another host if one does not answer, and then begins with that one', as
 
 it('asks no other host while the first one responds to other calls', async () => {
   let calls = 0;
-  const { asked, ask } = partOn({ h1: () => (calls++ === 0 ? hangs() : answers()), h2: answers });
+  const { asked, clock, ask } = partOn({ h1: () => (calls++ === 0 ? hangs() : answers()), h2: answers });
 
   void ask();
   await ask();
-  await vi.advanceTimersByTimeAsync(1999);
+  clock.advance(1999);
   expect(asked).toEqual(['h1', 'h1']);
-  await vi.advanceTimersByTimeAsync(1);
+  clock.advance(1);
 
   expect(asked).toEqual(['h1', 'h1', 'h2']);
 });

@@ -1,5 +1,6 @@
 /** The system clock, for tests with real sockets. */
 
+import { systemClock } from '../../runtime/node/system-clock.ts';
 import type { Clock, RunningTimer } from '../../runtime/raft/clock/clock.ts';
 
 export class TestClock implements Clock {
@@ -7,17 +8,17 @@ export class TestClock implements Clock {
   readonly running = new Set<RunningTimer>();
 
   nowMs(): number {
-    return performance.now();
+    return systemClock.nowMs();
   }
 
   startTimer(delayMs: number, fire: () => void): RunningTimer {
-    const timeout = setTimeout(() => {
+    const timeout = systemClock.startTimer(delayMs, () => {
       this.running.delete(timer);
       fire();
-    }, delayMs);
+    });
     const timer: RunningTimer = {
       cancel: () => {
-        clearTimeout(timeout);
+        timeout.cancel();
         this.running.delete(timer);
       },
     };

@@ -28,6 +28,10 @@ export class CallDeadlines {
     this.#clock = clock;
   }
 
+  nowMs(): number {
+    return this.#clock.nowMs();
+  }
+
   add(call: LimitedCall): void {
     this.#open.add(call);
     this.#wakeAt(call.deadlineMs);

@@ -75,7 +75,7 @@ export class DirectCall implements StreamReceiver, ShortCall, LimitedCall {
 
   /** Call it at once if the client has a deadline. */
   limitTime(timeoutMs: number): void {
-    this.#deadlineMs = this.#beganAtMs + Math.min(timeoutMs, LONGEST_TIMER_MS);
+    this.#deadlineMs = this.#options.deadlines.nowMs() + Math.min(timeoutMs, LONGEST_TIMER_MS);
     this.#options.deadlines.add(this);
   }
 

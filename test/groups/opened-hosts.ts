@@ -37,6 +37,13 @@ export class OpenedHosts {
     return opened;
   }
 
+  /** Opens a cluster of one host for one test. No connection comes or goes, which would wake its groups. */
+  static async alone(): Promise<RaftHost> {
+    const opened = new OpenedHosts(await freePortRun(1));
+    onTestFinished(() => opened.#remove());
+    return await opened.start('h1', { h1: opened.#peers.h1 ?? '' });
+  }
+
   /** Opens three hosts for all tests of a file, which must not stop them. To be called at its beginning. */
   static forFile(): () => OpenedHosts {
     let opened: OpenedHosts;

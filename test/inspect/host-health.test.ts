@@ -16,9 +16,9 @@ const changed = (changes: object) =>
 
 describe('the health of a host', () => {
   it('has its groups, and does not wake them', async () => {
-    const host = hosts().host('h1');
-    await host.openGroup('alone', { members: ['h1'] });
-    const urls = [await serveHealth(() => textOf('h1'))];
+    const host = await OpenedHosts.alone();
+    await host.openGroup('alone');
+    const urls = [await serveHealth(() => hostHealth(host))];
     await eventually('the rest', () => host.isResting('alone'));
 
     const [sample] = await new HostPoller(urls).poll();

@@ -16,15 +16,20 @@ function connectTo(url: string): Socket {
   return socket;
 }
 
+/** A server that closes the connection before it has read everything causes a reset. */
+function disconnectionOf(socket: Socket): Promise<unknown> {
+  socket.resume().on('error', () => {});
+  return new Promise((resolve) => socket.once('close', resolve));
+}
+
 it('an HTTP/2 client that does not answer a PING is disconnected, and its calls end', async () => {
   const { url } = await serve({ keepAlive: { intervalMs: 10, timeoutMs: 10 } });
   const socket = connectTo(url);
 
   // Simulates a client whose machine is gone: the kernel still accepts data, but nothing answers.
   socket.write(http2Start);
-  socket.resume();
 
-  await once(socket, 'close');
+  await disconnectionOf(socket);
 });
 
 it('an idle HTTP/2 client gets PINGs again and again, and stays connected', async () => {
@@ -41,66 +46,66 @@ it.each([
   ['in the middle of its first request', 'GET / HT'],
   ['in the middle of a body', 'POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\nabc'],
 ])('an HTTP/1.1 client that stops %s is disconnected', async (_, text) => {
-  const socket = connectTo(await http1Url());
+  const { client } = await http1Connection(30);
 
-  socket.write(text);
-  socket.resume();
+  client.write(text);
 
-  await once(socket, 'close');
+  await disconnectionOf(client);
 });
 
 it('an HTTP/1.1 client that stops in the middle of its second request is disconnected', async () => {
-  const socket = connectTo(await http1Url());
+  const { client, accepted } = await http1Connection();
+  client.write('GET / HTTP/1.1\r\nhost: a\r\n\r\n');
+  await once(client, 'data');
 
-  socket.write('GET / HTTP/1.1\r\nhost: a\r\n\r\n');
-  await once(socket, 'data');
-  socket.write('GET / HT');
+  client.write('GET / HT');
+  (await accepted).setTimeout(30);
 
-  await once(socket, 'close');
+  await disconnectionOf(client);
 });
 
 it('an idle HTTP/1.1 client stays connected for its next request', async () => {
-  const silences: unknown[] = [];
-  const socket = connectTo(await http1Url((silence) => silences.push(silence)));
+  const { client, accepted } = await http1Connection();
   const request = 'GET / HTTP/1.1\r\nhost: a\r\n\r\n';
+  client.write(request);
+  await once(client, 'data');
 
-  socket.write(request);
-  await once(socket, 'data');
-  await expect.poll(() => silences.length, { timeout: 100_000 }).toBeGreaterThan(0);
-  socket.write(request);
-  const [answer] = await once(socket, 'data');
+  (await accepted).emit('timeout');
 
-  expect(String(answer)).toMatch(/^HTTP\/1.1 200/);
+  expect((await accepted).destroyed).toBe(false);
+  client.write(request);
+  expect(String(await once(client, 'data'))).toMatch(/^HTTP\/1.1 200/);
 });
 
 it('an HTTP/1.1 client may pause in the middle of a request that is being answered', async () => {
-  const silences: unknown[] = [];
-  const socket = connectTo(await http1Url((silence) => silences.push(silence)));
+  const { client, accepted } = await http1Connection();
+  client.write('POST /stream HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\nabc');
+  await once(client, 'data');
 
-  const closed = once(socket, 'close');
-  socket.write('POST /stream HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\nabc');
-  await once(socket, 'data');
-  await expect.poll(() => silences.length, { timeout: 100_000 }).toBeGreaterThan(0);
-  socket.write('defghi');
-  const [rest] = await Promise.race([once(socket, 'data'), closed]);
+  (await accepted).emit('timeout');
 
-  expect(String(rest)).toContain('x');
+  expect((await accepted).destroyed).toBe(false);
+  client.write('defghi');
+  expect(String(await once(client, 'data'))).toContain('x');
 });
 
-/** A server that waits 30 ms for the rest of a request. It answers `/stream` before the request is complete. */
-async function http1Url(onSilence: (socket: unknown) => void = () => {}): Promise<string> {
+/**
+ * Both ends of a connection to a server that answers `/stream` before the request is complete. By default the
+ * server has no timeout, because on a busy machine it could expire before the first request is read.
+ */
+async function http1Connection(silenceMs = 0): Promise<{ client: Socket; accepted: Promise<Socket> }> {
   const handle: Parameters<typeof createHttp1Server>[0] = (request, response) => {
     request.resume();
     if (request.url === '/stream') response.write('begun');
     request.once('end', () => response.end('x'));
   };
-  const server = createHttp1Server(handle, new IdleConnections(), 30);
-  server.on('timeout', onSilence);
+  const server = createHttp1Server(handle, new IdleConnections(), silenceMs);
   server.listen(0, '127.0.0.1');
   onTestFinished(() => {
     server.closeAllConnections();
     server.close();
   });
   await once(server, 'listening');
-  return `http://127.0.0.1:${(server.address() as { port: number }).port}`;
+  const accepted = new Promise<Socket>((resolve) => server.once('connection', resolve));
+  return { client: connectTo(`http://127.0.0.1:${(server.address() as { port: number }).port}`), accepted };
 }

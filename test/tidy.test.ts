@@ -76,6 +76,8 @@ describe('a planted violation is found:', () => {
     ['runtime/node/a.ts', '// TODO: later'],
     ['test/a.test.ts', "it.skip('waits', () => {});"],
     ['test/a.test.ts', "it('waits', { retry: 3 }, () => {});"],
+    ['test/a.test.ts', 'await vi.waitFor(() => expect(calls).toBe(1));'],
+    ['test/a.test.ts', 'await expect.poll(count, { timeout: 5000 }).toBe(1);'],
     ['spec/rules/a.ts', 'export function grantVote() {}'],
     ['spec/rules/a.ts', '/** Because. */\nexport function grantVote() {}'],
     ['README.md', 'Whoever leads decides.'],

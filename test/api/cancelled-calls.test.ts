@@ -10,7 +10,6 @@ import { CallPacer, type PacedConnection } from '../../runtime/server/http2/call
 import { type Served, serve } from './served.ts';
 
 /** Only a call that hangs takes longer. */
-const longTimeout = { timeout: 100_000 };
 /** With a limit, so that the server does not answer several calls with one read. */
 const rangeOfA = Buffer.from([0, 0, 0, 0, 5, 10, 1, 97, 24, 1]);
 
@@ -43,13 +42,13 @@ it('a connection stays open after 3,000 cancelled calls, and so does its other c
   });
   const waiting = range();
   const answer = buffer(waiting);
-  await expect.poll(() => served.node.asked.length, longTimeout).toBe(1);
+  await expect.poll(() => served.node.asked.length).toBe(1);
 
   for (let round = 0; round < 30; round++) {
     const asked = served.node.asked.length;
     const calls = Array.from({ length: 100 }, range);
     if (round % 2 === 0)
-      await expect.poll(() => served.node.asked.length, longTimeout).toBeGreaterThanOrEqual(asked + 100);
+      await expect.poll(() => served.node.asked.length).toBeGreaterThanOrEqual(asked + 100);
     await Promise.all(
       calls.map((call) => {
         call.close(constants.NGHTTP2_CANCEL);
@@ -67,7 +66,7 @@ it('a connection stays open after 3,000 cancelled calls, and so does its other c
 it('a cancelled call ends on the server too, so closing does not wait for it', async () => {
   served.node.gate = new Promise(() => {});
   const call = range();
-  await expect.poll(() => served.node.asked.length, longTimeout).toBe(1);
+  await expect.poll(() => served.node.asked.length).toBe(1);
 
   call.close(constants.NGHTTP2_CANCEL);
   await once(call, 'close');
@@ -81,11 +80,11 @@ it('the node learns that a query was cancelled, so that it can drop its slices',
   const read: EtcdBackend['read'] = (_, signal) => new Promise(() => signals.push(signal));
   Object.assign(served.node, { read });
   const call = range();
-  await expect.poll(() => signals[0]?.aborted, longTimeout).toBe(false);
+  await expect.poll(() => signals[0]?.aborted).toBe(false);
 
   call.close(constants.NGHTTP2_CANCEL);
 
-  await expect.poll(() => signals[0]?.aborted, longTimeout).toBe(true);
+  await expect.poll(() => signals[0]?.aborted).toBe(true);
 });
 
 describe('a client that sends many calls at once', () => {
@@ -123,7 +122,7 @@ describe('a client that sends many calls at once', () => {
     const inFirstTurn = passed.length;
 
     expect(inFirstTurn).toBe(most);
-    await expect.poll(() => passed.length, longTimeout).toBe(2001);
+    await expect.poll(() => passed.length).toBe(2001);
     expect(passed.indexOf('other')).toBeLessThanOrEqual(most + 4);
   });
 });
@@ -144,7 +143,7 @@ it('a client that ends its connection during a call does not disturb the server 
     onTestFinished(() => leaving.destroy());
     const asked = served.node.asked.length;
     rangeOver(leaving).on('error', () => {});
-    await expect.poll(() => served.node.asked.length, longTimeout).toBe(asked + 1);
+    await expect.poll(() => served.node.asked.length).toBe(asked + 1);
 
     socket.end();
     if (round % 2 === 0) await once(socket, 'close');

@@ -156,7 +156,7 @@ it('calls are counted once by their status, also cancelled ones', async () => {
     'content-type': 'application/grpc',
   });
   stream.end(putA);
-  await expect.poll(() => served.node.asked.length, { timeout: 100_000 }).toBe(asked + 1);
+  await expect.poll(() => served.node.asked.length).toBe(asked + 1);
   stream.close(constants.NGHTTP2_CANCEL);
   await once(stream, 'close');
 

@@ -145,7 +145,7 @@ describe('the metrics for etcd’s alerts:', () => {
 
     const labels = 'grpc_method="LeaseKeepAlive",grpc_service="etcdserverpb.Lease",grpc_type="bidi_stream"';
     await expect
-      .poll(async () => (await metricsAt(url)).lines, { timeout: 100_000 })
+      .poll(async () => (await metricsAt(url)).lines)
       .toContain(`grpc_server_handled_total{grpc_code="OK",${labels}} 1`);
   });
 
@@ -158,7 +158,7 @@ describe('the metrics for etcd’s alerts:', () => {
 
     const labels = 'grpc_method="Range",grpc_service="etcdserverpb.KV",grpc_type="unary"';
     await expect
-      .poll(async () => (await metricsAt(url)).lines, { timeout: 100_000 })
+      .poll(async () => (await metricsAt(url)).lines)
       .toContain(`grpc_server_handling_seconds_count{${labels}} 3`);
     const { lines } = await metricsAt(url);
 
@@ -208,12 +208,8 @@ describe('the metrics for etcd’s alerts:', () => {
     node.members = [memberOf(n1, 'n1'), member(2n, other.url), member(3n, closed.url)];
     const lines = async () => (await metricsAt(url)).lines;
 
-    await expect
-      .poll(lines, { timeout: 100_000 })
-      .toContain('etcd_network_peer_round_trip_time_seconds_count{To="2"} 1');
-    await expect
-      .poll(lines, { timeout: 100_000 })
-      .toContain('etcd_network_peer_sent_failures_total{To="3"} 1');
+    await expect.poll(lines).toContain('etcd_network_peer_round_trip_time_seconds_count{To="2"} 1');
+    await expect.poll(lines).toContain('etcd_network_peer_sent_failures_total{To="3"} 1');
     expect(await lines()).toContain('etcd_network_peer_sent_failures_total{To="2"} 0');
   });
 });

@@ -47,7 +47,7 @@ describe('the snapshot of a stopped server', () => {
     const node = await open(new KeyValueMachine());
     for (const key of ['a', 'b']) await node.propose(putOf(key));
     node.trigger({ type: 'CompactionRequested' });
-    await expect.poll(() => node.status().snapshotIndex, { timeout: 100_000 }).toBeGreaterThan(0);
+    await expect.poll(() => node.status().snapshotIndex).toBeGreaterThan(0);
     for (const key of ['c', 'a']) await node.propose(putOf(key));
     const { currentTerm: term, lastLogIndex: index } = node.status();
     await node.stop();

@@ -1,6 +1,6 @@
 /** What a server remembers of its last hour. */
 
-import { expect, it, test, vi } from 'vitest';
+import { expect, it, test } from 'vitest';
 import { CallCounters } from '../../runtime/server/api/pages/metrics/call-counters.ts';
 import { ServerHistory } from '../../runtime/server/api/pages/metrics/server-history.ts';
 import { FakeNode, memberOf, n1 } from './fake-node.ts';
@@ -58,10 +58,8 @@ test('/metrics?history returns what the server remembers, as JSON', async () => 
   const { url } = await serve();
   const ask = async () => (await fetch(`${url}/metrics?history`)).json();
 
-  await vi.waitFor(async () =>
-    expect(await ask()).toEqual({
-      roles: [expect.objectContaining({ leaderId: n1.toString(16), unreachable: [] })],
-      values: [],
-    }),
-  );
+  await expect.poll(ask).toEqual({
+    roles: [expect.objectContaining({ leaderId: n1.toString(16), unreachable: [] })],
+    values: [],
+  });
 });

@@ -127,7 +127,7 @@ it('a read whose answer is confirmed while a command is half done sees the state
     confirm = resolve;
   });
   const answer = rangeOf('a');
-  await expect.poll(() => served.node.asked.length, { timeout: 100_000 }).toBe(2);
+  await expect.poll(() => served.node.asked.length).toBe(2);
 
   served.node.isMidCommand = true;
   confirm();

@@ -23,7 +23,6 @@ import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 import { base64, post, serve } from './served.ts';
 
-const longTimeout = { timeout: 100_000 };
 let directory: string;
 let file: string;
 let printed: string;
@@ -36,6 +35,8 @@ beforeEach(async () => {
     printed += text;
     return true;
   });
+  // Run by root, `restore` prints a hint about the owner of the files.
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const { node, url } = await serve();
   for (const key of ['a', 'b', 'a']) await post(`${url}/v3/kv/put`, { key: base64(key), value: base64('x') });
   await post(`${url}/v3/kv/deleterange`, { key: base64('b') });
@@ -96,7 +97,7 @@ describe('snapshot restore', () => {
 
     for (const url of urls) {
       const range = () => post(`${url}/v3/kv/range`, { key: base64('a') });
-      await expect.poll(async () => (await range())[0], longTimeout).toBe(200);
+      await expect.poll(async () => (await range())[0]).toBe(200);
       const { header, kvs } = JSON.parse((await range())[1]);
       expect([header.revision, kvs[0].version, kvs[0].mod_revision]).toEqual(['5', '2', '4']);
     }
@@ -118,7 +119,7 @@ describe('snapshot restore', () => {
 
     const url = await started('n1', { n1: `127.0.0.1:${port}` });
     const range = () => post(`${url}/v3/kv/range`, { key: base64('a') });
-    await expect.poll(async () => (await range())[0], longTimeout).toBe(200);
+    await expect.poll(async () => (await range())[0]).toBe(200);
     const { header, kvs } = JSON.parse((await range())[1]);
     expect([header.revision, kvs[0].version, kvs[0].mod_revision]).toEqual(['1000005', '2', '4']);
     expect(await firstWatched(url, 6)).toMatchObject({

@@ -20,7 +20,6 @@ import { answerTo, grant, key, put, range } from '../kv/kv-driver.ts';
 import { addUser, ENABLE, LaggingFollower, USERS } from './lagging-server.ts';
 import { by, bytes } from './served-users.ts';
 
-const longTimeout = { timeout: 100_000 };
 const a = { key: bytes('a') };
 const name = bytes('a');
 const leader = { name, key: bytes('a/1'), rev: 3n };
@@ -375,14 +374,14 @@ it.each([
     createClient(lock.Lock, transport)
       .lock({ name, lease: id }, options)
       .catch(() => {});
-  await expect.poll(queue, longTimeout).toMatchObject({ count: 3 });
+  await expect.poll(queue).toMatchObject({ count: 3 });
 
   cluster.commit(change);
   cluster.catchUp();
   cancel.abort();
 
-  await expect.poll(queue, longTimeout).toMatchObject({ count: 1 });
-  await expect.poll(() => cluster.leader.leases.count, longTimeout).toBe(2);
+  await expect.poll(queue).toMatchObject({ count: 1 });
+  await expect.poll(() => cluster.leader.leases.count).toBe(2);
 });
 
 describe('pages', () => {

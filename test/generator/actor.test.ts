@@ -98,7 +98,7 @@ it('emits the events of a step after its context was saved', async () => {
   const actor = createActor(bell, { save });
   actor.on('*', ({ times }) => void log.push(`rang ${times}`));
   const finishSave = async () => {
-    await vi.waitFor(() => expect(saves).not.toEqual([]));
+    await expect.poll(() => saves).not.toEqual([]);
     saves.shift()?.();
   };
 
@@ -106,7 +106,7 @@ it('emits the events of a step after its context was saved', async () => {
   actor.send({ type: 'Pressed' });
   actor.send({ type: 'Pressed' });
   for (let count = 0; count < 3; count += 1) await finishSave();
-  await vi.waitFor(() => expect(log).toContain('rang 2'));
+  await expect.poll(() => log).toContain('rang 2');
 
   expect(log.slice(0, 5)).toEqual(['save 0', 'save 1', 'rang 1', 'save 2', 'rang 2']);
 });
@@ -118,10 +118,10 @@ it('reports the result of invoked work, unless the chart has stopped it', async 
 
   actor.send({ type: 'Asked' });
   actor.send({ type: 'Pressed' });
-  await vi.waitFor(() => expect(ask).toHaveBeenCalledTimes(1));
+  await expect.poll(() => ask).toHaveBeenCalledTimes(1);
   const stopped = actor.getSnapshot()?.context.rings;
   actor.send({ type: 'Asked' });
-  await vi.waitFor(() => expect(actor.getSnapshot()?.context.rings).toBe(10));
+  await expect.poll(() => actor.getSnapshot()?.context.rings).toBe(10);
 
   expect(stopped).toBe(1);
 });

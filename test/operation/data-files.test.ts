@@ -38,7 +38,7 @@ async function runServer(directory: string, forceNewCluster = false): Promise<vo
   await using node = await openNode({ ...options, stateMachine: new KeyValueMachine() });
   await node.propose(encodeRequest(put('a', 'x')));
   node.trigger({ type: 'CompactionRequested' });
-  await expect.poll(() => node.status().snapshotIndex, { timeout: 100_000 }).toBeGreaterThan(0);
+  await expect.poll(() => node.status().snapshotIndex).toBeGreaterThan(0);
   await node.propose(encodeRequest(put('b', 'x')));
 }
 

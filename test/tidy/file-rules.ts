@@ -72,6 +72,14 @@ const wholeTests: FileRule = ({ path, text }) => {
   return pausing.test(withoutStrings(text)) ? ['skips, singles out or retries a test'] : [];
 };
 
+/** These give up after a second, or after a time that a busy machine exceeds. */
+const deadline = /\bvi\.wait(For|Until)\(|\bwaitForTimeout\(|\.poll\(.*\btimeout:/;
+
+const noDeadlines: FileRule = ({ path, text }) => {
+  if (!path.startsWith('test/') || path.startsWith('test/tidy')) return [];
+  return deadline.test(text) ? ['waits with a deadline of its own: use expect.poll without a timeout'] : [];
+};
+
 const citation = /@(paper|thesis) (§\d|Figure \d)/;
 
 const citations: FileRule = ({ path, text }) => {
@@ -121,6 +129,7 @@ const rules = [
   wholeWords,
   unfinished,
   wholeTests,
+  noDeadlines,
   citations,
   machinePath,
   clearSubjects,

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { thisProcess } from '../../runtime/node/storage/lock/lock-holder.ts';
-import { holderAnswers } from '../../runtime/node/storage/lock/lock-probe.ts';
+import { holderResponds } from '../../runtime/node/storage/lock/lock-probe.ts';
 import { isHeld, lockedError } from '../../runtime/node/storage/lock/lock-state.ts';
 import { LOCK_ANSWERER, LOCK_HOLDER } from '../../tools/build/built-program.ts';
 import { imageIn, newDirectory } from './storage-directory.ts';
@@ -112,13 +112,13 @@ describe('the file of a lock', () => {
     const path = lockIn(directory);
     const text = readFileSync(path, 'utf8');
 
-    const whileItLives = holderAnswers(path);
+    const whileItLives = holderResponds(path);
 
     expect(whileItLives).toBe(true);
     expect(readFileSync(path, 'utf8')).toBe(text);
     expect(JSON.parse(text)).toMatchObject({ pid: expect.any(Number) });
     await holder.signal('SIGKILL');
-    expect(holderAnswers(path)).toBe(false);
+    expect(holderResponds(path)).toBe(false);
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(JSON.parse(text));
   });
 });

@@ -1,4 +1,4 @@
-/** Fields that Buffer has no methods for: integers up to 2^53 - 1 and short texts. */
+/** Field encodings that Buffer lacks: integers up to 2^53 - 1, and length-prefixed strings. */
 
 const HIGH = 2 ** 32;
 
@@ -9,8 +9,8 @@ export function writeInteger(bytes: Buffer, value: number, offset: number): void
 }
 
 /**
- * Avoids a product with 2^32 if the high half is 0. V8 would keep the result as a floating-point number,
- * entries with such a term would have another hidden class, and a restarted server would be half as fast.
+ * Skips the multiplication by 2^32 if the high half is 0. V8 would store the product as a double, entries
+ * with such a term would get a different hidden class, and throughput after a restart would halve.
  */
 export function readInteger(bytes: Buffer, offset: number): number {
   const low = bytes.readUInt32LE(offset);
@@ -18,14 +18,14 @@ export function readInteger(bytes: Buffer, offset: number): number {
   return high === 0 ? low : high * HIGH + low;
 }
 
-/** Writes a length of 2 bytes, then UTF-8. Returns the offset after it. */
+/** Writes a 2-byte length followed by UTF-8. Returns the offset after the string. */
 export function writeText(bytes: Buffer, text: string, offset: number): number {
   const length = bytes.write(text, offset + 2, 'utf8');
   bytes.writeUInt16LE(length, offset);
   return offset + 2 + length;
 }
 
-/** Returns the text and the offset after it. The text is empty if it does not fit into the bytes. */
+/** Returns the string and the offset after it. The string is empty if it would run past the buffer. */
 export function readText(bytes: Buffer, offset: number): readonly [string, number] {
   const end = offset + 2 > bytes.length ? Infinity : offset + 2 + bytes.readUInt16LE(offset);
   if (end > bytes.length) return ['', bytes.length];

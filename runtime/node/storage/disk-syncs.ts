@@ -1,9 +1,9 @@
-/** Measures how long the disk takes to make a write durable. Look here first if a cluster is slow. */
+/** Measures fsync latency. Check this first if a cluster is slow. */
 
 import { doublingBounds, Histogram } from '../histogram.ts';
 import type { FileSystem } from './file-system.ts';
 
-/** The measurements of this process, from all storages with a timed file system. */
+/** The fsync latencies of all storages in this thread that use a timed file system. */
 export const diskSyncs = new Histogram(doublingBounds(0.001, 14));
 
 /** Wraps a file system, and records the duration of each sync in `diskSyncs`. */

@@ -1,6 +1,6 @@
 /**
- * Stores a server's term, vote, log and snapshot in a directory. README.md in this folder describes the
- * formats and their reasons.
+ * Stores a server's term, vote, write-ahead log and snapshot in a data directory. README.md in this folder
+ * describes the file formats and the reasons for them.
  */
 
 import { dirname, join, resolve } from 'node:path';
@@ -41,20 +41,20 @@ export interface FileStorageOptions extends StorageIdentity {
   readonly directory: string;
   readonly codec: EntryCodec;
   /**
-   * The size of a log segment. Default: 16 MiB; from 8192 bytes to 2 GiB. A larger batch gets a larger
-   * segment.
+   * The size of a log segment in bytes, from 8192 to 2 GiB. Default: 16 MiB. A batch that is larger than this
+   * gets a larger segment.
    */
   readonly segmentBytes?: number;
   /**
-   * A batch of up to this size is written and synced before `write` returns. This blocks the event loop, but
-   * avoids the detour through the thread pool. Default: 8 KiB; 0 for never. While the disk takes more than
-   * 10 ms for such a batch, it is written in the background.
+   * A batch of up to this size is written and synced before `write` returns. That blocks the event loop, but
+   * saves a round trip through the thread pool. Default: 8 KiB; 0 disables it. While such writes take more
+   * than 10 ms, they go through the thread pool as well.
    */
   readonly synchronousBytes?: number;
   readonly files?: FileSystem;
   /**
-   * @internal Called if a part of the log cannot be read although later batches can. Then `open` does not
-   * refuse the log: the lost entries have no command. Only for logs that are never truncated.
+   * @internal Called if a range of the log is unreadable although later batches are intact. `open` then
+   * succeeds, and the lost entries have empty commands. Only for logs that are never truncated.
    */
   readonly onLostEntries?: (damage: DamagedStorageError) => void;
 }
@@ -84,11 +84,11 @@ interface Opened {
 export class FileStorage implements Storage {
   readonly #options: FileStorageOptions;
   readonly #files: FileSystem;
-  readonly #place: LogDirectory;
+  readonly #location: LogDirectory;
   readonly #snapshots: SnapshotDirectory;
   #opened: Opened | null = null;
   #failure: StorageFailedError | null = null;
-  #underWay: Promise<void> | null = null;
+  #pendingWrite: Promise<void> | null = null;
 
   constructor(options: FileStorageOptions) {
     refuseOptions('FileStorage', options, fileStorageOptions);
@@ -98,7 +98,7 @@ export class FileStorage implements Storage {
     this.#files = files;
     const bytes = Math.max(SMALLEST_SEGMENT_BYTES, roundUpToDiskBlock(segmentBytes));
     const directory = resolve(options.directory);
-    this.#place = { files, directory, identity: { clusterId, nodeId }, segmentBytes: bytes };
+    this.#location = { files, directory, identity: { clusterId, nodeId }, segmentBytes: bytes };
     this.#snapshots = new SnapshotDirectory(
       { files, directory, identity: options },
       { refuseIfUnusable: () => void this.#healthy(), fail: (cause) => this.#fail(cause) },
@@ -111,15 +111,17 @@ export class FileStorage implements Storage {
     let syncs: SyncRecord | null = null;
     try {
       this.#makeDirectory();
-      lock = DirectoryLock.acquire(this.#files, this.#place.directory);
-      syncs = new SyncRecord(this.#files, this.#place.directory);
+      // Lock first: recovery rewrites files, which would corrupt the log of a server that is still running.
+      lock = DirectoryLock.acquire(this.#files, this.#location.directory);
+      syncs = new SyncRecord(this.#files, this.#location.directory);
       votes = this.#openVotes();
       this.#snapshots.open();
-      removeLeftovers(this.#place);
+      removeLeftovers(this.#location);
       const { image, writer } = await this.#openLog(votes, syncs);
       this.#opened = { lock, votes, writer, syncs };
       return image;
     } catch (cause) {
+      // The I/O error may have been a failed fsync, so the next start must not trust the page cache.
       if (!(cause instanceof RaftError)) syncs?.forget();
       await this.#snapshots.close();
       votes?.close();
@@ -134,33 +136,35 @@ export class FileStorage implements Storage {
       refuseUncovered(batch.logStart, this.#snapshots.metadata);
       const { termAndVote, logStart } = batch;
       if (typeof termAndVote?.votedFor === 'string') refuseId(termAndVote.votedFor);
+      // The term goes first. After a crash between the two writes, the log must not contain an entry of a
+      // later term than the saved one, which recovery reports as a lost vote.
       if (termAndVote !== null) opened.votes.save(termAndVote);
-      if (logStart?.keepsRest === true) this.#forgetUpTo(opened, logStart.index);
+      if (logStart?.keepsRest === true) this.#releaseUpTo(opened, logStart.index);
       const written = this.#writeLog(opened, logStart, netEntries(batch.entries));
       if (written === undefined) return;
-      this.#underWay = written.then(
+      this.#pendingWrite = written.then(
         () => {
-          this.#underWay = null;
+          this.#pendingWrite = null;
         },
         (cause: unknown) => {
-          this.#underWay = null;
+          this.#pendingWrite = null;
           throw this.#fail(cause);
         },
       );
-      return this.#underWay;
+      return this.#pendingWrite;
     } catch (cause) {
       throw this.#fail(cause);
     }
   }
 
-  /** The latest cluster version that this server has met. */
+  /** The highest cluster version that this data directory has recorded. */
   get clusterVersion(): number {
     return this.#healthy().votes.clusterVersion;
   }
 
   /**
-   * From now on, earlier builds refuse the directory. If the disk fails, the next write throws the error,
-   * so that nothing which needs this version is stored without it.
+   * Records the version durably, so that builds that do not know it refuse to open the directory. If the disk
+   * fails, the next write throws the error, so nothing that needs this version is stored without it.
    */
   raiseClusterVersion(version: number): void {
     try {
@@ -175,7 +179,7 @@ export class FileStorage implements Storage {
   }
 
   spaceNeed(): SpaceNeed {
-    return spaceNeedOf(this.#files, this.#place);
+    return spaceNeedOf(this.#files, this.#location);
   }
 
   createSnapshot(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter {
@@ -187,7 +191,7 @@ export class FileStorage implements Storage {
   }
 
   async close(): Promise<void> {
-    await this.#underWay?.catch(() => undefined);
+    await this.#pendingWrite?.catch(() => undefined);
     const opened = this.#opened;
     this.#opened = null;
     await this.#snapshots.close();
@@ -204,42 +208,48 @@ export class FileStorage implements Storage {
     entries: readonly LogEntry[],
   ): Promise<void> | undefined {
     const { votes, writer } = opened;
-    const restartsAfter = logStart?.keepsRest === false ? logStart : null;
-    if (entries.length === 0 && restartsAfter === null) return;
-    const lastTerm = entries.at(-1)?.term ?? restartsAfter?.term ?? 0;
+    const resetsAfter = logStart?.keepsRest === false ? logStart : null;
+    if (entries.length === 0 && resetsAfter === null) return;
+    const lastTerm = entries.at(-1)?.term ?? resetsAfter?.term ?? 0;
     if (lastTerm > votes.record.currentTerm) {
       throw new BrokenInvariantError(
         `Cannot save an entry of term ${lastTerm}: the saved term is ${votes.record.currentTerm}.`,
       );
     }
-    const written = writer.append({ restartsAfter, entries }) ?? undefined;
-    if (restartsAfter === null) return written;
-    const forget = () => this.#forgetUpTo(opened, restartsAfter.index);
-    if (written === undefined) forget();
-    return written?.then(forget);
+    const written = writer.append({ resetsAfter, entries }) ?? undefined;
+    if (resetsAfter === null) return written;
+    // Release the old segments only once the reset is durable. A crash in between would otherwise leave
+    // neither the old log nor the record of its new start.
+    const release = () => this.#releaseUpTo(opened, resetsAfter.index);
+    if (written === undefined) release();
+    return written?.then(release);
   }
 
   /**
-   * Releases segments that contain only entries up to `index`, so that they are reused. The log that `open`
-   * finds later begins at or before the next entry.
+   * Releases for reuse the segments that contain only entries up to `index`. The log that a later `open`
+   * finds starts at or before the next entry.
    */
-  #forgetUpTo({ votes, writer }: Opened, index: number): void {
+  #releaseUpTo({ votes, writer }: Opened, index: number): void {
     writer.startAfter(index);
     const firstSegment = writer.oldestNeeded(index + 1);
     if (firstSegment === null || firstSegment === votes.record.firstSegment) return;
+    // Save the new first segment before removing older ones. After a crash in the opposite order, recovery
+    // would find a required segment missing and refuse the directory.
     votes.save({ firstSegment });
     writer.release(firstSegment);
   }
 
-  /** Returns the open files if no other write is in progress. */
+  /** Returns the open files. Throws if another write is in progress. */
   #usable(): Opened {
     const opened = this.#healthy();
-    if (this.#underWay === null) return opened;
-    throw new BrokenInvariantError(`Cannot write to ${this.#place.directory}: another write is under way.`);
+    if (this.#pendingWrite === null) return opened;
+    throw new BrokenInvariantError(
+      `Cannot write to ${this.#location.directory}: another write is in progress.`,
+    );
   }
 
   #healthy(): Opened {
-    const { directory } = this.#place;
+    const { directory } = this.#location;
     if (this.#failure !== null) {
       throw new StorageFailedError(this.#failure.message, { cause: this.#failure.cause });
     }
@@ -248,15 +258,17 @@ export class FileStorage implements Storage {
   }
 
   #makeDirectory(): void {
-    const { directory } = this.#place;
+    const { directory } = this.#location;
     this.#files.makeDirectory(directory);
+    // Without this sync, a power failure could lose the new directory with everything acknowledged in it.
     this.#files.flushDirectorySync(dirname(directory));
   }
 
   #openVotes(): VoteFile {
-    const { directory } = this.#place;
+    const { directory } = this.#location;
     const names = this.#files.list(directory);
     if (!names.includes(VOTE_FILE)) {
+      // Starting again at term 0 would let this server vote twice in a term.
       if (names.some((name) => ordinalOf(name) !== null || snapshotPositionOf(name) !== null)) {
         const path = join(directory, VOTE_FILE);
         throw new DamagedStorageError({
@@ -275,7 +287,7 @@ export class FileStorage implements Storage {
     const { clusterId, nodeId } = this.#options;
     if (record.clusterId === clusterId && record.nodeId === nodeId) return;
     throw new ForeignStorageError({
-      path: this.#place.directory,
+      path: this.#location.directory,
       expected: describeIdentity(this.#options),
       actual: describeIdentity(record),
     });
@@ -284,8 +296,10 @@ export class FileStorage implements Storage {
   async #openLog(votes: VoteFile, syncs: SyncRecord): Promise<{ image: DiskImage; writer: LogWriter }> {
     const { codec, synchronousBytes = DEFAULT_SYNCHRONOUS_BYTES, onLostEntries = null } = this.#options;
     const { currentTerm, votedFor, firstSegment, sequence } = votes.record;
-    const recovered = recoverLog(this.#place, {
+    const recovered = recoverLog(this.#location, {
       accept: ({ before }) => {
+        // Upgrade only after all checks have passed, so that the old binary can still open a rejected
+        // directory.
         this.#snapshots.refuseHole(before);
         votes.upgrade();
       },
@@ -296,7 +310,7 @@ export class FileStorage implements Storage {
       onLostEntries,
       syncs,
     });
-    const writer = new LogWriter(this.#place, { codec, synchronousBytes }, recovered);
+    const writer = new LogWriter(this.#location, { codec, synchronousBytes }, recovered);
     try {
       await writer.start(recovered, firstSegment);
       syncs.begin(await repeatLastBatch(recovered, writer, syncs));
@@ -305,12 +319,15 @@ export class FileStorage implements Storage {
       throw cause;
     }
     this.#snapshots.removeOlder();
-    const log = this.#logBesideSnapshot(recovered.replay, writer);
+    const log = this.#reconcileWithSnapshot(recovered.replay, writer);
     return { image: { currentTerm, votedFor, snapshot: this.#snapshots.metadata, log }, writer };
   }
 
-  /** A crash may have come after a snapshot was committed and before the log recorded its new start. */
-  #logBesideSnapshot({ before, log }: LogReplay, writer: LogWriter): readonly LogEntry[] {
+  /**
+   * Reconciles the log with the snapshot. A crash may have happened after a snapshot was committed but before
+   * the log recorded its new start.
+   */
+  #reconcileWithSnapshot({ before, log }: LogReplay, writer: LogWriter): readonly LogEntry[] {
     const { metadata } = this.#snapshots;
     if (metadata === null) return log;
     const { lastIncludedIndex: index, lastIncludedTerm: term } = metadata;
@@ -323,6 +340,8 @@ export class FileStorage implements Storage {
   }
 
   #fail(cause: unknown): RaftError {
+    // A full disk leaves the files consistent, so the write can be retried. Any other error is permanent:
+    // after a failed fsync the kernel may have dropped the dirty pages, and a retry would falsely succeed.
     if (cause instanceof DiskFullError) return cause;
     this.#opened?.syncs.forget();
     const failure = this.#failed('write to', cause);
@@ -331,16 +350,16 @@ export class FileStorage implements Storage {
   }
 
   #failed(action: string, cause: unknown): StorageFailedError {
-    const { directory } = this.#place;
+    const { directory } = this.#location;
     const reason = messageOf(cause);
     const next = isFullDisk(cause)
       ? `Its disk is full: make room, then start the server again. ${describeNeed(this.spaceNeed())}.`
-      : 'Stop the server, look at its disk.';
+      : 'Stop the server and check its disk.';
     return new StorageFailedError(`Cannot ${action} ${directory}: ${reason}. ${next}`, { cause });
   }
 }
 
-/** Other ids would be cut off or changed in a header, and the next start would refuse the file. */
+/** An invalid id would be truncated or altered in a file header, and the next start would reject the file. */
 function refuseId(id: string): void {
   if (id.length >= 1 && id.length <= 64 && isWellFormedText(id)) return;
   const reason = isWellFormedText(id)

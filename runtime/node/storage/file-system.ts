@@ -1,15 +1,15 @@
-/** The file operations of the storage. Tests replace them by failing ones. */
+/** The file operations that the storage uses. Tests substitute implementations that inject faults. */
 
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { codeOf } from '../../raft/value-kinds.ts';
 
-/** Every data directory has this file, from its first start on. */
+/** Every data directory has this file from its first start on. */
 export const VOTE_FILE = 'term-and-vote';
 
 /**
- * All methods throw or reject with Node's errors. Files are descriptors that are open for reading and
+ * All methods throw or reject with Node's errors. A `file` is a descriptor that is open for reading and
  * writing.
  */
 export interface FileSystem {
@@ -17,27 +17,29 @@ export interface FileSystem {
   makeDirectory(path: string): void;
   list(directory: string): readonly string[];
   readAll(path: string): Buffer;
-  /** Fills the bytes from a position on. Returns fewer bytes at the end of the file. */
+  /**
+   * Reads into `bytes` from a file position. Returns the number of bytes read, fewer at the end of the file.
+   */
   readSync(file: number, bytes: Buffer, position: number): number;
   sizeOf(file: number): number;
-  /** `create` creates the file, or empties an existing one. */
+  /** The mode `create` creates the file, or truncates an existing one. */
   open(path: string, mode: 'create' | 'existing'): number;
   close(file: number): void;
   /** Returns the number of written bytes, which may be smaller than requested. */
   writeSync(file: number, bytes: Buffer, position: number): number;
   write(file: number, bytes: Buffer, position: number): Promise<number>;
-  /** Returns when the content, and a changed size, is durable. */
+  /** fdatasync: returns when the content and the size of the file are durable. */
   flushSync(file: number): void;
   flush(file: number): Promise<void>;
-  /** Returns when the names in the directory are durable. */
+  /** Returns when the directory's entries are durable. */
   flushDirectorySync(directory: string): void;
   flushDirectory(directory: string): Promise<void>;
   rename(from: string, to: string): void;
-  /** Creates a second name for a file. Fails with EEXIST if the name exists. */
+  /** Creates a hard link. Fails with EEXIST if `to` exists. */
   link(from: string, to: string): void;
   remove(path: string): void;
   truncate(path: string, byteLength: number): void;
-  /** The space that this user may still write there. For messages. */
+  /** The space available to this user. Only used in error messages. */
   freeBytes?(directory: string): number;
 }
 
@@ -83,7 +85,7 @@ export const nodeFileSystem: FileSystem = {
   },
 };
 
-/** For commands that only read. It needs no permission to write, and every write to an open file fails. */
+/** For read-only commands. It needs no write permission, and every write to an open file fails. */
 export const readingFileSystem: FileSystem = { ...nodeFileSystem, open: (path) => fs.openSync(path, 'r') };
 
 /** Creates a file with mode 600, whatever the umask. Fails with EEXIST if the name exists. */
@@ -93,7 +95,7 @@ export function createPrivateFile(path: string, flags = O_RDWR): number {
   return file;
 }
 
-/** Opens a file in a data directory. A missing one is created, for the user of that directory alone. */
+/** Opens a file in a data directory. A missing file is created, accessible only to the directory's user. */
 export function openDataFile(path: string, flags: number): number {
   try {
     const file = createPrivateFile(path, flags);
@@ -101,21 +103,21 @@ export function openDataFile(path: string, flags: number): number {
     return file;
   } catch (cause) {
     if (codeOf(cause) !== 'EEXIST') throw cause;
-    // Its owner stays: the name may be a link to a file that is not ours.
+    // Leave the owner unchanged: the path may be a link to somebody else's file.
     return fs.openSync(path, flags | O_CREAT, 0o600);
   }
 }
 
 /**
- * What root creates among the data of another user is given to that user. Otherwise one command with sudo
- * would leave files that the service cannot open.
+ * When root creates a file in another user's data directory, hands it over to that user. Otherwise a single
+ * command run with sudo would leave files that the service cannot open.
  */
 function inheritOwner(path: string, setOwner: (uid: number, gid: number) => void): void {
   if (process.geteuid?.() !== 0) return;
   const directory = dirname(path);
   const parent = fs.statSync(directory);
   if ((parent.mode & STICKY) !== 0) return;
-  // The directory itself may be a volume of root on which the service may write.
+  // Prefer the owner of the vote file: the directory may be a root-owned volume that the service can write.
   const { uid, gid } = fs.lstatSync(join(directory, VOTE_FILE), { throwIfNoEntry: false }) ?? parent;
   if (uid !== 0) setOwner(uid, gid);
 }
@@ -133,8 +135,8 @@ function ifSupported(change: () => void): void {
 }
 
 /**
- * Replaces Node's option `recursive`, which never returns for a directory such as /proc, where creating a
- * file fails with ENOENT.
+ * Like `mkdir -p`. Node's `recursive` option hangs below a directory such as /proc, where mkdir fails with
+ * ENOENT.
  */
 export function makeDirectory(path: string): void {
   try {
@@ -160,7 +162,7 @@ function makeUnlessPresent(path: string): void {
   ifSupported(() => inheritOwner(resolve(path), (uid, gid) => chownDirectory(path, uid, gid)));
 }
 
-/** Uses a descriptor, because the user of the parent may have replaced the directory by a link. */
+/** Uses a descriptor, because the owner of the parent may have swapped the directory for a symlink. */
 function chownDirectory(path: string, uid: number, gid: number): void {
   const directory = fs.openSync(path, O_DIRECTORY | O_NOFOLLOW);
   try {
@@ -170,8 +172,8 @@ function chownDirectory(path: string, uid: number, gid: number): void {
   }
 }
 
-/** Writes the bytes [from, to) to a position of the file. */
-export interface WriteOrder {
+/** A write of `bytes` [from, to) at a position in the file. */
+export interface WriteRequest {
   readonly file: number;
   readonly bytes: Buffer;
   readonly from: number;
@@ -179,25 +181,25 @@ export interface WriteOrder {
   readonly position: number;
 }
 
-/** Repeats partial writes until everything is written. */
-export function writeAllSync(files: FileSystem, order: WriteOrder): void {
-  const shift = order.position - order.from;
-  let at = order.from;
-  while (at < order.to) {
-    at += atLeastOne(files.writeSync(order.file, order.bytes.subarray(at, order.to), at + shift));
+/** Retries short writes until everything is written. */
+export function writeAllSync(files: FileSystem, request: WriteRequest): void {
+  const shift = request.position - request.from;
+  let at = request.from;
+  while (at < request.to) {
+    at += atLeastOne(files.writeSync(request.file, request.bytes.subarray(at, request.to), at + shift));
   }
 }
 
 /** Like writeAllSync, without blocking the event loop. */
-export async function writeAll(files: FileSystem, order: WriteOrder): Promise<void> {
-  const shift = order.position - order.from;
-  let at = order.from;
-  while (at < order.to) {
-    at += atLeastOne(await files.write(order.file, order.bytes.subarray(at, order.to), at + shift));
+export async function writeAll(files: FileSystem, request: WriteRequest): Promise<void> {
+  const shift = request.position - request.from;
+  let at = request.from;
+  while (at < request.to) {
+    at += atLeastOne(await files.write(request.file, request.bytes.subarray(at, request.to), at + shift));
   }
 }
 
-/** Reads until the bytes are full or the file ends. Returns the number of bytes read. */
+/** Reads until the buffer is full or the file ends. Returns the number of bytes read. */
 export function readFullySync(files: FileSystem, file: number, bytes: Buffer, position: number): number {
   let at = 0;
   while (at < bytes.length) {
@@ -209,7 +211,7 @@ export function readFullySync(files: FileSystem, file: number, bytes: Buffer, po
 }
 
 function atLeastOne(written: number): number {
-  if (written < 1) throw new Error('the disk took no bytes and gave no reason');
+  if (written < 1) throw new Error('write returned 0 bytes without an error');
   return written;
 }
 

@@ -1,12 +1,12 @@
-/** Measures the space that a storage needs on a full disk. */
+/** Estimates how much space must be freed on a full disk, for error messages. */
 
 import type { SpaceNeed } from '../../raft/storage/space-need.ts';
 import type { FileSystem } from './file-system.ts';
 import { ordinalOf } from './log/segment-header.ts';
 
-/** The log has the segment that it writes, and the next one, which is prepared ahead. */
+/** The segment that is being written, and the preallocated next one. */
 const SEGMENTS = 2;
-/** For the vote, the identity, the lock and the names of the files. */
+/** For the vote, identity and lock files, and for directory entries. */
 const SMALL_FILES_BYTES = 512 * 1024;
 
 export function spaceNeedOf(

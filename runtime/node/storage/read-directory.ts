@@ -1,4 +1,4 @@
-/** Reads the directory of a stopped server without writing there, not even a lock. */
+/** Reads the data directory of a stopped server without writing to it, not even a lock file. */
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,8 +20,8 @@ export interface StoredData extends Pick<Storage, 'readSnapshot'> {
 
 /**
  * Passes the data to `use`, which may read the snapshot and the commands until its promise settles. Rejects
- * with StorageLockedError if a server uses the directory before or meanwhile, with DamagedStorageError, and
- * with the errors of the system.
+ * with StorageLockedError if a server is using the directory or starts to, with DamagedStorageError, or with
+ * an I/O error.
  */
 export async function readDirectory<Result>(
   directory: string,
@@ -30,7 +30,7 @@ export async function readDirectory<Result>(
 ): Promise<Result> {
   refuseIfInUse(files, directory);
   const before = fingerprintOf(directory);
-  // Without a lock, a server may have written meanwhile. Neither the result nor apparent damage counts then.
+  // Without a lock, a server may have written concurrently. Both a result and an error are then meaningless.
   return await readUnlocked(directory, codec, use).finally(() => {
     if (fingerprintOf(directory) === before) return;
     refuseIfInUse(files, directory);
@@ -49,15 +49,15 @@ async function readUnlocked<Result>(
     files,
     directory,
   );
-  const place = { files, directory, identity: { clusterId, nodeId } };
-  const snapshots = new SnapshotDirectory(place, {
+  const location = { files, directory, identity: { clusterId, nodeId } };
+  const snapshots = new SnapshotDirectory(location, {
     refuseIfUnusable: () => undefined,
     fail: (cause) => new StorageFailedError(`Cannot write to ${directory}: it is only read.`, { cause }),
   });
   try {
     snapshots.open();
     const settings = { codec, currentTerm, firstSegment, isNew: sequence === 1, onLostEntries: null };
-    const { before, log } = readLog(place, settings).replay;
+    const { before, log } = readLog(location, settings).replay;
     snapshots.refuseHole(before);
     const { metadata: snapshot } = snapshots;
     const isContinued = snapshot === null || continuesSnapshot(snapshot, { before, entries: log });

@@ -1,9 +1,9 @@
-/** Replaces a small file as a whole: after a crash it has the old or the new content. */
+/** Atomically replaces a small file: after a crash it has either the old or the new content. */
 
 import { dirname } from 'node:path';
 import { type FileSystem, writeAll, writeAllSync } from './file-system.ts';
 
-/** The content is durable when it returns. Throws Node's errors, and then leaves the old file. */
+/** The content is durable on return. Throws Node's errors; a failed write leaves the old file intact. */
 export function replaceFileSync(files: FileSystem, path: string, text: string): void {
   const file = files.open(`${path}.new`, 'create');
   try {
@@ -16,7 +16,7 @@ export function replaceFileSync(files: FileSystem, path: string, text: string): 
   files.flushDirectorySync(dirname(path));
 }
 
-/** Like replaceFileSync, without blocking the event loop. Do not call it twice at once for one path. */
+/** Like replaceFileSync, without blocking the event loop. Do not call it concurrently for the same path. */
 export async function replaceFile(files: FileSystem, path: string, text: string): Promise<void> {
   const file = files.open(`${path}.new`, 'create');
   try {

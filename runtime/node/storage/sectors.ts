@@ -1,7 +1,7 @@
 /** The units in which disks write, and the test for a sector that was never written. */
 
 /**
- * The smallest unit that a disk writes. After an interrupted write, each sector has either its old or its new
+ * The smallest unit that a disk writes. After a torn write, each sector has either its old or its new
  * content.
  */
 export const SECTOR_BYTES = 512;
@@ -12,7 +12,7 @@ export const SECTOR_BYTES = 512;
  */
 export const DISK_BLOCK_BYTES = 4096;
 
-/** The size of a header and the smallest batch. */
+/** Room for a header and the smallest batch. */
 export const SMALLEST_SEGMENT_BYTES = 2 * DISK_BLOCK_BYTES;
 
 /** A header with a larger size is invalid. */
@@ -28,7 +28,7 @@ export function roundUpToDiskBlock(bytes: number): number {
   return Math.ceil(bytes / DISK_BLOCK_BYTES) * DISK_BLOCK_BYTES;
 }
 
-/** Pads the bytes with zeros to a multiple of the unit, and at least one. */
+/** Pads the bytes with zeros to a whole number of units, at least one. */
 export function paddedTo(unitBytes: number, bytes: Buffer): Buffer {
   const byteLength = Math.max(1, Math.ceil(bytes.length / unitBytes)) * unitBytes;
   return bytes.length === byteLength ? bytes : Buffer.concat([bytes], byteLength);

@@ -1,6 +1,6 @@
 /**
- * Records which batches are certainly durable. After a failed sync, data can still be read from memory, but
- * the system never writes it to the disk, and does not report this again.
+ * Records which batches are certainly durable. After a failed fsync, the data can still be read from the page
+ * cache, but the kernel never writes it to disk and does not report the error again.
  */
 
 import { join } from 'node:path';
@@ -8,9 +8,9 @@ import { isFullDisk } from '../../raft/storage/storage-errors.ts';
 import { type FileSystem, writeAllSync } from './file-system.ts';
 
 /**
- * The file exists as long as no sync has failed. It contains the number of a durable batch; all earlier
- * batches are durable too. The file itself need not survive a power failure, because after one everything
- * that can be read is durable.
+ * The file exists as long as no fsync has failed. It contains the sequence number of a durable batch; all
+ * earlier batches are durable too. The file itself need not survive a power failure, which empties the page
+ * cache, so that everything still readable is durable.
  */
 const FILE = 'synced';
 
@@ -19,7 +19,7 @@ export class SyncRecord {
   readonly #path: string;
   /** True if everything that can be read is durable, or becomes so with the next sync. */
   readonly isClean: boolean;
-  /** The last batch that is certainly durable; 0 if unknown. */
+  /** The sequence number of the last batch that is certainly durable; 0 if unknown. */
   readonly lastSequence: number;
 
   constructor(files: FileSystem, directory: string) {
@@ -29,7 +29,7 @@ export class SyncRecord {
     this.lastSequence = this.isClean ? this.#read() : 0;
   }
 
-  /** Call it when the storage is closed and no sync has failed. */
+  /** Call this on a clean shutdown, if no fsync has failed. */
   end(lastSequence: number): void {
     try {
       this.begin(lastSequence);
@@ -39,8 +39,8 @@ export class SyncRecord {
   }
 
   /**
-   * Call it when everything has been written again. If there is no room for the file, the next start writes
-   * everything again.
+   * Call this at startup, after recovery has rewritten everything that may not have been durable. If there is
+   * no space for the file, the next start rewrites it all again.
    */
   begin(lastSequence: number): void {
     try {
@@ -57,8 +57,8 @@ export class SyncRecord {
   }
 
   /**
-   * Call it when a sync has failed, and before zeros are written over an interrupted batch. If the process is
-   * killed while that sync fails, the next start writes the zeros again.
+   * Call this when an fsync has failed, and before a torn batch is zeroed. If the process is killed while the
+   * fsync of those zeros fails, the next start then writes them again.
    */
   forget(): void {
     try {
@@ -68,7 +68,7 @@ export class SyncRecord {
     }
   }
 
-  /** An unreadable record counts as missing. */
+  /** Returns 0 if the file is unreadable. */
   #read(): number {
     try {
       const text = this.#files.readAll(this.#path).toString('latin1');

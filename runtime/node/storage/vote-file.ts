@@ -1,6 +1,6 @@
 /**
- * Stores the term and the vote twice, so that one damaged copy never brings an older vote back. @paper Figure
- * 2
+ * Stores two copies of `currentTerm` and `votedFor`, so that a corrupt copy never brings back an older vote.
+ * @paper Figure 2
  */
 
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import type { StorageIdentity } from './log/segment-header.ts';
 
 export { VOTE_FILE };
 
-/** Each copy has a block of the disk, so writing one never touches the other. */
+/** Each copy has its own disk block, so a torn write of one never affects the other. */
 const SLOT_BYTES = 4096;
 const LETTERS = 'VCV';
 const CHECKSUM_AT = SLOT_BYTES - 4;
@@ -34,7 +34,7 @@ interface Copy {
   readonly record: VoteRecord;
 }
 
-/** Null if a copy is damaged or unreadable. */
+/** `first` and `second` are null if that copy is corrupt or unreadable. */
 interface Copies {
   readonly first: Copy | null;
   readonly second: Copy | null;
@@ -57,7 +57,7 @@ export class VoteFile {
     this.#version = version;
   }
 
-  /** Creates the file for a new server atomically. */
+  /** Atomically creates the file for a new server. */
   static create(files: FileSystem, directory: string, identity: StorageIdentity): void {
     const initial: VoteRecord = {
       clusterId: identity.clusterId,
@@ -83,8 +83,8 @@ export class VoteFile {
   }
 
   /**
-   * Reads the newest copy. Writes it again to slots that may be damaged, outdated, or only in memory because
-   * a sync has failed. Changes nothing before `accept`.
+   * Reads the newest copy, and rewrites the slots that may be corrupt, stale, or only in the page cache after
+   * a failed fsync. Calls `accept`, which may throw, before it modifies anything.
    */
   static open(files: FileSystem, directory: string, accept: (record: VoteRecord) => void): VoteFile {
     const path = join(directory, VOTE_FILE);
@@ -93,8 +93,8 @@ export class VoteFile {
       const { first, second, newest } = readCopies(files, file, path);
       accept(newest.record);
       const voteFile = new VoteFile(files, file, newest);
-      // The second slot is written after the first one is synced. So if it is older, that sync may have
-      // failed.
+      // The second slot is written only after the first one was synced. If they differ, that sync may have
+      // failed. The only good copy is always overwritten last, so a power failure here cannot destroy both.
       const isFirstCertain =
         first?.record.sequence === second?.record.sequence && first?.version === second?.version;
       if (second !== null && !isFirstCertain) voteFile.#writeSlot(0);
@@ -107,7 +107,7 @@ export class VoteFile {
     }
   }
 
-  /** Reads the newest copy, and changes nothing. Throws as `open` does. */
+  /** Reads the newest copy without modifying anything. Throws like `open`. */
   static read(files: FileSystem, directory: string): VoteRecord {
     const path = join(directory, VOTE_FILE);
     const file = files.open(path, 'existing');
@@ -123,14 +123,14 @@ export class VoteFile {
   }
 
   /**
-   * Writes both copies in the current version if they have an older one. Programs that know only that version
-   * refuse the directory from then on.
+   * Converts a format 3 file to the format of cluster version 1. From then on, binaries that know only log
+   * format 3 refuse the directory. It must precede the first write in log format 4, which they would misread.
    */
   upgrade(): void {
     this.#useVersion(VOTE_VERSION);
   }
 
-  /** The latest cluster version that this server has met: see cluster-version.ts. */
+  /** The highest cluster version that was recorded: see ../cluster-version.ts. */
   get clusterVersion(): number {
     return Math.max(1, this.#version - VOTE_VERSION + 1);
   }
@@ -140,7 +140,7 @@ export class VoteFile {
     this.#useVersion(VOTE_VERSION + clusterVersion - 1);
   }
 
-  /** Both copies are durable when it returns, after two syncs. */
+  /** Both copies are durable on return. They are synced one after the other, so a crash tears at most one. */
   save(change: Change): void {
     this.#record = { ...this.#record, ...change, sequence: this.#record.sequence + 1 };
     this.#writeSlot(0);
@@ -160,19 +160,19 @@ export class VoteFile {
 
   #writeSlot(slot: number): void {
     encodeSlot(this.#slot, { version: this.#version, record: this.#record });
-    const order = {
+    const request = {
       file: this.#file,
       bytes: this.#slot,
       from: 0,
       to: SLOT_BYTES,
       position: slot * SLOT_BYTES,
     };
-    writeAllSync(this.#files, order);
+    writeAllSync(this.#files, request);
     this.#files.flushSync(this.#file);
   }
 }
 
-/** Throws if neither copy can be read. An unreadable copy is treated like a damaged one. */
+/** Throws if neither copy is valid. An unreadable copy is treated like a corrupt one. */
 function readCopies(files: FileSystem, file: number, path: string): Copies {
   const failures: unknown[] = [];
   const slots = [0, SLOT_BYTES].map((position) => {
@@ -198,7 +198,7 @@ function readCopies(files: FileSystem, file: number, path: string): Copies {
   });
 }
 
-/** A slot with a valid checksum and another version is not damaged: another program has written it. */
+/** A slot with a valid checksum and an unknown format is not corrupt: another release has written it. */
 function refuseOtherVersion(path: string, slot: Buffer): void {
   if (slot.length < SLOT_BYTES || slot.toString('latin1', 0, LETTERS.length) !== LETTERS) return;
   if (slot.readUInt32LE(CHECKSUM_AT) !== crc32(slot.subarray(0, CHECKSUM_AT))) return;
@@ -249,7 +249,7 @@ function decodeSlot(bytes: Buffer): Copy | null {
   return isSavedAs(bytes, { version, record }) ? { version, record } : null;
 }
 
-/** True if the record is encoded like this. A valid checksum alone says nothing about the fields. */
+/** True if the fields are in range and re-encode to the same bytes, which a checksum alone does not prove. */
 function isSavedAs(bytes: Buffer, copy: Copy): boolean {
   const { clusterId, nodeId, sequence, currentTerm, firstSegment } = copy.record;
   if (clusterId === '' || nodeId === '' || firstSegment < 1) return false;

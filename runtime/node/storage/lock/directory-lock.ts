@@ -1,7 +1,7 @@
 /**
- * Allows one process per directory. A lock is a file `lock-<n>`, and the highest n counts. It is never
- * removed, only superseded by n + 1, which exactly one process can create. So taking over from a dead holder
- * has no race. The README of the storage explains how a dead holder is recognized.
+ * Ensures that only one process uses a data directory. The lock is the file `lock-<n>` with the highest
+ * generation n. It is never removed, only superseded by n + 1, which exactly one process can create, so
+ * taking over from a dead holder is free of races. See "The lock" in ../README.md.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -22,19 +22,19 @@ export class DirectoryLock {
   readonly #files: FileSystem;
   readonly #path: string;
   readonly #claim: Claim;
-  /** The lock of the directory itself. It holds even if the lock file is deleted. */
-  readonly #second: KernelLock | null;
-  readonly #stopAnswering: () => void;
+  /** A lock on the directory itself, which still protects it if somebody deletes the lock file. */
+  readonly #directoryKernelLock: KernelLock | null;
+  readonly #stopResponding: () => void;
 
   private constructor(files: FileSystem, path: string, claim: Claim) {
-    this.#second = claim.isReal ? KernelLock.take(dirname(path)) : null;
+    this.#directoryKernelLock = claim.isReal ? KernelLock.take(dirname(path)) : null;
     this.#files = files;
     this.#path = path;
     this.#claim = claim;
-    this.#stopAnswering = claim.isReal ? keepLockRecord(path, claim.record) : () => undefined;
+    this.#stopResponding = claim.isReal ? keepLockRecord(path, claim.record) : () => undefined;
   }
 
-  /** Throws StorageLockedError if a living process, this one included, holds the directory. */
+  /** Throws StorageLockedError if a live process, including this one, holds the directory. */
   static acquire(files: FileSystem, directory: string): DirectoryLock {
     for (;;) {
       const lock = DirectoryLock.#attempt(files, directory);
@@ -43,8 +43,8 @@ export class DirectoryLock {
   }
 
   /**
-   * Returns null if another process was faster. Each attempt needs a new claim, because the holder of the
-   * lock removes all leftover files, including claims.
+   * Returns null if another process won the race. Each attempt needs a new claim file, because the lock
+   * holder removes all leftover files, including claims.
    */
   static #attempt(files: FileSystem, directory: string): DirectoryLock | null {
     const claimPath = join(directory, `claim-${process.pid}-${randomBytes(6).toString('hex')}.new`);
@@ -64,8 +64,9 @@ export class DirectoryLock {
   }
 
   /**
-   * A full disk has no room for a claim. Then the kernel lock of the present lock file decides, which needs
-   * none. Returns null if another process was faster. Throws `diskError` if there is no kernel lock.
+   * On a full disk no claim file can be written. The kernel lock on the current lock file, which needs no
+   * space, then decides. Returns null if another process won the race. Throws `diskError` if kernel locks are
+   * unavailable.
    */
   static #reuse(files: FileSystem, directory: string, diskError: unknown): DirectoryLock | null {
     const highest = freeGeneration(files, directory, isHeld);
@@ -86,35 +87,36 @@ export class DirectoryLock {
     return new DirectoryLock(files, path, { path, kernelLock, record: recordOf(true), isReal: true });
   }
 
-  /** The claim was another name of the same file, and has been removed before. */
+  /** Empties the lock file. The claim file, a hard link to it, was already removed by `acquire`. */
   release(): void {
-    this.#stopAnswering();
-    // Released first, because a successor takes them as soon as the file is empty.
-    this.#second?.release();
+    this.#stopResponding();
+    // Release the kernel locks first, because a successor takes them as soon as the file is empty.
+    this.#directoryKernelLock?.release();
     this.#claim.kernelLock?.release();
     emptyIfPresent(this.#files, this.#path);
   }
 }
 
 /**
- * For commands that only read. Throws StorageLockedError if a process is known to hold the directory. Writes
- * nothing, so a holder that only a probe would find is missed.
+ * For read-only commands. Throws StorageLockedError if a process is known to hold the directory. It writes
+ * nothing, so it misses a holder that only a probe would detect.
  */
 export function refuseIfInUse(files: FileSystem, directory: string): void {
   freeGeneration(files, directory, isHeldWithoutProbe);
 }
 
+/** A complete lock file under a temporary name. Hard-linking it to `lock-<n>` takes the lock atomically. */
 interface Claim {
   readonly path: string;
-  /** Null if the system provides none. */
+  /** Null if the system has no kernel locks. */
   readonly kernelLock: KernelLock | null;
   /** The content of the lock file. */
   readonly record: Buffer;
-  /** False for files that a test keeps in memory. */
+  /** False on the in-memory file system of tests. */
   readonly isReal: boolean;
 }
 
-/** Returns the path of the lock, or null if another process was faster and a new attempt is needed. */
+/** Returns the path of the lock file, or null if another process won the race and a new attempt is needed. */
 function tryAcquire(files: FileSystem, directory: string, claim: Claim): string | null {
   const highest = freeGeneration(files, directory, isHeld);
   const own = highest + 1;
@@ -126,8 +128,9 @@ function tryAcquire(files: FileSystem, directory: string, claim: Claim): string 
     if (isTaken || isMissing(cause)) return null;
     throw cause;
   }
-  // A process that reuses the old file locks it, and then looks for a higher one. Here the order is the
-  // reverse, so at least one of the two sees the other.
+  // This may race with a process that reuses the old lock file on a full disk. That process locks the old
+  // file and then checks for a higher generation. Here the order is reversed, so at least one of the two sees
+  // the other.
   const isReused = claim.isReal && isGuarded(directory, highest);
   const present = generations(files, directory);
   const isHighest = present.at(-1) === own && !isReused;
@@ -136,7 +139,7 @@ function tryAcquire(files: FileSystem, directory: string, claim: Claim): string 
   return isHighest ? path : null;
 }
 
-/** Returns the number of the present lock file, or 0. Throws StorageLockedError if it is held. */
+/** Returns the generation of the current lock file, or 0. Throws StorageLockedError if it is held. */
 function freeGeneration(files: FileSystem, directory: string, isAlive: typeof isHeldWithoutProbe): number {
   const highest = highestGeneration(files, directory);
   const holder = highest === 0 ? null : readHolder(files, pathOf(directory, highest));
@@ -146,8 +149,9 @@ function freeGeneration(files: FileSystem, directory: string, isAlive: typeof is
 }
 
 /**
- * The path whose kernel lock shows a holder. A used directory has a lock file, unless the file was deleted or
- * not copied. In an empty directory the lock may belong to the command that started this server.
+ * The path whose kernel lock reveals a holder. A directory with data has a lock file, unless that was deleted
+ * or not copied. An empty directory is not checked: its lock may belong to the command that started this
+ * server.
  */
 function guardOf(directory: string, generation: number): string | null {
   if (generation > 0) return pathOf(directory, generation);
@@ -207,7 +211,7 @@ function removeIfPresent(files: FileSystem, path: string): void {
   }
 }
 
-/** Returns null if the lock was released, or not completely written because the machine went down. */
+/** Returns null if the lock was released, or if a machine crash left the file incomplete. */
 function readHolder(files: FileSystem, path: string): LockHolder | null {
   try {
     return holderIn(files.readAll(path).toString('utf8'));

@@ -1,7 +1,7 @@
 /**
- * Locks files with flock(2). The kernel keeps the lock exactly as long as the process lives, in every
- * namespace and also while the process is paused. Node does not provide flock; the package koffi does, and
- * without it a program of the system.
+ * Locks files with flock(2). The kernel holds the lock exactly as long as the process lives, across
+ * namespaces and while the process is paused. Node has no flock, so this uses the koffi package, or falls
+ * back to the `flock` utility.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -9,21 +9,21 @@ import { closeSync, openSync } from 'node:fs';
 import module from 'node:module';
 import { moduleFile } from '../../module-file.ts';
 
-/** The timeout, because a network file system may wait for a server that is gone. */
-const MOST_MS = 10_000;
-const PROGRAM = 'flock';
-/** Used in addition to PATH, which may be missing. */
-const PROGRAM_FOLDERS = '/usr/bin:/bin:/usr/sbin:/sbin';
+/** A network file system may block on a server that is gone. */
+const UTILITY_TIMEOUT_MS = 10_000;
+const UTILITY = 'flock';
+/** Searched after PATH, which may be unset. */
+const UTILITY_DIRECTORIES = '/usr/bin:/bin:/usr/sbin:/sbin';
 
 type LockKind = 'shared' | 'exclusive';
 
 /** As in sys/file.h. */
 const operations: Readonly<Record<LockKind, number>> = { shared: 1, exclusive: 2 };
-const DO_NOT_WAIT = 4;
+const LOCK_NB = 4;
 
 /**
- * `unknown`: neither koffi nor the program is available, the file system has no locks, or the file exists
- * only in a test.
+ * `unknown`: neither koffi nor the `flock` utility is available, the file system has no locks, or the file
+ * exists only in a test's memory.
  */
 export type KernelLockState = 'held' | 'free' | 'unknown';
 
@@ -38,7 +38,7 @@ export class KernelLock {
   static take(path: string): KernelLock | null {
     const file = openedOrNull(path);
     if (file === null) return null;
-    if (ask(file, 'exclusive') === 'free') return new KernelLock(file);
+    if (tryLock(file, 'exclusive') === 'free') return new KernelLock(file);
     closeSync(file);
     return null;
   }
@@ -48,21 +48,21 @@ export class KernelLock {
   }
 }
 
-/** Several processes can check at the same time without disturbing each other or the holder. */
+/** Tests with a shared lock, so that concurrent checks disturb neither each other nor the holder. */
 export function kernelLockOf(path: string): KernelLockState {
   const file = openedOrNull(path);
   if (file === null) return 'unknown';
   try {
-    return ask(file, 'shared');
+    return tryLock(file, 'shared');
   } finally {
     closeSync(file);
   }
 }
 
-/** Returns `free` if the open file has the lock now. */
-function ask(file: number, kind: LockKind): KernelLockState {
+/** Tries to lock the open file without blocking. Returns `free` if it got the lock. */
+function tryLock(file: number, kind: LockKind): KernelLockState {
   const call = systemCall();
-  return call === null ? askByProgram(file, kind) : call(file, kind);
+  return call === null ? tryLockWithUtility(file, kind) : call(file, kind);
 }
 
 type SystemCall = (file: number, kind: LockKind) => KernelLockState;
@@ -80,7 +80,7 @@ function loadSystemCall(): SystemCall | null {
     const koffi: typeof import('koffi') = module.createRequire(moduleFile())('koffi');
     const flock = koffi.load(null).func('int flock(int, int)');
     return (file, kind) => {
-      if (flock(file, operations[kind] | DO_NOT_WAIT) === 0) return 'free';
+      if (flock(file, operations[kind] | LOCK_NB) === 0) return 'free';
       return koffi.errno() === koffi.os.errno.EAGAIN ? 'held' : 'unknown';
     };
   } catch {
@@ -89,19 +89,19 @@ function loadSystemCall(): SystemCall | null {
 }
 
 /**
- * The lock belongs to the open file, not to the process. So the program `flock` of util-linux or BusyBox can
- * take it on an inherited descriptor, and end.
+ * An flock belongs to the open file description, not to the process. So the `flock` utility of util-linux or
+ * BusyBox can take it on an inherited descriptor and exit.
  */
-function askByProgram(file: number, kind: LockKind): KernelLockState {
-  const { status, stderr } = spawnSync(PROGRAM, ['-n', kind === 'shared' ? '-s' : '-x', '3'], {
+function tryLockWithUtility(file: number, kind: LockKind): KernelLockState {
+  const { status, stderr } = spawnSync(UTILITY, ['-n', kind === 'shared' ? '-s' : '-x', '3'], {
     stdio: ['ignore', 'ignore', 'pipe', file],
-    env: { PATH: `${process.env.PATH ?? ''}:${PROGRAM_FOLDERS}` },
-    timeout: MOST_MS,
+    env: { PATH: `${process.env.PATH ?? ''}:${UTILITY_DIRECTORIES}` },
+    timeout: UTILITY_TIMEOUT_MS,
     killSignal: 'SIGKILL',
     windowsHide: true,
   });
   if (status === 0) return 'free';
-  // Both programs print nothing if the lock is held, and a message for every other failure.
+  // Both implementations print nothing if the lock is held, and a message for every other failure.
   return status === 1 && stderr.length === 0 ? 'held' : 'unknown';
 }
 

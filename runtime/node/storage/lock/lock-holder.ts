@@ -1,32 +1,32 @@
-/** Identifies the process in a lock file, and checks whether it still runs. */
+/** Identifies the process named in a lock file, and checks whether it is still running. */
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { codeOf } from '../../../raft/value-kinds.ts';
 
-/** A pid can be reused, but not with the same start time in the same boot. */
+/** Pids are reused, but the combination of pid, boot id and process start time is unique. */
 export interface LockHolder {
   readonly pid: number;
   /** Null if the system does not provide it. */
   readonly boot: string | null;
   readonly start: string | null;
-  /** The PID namespace of `pid`; null if unknown. Released builds do not write it. */
+  /** The PID namespace of `pid`; null if unknown. The first releases do not write it. */
   readonly pidNamespace: string | null;
   /** True if the process has a kernel lock on the file: see kernel-lock.ts. */
   readonly hasKernelLock: boolean;
-  /** The name of the machine or the container, for messages. Null from released builds. */
+  /** The host name of the machine or container, for error messages. The first releases do not write it. */
   readonly host: string | null;
 }
 
-/** Cached, because they never change and are read from files. */
-let knownOwnMarks: Pick<LockHolder, 'boot' | 'start' | 'pidNamespace'> | null = null;
+/** Cached, because the values come from /proc and never change. */
+let ownIdentity: Pick<LockHolder, 'boot' | 'start' | 'pidNamespace'> | null = null;
 
 export function thisProcess(hasKernelLock: boolean): LockHolder {
-  knownOwnMarks ??= { ...marksOf(process.pid), pidNamespace: ownPidNamespace() };
-  return { pid: process.pid, ...knownOwnMarks, hasKernelLock, host: hostname() };
+  ownIdentity ??= { ...bootAndStartOf(process.pid), pidNamespace: ownPidNamespace() };
+  return { pid: process.pid, ...ownIdentity, hasKernelLock, host: hostname() };
 }
 
-/** Returns null if the lock was released, or not completely written because the machine went down. */
+/** Parses a lock file. Returns null if the lock was released, or if a machine crash left it incomplete. */
 export function holderIn(text: string): LockHolder | null {
   let parsed: unknown;
   try {
@@ -39,32 +39,32 @@ export function holderIn(text: string): LockHolder | null {
   if (!Number.isInteger(pid) || Number(pid) < 1) return null;
   return {
     pid: Number(pid),
-    boot: textOrNull(boot),
-    start: textOrNull(start),
-    pidNamespace: textOrNull(pidNamespace),
+    boot: stringOrNull(boot),
+    start: stringOrNull(start),
+    pidNamespace: stringOrNull(pidNamespace),
     hasKernelLock: hasKernelLock === true,
-    host: textOrNull(host),
+    host: stringOrNull(host),
   };
 }
 
-/** Only for a holder in the PID namespace of this process. */
+/** Only valid for a holder in the PID namespace of this process. */
 export function isRunning(holder: LockHolder): boolean {
   try {
     process.kill(holder.pid, 0);
   } catch (cause) {
     if (codeOf(cause) !== 'EPERM') return false;
   }
-  const now = marksOf(holder.pid);
+  const now = bootAndStartOf(holder.pid);
   if (holder.boot !== null && now.boot !== null && holder.boot !== now.boot) return false;
   if (holder.start !== null && now.start !== null && holder.start !== now.start) return false;
-  return !isDying(holder.pid);
+  return !isZombie(holder.pid);
 }
 
-const textOrNull = (value: unknown) => (typeof value === 'string' ? value : null);
+const stringOrNull = (value: unknown) => (typeof value === 'string' ? value : null);
 
 /**
- * Returns null if /proc belongs to another namespace, as in a container that has not mounted its own. It
- * would show other processes under the same pids.
+ * Returns null if /proc belongs to another namespace, as in a container that has not mounted its own. The
+ * same pids would then refer to different processes.
  */
 function ownPidNamespace(): string | null {
   try {
@@ -74,13 +74,13 @@ function ownPidNamespace(): string | null {
   }
 }
 
-function marksOf(pid: number): Pick<LockHolder, 'boot' | 'start'> {
+function bootAndStartOf(pid: number): Pick<LockHolder, 'boot' | 'start'> {
   const boot = readSystemFile('/proc/sys/kernel/random/boot_id')?.trim() ?? null;
   return { boot, start: statFields(pid)?.[19] ?? null };
 }
 
-/** True if the process was killed and has no running thread, but its parent has not yet waited for it. */
-function isDying(pid: number): boolean {
+/** True for a zombie: all threads have exited, but the parent has not reaped the process yet. */
+function isZombie(pid: number): boolean {
   if (statFields(pid)?.[0] !== 'Z') return false;
   return threadsOf(pid).every((thread) => /^[ZX]$/.test(statFields(`${pid}/task/${thread}`)?.[0] ?? 'X'));
 }
@@ -94,8 +94,8 @@ function threadsOf(pid: number): string[] {
 }
 
 /**
- * Returns the fields of /proc/<pid>/stat from the state on. The name before them may contain spaces and
- * brackets.
+ * Returns the fields of /proc/<pid>/stat, starting with the state. The command name before it may contain
+ * spaces and parentheses.
  */
 function statFields(process: number | string): string[] | null {
   const text = readSystemFile(`/proc/${process}/stat`);

@@ -1,23 +1,23 @@
 /**
- * Checks through the lock file whether its holder lives, if neither the kernel nor a pid can tell, for
- * example because it runs on another machine. The checking process appends a space, which JSON ignores. A
- * living holder removes it.
+ * A liveness probe through the lock file, for when neither the kernel lock nor the pid is conclusive, for
+ * example because the holder runs on another machine. The prober appends a space, which JSON ignores, and a
+ * live holder removes it.
  */
 
 import { closeSync, fstatSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 
-/** The interval at which a holder checks the file. */
-const LOOK_MS = 500;
+/** How often a holder polls its lock file. */
+const HOLDER_POLL_MS = 500;
 /**
- * Longer than several intervals, because the holder may be late, and a network file system may show an
- * outdated size for a second.
+ * Several poll intervals, because the holder may be late, and a network file system may report a stale size
+ * for a second.
  */
-const ANSWER_TIMEOUT_MS = 5000;
-const LOOK_FOR_ANSWER_MS = 50;
+const PROBE_TIMEOUT_MS = 5000;
+const PROBE_POLL_MS = 50;
 
 /**
- * Keeps `record` in the lock file until the returned function is called: answers probes, and writes
- * the record as soon as a full disk has room for it. Does not keep the process alive.
+ * Keeps `record` in the lock file until the returned function is called. This responds to probes, and writes
+ * the record once a full disk has space again. It does not keep the process alive.
  */
 export function keepLockRecord(path: string, record: Buffer): () => void {
   const restore = () =>
@@ -27,30 +27,30 @@ export function keepLockRecord(path: string, record: Buffer): () => void {
       if (size < record.length) writeSync(file, record, 0, record.length, 0);
     });
   restore();
-  const timer = setInterval(restore, LOOK_MS);
+  const timer = setInterval(restore, HOLDER_POLL_MS);
   timer.unref();
   return () => clearInterval(timer);
 }
 
 /**
- * Returns whether a living process answers. Blocks the event loop meanwhile, because a server does nothing
- * else before its storage is open.
+ * Returns whether a live holder responds to a probe. Blocking the event loop is acceptable here, because a
+ * server does nothing else before its storage is open.
  */
-export function holderAnswers(path: string): boolean {
-  const asked = withFile(path, (file) => {
+export function holderResponds(path: string): boolean {
+  const probedSize = withFile(path, (file) => {
     const { size } = fstatSync(file);
     writeSync(file, ' ', size);
     return size + 1;
   });
-  if (asked === null) return false;
+  if (probedSize === null) return false;
   const sleeper = new Int32Array(new SharedArrayBuffer(4));
-  for (const endMs = performance.now() + ANSWER_TIMEOUT_MS; performance.now() < endMs; ) {
-    Atomics.wait(sleeper, 0, 0, LOOK_FOR_ANSWER_MS);
-    // NFS updates the size only for a new descriptor.
+  for (const endMs = performance.now() + PROBE_TIMEOUT_MS; performance.now() < endMs; ) {
+    Atomics.wait(sleeper, 0, 0, PROBE_POLL_MS);
+    // NFS refreshes the size only when the file is reopened.
     const size = withFile(path, (file) => fstatSync(file).size);
     // An empty or missing file means that the lock was released.
     if (size === null || size === 0) return false;
-    if (size < asked) return true;
+    if (size < probedSize) return true;
   }
   return false;
 }

@@ -1,6 +1,6 @@
 /**
- * The encoding of a batch of entries: header, sealed entries, displaced bytes, in blocks of its own. The
- * README of the storage explains the markers in the sectors, and how they tell a torn write from damage.
+ * The on-disk encoding of a batch: header, checksummed entries and displaced bytes, padded to whole blocks.
+ * ../README.md explains the sector markers, which distinguish a torn write from corruption.
  */
 
 import { crc32 } from 'node:zlib';
@@ -17,7 +17,7 @@ import { readInteger, writeInteger } from '../binary-fields.ts';
 import { LOG_VERSION, magicOf, SHARED_BLOCKS_VERSION } from '../format-version.ts';
 import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, roundUpToSector, SECTOR_BYTES } from '../sectors.ts';
 
-/** No other sector begins with 'R'. */
+/** Only the first sector of a batch begins with 'R', so client data can never be mistaken for a batch. */
 const BATCH_MAGIC = magicOf('RCB', LOG_VERSION);
 const SHARED_BLOCKS_MAGIC = magicOf('RCB', SHARED_BLOCKS_VERSION);
 /** The entries of a batch begin after its header. */
@@ -36,55 +36,55 @@ const AT = {
   checksum: 44,
 };
 
-/** Flag: the log restarts with this batch. */
-const RESTARTS = 1;
-/** Flag: the batch is a repetition of the previous one. See "Starting" in the README. */
+/** Flag: this batch resets the log. */
+const RESETS = 1;
+/** Flag: the batch is a second copy of the previous one. See "Startup" in ../README.md. */
 const REPEATS = 2;
 
-/** The buffer is reused. It is released if it is larger than this, and the last batch was not. */
+/** The buffer is reused, unless it has grown beyond this size and the last batch was smaller. */
 const RETAINED_BYTES = 4 * 1024 * 1024;
 const SMALLEST_BYTES = 64 * 1024;
 
 /** A batch must fit into a segment, with its displaced bytes and the header of the segment. */
 const LARGEST_PAYLOAD_BYTES = LARGEST_SEGMENT_BYTES - 8 * 1024 * 1024;
-/** Smaller commands are far below the limit of the codec, and too frequent to be decoded again. */
+/** Larger commands are decoded as a check. Smaller ones are far below the codec's limit, and too frequent. */
 const VERIFIED_COMMAND_BYTES = 1024 * 1024;
 
 /** The changes that a batch makes to the log. */
 export interface BatchContent {
-  /** Not null: the log restarts after this position, and contains only the entries that follow. */
-  readonly restartsAfter: LogPosition | null;
-  /** In order and without gaps. Empty only if the log restarts. */
+  /** If not null, the log is reset: it starts after this position, and all existing entries are discarded. */
+  readonly resetsAfter: LogPosition | null;
+  /** Consecutive entries. Empty only if the log is reset. */
   readonly entries: readonly LogEntry[];
 }
 
-/** The number of a batch, and whether it is a repetition. */
-export interface BatchOrder {
-  /** Counts the batches of the whole log from 1, without gaps. */
+/** The sequence number of a batch, and whether the batch is a second copy. */
+export interface BatchSequence {
+  /** Numbers the batches of the whole log from 1, without gaps. */
   readonly sequence: number;
-  /** True if a batch with this number was written before. */
+  /** True if a batch with this sequence number was written before. */
   readonly repeats: boolean;
 }
 
-export interface BatchHeader extends BatchOrder {
-  /** The format version: LOG_VERSION or SHARED_BLOCKS_VERSION. */
+export interface BatchHeader extends BatchSequence {
+  /** The log format. */
   readonly version: number;
-  /** The index of its first or next entry. The batch replaces the log from this index on. */
+  /** The index of its first entry, or of the next entry if it is empty. It replaces the log from there on. */
   readonly firstIndex: number;
-  /** Not null: the batch also replaces everything before. */
-  readonly restartsAfter: LogPosition | null;
+  /** If not null, the batch also discards all earlier entries. */
+  readonly resetsAfter: LogPosition | null;
   readonly entryCount: number;
   /** The number of bytes from the start of the batch to the end of its last entry. */
   readonly payloadEnd: number;
   readonly bodyChecksum: number;
-  /** The number of bytes to the end of the content, and to the start of the next batch. */
+  /** The length of the batch without and with its padding. */
   readonly contentBytes: number;
   readonly extentBytes: number;
 }
 
 /**
- * Returns the first byte of every sector except the first: three set bits and the low bits of the batch
- * number.
+ * Returns the marker that begins every sector of a batch except the first: three set bits, then the low bits
+ * of the sequence number. It guarantees that a written sector is never all zeros.
  */
 function markerOf(sequence: number): number {
   return 0xe0 | (sequence % 32);
@@ -120,8 +120,8 @@ export class BatchBuffer {
     this.#codec = codec;
   }
 
-  /** Returns the length of the batch in bytes, a multiple of a block. */
-  fill({ sequence, repeats }: BatchOrder, { entries, restartsAfter }: BatchContent): number {
+  /** Encodes the batch into `bytes`. Returns its length, a multiple of the block size. */
+  fill({ sequence, repeats }: BatchSequence, { entries, resetsAfter }: BatchContent): number {
     if (this.bytes.length > RETAINED_BYTES && this.#lastBytes <= RETAINED_BYTES) this.bytes = Buffer.alloc(0);
     const payloadEnd = this.#putEntries(entries);
     const contentBytes = contentBytesOf(payloadEnd);
@@ -136,14 +136,14 @@ export class BatchBuffer {
     writeInteger(bytes, sequence, AT.sequence);
     writeInteger(
       bytes,
-      restartsAfter === null ? (entries[0]?.index ?? 0) : restartsAfter.index + 1,
+      resetsAfter === null ? (entries[0]?.index ?? 0) : resetsAfter.index + 1,
       AT.firstIndex,
     );
     bytes.writeUInt32LE(entries.length, AT.entryCount);
     bytes.writeUInt32LE(payloadEnd, AT.payloadEnd);
-    const flags = (restartsAfter === null ? 0 : RESTARTS) + (repeats ? REPEATS : 0);
+    const flags = (resetsAfter === null ? 0 : RESETS) + (repeats ? REPEATS : 0);
     bytes.writeUInt32LE(flags, AT.flags);
-    writeInteger(bytes, restartsAfter?.term ?? 0, AT.previousTerm);
+    writeInteger(bytes, resetsAfter?.term ?? 0, AT.previousTerm);
     bytes.writeUInt32LE(crc32(bytes.subarray(0, AT.checksum)), AT.checksum);
     return extentBytes;
   }
@@ -172,7 +172,9 @@ export class BatchBuffer {
     return at;
   }
 
-  /** The codec encodes more than it decodes. One such entry would make every later start refuse the log. */
+  /**
+   * The codec can encode entries that it refuses to decode. Writing one would make every later start fail.
+   */
   #verify(entry: LogEntry): void {
     const sealed = this.#codec.sealed(entry);
     const opened = this.#codec.open(sealed, 0, sealed.length);
@@ -206,8 +208,8 @@ function refuseGaps(entries: readonly LogEntry[]): void {
 }
 
 /**
- * Replaces the first byte of every sector except the first by the marker, and puts the original bytes after
- * the entries.
+ * Overwrites the first byte of every sector except the first with the marker, and stores the original bytes
+ * after the entries.
  */
 function displace(bytes: Buffer, payloadEnd: number, contentBytes: number, marker: number): void {
   let to = payloadEnd;
@@ -221,7 +223,7 @@ function displace(bytes: Buffer, payloadEnd: number, contentBytes: number, marke
     bytes[start] = marker;
 }
 
-/** Puts the displaced bytes back. Call it only once. */
+/** Moves the displaced bytes back to the start of their sectors, in place. Call it only once per batch. */
 function restoreDisplaced(bytes: Buffer, offset: number, payloadEnd: number): void {
   let from = payloadEnd;
   for (let start = SECTOR_BYTES; start < payloadEnd; start += SECTOR_BYTES) {
@@ -242,13 +244,13 @@ export function readBatchHeader(bytes: Buffer, offset: number): BatchHeader | nu
   const firstIndex = readInteger(bytes, offset + AT.firstIndex);
   const previousTerm = readInteger(bytes, offset + AT.previousTerm);
   const flags = bytes.readUInt32LE(offset + AT.flags);
-  const restarts = (flags & RESTARTS) !== 0;
+  const resets = (flags & RESETS) !== 0;
   return {
     version: magic === BATCH_MAGIC ? LOG_VERSION : SHARED_BLOCKS_VERSION,
     sequence: readInteger(bytes, offset + AT.sequence),
     repeats: (flags & REPEATS) !== 0,
     firstIndex,
-    restartsAfter: restarts ? { index: (firstIndex - 1) as LogIndex, term: previousTerm as Term } : null,
+    resetsAfter: resets ? { index: (firstIndex - 1) as LogIndex, term: previousTerm as Term } : null,
     entryCount: bytes.readUInt32LE(offset + AT.entryCount),
     payloadEnd,
     bodyChecksum: bytes.readUInt32LE(offset + AT.bodyChecksum),
@@ -257,7 +259,7 @@ export function readBatchHeader(bytes: Buffer, offset: number): BatchHeader | nu
   };
 }
 
-/** True if the batch is complete and its checksum is right. */
+/** True if the batch is complete and its checksum matches. */
 export function isWhole(bytes: Buffer, offset: number, header: BatchHeader): boolean {
   if (offset + header.extentBytes > bytes.length) return false;
   return bodyChecksum(bytes, offset, header) === header.bodyChecksum;
@@ -269,7 +271,7 @@ export function bodyChecksum(bytes: Buffer, offset: number, header: BatchHeader)
 }
 
 /**
- * Returns the batch up to the end of its entries, which must be complete, as a view of `bytes`. It changes
+ * Returns a view of the batch up to the end of its entries. The batch must be complete. This modifies
  * `bytes`, so call it only once.
  */
 export function withoutMarkers(bytes: Buffer, offset: number, { payloadEnd }: BatchHeader): Buffer {
@@ -278,16 +280,17 @@ export function withoutMarkers(bytes: Buffer, offset: number, { payloadEnd }: Ba
 }
 
 /**
- * Reads the entries of a batch, which have checksums of their own. Each is given with its distance from the
- * start of the batch. It changes `bytes`, so call it only once. Returns a description of the damage, or null.
+ * Decodes the entries of a batch, each of which has its own checksum, and passes each to `onEntry` with its
+ * offset in the batch. This modifies `bytes`, so call it only once. Returns a description of any corruption,
+ * or null.
  */
 export function readEntries(
   codec: EntryCodec,
   bytes: Buffer,
-  place: { readonly offset: number; readonly header: BatchHeader },
+  location: { readonly offset: number; readonly header: BatchHeader },
   onEntry: (entry: LogEntry, start: number) => void,
 ): string | null {
-  const { offset, header } = place;
+  const { offset, header } = location;
   restoreDisplaced(bytes, offset, header.payloadEnd);
   const end = offset + header.payloadEnd;
   let count = 0;
@@ -302,5 +305,5 @@ export function readEntries(
     at = opened.next;
   }
   if (count !== header.entryCount) return `${count} entries where ${header.entryCount} should be`;
-  return count > 0 || header.restartsAfter !== null ? null : 'nothing';
+  return count > 0 || header.resetsAfter !== null ? null : 'nothing';
 }

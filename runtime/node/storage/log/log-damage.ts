@@ -1,6 +1,7 @@
 /**
- * Describes damage in a log, and tells it from an interrupted write after the last complete batch. The README
- * of the storage gives the reasons.
+ * Distinguishes corruption from a torn write after the last complete batch. A torn write was never
+ * acknowledged and can be discarded, whereas discarding a corrupt batch could lose committed entries. See
+ * "Recovery" in ../README.md.
  */
 
 import type { LogEntry } from '../../../../generated/vocabulary.ts';
@@ -19,7 +20,7 @@ export type DamageDescription = Pick<LogDamage, 'expected' | 'actual'>;
 export interface Tail {
   /** The content of the segment, padded with zeros to a whole sector. */
   readonly bytes: Buffer;
-  /** The expected offset of the next batch. No later batch can be read. */
+  /** Where the next batch should start. No later batch in this segment is readable. */
   readonly offset: number;
   readonly nextSequence: number;
   /** The actual and the expected length of the file. */
@@ -28,8 +29,8 @@ export interface Tail {
 }
 
 /**
- * Returns the damage if no later batch can be read. Returns null if the tail was certainly never
- * acknowledged, and may be removed.
+ * Checks the tail of a segment, assuming that it is the end of the log. Returns null if the tail was
+ * certainly never acknowledged and may be discarded.
  */
 export function tailDamage(tail: Tail): LogDamage | null {
   const { bytes, offset, nextSequence, fileBytes, segmentBytes } = tail;
@@ -37,20 +38,22 @@ export function tailDamage(tail: Tail): LogDamage | null {
   const expected = `batch ${nextSequence}`;
   const header = readBatchHeader(bytes, offset);
   if (header === null) return { offset, expected, actual: 'a sector whose checksum is wrong' };
-  // This is a repetition of the last batch, which is complete.
+  // A torn second copy of the last batch. The first copy is complete.
   if (header.sequence < nextSequence) return null;
   const end = offset + header.extentBytes;
   if (end > fileBytes && fileBytes < segmentBytes) return null;
   if (end > bytes.length) return { offset, expected, actual: `a batch of ${header.extentBytes} bytes` };
+  // A blank sector proves that the write never completed, so its fsync never returned.
   for (let at = offset; at < offset + header.contentBytes; at += SECTOR_BYTES) {
     if (isBlankSector(bytes, at)) return null;
   }
+  // Every sector was written, so the batch may have been acknowledged.
   return checksumDamage(tail, header);
 }
 
 /**
- * Returns the damage if a later batch can be read, because then all earlier ones were acknowledged. Null if
- * there is none.
+ * Checks the tail of a segment, assuming that a later batch is readable, which proves that all earlier ones
+ * were acknowledged. Returns null if the tail is clean.
  */
 export function followedTailDamage(tail: Tail, isBlankAfterEnd: boolean): LogDamage | null {
   const { offset, nextSequence, fileBytes, segmentBytes } = tail;
@@ -59,22 +62,22 @@ export function followedTailDamage(tail: Tail, isBlankAfterEnd: boolean): LogDam
 }
 
 /**
- * Like tailDamage, for a segment without a header. In version 3 the header was written together with the
- * first batch, so both may be incomplete. In version 4 it was written before any batch.
+ * Like tailDamage, for a segment without a valid header. In format 3 the header was written together with the
+ * first batch, so both may be torn. Since format 4 it is durable before any batch.
  */
 export function headerDamage({
   bytes,
   nextSequence,
   fileBytes,
 }: Omit<Tail, 'offset' | 'segmentBytes'>): LogDamage | null {
-  const place = { offset: 0, expected: 'the header of a segment' };
+  const location = { offset: 0, expected: 'the header of a segment' };
   for (let at = SECTOR_BYTES; at < bytes.length; at += SECTOR_BYTES) {
     const header = readBatchHeader(bytes, at);
     if (header === null || (header.sequence === nextSequence && header.version !== LOG_VERSION)) continue;
-    return { ...place, actual: `something else, although batch ${header.sequence} was written after it` };
+    return { ...location, actual: `something else, although batch ${header.sequence} was written after it` };
   }
   if (isBlankSector(bytes, 0) || fileBytes < SECTOR_BYTES) return null;
-  return { ...place, actual: 'a sector whose checksum is wrong' };
+  return { ...location, actual: 'a sector whose checksum is wrong' };
 }
 
 /** Describes a complete batch with a wrong checksum. */
@@ -87,18 +90,18 @@ function checksumDamage({ bytes, offset }: Tail, header: BatchHeader): LogDamage
 }
 
 export function termDamage({ index, term }: LogEntry, currentTerm: number): DamageDescription {
-  const expected = `a term that does not fall, up to ${currentTerm}, the current one`;
+  const expected = `a non-decreasing term up to the current term ${currentTerm}`;
   return { expected, actual: `entry ${index} of term ${term}` };
 }
 
-/** Returns null if a number in the header of a segment is right. */
+/** Compares a field of a segment header with its expected value. Returns null if they match. */
 export function compare(what: string, found: number, wanted: number): LogDamage | null {
   return found === wanted ? null : { offset: 0, expected: `${what} ${wanted}`, actual: `${what} ${found}` };
 }
 
-/** For an unreadable place before a later segment, if a batch is missing. */
+/** Describes an unreadable range before a later segment. It is reported only if a batch is missing. */
 export function unreadable(offset: number, expected: string): LogDamage {
-  return { offset, expected, actual: 'a part of it only, although a later segment was written' };
+  return { offset, expected, actual: 'only part of it, although a later segment was written' };
 }
 
 function shortenedBy(fileBytes: number, segmentBytes: number): LogDamage {

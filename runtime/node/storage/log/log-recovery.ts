@@ -1,4 +1,4 @@
-/** Reads all segments, removes interrupted writes, and determines where writing continues. */
+/** Log recovery: reads all segments, discards torn writes, and determines where appending resumes. */
 
 import { join } from 'node:path';
 import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
@@ -18,9 +18,9 @@ import {
 
 export interface RecoveredLog {
   readonly replay: LogReplay;
-  /** The segments with batches, oldest first. The last one may have room. */
+  /** The segments that contain batches, oldest first. The last one may have space left. */
   readonly segments: readonly ReplayedSegment[];
-  /** The ordinal of a durable segment that has only its header; null if there is none. */
+  /** The ordinal of a durable preallocated segment, which has only its header; null if there is none. */
   readonly prepared: number | null;
 }
 
@@ -28,59 +28,60 @@ export interface LogDirectory {
   readonly files: FileSystem;
   readonly directory: string;
   readonly identity: StorageIdentity;
-  /** The normal size of a segment. */
+  /** The size of a regular segment. */
   readonly segmentBytes: number;
 }
 
 export interface RecoverySettings extends Omit<ReplaySettings, 'files' | 'identity'> {
   /** True if nothing was ever saved here, so that the first segment may be missing. */
   readonly isNew: boolean;
-  /** Tells whether everything that can be read is durable. */
+  /** Records whether an earlier fsync has failed. */
   readonly syncs: SyncRecord;
-  /**
-   * Throws if the log as a whole is invalid. Nothing was changed before this call. After it, the directory
-   * has the current version.
-   */
+  /** Validates the log as a whole, and throws to reject it. It is called before recovery modifies the log. */
   readonly accept: (replay: LogReplay) => void;
 }
 
 type LogLocation = Omit<LogDirectory, 'segmentBytes'>;
 type ReadSettings = Omit<RecoverySettings, 'syncs' | 'accept'>;
 
-/** Replays the log, and changes nothing. Throws DamagedStorageError. */
-export function readLog(place: LogLocation, settings: ReadSettings) {
-  const ordinals = presentSegments(place, settings);
-  const reading = new SegmentReading(place);
-  const used = withoutUnusedTail(reading, ordinals);
-  const replay = new LogReplay({ ...settings, files: place.files, identity: place.identity });
+/** Replays the log without modifying anything. Throws DamagedStorageError. */
+export function readLog(location: LogLocation, settings: ReadSettings) {
+  const ordinals = presentSegments(location, settings);
+  const reader = new SegmentReader(location);
+  const used = withoutUnusedTail(reader, ordinals);
+  const replay = new LogReplay({ ...settings, files: location.files, identity: location.identity });
   const replayed = used.map((ordinal) => {
-    const segment = reading.read(ordinal);
-    return reading.withoutFailures(() => replay.replay(segment));
+    const segment = reader.read(ordinal);
+    return reader.withoutFailures(() => replay.replay(segment));
   });
-  reading.withoutFailures(() => replay.refuseDamagedTail());
-  reading.end();
-  if (!replay.hasBegun) throw missingBeginning(place.directory, settings.firstSegment);
+  reader.withoutFailures(() => replay.refuseDamagedTail());
+  reader.end();
+  if (!replay.hasBegun) throw missingBeginning(location.directory, settings.firstSegment);
   return { replay, replayed, ordinals, used };
 }
 
 /**
- * Throws DamagedStorageError before it changes anything, except for removing segments that are no longer
- * needed.
+ * Replays and repairs the log. If it throws DamagedStorageError, it has changed nothing except for removing
+ * obsolete segments.
  */
-export function recoverLog(place: LogDirectory, settings: RecoverySettings): RecoveredLog {
-  for (const ordinal of ordinalsIn(place))
-    if (ordinal < settings.firstSegment) place.files.remove(join(place.directory, segmentName(ordinal)));
-  const { replay, replayed, ordinals, used } = readLog(place, settings);
+export function recoverLog(location: LogDirectory, settings: RecoverySettings): RecoveredLog {
+  // A crash may have happened after `firstSegment` was saved but before the older segments were released.
+  for (const ordinal of ordinalsIn(location))
+    if (ordinal < settings.firstSegment)
+      location.files.remove(join(location.directory, segmentName(ordinal)));
+  const { replay, replayed, ordinals, used } = readLog(location, settings);
   settings.accept(replay);
   const segments = replayed
     .slice(0, replayed.findLastIndex(({ hasBatches }) => hasBatches) + 1)
-    .map((segment) => (segment.ordinal < replay.restartedIn ? { ...segment, highestIndex: 0 } : segment));
+    .map((segment) =>
+      segment.ordinal < replay.lastResetSegment ? { ...segment, highestIndex: 0 } : segment,
+    );
   const newest = segments.at(-1);
-  if (newest !== undefined) settleTail(place, newest, settings.syncs);
+  if (newest !== undefined) repairTail(location, newest, settings.syncs);
   const next = settings.firstSegment + segments.length;
   const isPrepared = settings.syncs.isClean && !used.includes(next);
   const { syncs } = settings;
-  return { replay, segments, prepared: preparedSegment(place, { ordinals, next, isPrepared, syncs }) };
+  return { replay, segments, prepared: preparedSegment(location, { ordinals, next, isPrepared, syncs }) };
 }
 
 function ordinalsIn({ files, directory }: LogLocation): number[] {
@@ -88,10 +89,10 @@ function ordinalsIn({ files, directory }: LogLocation): number[] {
   return ordinals.sort((one, other) => one - other);
 }
 
-/** Returns the ordinals of the needed segments. They have no gaps, and only a new server has none. */
-function presentSegments(place: LogLocation, { firstSegment, isNew }: ReadSettings): number[] {
-  const { directory } = place;
-  const ordinals = ordinalsIn(place).filter((ordinal) => ordinal >= firstSegment);
+/** Returns the ordinals of the required segments. Throws on a gap, or if a used directory has none. */
+function presentSegments(location: LogLocation, { firstSegment, isNew }: ReadSettings): number[] {
+  const { directory } = location;
+  const ordinals = ordinalsIn(location).filter((ordinal) => ordinal >= firstSegment);
   ordinals.forEach((ordinal, position) => {
     const wanted = firstSegment + position;
     if (ordinal !== wanted) throw missingSegment(directory, wanted);
@@ -115,20 +116,20 @@ function missingBeginning(directory: string, ordinal: number): DamagedStorageErr
   });
 }
 
-/** Reads one segment after another into the same memory. */
-class SegmentReading {
-  readonly #place: LogLocation;
+/** Reads segments one at a time into a reused buffer. */
+class SegmentReader {
+  readonly #location: LogLocation;
   #memory = Buffer.alloc(0);
   /** Read errors by path. */
   readonly #failures = new Map<string, unknown>();
 
-  constructor(place: LogLocation) {
-    this.#place = place;
+  constructor(location: LogLocation) {
+    this.#location = location;
   }
 
   /** The bytes are valid until the next call. */
   read(ordinal: number): SegmentFile {
-    const { files, directory } = this.#place;
+    const { files, directory } = this.#location;
     const path = join(directory, segmentName(ordinal));
     const file = files.open(path, 'existing');
     try {
@@ -145,8 +146,8 @@ class SegmentReading {
   }
 
   /**
-   * Replaces a DamagedStorageError by the read error that caused it, because an unreadable block is not
-   * damage.
+   * Runs `replay`. If it reports corruption in a file that had a read error, throws that error instead,
+   * because the data may well be intact.
    */
   withoutFailures<Result>(replay: () => Result): Result {
     try {
@@ -163,14 +164,14 @@ class SegmentReading {
 }
 
 /** Segments are filled in order, so unused ones are at the end. */
-function withoutUnusedTail(reading: SegmentReading, ordinals: readonly number[]): readonly number[] {
-  const lastUsed = ordinals.findLastIndex((ordinal) => !isUnused(reading.read(ordinal).bytes));
+function withoutUnusedTail(reader: SegmentReader, ordinals: readonly number[]): readonly number[] {
+  const lastUsed = ordinals.findLastIndex((ordinal) => !isUnused(reader.read(ordinal).bytes));
   return ordinals.slice(0, lastUsed + 1);
 }
 
 /**
- * True if nothing follows the header. In version 3 the header is part of a write, and proves that earlier
- * batches were acknowledged.
+ * True if nothing follows the header. A format 3 segment counts as used, because its header was written with
+ * its first batch, and so proves that the earlier batches were acknowledged.
  */
 function isUnused(bytes: Buffer): boolean {
   if (!isBlank(bytes, SECTOR_BYTES, bytes.length)) return false;
@@ -180,17 +181,18 @@ function isUnused(bytes: Buffer): boolean {
 interface NextSegment {
   readonly ordinals: readonly number[];
   readonly next: number;
-  /** True if the segment is still as it was prepared, except for its header. */
+  /** True if everything after the header is known to be durable zeros. */
   readonly isPrepared: boolean;
   readonly syncs: SyncRecord;
 }
 
-/** Restores the next segment to its prepared state if it exists. Removes all other unused segments. */
+/** Returns the next segment to its preallocated state if it exists, and removes all other unused segments. */
 function preparedSegment(
-  place: LogDirectory,
+  location: LogDirectory,
   { ordinals, next, isPrepared, syncs }: NextSegment,
 ): number | null {
-  const { files, directory, identity, segmentBytes } = place;
+  const { files, directory, identity, segmentBytes } = location;
+  // Remove the newest first, so that a crash in this loop leaves no gap in the ordinals.
   for (const ordinal of ordinals.filter((each) => each > next).reverse()) {
     files.remove(join(directory, segmentName(ordinal)));
   }
@@ -204,22 +206,23 @@ function preparedSegment(
   }
   const header = segmentHeaderBlock(identity, { ordinal: next, segmentBytes });
   const bytes = isWhole ? header : Buffer.concat([header], segmentBytes);
-  overwrite(place, path, { bytes, position: 0 });
+  overwrite(location, path, { bytes, position: 0 });
   return next;
 }
 
 /**
- * Fills the rest of the newest segment with zeros, unless they are known to be durable, and syncs the file.
- * Restores the length of a shortened file. Never writes to the block of a batch. A segment with shared blocks
- * is not changed, because writing continues in the next one.
+ * Zeroes the rest of the newest segment, unless the zeros are known to be durable, and syncs the file.
+ * Remains of a torn batch could otherwise make the next torn write at this offset look like corruption. Also
+ * restores the length of a truncated file. It never writes to a block of a complete batch, so it leaves a
+ * format 3 segment unchanged; appending resumes in the next one.
  */
-function settleTail(place: LogDirectory, segment: ReplayedSegment, syncs: SyncRecord): void {
+function repairTail(location: LogDirectory, segment: ReplayedSegment, syncs: SyncRecord): void {
   const { path, version, end, segmentBytes, isBlankAfterEnd } = segment;
-  if (sizeOf(place.files, path) < segmentBytes) place.files.truncate(path, segmentBytes);
+  if (sizeOf(location.files, path) < segmentBytes) location.files.truncate(path, segmentBytes);
   const isSettled = version !== LOG_VERSION || (syncs.isClean && isBlankAfterEnd);
   if (!isSettled) syncs.forget();
   const bytes = Buffer.alloc(isSettled ? 0 : Math.max(0, segmentBytes - end));
-  overwrite(place, path, { bytes, position: end });
+  overwrite(location, path, { bytes, position: end });
 }
 
 function sizeOf(files: FileSystem, path: string): number {
@@ -231,7 +234,7 @@ function sizeOf(files: FileSystem, path: string): number {
   }
 }
 
-/** Syncs the whole file, including earlier writes. */
+/** Writes the bytes, and syncs the whole file, including the writes of the previous process. */
 function overwrite(
   { files }: LogDirectory,
   path: string,

@@ -1,6 +1,6 @@
 /**
- * Replays the batches of all segments. Their numbers have no gaps, so each readable batch shows whether an
- * earlier one is missing.
+ * Replays the batches of all segments. Sequence numbers have no gaps, so each readable batch reveals whether
+ * an earlier one is missing.
  */
 
 import type { LogEntry, LogIndex, LogPosition, Term } from '../../../../generated/vocabulary.ts';
@@ -47,16 +47,16 @@ export interface ReplayedSegment {
   readonly ordinal: number;
   readonly path: string;
   readonly segmentBytes: number;
-  /** The format version. Only segments of the current version are written to. */
+  /** The log format of the segment. */
   readonly version: number;
   readonly hasBatches: boolean;
   /** The offset after the last batch, or after the header if there is none. */
   readonly end: number;
-  /** True if the file has its full length, and nothing readable was written after the end. */
+  /** True if the file has its full length, and all sectors after `end` are blank. */
   readonly isBlankAfterEnd: boolean;
   /**
-   * The highest index of all entries in the segment, including replaced ones; 0 if the log restarts in a
-   * later segment.
+   * The highest index of any entry in the segment, including overwritten ones; 0 if a later segment resets
+   * the log.
    */
   readonly highestIndex: number;
 }
@@ -68,7 +68,7 @@ export interface ReplaySettings {
   /** No entry can have a later term. */
   readonly currentTerm: Term;
   readonly firstSegment: number;
-  /** Null: a log with a gap is refused. Else called for each gap, whose entries then have no command. */
+  /** Called for each gap in the log, whose entries then get empty commands. If null, a gap is an error. */
   readonly onLostEntries: ((damage: DamagedStorageError) => void) | null;
 }
 
@@ -80,23 +80,23 @@ interface FoundBatch {
 
 export class LogReplay {
   readonly #settings: ReplaySettings;
-  /** Reads the commands of the log. */
+  /** Loads commands from disk on demand. */
   readonly batches: OpenedBatches;
-  /** Does not contain entries that a later batch has replaced. */
+  /** The recovered entries, without those that a later batch has overwritten. */
   readonly log: LogEntry[] = [];
-  /** The expected number of the next batch. */
+  /** The expected sequence number of the next batch. */
   nextSequence = 1;
-  /** The ordinal of the last segment in which the log restarts; 0 if there is none. */
-  restartedIn = 0;
-  /** True if the first batch of the log is known. It is not at first if older segments were released. */
+  /** The ordinal of the last segment that resets the log; 0 if there is none. */
+  lastResetSegment = 0;
+  /** True once the first batch of the log is known. Initially false if older segments were released. */
   #hasBegun: boolean;
   /** The position before the first entry. Its term is 0 if unknown. */
   #before: LogPosition = { index: 0 as LogIndex, term: 0 as Term };
   #highestIndex = 0;
   #last: BatchHeader | null = null;
-  /** The unreadable place after the last batch. It is damage if a later batch can be read. */
-  #unread: DamagedStorageError | null = null;
-  /** The damage after the last batch, if no later batch can be read. */
+  /** An unreadable range after the last batch. It is reported if a later batch shows that one is missing. */
+  #unreadableTail: DamagedStorageError | null = null;
+  /** Corruption after the last batch. It is reported if no later batch is readable. */
   #damagedTail: DamagedStorageError | null = null;
 
   constructor(settings: ReplaySettings) {
@@ -115,8 +115,8 @@ export class LogReplay {
   }
 
   /**
-   * True if older segments were released, so that the log begins with the oldest remaining one. A later batch
-   * may replace its first entries, from an earlier index on. The log then begins there.
+   * True if older segments were released, so that the log starts with the oldest remaining one. A later batch
+   * may overwrite the log from an even earlier index, and the log then starts there.
    */
   get #startIsUncertain(): boolean {
     return this.#before.term === 0;
@@ -141,7 +141,10 @@ export class LogReplay {
     const { nextSequence } = this;
     const tail = { bytes: padded, offset: end, nextSequence, fileBytes: bytes.length, segmentBytes };
     const isShortened = bytes.length < segmentBytes;
-    this.#note(path, { asLast: tailDamage(tail), beforeOthers: followedTailDamage(tail, isBlankAfterEnd) });
+    this.#recordTail(path, {
+      asLast: tailDamage(tail),
+      beforeOthers: followedTailDamage(tail, isBlankAfterEnd),
+    });
     return {
       ordinal,
       path,
@@ -155,7 +158,7 @@ export class LogReplay {
   }
 
   /**
-   * Call it after the last segment. An interrupted write may have left a segment without a batch, so the last
+   * Call this after the last segment. A torn write may have left a segment without a batch, so the last
    * acknowledged batch may be in an earlier one.
    */
   refuseDamagedTail(): void {
@@ -163,15 +166,15 @@ export class LogReplay {
   }
 
   /**
-   * Returns the last batch, or null if there is none. Moves its entries in the log into memory, because they
-   * may not be durable where they were read.
+   * Returns the last batch, or null if there is none. Copies its entries into memory, because the copy that
+   * was just read may exist only in the page cache.
    */
   takeLastBatch(): { readonly sequence: number; readonly content: BatchContent } | null {
     if (this.#last === null) return null;
-    const { sequence, firstIndex, restartsAfter } = this.#last;
+    const { sequence, firstIndex, resetsAfter } = this.#last;
     const entries = this.log.splice(firstIndex - this.before - 1).map(inMemory);
     for (const entry of entries) this.log.push(entry);
-    return { sequence, content: { restartsAfter, entries } };
+    return { sequence, content: { resetsAfter, entries } };
   }
 
   #withoutHeader(segment: SegmentFile): ReplayedSegment {
@@ -179,18 +182,29 @@ export class LogReplay {
     const bytes = paddedTo(SECTOR_BYTES, segment.bytes);
     const { nextSequence } = this;
     const fileBytes = segment.bytes.length;
-    this.#note(path, {
+    this.#recordTail(path, {
       asLast: headerDamage({ bytes, nextSequence, fileBytes }),
       beforeOthers: unreadable(0, 'the header of a segment'),
     });
-    const nothing = { hasBatches: false, end: 0, isBlankAfterEnd: false, highestIndex: 0 };
-    return { ordinal, path, segmentBytes: bytes.length, version: LOG_VERSION, ...nothing };
+    return {
+      ordinal,
+      path,
+      segmentBytes: bytes.length,
+      version: LOG_VERSION,
+      hasBatches: false,
+      end: 0,
+      isBlankAfterEnd: false,
+      highestIndex: 0,
+    };
   }
 
-  /** Which of the two applies is known when a later batch is read, or when there is none. */
-  #note(path: string, { asLast, beforeOthers }: Record<'asLast' | 'beforeOthers', LogDamage | null>): void {
+  /** Records both diagnoses of a tail. Which one applies depends on whether a later batch turns up. */
+  #recordTail(
+    path: string,
+    { asLast, beforeOthers }: Record<'asLast' | 'beforeOthers', LogDamage | null>,
+  ): void {
     if (asLast !== null) this.#damagedTail ??= new DamagedStorageError({ path, ...asLast });
-    if (beforeOthers !== null) this.#unread ??= new DamagedStorageError({ path, ...beforeOthers });
+    if (beforeOthers !== null) this.#unreadableTail ??= new DamagedStorageError({ path, ...beforeOthers });
   }
 
   #checkHeader(segment: SegmentFile, header: SegmentHeader): void {
@@ -208,7 +222,7 @@ export class LogReplay {
       (knowsFirstBatch
         ? compare('a segment whose first batch is', header.firstSequence, this.nextSequence)
         : null);
-    if (damage !== null) throw this.#unread ?? new DamagedStorageError({ path, ...damage });
+    if (damage !== null) throw this.#unreadableTail ?? new DamagedStorageError({ path, ...damage });
   }
 
   #beginWith(sequence: number, firstIndex: number): void {
@@ -225,24 +239,24 @@ export class LogReplay {
       const found = this.#findBatch(segment, end, unitBytes);
       if (found === null) return end;
       const { header, offset } = found;
-      const reason = this.#begin(header) ?? this.#applyEntries(segment, found);
+      const reason = this.#truncateFor(header) ?? this.#applyEntries(segment, found);
       if (reason !== null) throw new DamagedStorageError({ path, offset, ...reason });
-      if (header.restartsAfter !== null) {
-        this.restartedIn = ordinal;
+      if (header.resetsAfter !== null) {
+        this.lastResetSegment = ordinal;
         this.#highestIndex = 0;
       }
       this.#highestIndex = Math.max(this.#highestIndex, this.lastIndex);
       this.nextSequence = header.sequence + 1;
       this.#last = header;
-      this.#unread = null;
+      this.#unreadableTail = null;
       this.#damagedTail = null;
       end = offset + header.extentBytes;
     }
   }
 
   /**
-   * Returns the next readable batch after an offset, or null. Throws if an earlier batch is missing. One copy
-   * of a repeated batch may be missing.
+   * Returns the next readable batch at or after `from`, or null. Throws if an earlier batch is missing. One
+   * copy of a batch that was written twice may be missing.
    */
   #findBatch({ path, ordinal, bytes }: SegmentFile, from: number, unitBytes: number): FoundBatch | null {
     for (let offset = from; offset < bytes.length; offset += unitBytes) {
@@ -253,7 +267,7 @@ export class LogReplay {
       if (!this.#hasBegun && (isFirst || repeats)) this.#beginWith(sequence, firstIndex);
       const isExpected = sequence === this.nextSequence || (repeats && sequence === this.nextSequence - 1);
       const isReadable = isWhole(bytes, offset, header);
-      if (!isExpected) this.#passOver({ header, isReadable }, this.#missing(path, from, sequence));
+      if (!isExpected) this.#skipGap({ header, isReadable }, this.#missing(path, from, sequence));
       if (isReadable) return { offset, header };
     }
     return null;
@@ -262,32 +276,32 @@ export class LogReplay {
   #missing(path: string, offset: number, later: number): DamagedStorageError {
     const expected = this.#hasBegun ? `batch ${this.nextSequence}` : 'the first batch of the log';
     const actual = `something else, although batch ${later} was written after it`;
-    return this.#unread ?? new DamagedStorageError({ path, offset, expected, actual });
+    return this.#unreadableTail ?? new DamagedStorageError({ path, offset, expected, actual });
   }
 
   /**
-   * Continues with this batch after a gap, or throws the damage. An incomplete batch does not count: it may
-   * be an interrupted write, which is removed, and then nothing shows the gap at the next start.
+   * Skips a gap and resumes with this batch, or throws `damage`. The batch must be complete: a torn one would
+   * be discarded, and the next start would then see no evidence of the gap.
    */
-  #passOver(
+  #skipGap(
     { header, isReadable }: { readonly header: BatchHeader; readonly isReadable: boolean },
     damage: DamagedStorageError,
   ): void {
-    const { sequence, firstIndex, restartsAfter } = header;
+    const { sequence, firstIndex, resetsAfter } = header;
     const { onLostEntries } = this.#settings;
     const isLater = this.#hasBegun && sequence > this.nextSequence && firstIndex > this.lastIndex + 1;
-    if (onLostEntries === null || !isReadable || !isLater || restartsAfter !== null) throw damage;
+    if (onLostEntries === null || !isReadable || !isLater || resetsAfter !== null) throw damage;
     onLostEntries(damage);
     const term = this.log.at(-1)?.term ?? this.#before.term;
     for (let index = this.lastIndex + 1; index < firstIndex; index += 1)
       this.log.push(lostEntry(index, term));
     this.nextSequence = sequence;
-    this.#unread = null;
+    this.#unreadableTail = null;
   }
 
-  /** Removes the entries that the batch replaces. */
-  #begin({ firstIndex, restartsAfter }: BatchHeader): DamageDescription | null {
-    if (restartsAfter !== null) return this.#restart(restartsAfter);
+  /** Truncates the entries that the batch overwrites. */
+  #truncateFor({ firstIndex, resetsAfter }: BatchHeader): DamageDescription | null {
+    if (resetsAfter !== null) return this.#reset(resetsAfter);
     if (firstIndex <= this.before && this.#startIsUncertain && firstIndex >= 1) {
       this.log.length = 0;
       this.#before = { index: (firstIndex - 1) as LogIndex, term: 0 as Term };
@@ -299,27 +313,28 @@ export class LogReplay {
     return null;
   }
 
-  #restart(place: LogPosition): DamageDescription | null {
+  #reset(position: LogPosition): DamageDescription | null {
     const { currentTerm } = this.#settings;
-    const isSane = Number.isSafeInteger(place.index) && Number.isSafeInteger(place.term);
-    const goesBack = place.index < this.before && !this.#startIsUncertain;
-    if (!isSane || goesBack || place.term > currentTerm) {
-      const expected = `a log that restarts after ${this.before} or later, in a term up to ${currentTerm}`;
-      return { expected, actual: `one that restarts after ${place.index} of term ${place.term}` };
+    const isSane = Number.isSafeInteger(position.index) && Number.isSafeInteger(position.term);
+    const goesBack = position.index < this.before && !this.#startIsUncertain;
+    if (!isSane || goesBack || position.term > currentTerm) {
+      const expected = `a log reset after ${this.before} or later, in a term up to ${currentTerm}`;
+      return { expected, actual: `one after ${position.index} of term ${position.term}` };
     }
     this.log.length = 0;
-    this.#before = place;
+    this.#before = position;
     return null;
   }
 
-  #applyEntries({ path, bytes }: SegmentFile, place: FoundBatch): DamageDescription | null {
+  #applyEntries({ path, bytes }: SegmentFile, found: FoundBatch): DamageDescription | null {
     const { currentTerm, codec } = this.#settings;
-    const { header, offset } = place;
+    const { header, offset } = found;
     const { sequence } = header;
     const batch = new StoredBatch({ path, offset, sequence }, this.batches);
     let lastTerm: number = this.log.at(-1)?.term ?? this.#before.term;
     let outOfTerm: LogEntry | null = null;
-    const refusal = readEntries(codec, bytes, place, (entry, start) => {
+    const refusal = readEntries(codec, bytes, found, (entry, start) => {
+      // The term is saved before its entries, so an entry of a later term means that the vote file is stale.
       if (entry.term < lastTerm || entry.term > currentTerm) outOfTerm ??= entry;
       lastTerm = entry.term;
       this.log.push(storedEntry(entry, batch, start));
@@ -331,6 +346,5 @@ export class LogReplay {
 }
 
 function lostEntry(index: number, term: Term): LogEntry {
-  const fields = { index: index as LogIndex, term, kind: 'command', configuration: null } as const;
-  return { ...fields, command: new Uint8Array(0) };
+  return { index: index as LogIndex, term, kind: 'command', configuration: null, command: new Uint8Array(0) };
 }

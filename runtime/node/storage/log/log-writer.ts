@@ -1,6 +1,6 @@
 /**
- * Appends batches to the newest segment, and continues in the next one when it is full. Each batch has one
- * fdatasync, and only one batch is written at a time.
+ * Appends batches to the newest segment, and rolls over to the next one when it is full. Each batch gets one
+ * fdatasync. Only one batch is written at a time, so a crash can tear only the last one.
  */
 
 import { join } from 'node:path';
@@ -8,10 +8,10 @@ import type { LogEntry, LogPosition } from '../../../../generated/vocabulary.ts'
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DiskFullError, isFullDisk } from '../../../raft/storage/storage-errors.ts';
-import { type FileSystem, type WriteOrder, writeAll, writeAllSync } from '../file-system.ts';
+import { type FileSystem, type WriteRequest, writeAll, writeAllSync } from '../file-system.ts';
 import { LOG_VERSION } from '../format-version.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
-import { BatchBuffer, type BatchContent, type BatchOrder } from './batch-format.ts';
+import { BatchBuffer, type BatchContent, type BatchSequence } from './batch-format.ts';
 import type { LogDirectory, RecoveredLog } from './log-recovery.ts';
 import type { OpenedBatches } from './opened-batches.ts';
 import { RecentEntries } from './recent-entries.ts';
@@ -19,9 +19,9 @@ import { segmentName } from './segment-header.ts';
 import { type PreparedSegment, SegmentSupply } from './segment-supply.ts';
 import { StoredBatch } from './stored-batch.ts';
 
-/** Slower disks would block the event loop for too long. */
+/** Above this latency, writes go through the thread pool, so that they do not block the event loop. */
 const SLOW_WRITE_MS = 10;
-/** The factor by which the measured time of a slow write falls with each faster one. */
+/** The factor by which the latency estimate decays with each faster write. */
 const SLOWNESS_DECAY = 0.5;
 
 export interface LogWriterSettings {
@@ -30,7 +30,7 @@ export interface LogWriterSettings {
   readonly synchronousBytes: number;
 }
 
-/** A segment with batches. Only the last one is written to. */
+/** A segment that contains batches. Only the last one is written to. */
 interface HeldSegment {
   readonly ordinal: number;
   highestIndex: number;
@@ -45,15 +45,15 @@ interface OpenSegment {
 }
 
 /** A batch that is being written. */
-interface Writing {
+interface PendingWrite {
   readonly target: OpenSegment;
-  /** Not null: the batch is the first one in a segment from the supply. */
+  /** Set if this is the first batch of a preallocated segment. */
   readonly prepared: PreparedSegment | null;
   readonly batch: Batch;
-  readonly order: WriteOrder;
+  readonly request: WriteRequest;
 }
 
-interface Batch extends BatchOrder, BatchContent {}
+interface Batch extends BatchSequence, BatchContent {}
 
 /** A durable batch whose entries are in memory. */
 interface RecentBatch {
@@ -64,12 +64,12 @@ interface RecentBatch {
 
 export class LogWriter {
   readonly #files: FileSystem;
-  readonly #place: LogDirectory;
+  readonly #location: LogDirectory;
   readonly #settings: LogWriterSettings;
   readonly #buffer: BatchBuffer;
   readonly #supply: SegmentSupply;
   readonly #batches: OpenedBatches;
-  /** Null: the codec cannot say how long entries are, so all of them stay in memory. */
+  /** Null if the codec does not report the lengths of entries. All entries then stay in memory. */
   readonly #recent: RecentEntries<RecentBatch> | null;
   #held: HeldSegment[];
   #open: OpenSegment | null = null;
@@ -77,30 +77,32 @@ export class LogWriter {
   /** The index before the first entry that the log needs. */
   #startIndex: number;
   #lastIndex: number;
-  /** Not null: a snapshot has replaced the log, which the next batch will record. */
+  /** Set if a snapshot has replaced the log, and the next batch must record the reset. */
   #restartsAfter: LogPosition | null = null;
-  /** The recent duration of a small write, including the sync. */
+  /** The recent latency of a small write, including the fsync. */
   #writeMs = 0;
 
-  constructor(place: LogDirectory, settings: LogWriterSettings, recovered: RecoveredLog) {
-    this.#files = place.files;
-    this.#place = place;
+  constructor(location: LogDirectory, settings: LogWriterSettings, recovered: RecoveredLog) {
+    this.#files = location.files;
+    this.#location = location;
     this.#settings = settings;
     this.#buffer = new BatchBuffer(settings.codec);
-    this.#supply = new SegmentSupply(place);
+    this.#supply = new SegmentSupply(location);
     this.#batches = recovered.replay.batches;
     const { sealedLength } = settings.codec;
     this.#recent =
       sealedLength === undefined
         ? null
-        : new RecentEntries(place.segmentBytes, ({ entries, stored }) => stored.keep(entries, sealedLength));
+        : new RecentEntries(location.segmentBytes, ({ entries, stored }) =>
+            stored.keep(entries, sealedLength),
+          );
     this.#nextSequence = recovered.replay.nextSequence;
     this.#startIndex = recovered.replay.before;
     this.#lastIndex = recovered.replay.lastIndex;
     this.#held = recovered.segments.map(({ ordinal, highestIndex }) => ({ ordinal, highestIndex }));
   }
 
-  /** Opens the newest segment, and prepares the next one. */
+  /** Opens the newest segment, and preallocates the next one. */
   async start(recovered: RecoveredLog, firstSegment: number): Promise<void> {
     const newest = recovered.segments.at(-1);
     const next = firstSegment + recovered.segments.length;
@@ -113,24 +115,26 @@ export class LogWriter {
     this.#open = { path, file: this.#files.open(path, 'existing'), segmentBytes, end };
   }
 
-  /** The number of the last batch; 0 if there is none. */
+  /** The sequence number of the last batch; 0 if there is none. */
   get lastSequence(): number {
     return this.#nextSequence - 1;
   }
 
-  /** Writes the last recovered batch a second time, after the first copy. Rejects as `append` does. */
+  /** Appends a second copy of the last recovered batch. Rejects like `append`. */
   async repeat(sequence: number, content: BatchContent): Promise<void> {
     await this.#append({ ...content, sequence, repeats: true });
   }
 
-  /** Call it when a snapshot has replaced the log. The next batch records the new start. */
-  recordSnapshot(place: LogPosition): void {
-    this.#restartsAfter = place;
-    this.#startIndex = place.index;
-    this.#lastIndex = place.index;
+  /** Call this when a snapshot has replaced the log. The next batch records the reset. */
+  recordSnapshot(position: LogPosition): void {
+    this.#restartsAfter = position;
+    this.#startIndex = position.index;
+    this.#lastIndex = position.index;
   }
 
-  /** No later batch may replace this entry or an earlier one. Throws if the log is shorter. */
+  /**
+   * Moves the start of the log: entries up to `index` can no longer be overwritten. Throws if it is shorter.
+   */
   startAfter(index: number): void {
     if (index > this.#lastIndex) {
       throw new BrokenInvariantError(
@@ -142,16 +146,16 @@ export class LogWriter {
   }
 
   /**
-   * The batch is durable when it returns nothing, or when its promise resolves. Throws or rejects with the
-   * error of the disk, or with DiskFullError, which leaves the log unchanged.
+   * The batch is durable when this returns undefined, or when the returned promise resolves. Fails with an
+   * I/O error, or with DiskFullError, which leaves the log unchanged.
    */
   append(content: BatchContent): Promise<void> | void {
-    const restartsAfter = content.restartsAfter ?? this.#restartsAfter;
+    const resetsAfter = content.resetsAfter ?? this.#restartsAfter;
     const { entries } = content;
-    return this.#append({ entries, restartsAfter, sequence: this.#nextSequence, repeats: false });
+    return this.#append({ entries, resetsAfter, sequence: this.#nextSequence, repeats: false });
   }
 
-  /** The ordinal of the oldest segment with an entry from `index` on, including replaced entries. */
+  /** The ordinal of the oldest segment with an entry at or after `index`, including overwritten entries. */
   oldestNeeded(index: number): number | null {
     const needed = this.#held.find((segment) => segment.highestIndex >= index);
     return (needed ?? this.#held.at(-1))?.ordinal ?? null;
@@ -180,22 +184,25 @@ export class LogWriter {
     const extentBytes = this.#buffer.fill(batch, batch);
     const open = this.#open;
     if (open !== null && open.end + extentBytes <= open.segmentBytes)
-      return this.#write({ target: open, prepared: null, batch, order: this.#orderTo(open, extentBytes) });
+      return this.#write({
+        target: open,
+        prepared: null,
+        batch,
+        request: this.#requestFor(open, extentBytes),
+      });
     const prepared = this.#supply.take(DISK_BLOCK_BYTES + extentBytes);
     return prepared === null
       ? this.#rollWhenReady(extentBytes, batch)
       : this.#roll(prepared, extentBytes, batch);
   }
 
-  #orderTo({ file, end }: OpenSegment, extentBytes: number): WriteOrder {
+  #requestFor({ file, end }: OpenSegment, extentBytes: number): WriteRequest {
     return { file, bytes: this.#buffer.bytes, from: 0, to: extentBytes, position: end };
   }
 
-  #refuseGap({ entries, restartsAfter }: BatchContent): void {
+  #refuseGap({ entries, resetsAfter }: BatchContent): void {
     const [start, last] =
-      restartsAfter === null
-        ? [this.#startIndex, this.#lastIndex]
-        : [restartsAfter.index, restartsAfter.index];
+      resetsAfter === null ? [this.#startIndex, this.#lastIndex] : [resetsAfter.index, resetsAfter.index];
     const firstIndex = entries[0]?.index ?? last + 1;
     if (firstIndex > start && firstIndex <= last + 1) return;
     throw new BrokenInvariantError(
@@ -215,44 +222,46 @@ export class LogWriter {
 
   #roll(prepared: PreparedSegment, extentBytes: number, batch: Batch): Promise<void> | void {
     const { ordinal, file, segmentBytes } = prepared;
-    const path = join(this.#place.directory, segmentName(ordinal));
+    const path = join(this.#location.directory, segmentName(ordinal));
     const target = { path, file, segmentBytes, end: DISK_BLOCK_BYTES };
-    return this.#write({ target, prepared, batch, order: this.#orderTo(target, extentBytes) });
+    return this.#write({ target, prepared, batch, request: this.#requestFor(target, extentBytes) });
   }
 
-  /** After a failed sync the data may be lost, even if a later sync succeeds. So the storage stops. */
-  #write(writing: Writing): Promise<void> | void {
-    const { order } = writing;
-    if (!this.#isSmall(order) || this.#writeMs > SLOW_WRITE_MS) return this.#writeInBackground(writing);
+  /**
+   * A failed fsync is never retried: the data may be lost even if a later one succeeds. The storage fails.
+   */
+  #write(pending: PendingWrite): Promise<void> | void {
+    const { request } = pending;
+    if (!this.#isSmall(request) || this.#writeMs > SLOW_WRITE_MS) return this.#writeInBackground(pending);
     const beganAtMs = performance.now();
     try {
-      writeAllSync(this.#files, order);
+      writeAllSync(this.#files, request);
     } catch (cause) {
-      throw this.#notWritten(writing, cause);
+      throw this.#handleWriteError(pending, cause);
     }
     try {
-      this.#files.flushSync(order.file);
+      this.#files.flushSync(request.file);
     } catch (cause) {
-      throw this.#notUsed(writing, cause);
+      throw this.#abandon(pending, cause);
     }
     this.#measure(beganAtMs);
-    this.#advance(writing);
+    this.#advance(pending);
   }
 
-  async #writeInBackground(writing: Writing): Promise<void> {
-    const { order } = writing;
+  async #writeInBackground(pending: PendingWrite): Promise<void> {
+    const { request } = pending;
     const beganAtMs = performance.now();
-    await writeAll(this.#files, order).catch((cause: unknown) => {
-      throw this.#notWritten(writing, cause);
+    await writeAll(this.#files, request).catch((cause: unknown) => {
+      throw this.#handleWriteError(pending, cause);
     });
-    await this.#files.flush(order.file).catch((cause: unknown) => {
-      throw this.#notUsed(writing, cause);
+    await this.#files.flush(request.file).catch((cause: unknown) => {
+      throw this.#abandon(pending, cause);
     });
-    if (this.#isSmall(order)) this.#measure(beganAtMs);
-    this.#advance(writing);
+    if (this.#isSmall(request)) this.#measure(beganAtMs);
+    this.#advance(pending);
   }
 
-  #isSmall({ from, to }: WriteOrder): boolean {
+  #isSmall({ from, to }: WriteRequest): boolean {
     return to - from <= this.#settings.synchronousBytes;
   }
 
@@ -261,49 +270,50 @@ export class LogWriter {
   }
 
   /**
-   * Returns the error to throw. A disk that copies overwritten blocks can be full even here. The place is
-   * then filled with zeros, so that no later recovery finds a part of the batch.
+   * Handles a failed write, and returns the error to throw. A copy-on-write file system can run out of space
+   * even in a preallocated segment. The range is then zeroed, so that recovery never finds a partial batch.
    */
-  #notWritten(writing: Writing, cause: unknown): unknown {
-    if (!isFullDisk(cause)) return this.#notUsed(writing, cause);
-    const { order } = writing;
-    const byteLength = order.to - order.from;
+  #handleWriteError(pending: PendingWrite, cause: unknown): unknown {
+    if (!isFullDisk(cause)) return this.#abandon(pending, cause);
+    const { request } = pending;
+    const byteLength = request.to - request.from;
     try {
       const bytes = Buffer.alloc(byteLength);
-      writeAllSync(this.#files, { ...order, bytes, from: 0, to: byteLength });
-      this.#files.flushSync(order.file);
+      writeAllSync(this.#files, { ...request, bytes, from: 0, to: byteLength });
+      this.#files.flushSync(request.file);
     } catch {
-      return this.#notUsed(writing, cause);
+      return this.#abandon(pending, cause);
     }
-    return this.#notUsed(writing, this.#diskFull(cause));
+    return this.#abandon(pending, this.#diskFull(cause));
   }
 
-  #notUsed({ prepared }: Writing, cause: unknown): unknown {
+  #abandon({ prepared }: PendingWrite, cause: unknown): unknown {
     if (prepared !== null) this.#supply.putBack(prepared);
     return cause;
   }
 
   #diskFull(cause: unknown): DiskFullError {
-    return new DiskFullError(this.#place.directory, 'entries', cause);
+    return new DiskFullError(this.#location.directory, 'entries', cause);
   }
 
-  #advance({ target, prepared, batch, order }: Writing): void {
-    const { entries, restartsAfter, sequence } = batch;
+  /** Updates the in-memory state once a batch is durable. */
+  #advance({ target, prepared, batch, request }: PendingWrite): void {
+    const { entries, resetsAfter, sequence } = batch;
     if (prepared !== null) {
       if (this.#open !== null) this.#files.close(this.#open.file);
       this.#open = target;
       this.#held.push({ ordinal: prepared.ordinal, highestIndex: 0 });
       this.#supply.prepare(prepared.ordinal + 1);
     }
-    const byteLength = order.to - order.from;
-    const stored = new StoredBatch({ path: target.path, offset: order.position, sequence }, this.#batches);
+    const byteLength = request.to - request.from;
+    const stored = new StoredBatch({ path: target.path, offset: request.position, sequence }, this.#batches);
     this.#recent?.add({ entries, stored, byteLength });
-    target.end = order.position + byteLength;
+    target.end = request.position + byteLength;
     this.#nextSequence = sequence + 1;
-    if (restartsAfter !== null) {
+    if (resetsAfter !== null) {
       this.#held = this.#held.map(({ ordinal }) => ({ ordinal, highestIndex: 0 }));
-      this.#startIndex = restartsAfter.index;
-      this.#lastIndex = restartsAfter.index;
+      this.#startIndex = resetsAfter.index;
+      this.#lastIndex = resetsAfter.index;
       this.#restartsAfter = null;
     }
     this.#lastIndex = entries.at(-1)?.index ?? this.#lastIndex;

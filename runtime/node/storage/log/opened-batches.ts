@@ -1,4 +1,4 @@
-/** Reads batches of the log again, in large parts, because consecutive entries are needed together. */
+/** Reads batches back from the log, with read-ahead and a cache, because entries are needed in sequence. */
 
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
@@ -6,14 +6,16 @@ import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { bodyChecksum, readBatchHeader, withoutMarkers } from './batch-format.ts';
-import type { BatchPlace } from './stored-batch.ts';
+import type { BatchLocation } from './stored-batch.ts';
 
-/** Large enough for a message of entries from a leader, 256 KiB, which a follower writes together. */
+/**
+ * Large enough for the 256 KiB of entries in an AppendEntries request, which a follower writes as a batch.
+ */
 const WINDOW_BYTES = 320 * 1024;
-/** The size of the batches that are remembered together, and forgotten when the next ones are complete. */
-const REMEMBERED_BYTES = 1024 * 1024;
+/** The cache has two generations of about this size. When the newer one is full, the older one is dropped. */
+const CACHE_GENERATION_BYTES = 1024 * 1024;
 
-/** A part of a segment that begins with a batch. */
+/** A range of a segment that was read ahead. It begins with a batch. */
 interface Window {
   readonly path: string;
   readonly from: number;
@@ -23,15 +25,15 @@ interface Window {
 export class OpenedBatches {
   readonly #files: FileSystem;
   readonly #codec: EntryCodec;
-  /** By number. Views of them stay valid. */
-  #opened = new Map<number, Buffer>();
-  #openedBytes = 0;
-  #openedBefore = this.#opened;
+  /** Cached batches by sequence number. The buffers are never reused, so views of them stay valid. */
+  #cache = new Map<number, Buffer>();
+  #cacheBytes = 0;
+  #previousCache = this.#cache;
   #window: Window | null = null;
-  /** A record of a shared log is read once for each entry in it. Its checksum is only computed once. */
+  /** A shared log reads a record once for each entry in it. This avoids verifying its checksum each time. */
   #lastCommand: { readonly batch: Buffer; readonly start: number; readonly command: Uint8Array } | null =
     null;
-  /** For the next window. New memory would take longer than the reading. */
+  /** Reused for the next window, because allocating would take longer than reading. */
   #memory = Buffer.alloc(0);
 
   constructor(files: FileSystem, codec: EntryCodec) {
@@ -40,42 +42,42 @@ export class OpenedBatches {
   }
 
   /**
-   * Returns the batch up to the end of its entries. Throws DamagedStorageError if it is not what was written
-   * there, and StorageFailedError if it cannot be read.
+   * Returns the batch up to the end of its entries. Throws DamagedStorageError if it has changed on disk, and
+   * StorageFailedError on an I/O error.
    */
-  read(place: BatchPlace): Buffer {
-    const known = this.#opened.get(place.sequence) ?? this.#openedBefore.get(place.sequence);
+  read(location: BatchLocation): Buffer {
+    const known = this.#cache.get(location.sequence) ?? this.#previousCache.get(location.sequence);
     if (known !== undefined) return known;
     const batch =
-      openWithin(this.#window, place) ??
-      openWithin(this.#readWindow(place), place) ??
-      changed(place, 'something else');
-    this.#remember(place.sequence, batch);
+      openWithin(this.#window, location) ??
+      openWithin(this.#readWindow(location), location) ??
+      changed(location, 'something else');
+    this.#addToCache(location.sequence, batch);
     return batch;
   }
 
   /** Returns the command of the entry that begins at `start` in the batch. Throws as `read` does. */
-  commandAt(place: BatchPlace, start: number): Uint8Array {
-    const batch = this.read(place);
+  commandAt(location: BatchLocation, start: number): Uint8Array {
+    const batch = this.read(location);
     if (this.#lastCommand?.batch === batch && this.#lastCommand.start === start)
       return this.#lastCommand.command;
     const opened = this.#codec.open(batch, start, batch.length);
-    const command = 'refusal' in opened ? changed(place, opened.refusal) : opened.entry.command;
+    const command = 'refusal' in opened ? changed(location, opened.refusal) : opened.entry.command;
     this.#lastCommand = { batch, start, command };
     return command;
   }
 
-  #remember(sequence: number, batch: Buffer): void {
-    if (this.#openedBytes > REMEMBERED_BYTES) {
-      this.#openedBefore = this.#opened;
-      this.#opened = new Map();
-      this.#openedBytes = 0;
+  #addToCache(sequence: number, batch: Buffer): void {
+    if (this.#cacheBytes > CACHE_GENERATION_BYTES) {
+      this.#previousCache = this.#cache;
+      this.#cache = new Map();
+      this.#cacheBytes = 0;
     }
-    this.#opened.set(sequence, batch);
-    this.#openedBytes += batch.length;
+    this.#cache.set(sequence, batch);
+    this.#cacheBytes += batch.length;
   }
 
-  #readWindow({ path, offset: from }: BatchPlace): Window {
+  #readWindow({ path, offset: from }: BatchLocation): Window {
     this.#window = null;
     try {
       const file = this.#files.open(path, 'existing');
@@ -84,28 +86,28 @@ export class OpenedBatches {
         let bytes = this.#readStart(file, from, restBytes);
         const header = readBatchHeader(bytes, 0);
         if (header !== null && header.contentBytes > bytes.length)
-          bytes = this.#readPart(file, from, Math.min(header.contentBytes, restBytes));
+          bytes = this.#readRange(file, from, Math.min(header.contentBytes, restBytes));
         this.#window = { path, from, bytes };
         return this.#window;
       } finally {
         this.#files.close(file);
       }
     } catch (cause) {
-      const message = `Cannot read an entry from ${path}: ${messageOf(cause)}. Stop the server, look at its disk.`;
+      const message = `Cannot read an entry from ${path}: ${messageOf(cause)}. Stop the server and check its disk.`;
       throw new StorageFailedError(message, { cause });
     }
   }
 
-  /** Reads a single block if the whole window is unreadable, because the batch may be readable. */
+  /** Falls back to a single block after a read error, because the bad block may lie beyond the batch. */
   #readStart(file: number, from: number, restBytes: number): Buffer {
     try {
-      return this.#readPart(file, from, Math.min(WINDOW_BYTES, restBytes));
+      return this.#readRange(file, from, Math.min(WINDOW_BYTES, restBytes));
     } catch {
-      return this.#readPart(file, from, Math.min(DISK_BLOCK_BYTES, restBytes));
+      return this.#readRange(file, from, Math.min(DISK_BLOCK_BYTES, restBytes));
     }
   }
 
-  #readPart(file: number, from: number, byteLength: number): Buffer {
+  #readRange(file: number, from: number, byteLength: number): Buffer {
     const isLarge = byteLength > WINDOW_BYTES;
     if (!isLarge && byteLength > this.#memory.length) this.#memory = Buffer.allocUnsafeSlow(byteLength);
     const bytes = isLarge ? Buffer.allocUnsafeSlow(byteLength) : this.#memory.subarray(0, byteLength);
@@ -114,10 +116,10 @@ export class OpenedBatches {
 }
 
 /**
- * Copies the batch out of the window. Returns null if it is not there, whole and unchanged. The window may
+ * Copies the batch out of the window. Returns null unless it is complete and intact there; the window may
  * have been read before the batch was written.
  */
-function openWithin(window: Window | null, { path, offset, sequence }: BatchPlace): Buffer | null {
+function openWithin(window: Window | null, { path, offset, sequence }: BatchLocation): Buffer | null {
   if (window === null || window.path !== path || offset < window.from) return null;
   const { bytes } = window;
   const at = offset - window.from;
@@ -128,7 +130,7 @@ function openWithin(window: Window | null, { path, offset, sequence }: BatchPlac
   return withoutMarkers(Buffer.from(bytes.subarray(at, end)), 0, header);
 }
 
-function changed({ path, offset, sequence }: BatchPlace, actual: string): never {
+function changed({ path, offset, sequence }: BatchLocation, actual: string): never {
   throw new DamagedStorageError({
     path,
     offset,

@@ -1,13 +1,13 @@
-/** Reads files that may have unreadable blocks. */
+/** Reads a file that may have bad blocks, and salvages the readable ones. */
 
 import { type FileSystem, readFullySync } from '../file-system.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 
-/** Fills unreadable blocks. It differs from blank sectors and from all written data. */
+/** The filler for unreadable blocks. It looks neither like a blank sector nor like valid data. */
 const UNREADABLE = 0xff;
 
-/** After more failures the read is given up, because it could take hours. */
-const MOST_FAILURES = 16;
+/** Give up after this many bad blocks, because reading on could take hours. */
+const MAX_FAILURES = 16;
 
 export interface ReadBlocks {
   /** Smaller than requested at the end of the file. */
@@ -16,23 +16,23 @@ export interface ReadBlocks {
   readonly failures: readonly unknown[];
 }
 
-/** Fills the bytes from a position on. Throws the read error if there are too many. */
+/** Reads into `bytes`, bisecting around read errors. Throws the read error if there are too many. */
 export function readBlocksSync(files: FileSystem, file: number, bytes: Buffer, position: number): ReadBlocks {
   const failures: unknown[] = [];
-  const readPart = (from: number, to: number): number => {
+  const readRange = (from: number, to: number): number => {
     try {
       return from + readFullySync(files, file, bytes.subarray(from, to), position + from);
     } catch (cause) {
       if (to - from > DISK_BLOCK_BYTES) {
         const middle = from + Math.ceil((to - from) / 2 / DISK_BLOCK_BYTES) * DISK_BLOCK_BYTES;
-        const end = readPart(from, middle);
-        return end < middle ? end : readPart(middle, to);
+        const end = readRange(from, middle);
+        return end < middle ? end : readRange(middle, to);
       }
       failures.push(cause);
-      if (failures.length > MOST_FAILURES) throw cause;
+      if (failures.length > MAX_FAILURES) throw cause;
       bytes.fill(UNREADABLE, from, to);
       return to;
     }
   };
-  return { byteLength: readPart(0, bytes.length), failures };
+  return { byteLength: readRange(0, bytes.length), failures };
 }

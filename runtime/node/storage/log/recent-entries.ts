@@ -1,37 +1,37 @@
 /**
- * Keeps the entries that were written last in memory, because followers and state machines are about to need
- * them. Older ones are read from the disk when a slow follower needs them.
+ * Keeps the most recently written entries in memory, because followers and the state machine are about to
+ * need them. Older entries are read from disk when a slow follower needs them.
  */
 
-/** Removed at a time: there may be 50,000 writes, and to move them takes longer than a write. */
-const REMOVED_AT_A_TIME = 1024;
+/** Evicted writes are removed in bulk: shifting an array of 50,000 items takes longer than a disk write. */
+const REMOVAL_BATCH = 1024;
 
 export class RecentEntries<Write extends { readonly byteLength: number }> {
-  readonly #mostBytes: number;
+  readonly #maxBytes: number;
   readonly #release: (write: Write) => void;
   #writes: Write[] = [];
-  /** The number of writes at the beginning of the list whose entries are read from the disk again. */
+  /** The number of writes at the start of the array that have been evicted. */
   #released = 0;
   #byteLength = 0;
 
   /**
-   * The entries of the last `mostBytes` bytes stay in memory, and those of the last write. `release` is
-   * called for each earlier write.
+   * Keeps the entries of the last `maxBytes` bytes in memory, and always those of the last write. Calls
+   * `release` for each write that it evicts.
    */
-  constructor(mostBytes: number, release: (write: Write) => void) {
-    this.#mostBytes = mostBytes;
+  constructor(maxBytes: number, release: (write: Write) => void) {
+    this.#maxBytes = maxBytes;
     this.#release = release;
   }
 
-  /** The write is durable. */
+  /** Call this once the write is durable. */
   add(write: Write): void {
     this.#writes.push(write);
     this.#byteLength += write.byteLength;
-    while (this.#byteLength > this.#mostBytes && this.#released < this.#writes.length - 1)
+    while (this.#byteLength > this.#maxBytes && this.#released < this.#writes.length - 1)
       this.#releaseFirst();
   }
 
-  /** Snapshots cover the entries of these writes. */
+  /** Drops the writes whose entries a snapshot covers. */
   forget(isCovered: (write: Write) => boolean): void {
     this.#writes = this.#writes.slice(this.#released).filter((write) => !isCovered(write));
     this.#released = 0;
@@ -43,7 +43,7 @@ export class RecentEntries<Write extends { readonly byteLength: number }> {
     this.#byteLength -= write.byteLength;
     this.#release(write);
     this.#released += 1;
-    if (this.#released < REMOVED_AT_A_TIME) return;
+    if (this.#released < REMOVAL_BATCH) return;
     this.#writes.splice(0, this.#released);
     this.#released = 0;
   }

@@ -1,6 +1,6 @@
 /**
- * Secures the last batch at a start. The previous process may have ended before or because of a failed sync,
- * which the system never repeats. So the batch may be only in memory.
+ * Makes the last batch durable at startup. The previous process may have exited before its fsync, or because
+ * it failed, and the kernel does not retry a failed fsync. The batch may thus exist only in the page cache.
  */
 
 import { DiskFullError } from '../../../raft/storage/storage-errors.ts';
@@ -9,9 +9,9 @@ import type { RecoveredLog } from './log-recovery.ts';
 import type { LogWriter } from './log-writer.ts';
 
 /**
- * Writes the last batch again, unless it is known to be durable. The copy follows the original, because a
- * power failure while overwriting could destroy acknowledged data. Returns the number of the last batch that
- * is certainly durable.
+ * Writes the last batch again, unless it is known to be durable. The copy is appended after the original,
+ * because a power failure during an overwrite could destroy acknowledged data. Returns the sequence number of
+ * the last batch that is certainly durable.
  */
 export async function repeatLastBatch(
   { replay }: RecoveredLog,
@@ -27,7 +27,7 @@ export async function repeatLastBatch(
     return lastSequence;
   } catch (cause) {
     if (!(cause instanceof DiskFullError)) throw cause;
-    // No sync is known to have failed, and the file was just synced. So a full disk need not stop the server.
+    // No fsync is known to have failed, and the file was just synced, so the server can start on a full disk.
     if (syncs.isClean) return syncs.lastSequence;
     throw cause.cause;
   }

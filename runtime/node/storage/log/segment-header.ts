@@ -12,20 +12,20 @@ export interface StorageIdentity {
 }
 
 export interface SegmentHeader extends StorageIdentity {
-  /** The format version: LOG_VERSION or SHARED_BLOCKS_VERSION. */
+  /** The log format. */
   readonly version: number;
   /** Counts the segments from 1. It is also in the file name. */
   readonly ordinal: number;
   readonly segmentBytes: number;
-  /** In version 3 the number of the first batch; 0 in version 4, where only the batch has it. */
+  /** In format 3, the sequence number of the first batch. Since format 4 it is 0: only the batch has it. */
   readonly firstSequence: number;
-  /** In version 3 the first index of the first batch; 0 in version 4. */
+  /** In format 3, the first index of the first batch. Since format 4 it is 0. */
   readonly firstIndex: number;
 }
 
-/** The header is within the first sector in all versions, so the checksum is always in the same place. */
+/** In all formats the header fits into the first sector, so the checksum is always at the same offset. */
 const CHECKSUM_AT = SECTOR_BYTES - 4;
-const TEXTS_AT = 36;
+const IDS_AT = 36;
 
 const fileName = /^log-(\d{12})\.segment$/;
 
@@ -43,7 +43,9 @@ export function describeIdentity(identity: StorageIdentity): string {
   return `server ${identity.nodeId} of cluster ${identity.clusterId}`;
 }
 
-/** Returns the unit in which batches are written. The first batch begins after one unit. */
+/**
+ * Returns the alignment of batches in a log format. The first batch starts one such unit into the segment.
+ */
 export function unitBytesOf(version: number): number {
   return version === SHARED_BLOCKS_VERSION ? SECTOR_BYTES : DISK_BLOCK_BYTES;
 }
@@ -51,13 +53,20 @@ export function unitBytesOf(version: number): number {
 /** Returns the first block of a new segment. */
 export function segmentHeaderBlock(
   identity: StorageIdentity,
-  place: Pick<SegmentHeader, 'ordinal' | 'segmentBytes'>,
+  location: Pick<SegmentHeader, 'ordinal' | 'segmentBytes'>,
 ): Buffer {
   const { clusterId, nodeId } = identity;
-  const { ordinal, segmentBytes } = place;
+  const { ordinal, segmentBytes } = location;
   const bytes = Buffer.alloc(DISK_BLOCK_BYTES);
-  const unknown = { firstSequence: 0, firstIndex: 0 };
-  writeHeader(bytes, { version: LOG_VERSION, clusterId, nodeId, ordinal, segmentBytes, ...unknown });
+  writeHeader(bytes, {
+    version: LOG_VERSION,
+    clusterId,
+    nodeId,
+    ordinal,
+    segmentBytes,
+    firstSequence: 0,
+    firstIndex: 0,
+  });
   return bytes;
 }
 
@@ -67,7 +76,7 @@ function writeHeader(bytes: Buffer, header: SegmentHeader): void {
   writeInteger(bytes, header.segmentBytes, 12);
   writeInteger(bytes, header.firstSequence, 20);
   writeInteger(bytes, header.firstIndex, 28);
-  writeText(bytes, header.nodeId, writeText(bytes, header.clusterId, TEXTS_AT));
+  writeText(bytes, header.nodeId, writeText(bytes, header.clusterId, IDS_AT));
   bytes.writeUInt32LE(crc32(bytes.subarray(0, CHECKSUM_AT)), CHECKSUM_AT);
 }
 
@@ -79,7 +88,7 @@ export function readSegmentHeader(bytes: Buffer): SegmentHeader | null {
   );
   if (version === undefined) return null;
   if (bytes.readUInt32LE(CHECKSUM_AT) !== crc32(bytes.subarray(0, CHECKSUM_AT))) return null;
-  const [clusterId, afterClusterId] = readText(bytes, TEXTS_AT);
+  const [clusterId, afterClusterId] = readText(bytes, IDS_AT);
   const [nodeId] = readText(bytes, afterClusterId);
   const header: SegmentHeader = {
     version,
@@ -93,7 +102,7 @@ export function readSegmentHeader(bytes: Buffer): SegmentHeader | null {
   return isWrittenAs(bytes, header) ? header : null;
 }
 
-/** True if the header is encoded like this. A valid checksum alone says nothing about the fields. */
+/** True if the fields are in range and re-encode to the same bytes, which a checksum alone does not prove. */
 function isWrittenAs(bytes: Buffer, header: SegmentHeader): boolean {
   const { clusterId, nodeId, ordinal, segmentBytes, firstSequence, firstIndex } = header;
   const unitBytes = unitBytesOf(header.version);

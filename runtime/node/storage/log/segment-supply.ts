@@ -1,4 +1,4 @@
-/** Prepares the next segment in the background: a header and zeros, durable under its final name. */
+/** Preallocates the next segment in the background: a header followed by zeros, synced and then renamed. */
 
 import { join } from 'node:path';
 import { isFullDisk } from '../../../raft/storage/storage-errors.ts';
@@ -9,7 +9,7 @@ import { segmentHeaderBlock, segmentName } from './segment-header.ts';
 
 const zeros = Buffer.alloc(256 * 1024);
 
-/** Removes files that an interrupted operation has left. */
+/** Removes temporary files that a crash has left behind. */
 export function removeLeftovers({ files, directory }: LogDirectory): void {
   for (const name of files.list(directory)) {
     if (name.startsWith('spare-') || name.endsWith('.new')) files.remove(join(directory, name));
@@ -25,28 +25,28 @@ export interface PreparedSegment {
 
 export class SegmentSupply {
   readonly #files: FileSystem;
-  readonly #place: LogDirectory;
-  /** Released segments, which are reused instead of creating files. */
+  readonly #location: LogDirectory;
+  /** Released segments, which are recycled instead of creating new files. */
   readonly #spares: string[] = [];
   #next = 0;
   #ready: PreparedSegment | null = null;
   #work: Promise<void> = Promise.resolve();
   #isWorking = false;
-  /** The error of the last preparation. After a full disk it is tried again. */
+  /** The error of the last preallocation. If the disk was full, it is retried. */
   #failure: unknown = null;
 
-  constructor(place: LogDirectory) {
-    this.#files = place.files;
-    this.#place = place;
+  constructor(location: LogDirectory) {
+    this.#files = location.files;
+    this.#location = location;
   }
 
-  /** Starts to prepare a segment. Call it only if none is ready. */
+  /** Starts to preallocate a segment. Call this only if none is ready. */
   prepare(ordinal: number): void {
     this.#next = ordinal;
     this.#isWorking = true;
     this.#failure = null;
     this.#work = this.#work
-      .then(() => this.#make(ordinal, this.#place.segmentBytes))
+      .then(() => this.#make(ordinal, this.#location.segmentBytes))
       .catch((cause: unknown) => {
         this.#failure = cause;
       })
@@ -55,16 +55,15 @@ export class SegmentSupply {
       });
   }
 
-  /** Uses a prepared segment that recovery has found. */
+  /** Uses a preallocated segment that recovery has found. */
   adopt(ordinal: number): void {
-    const file = this.#files.open(join(this.#place.directory, segmentName(ordinal)), 'existing');
+    const file = this.#files.open(join(this.#location.directory, segmentName(ordinal)), 'existing');
     this.#next = ordinal;
-    this.#ready = { ordinal, file, segmentBytes: this.#place.segmentBytes };
+    this.#ready = { ordinal, file, segmentBytes: this.#location.segmentBytes };
   }
 
   /**
-   * Returns the prepared segment if it is large enough, and passes it to the caller. Returns null if there is
-   * none.
+   * Hands the preallocated segment over to the caller. Returns null if there is none, or if it is too small.
    */
   take(byteLength: number): PreparedSegment | null {
     const taken = this.#ready;
@@ -74,15 +73,15 @@ export class SegmentSupply {
   }
 
   /**
-   * Like `take`, but waits for the preparation. Throws its error. After a full disk it tries once more; if
-   * that fails, nothing has changed.
+   * Like `take`, but waits for the preallocation, and rejects with its error. If the disk was full it retries
+   * once; if that fails too, nothing has changed.
    */
   async obtain(byteLength: number): Promise<PreparedSegment> {
     await this.#work;
     if (this.#ready === null && isFullDisk(this.#failure)) this.#tryAgain();
     await this.settle();
     const ready = this.#ready;
-    if (ready === null) throw new Error(`no segment was prepared in ${this.#place.directory}`);
+    if (ready === null) throw new Error(`no segment was prepared in ${this.#location.directory}`);
     if (ready.segmentBytes < byteLength) await this.#make(ready.ordinal, byteLength);
     return this.take(byteLength) ?? ready;
   }
@@ -92,22 +91,22 @@ export class SegmentSupply {
     this.#ready = segment;
   }
 
-  /** Resolves when the current preparation has ended. Rejects with its error, or an earlier one. */
+  /** Waits for the current preallocation. Rejects if it has failed, or an earlier one. */
   async settle(): Promise<void> {
     await this.#work;
     if (this.#failure !== null) throw this.#failure;
   }
 
-  /** Returns false if there was no room for the next segment, and tries again in the background. */
+  /** Returns false if there was no space for the next segment, and retries in the background. */
   hasRoom(): boolean {
     if (!isFullDisk(this.#failure)) return true;
     if (!this.#isWorking) this.#tryAgain();
     return false;
   }
 
-  /** Takes back a segment that the log no longer needs. Its batches are overwritten before it is reused. */
+  /** Takes back a segment that the log no longer needs. It is zeroed before it is reused. */
   release(ordinal: number): void {
-    const { directory } = this.#place;
+    const { directory } = this.#location;
     const path = join(directory, segmentName(ordinal));
     if (this.#spares.length > 0) {
       this.#files.remove(path);
@@ -135,13 +134,16 @@ export class SegmentSupply {
     this.#failure = failure;
   }
 
-  /** Replaces a prepared segment that is too small. So writing a batch never runs out of space. */
+  /**
+   * Creates the next segment, replacing a preallocated one that is too small. All space is allocated here, so
+   * that a full disk is detected before a batch is written.
+   */
   async #make(ordinal: number, segmentBytes: number): Promise<void> {
-    const { directory, identity } = this.#place;
+    const { directory, identity } = this.#location;
     const spare = this.#spares.pop();
     const temporary = spare ?? join(directory, `spare-${ordinal}`);
-    // The old name must be durably removed before the content changes. Otherwise the log could contain a
-    // segment of zeros.
+    // The rename to `spare-<n>` must be durable before the content changes. Otherwise a power failure could
+    // bring back the old name with the new content.
     if (spare !== undefined) await this.#files.flushDirectory(directory);
     const file = this.#files.open(temporary, spare === undefined ? 'create' : 'existing');
     let path = temporary;
@@ -150,9 +152,10 @@ export class SegmentSupply {
       const bytes = segmentHeaderBlock(identity, { ordinal, segmentBytes });
       await writeAll(this.#files, { file, bytes, from: 0, to: bytes.length, position: 0 });
       await this.#fillWithZeros(file, DISK_BLOCK_BYTES, segmentBytes);
+      // Rename only after the sync, so that a crash never exposes a segment with stale batches in it.
       const final = join(directory, segmentName(ordinal));
       this.#files.rename(temporary, final);
-      // The replaced segment has no name any more, even if syncing the directory fails.
+      // The replaced segment is unlinked by now, even if syncing the directory fails.
       path = final;
       this.#closeReady();
       await this.#files.flushDirectory(directory);

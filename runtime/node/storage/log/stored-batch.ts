@@ -1,25 +1,25 @@
-/** Entries whose bytes are only on the disk. They are read when they are needed. */
+/** Entries whose commands are only on disk, and are loaded on demand. */
 
 import { type LogEntry, LogRecord, type StoredEntries } from '../../../../generated/vocabulary.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { HEADER_BYTES } from './batch-format.ts';
 import type { OpenedBatches } from './opened-batches.ts';
 
-export interface BatchPlace {
+export interface BatchLocation {
   readonly path: string;
   /** The offset of the batch in the file. */
   readonly offset: number;
-  /** The number of the batch. */
+  /** The sequence number of the batch. */
   readonly sequence: number;
 }
 
-export class StoredBatch implements BatchPlace, StoredEntries {
+export class StoredBatch implements BatchLocation, StoredEntries {
   readonly path: string;
   readonly offset: number;
   readonly sequence: number;
   readonly #batches: OpenedBatches;
 
-  constructor({ path, offset, sequence }: BatchPlace, batches: OpenedBatches) {
+  constructor({ path, offset, sequence }: BatchLocation, batches: OpenedBatches) {
     this.path = path;
     this.offset = offset;
     this.sequence = sequence;
@@ -34,7 +34,7 @@ export class StoredBatch implements BatchPlace, StoredEntries {
     return this.#batches.commandAt(this, start);
   }
 
-  /** From now on, the commands of all entries of this batch are read from the disk. */
+  /** Evicts the commands of these entries from memory. From now on they are read from this batch on disk. */
   keep(entries: readonly LogEntry[], sealedLength: NonNullable<EntryCodec['sealedLength']>): void {
     let start = HEADER_BYTES;
     for (const entry of entries) {
@@ -45,7 +45,7 @@ export class StoredBatch implements BatchPlace, StoredEntries {
   }
 }
 
-/** Returns the entry without its bytes. They begin at `start` in the batch. */
+/** Returns the entry with its command evicted from memory. Its encoding begins at `start` in the batch. */
 export function storedEntry(entry: LogEntry, batch: StoredBatch, start: number): LogEntry {
   const stored = entry instanceof LogRecord ? entry : new LogRecord(entry, entry.command);
   stored.keepSeal(batch, start);

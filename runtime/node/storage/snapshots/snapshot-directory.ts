@@ -1,4 +1,4 @@
-/** The snapshots in the directory of a server: the current one, and a new one that is being written. */
+/** The snapshots in a data directory: the current one, and a new one that is being written. */
 
 import { join } from 'node:path';
 import type { SnapshotMetadata } from '../../../../generated/vocabulary.ts';
@@ -14,16 +14,16 @@ import { SnapshotReader } from './snapshot-reader.ts';
 export type StorageHealth = Pick<SnapshotOwner, 'refuseIfUnusable' | 'fail'>;
 
 export class SnapshotDirectory {
-  readonly #place: SnapshotLocation;
+  readonly #location: SnapshotLocation;
   readonly #owner: SnapshotOwner;
-  #present: SnapshotReader | null = null;
+  #current: SnapshotReader | null = null;
   #writer: SnapshotFileWriter | null = null;
   /** Writers whose files are still open. */
   readonly #unclosed = new Set<SnapshotFileWriter>();
   #serial = 0;
 
-  constructor(place: SnapshotLocation, health: StorageHealth) {
-    this.#place = place;
+  constructor(location: SnapshotLocation, health: StorageHealth) {
+    this.#location = location;
     this.#owner = {
       ...health,
       refuseIfNotNewer: (metadata) => this.#refuseIfNotNewer(metadata),
@@ -35,27 +35,27 @@ export class SnapshotDirectory {
   }
 
   get metadata(): SnapshotMetadata | null {
-    return this.#present?.metadata ?? null;
+    return this.#current?.metadata ?? null;
   }
 
   /**
-   * Finds and reads the newest snapshot. Throws DamagedStorageError or ForeignStorageError if it is invalid.
-   * An older snapshot is never used instead, because the log after it may be gone. Changes nothing. The
-   * snapshot may have a later term than the saved one.
+   * Finds and verifies the newest snapshot, without modifying anything. Throws DamagedStorageError or
+   * ForeignStorageError if it is invalid. It never falls back to an older snapshot, because the log after
+   * that one may be gone. The snapshot may have a later term than the saved one.
    */
   open(): void {
-    const { files, directory, identity } = this.#place;
+    const { files, directory, identity } = this.#location;
     const newest = this.#names().at(-1);
     if (newest === undefined) return;
     const path = join(directory, newest);
     const reader = SnapshotReader.open(files, path);
-    this.#present = reader;
+    this.#current = reader;
     reader.verify(identity);
   }
 
-  /** Throws if the log begins after this index and no snapshot covers the entries before. */
+  /** Throws if there is a gap between the snapshot and a log that starts after the index `before`. */
   refuseHole(before: number): void {
-    const { directory } = this.#place;
+    const { directory } = this.#location;
     if (before <= (this.metadata?.lastIncludedIndex ?? 0)) return;
     const expected = `a snapshot up to entry ${before} or later, because the log begins after it`;
     const actual =
@@ -63,9 +63,9 @@ export class SnapshotDirectory {
     throw new DamagedStorageError({ path: directory, offset: 0, expected, actual });
   }
 
-  /** Removes replaced snapshots that a crash has left. */
+  /** Removes superseded snapshots that a crash has left behind. */
   removeOlder(): void {
-    const { files, directory } = this.#place;
+    const { files, directory } = this.#location;
     for (const name of this.#names().slice(0, -1)) files.remove(join(directory, name));
   }
 
@@ -87,25 +87,25 @@ export class SnapshotDirectory {
 
   read(offset: number, maxBytes: number): Uint8Array {
     this.#owner.refuseIfUnusable();
-    if (this.#present !== null) return this.#present.read(offset, maxBytes);
+    if (this.#current !== null) return this.#current.read(offset, maxBytes);
     throw new BrokenInvariantError(
-      `Cannot read a snapshot in ${this.#place.directory}: there is none. Send the log instead.`,
+      `Cannot read a snapshot in ${this.#location.directory}: there is none. Send the log instead.`,
     );
   }
 
   async close(): Promise<void> {
     this.#writer?.discard();
     await Promise.all([...this.#unclosed].map(({ closed }) => closed));
-    this.#present?.close();
-    this.#present = null;
+    this.#current?.close();
+    this.#current = null;
   }
 
   #makeWriter(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotFileWriter {
     this.#serial += 1;
     try {
-      return new SnapshotFileWriter(this.#place, this.#owner, { metadata, serial: this.#serial });
+      return new SnapshotFileWriter(this.#location, this.#owner, { metadata, serial: this.#serial });
     } catch (cause) {
-      if (isFullDisk(cause)) throw new DiskFullError(this.#place.directory, 'a snapshot', cause);
+      if (isFullDisk(cause)) throw new DiskFullError(this.#location.directory, 'a snapshot', cause);
       throw this.#fail(cause);
     }
   }
@@ -118,14 +118,15 @@ export class SnapshotDirectory {
     const present = this.metadata?.lastIncludedIndex ?? 0;
     if (lastIncludedIndex > present) return;
     throw new BrokenInvariantError(
-      `Cannot commit a snapshot up to ${lastIncludedIndex}: the present one goes up to ${present}.`,
+      `Cannot commit a snapshot up to ${lastIncludedIndex}: the current one goes up to ${present}.`,
     );
   }
 
+  /** Switches to the new snapshot. It is durable by now, so a crash cannot leave the server without one. */
   #accept(path: string): void {
-    const { files } = this.#place;
-    const old = this.#present;
-    this.#present = SnapshotReader.open(files, path);
+    const { files } = this.#location;
+    const old = this.#current;
+    this.#current = SnapshotReader.open(files, path);
     if (old === null) return;
     old.close();
     files.remove(old.path);
@@ -133,7 +134,7 @@ export class SnapshotDirectory {
 
   /** Oldest first, because the names sort like their numbers. */
   #names(): readonly string[] {
-    const { files, directory } = this.#place;
+    const { files, directory } = this.#location;
     return files
       .list(directory)
       .filter((name) => snapshotPositionOf(name) !== null)

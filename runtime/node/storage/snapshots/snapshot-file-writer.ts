@@ -16,10 +16,10 @@ import {
   snapshotName,
 } from './snapshot-format.ts';
 
-/** The number of bytes that are written together. */
-const WRITTEN_TOGETHER_BYTES = 256 * 1024;
-/** The number of bytes that are synced together. One large sync at the end would delay those of the log. */
-const SYNCED_TOGETHER_BYTES = 2 * 1024 * 1024;
+/** Blocks are buffered until this many bytes can be written at once. */
+const WRITE_BUFFER_BYTES = 256 * 1024;
+/** The file is synced at this interval, because one large fsync at the end would stall those of the log. */
+const SYNC_INTERVAL_BYTES = 2 * 1024 * 1024;
 
 export interface SnapshotLocation {
   readonly files: FileSystem;
@@ -27,7 +27,7 @@ export interface SnapshotLocation {
   readonly identity: StorageIdentity;
 }
 
-/** The directory that the snapshot is written for. */
+/** The callbacks into the snapshot directory. */
 export interface SnapshotOwner {
   /** Throws if the storage has failed or is closed. */
   refuseIfUnusable(): void;
@@ -36,14 +36,14 @@ export interface SnapshotOwner {
   accept(path: string): void;
   /** Called when another snapshot may begin. */
   onEnd(): void;
-  /** Reports a failure of the disk, except for a full one. The storage then refuses all writes. */
+  /** Reports an I/O error other than a full disk. The storage then rejects all writes. */
   fail(cause: unknown): RaftError;
 }
 
 export class SnapshotFileWriter implements SnapshotWriter {
   /** Resolves when the file is closed. */
   readonly closed: Promise<void>;
-  readonly #place: SnapshotLocation;
+  readonly #location: SnapshotLocation;
   readonly #owner: SnapshotOwner;
   readonly #metadata: Omit<SnapshotMetadata, 'bytes'>;
   readonly #headerBytes: number;
@@ -56,41 +56,41 @@ export class SnapshotFileWriter implements SnapshotWriter {
   #blockUsed = 0;
   #blockCount = 0;
   /** Full blocks that are not written yet. */
-  #waiting: Buffer[] = [];
-  #waitingBytes = 0;
+  #buffered: Buffer[] = [];
+  #bufferedBytes = 0;
   #position: number;
   #syncedUpTo = 0;
   #markClosed: () => void = () => undefined;
 
-  /** Throws the error of the disk. */
+  /** Throws an I/O error if the file cannot be created. */
   constructor(
-    place: SnapshotLocation,
+    location: SnapshotLocation,
     owner: SnapshotOwner,
-    order: { readonly metadata: Omit<SnapshotMetadata, 'bytes'>; readonly serial: number },
+    snapshot: { readonly metadata: Omit<SnapshotMetadata, 'bytes'>; readonly serial: number },
   ) {
-    this.#place = place;
+    this.#location = location;
     this.#owner = owner;
-    this.#metadata = order.metadata;
-    this.#headerBytes = headerBytesOf(place.identity, order.metadata);
+    this.#metadata = snapshot.metadata;
+    this.#headerBytes = headerBytesOf(location.identity, snapshot.metadata);
     this.#position = this.#headerBytes;
-    this.#temporary = join(place.directory, `${snapshotName(order.metadata)}.${order.serial}.new`);
+    this.#temporary = join(location.directory, `${snapshotName(snapshot.metadata)}.${snapshot.serial}.new`);
     this.closed = new Promise((resolve) => {
       this.#markClosed = resolve;
     });
-    this.#file = place.files.open(this.#temporary, 'create');
+    this.#file = location.files.open(this.#temporary, 'create');
   }
 
-  append(piece: Uint8Array): Promise<void> | void {
+  append(chunk: Uint8Array): Promise<void> | void {
     this.#refuseUnlessIdle();
-    for (let from = 0; from < piece.length; ) {
-      const part = piece.subarray(from, from + BLOCK_BYTES - this.#blockUsed);
+    for (let from = 0; from < chunk.length; ) {
+      const part = chunk.subarray(from, from + BLOCK_BYTES - this.#blockUsed);
       this.#block.set(part, this.#blockUsed);
       this.#blockUsed += part.length;
       from += part.length;
       if (this.#blockUsed === BLOCK_BYTES) this.#sealBlock();
     }
-    if (this.#waitingBytes < WRITTEN_TOGETHER_BYTES) return;
-    return this.#run('busy', () => this.#writeWaiting());
+    if (this.#bufferedBytes < WRITE_BUFFER_BYTES) return;
+    return this.#run('busy', () => this.#writeBuffered());
   }
 
   async commit(): Promise<SnapshotMetadata> {
@@ -118,7 +118,7 @@ export class SnapshotFileWriter implements SnapshotWriter {
     } catch (cause) {
       this.#cleanUp();
       if (!this.#discarded) this.#owner.onEnd();
-      if (isFullDisk(cause)) throw new DiskFullError(this.#place.directory, 'a snapshot', cause);
+      if (isFullDisk(cause)) throw new DiskFullError(this.#location.directory, 'a snapshot', cause);
       throw cause instanceof RaftError ? cause : this.#owner.fail(cause);
     }
     if (state === 'busy' && !this.#discarded) this.#state = 'idle';
@@ -127,11 +127,13 @@ export class SnapshotFileWriter implements SnapshotWriter {
   }
 
   async #finish(metadata: SnapshotMetadata): Promise<void> {
-    const { files, directory, identity } = this.#place;
+    const { files, directory, identity } = this.#location;
     if (this.#blockUsed > 0) this.#sealBlock();
-    await this.#writeWaiting();
+    await this.#writeBuffered();
     const header = encodeSnapshotHeader({ ...identity, metadata, headerBytes: this.#headerBytes });
     await writeAll(files, { file: this.#file, bytes: header, from: 0, to: header.length, position: 0 });
+    // Sync before the rename. Otherwise a power failure could leave an incomplete file as the newest
+    // snapshot, and the next start would refuse the directory.
     await files.flush(this.#file);
     const path = join(directory, snapshotName(metadata));
     if (this.#temporary !== null) files.rename(this.#temporary, path);
@@ -140,9 +142,9 @@ export class SnapshotFileWriter implements SnapshotWriter {
     this.#owner.accept(path);
   }
 
-  /** After a crash the name may or may not be there. So the storage fails even if the disk was only full. */
+  /** If this fails, the rename may or may not survive a crash, so even a full disk fails the storage. */
   async #flushDirectory(): Promise<void> {
-    const { files, directory } = this.#place;
+    const { files, directory } = this.#location;
     await files.flushDirectory(directory).catch((cause: unknown) => {
       throw this.#owner.fail(cause);
     });
@@ -151,41 +153,41 @@ export class SnapshotFileWriter implements SnapshotWriter {
   #refuseUnlessIdle(): void {
     this.#owner.refuseIfUnusable();
     if (this.#state === 'idle' && !this.#discarded) return;
-    const why = this.#state === 'ended' || this.#discarded ? 'it has ended' : 'a call is under way';
+    const why = this.#state === 'ended' || this.#discarded ? 'it has ended' : 'another call is in progress';
     throw new BrokenInvariantError(
-      `Cannot go on with ${snapshotName(this.#metadata)}: ${why}. Begin a new one, or wait.`,
+      `Cannot continue writing ${snapshotName(this.#metadata)}: ${why}. Begin a new one, or wait.`,
     );
   }
 
   #sealBlock(): void {
     const data = this.#block.subarray(0, this.#blockUsed);
     this.#block.writeUInt32LE(blockChecksum(this.#metadata, this.#blockCount, data), this.#blockUsed);
-    this.#waiting.push(this.#block.subarray(0, this.#blockUsed + CHECKSUM_BYTES));
-    this.#waitingBytes += this.#blockUsed + CHECKSUM_BYTES;
+    this.#buffered.push(this.#block.subarray(0, this.#blockUsed + CHECKSUM_BYTES));
+    this.#bufferedBytes += this.#blockUsed + CHECKSUM_BYTES;
     if (this.#blockUsed === BLOCK_BYTES) this.#blockCount += 1;
     this.#block = Buffer.allocUnsafe(BLOCK_BYTES + CHECKSUM_BYTES);
     this.#blockUsed = 0;
   }
 
-  async #writeWaiting(): Promise<void> {
-    const { files } = this.#place;
-    const blocks = this.#waiting;
-    this.#waiting = [];
-    this.#waitingBytes = 0;
+  async #writeBuffered(): Promise<void> {
+    const { files } = this.#location;
+    const blocks = this.#buffered;
+    this.#buffered = [];
+    this.#bufferedBytes = 0;
     for (const bytes of blocks) {
       await writeAll(files, { file: this.#file, bytes, from: 0, to: bytes.length, position: this.#position });
       this.#position += bytes.length;
     }
-    if (this.#position - this.#syncedUpTo < SYNCED_TOGETHER_BYTES) return;
+    if (this.#position - this.#syncedUpTo < SYNC_INTERVAL_BYTES) return;
     await files.flush(this.#file);
     this.#syncedUpTo = this.#position;
   }
 
-  /** Call it when no operation is in progress. If the file cannot be removed, the next start removes it. */
+  /** Call this when no operation is in progress. If the file cannot be removed, the next start removes it. */
   #cleanUp(): void {
-    const { files } = this.#place;
+    const { files } = this.#location;
     this.#state = 'ended';
-    this.#waiting = [];
+    this.#buffered = [];
     try {
       files.close(this.#file);
       if (this.#temporary !== null) files.remove(this.#temporary);

@@ -53,9 +53,7 @@ export class SnapshotReader {
     return this.#header.metadata;
   }
 
-  /**
-   * Reads and checks everything. Throws ForeignStorageError, or DamagedStorageError for the first problem.
-   */
+  /** Verifies the whole file. Throws ForeignStorageError, or DamagedStorageError for the first problem. */
   verify(identity: StorageIdentity): void {
     const { path } = this;
     const header = this.#header;
@@ -138,7 +136,7 @@ export class SnapshotReader {
     try {
       return readFullySync(this.#files, this.#file, bytes, offset);
     } catch (cause) {
-      const message = `Cannot read ${this.path}: ${messageOf(cause)}. Stop the server, look at its disk.`;
+      const message = `Cannot read ${this.path}: ${messageOf(cause)}. Stop the server and check its disk.`;
       throw new StorageFailedError(message, { cause });
     }
   }

@@ -1,4 +1,4 @@
-/** In the thread of the program: runs the jobs of a node that runs in another thread. */
+/** Application thread: runs the leader and lock jobs of a node that runs in a worker thread. */
 
 import type { RaftError } from '../../raft/errors.ts';
 import { type JobOutcome, JobRun, outcomeOf } from '../../raft/leadership/job-run.ts';
@@ -8,9 +8,9 @@ import type { JobEnd, JobStart } from './thread-calls.ts';
 
 export interface HostedJob {
   readonly run: LeaderJob<unknown>;
-  /** The job loses its leadership if this thread is blocked for this time. */
+  /** The job loses its leadership if this thread is blocked for this long. */
   readonly maxBlockedMs: number;
-  /** Returns the reason with which the signal of the job is aborted when its time has ended. */
+  /** Returns the reason with which the job's signal is aborted when its lease expires. */
   readonly lostError: () => RaftError;
 }
 
@@ -22,9 +22,9 @@ interface Call {
 }
 
 const noOutcome: JobOutcome = { result: undefined };
-/** How many times within `maxBlockedMs` the thread records that its event loop is not blocked. */
-const TURNS_PER_LIMIT = 4;
-const MAX_TURN_MS = 1000;
+/** How many times per `maxBlockedMs` this thread records that its event loop is responsive. */
+const HEARTBEATS_PER_LIMIT = 4;
+const MAX_HEARTBEAT_MS = 1000;
 
 export class HostedJobs {
   readonly #calls = new Map<number, Call>();
@@ -33,8 +33,8 @@ export class HostedJobs {
   #stopReason: RaftError | null = null;
 
   /**
-   * Lets the thread of the node run a job: `request` gets the id of the job. Resolves with its answer, and
-   * with the outcome of the last run.
+   * Registers a job and calls `request` with its id, which asks the node's thread to schedule it. Returns the
+   * response to that request, and the outcome of the job's last run.
    */
   perform<End>(
     job: HostedJob,
@@ -47,17 +47,17 @@ export class HostedJobs {
     return ended;
   }
 
-  /** True if no call of `perform` is open. */
+  /** True if no call of `perform` is pending. */
   get isEmpty(): boolean {
     return this.#ends.size === 0;
   }
 
-  /** Resolves when no call of `perform` is open. */
+  /** Resolves when all pending calls of `perform` have settled. */
   async ended(): Promise<void> {
     await Promise.allSettled(this.#ends);
   }
 
-  /** Begins a run, unless its time has ended while this thread was blocked. */
+  /** Starts a run, unless its lease expired while this thread was blocked. */
   async start({ id, token, memory }: JobStart): Promise<JobEnd> {
     const call = this.#calls.get(id) as Call;
     const { run: job, maxBlockedMs, lostError } = call.job;
@@ -67,24 +67,24 @@ export class HostedJobs {
       return { hasFailed: false, isLost: true };
     const onEnded = () => run.lose(lostError());
     const run = new JobRun({ clock: threadClock, endMs: () => times.endMs, onEnded }, token);
-    const turnMs = Math.min(MAX_TURN_MS, maxBlockedMs / TURNS_PER_LIMIT);
-    const turns = setInterval(() => times.recordTurn(), turnMs).unref();
+    const heartbeatMs = Math.min(MAX_HEARTBEAT_MS, maxBlockedMs / HEARTBEATS_PER_LIMIT);
+    const heartbeats = setInterval(() => times.recordHeartbeat(), heartbeatMs).unref();
     call.run = run;
     call.outcome = outcomeOf(() => job(run.leadership));
     const outcome = await call.outcome;
-    clearInterval(turns);
+    clearInterval(heartbeats);
     run.end();
     return { hasFailed: 'error' in outcome, isLost: run.isLost };
   }
 
-  /** The job should end. */
+  /** Aborts the job's signal. */
   abort(id: number, reason: RaftError): void {
     const run = this.#calls.get(id)?.run;
     run?.abort(reason);
     run?.check();
   }
 
-  /** The node has stopped. */
+  /** Call this when the node has stopped. All running jobs lose their leadership or lock. */
   stop(reason: RaftError): void {
     this.#stopReason ??= reason;
     for (const { run } of this.#calls.values()) run?.lose(reason);
@@ -101,7 +101,7 @@ export class HostedJobs {
     try {
       return [await request(id), await call.outcome];
     } finally {
-      // The job may still run if the thread of the node has failed.
+      // The job may still be running if the node's thread has crashed.
       await call.outcome;
       this.#calls.delete(id);
     }

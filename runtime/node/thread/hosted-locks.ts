@@ -1,4 +1,4 @@
-/** In the thread of the program: the locks of a node that runs in another thread. */
+/** Application thread: the locks of a node that runs in a worker thread. */
 
 import { LockLostError } from '../../raft/errors.ts';
 import { refuseSignal } from '../../raft/leadership/job-arguments.ts';
@@ -17,7 +17,7 @@ export class HostedLocks implements Pick<Locks, 'request'> {
   readonly #call: Call;
 
   /**
-   * As request() of Locks. The job runs in this thread, and keeps its lock while this thread is blocked.
+   * See `Locks.request`. The job runs in the calling thread, and keeps its lock while that thread is blocked.
    */
   readonly request = ((name: string, second?: LockOptions | AnyJob | null, third?: AnyJob) =>
     typeof second === 'function'
@@ -30,7 +30,7 @@ export class HostedLocks implements Pick<Locks, 'request'> {
   }
 
   async #request(name: string, given: LockOptions, job?: AnyJob): Promise<unknown> {
-    // The thread of the node refuses a wrong job first.
+    // An invalid job takes precedence over invalid options, and is reported by the node's thread.
     if (typeof job === 'function') refuseOptions('locks.request', given, lockOptions(0));
     const { signal, ttlMs, ifAvailable } = given;
     const options = {
@@ -43,7 +43,7 @@ export class HostedLocks implements Pick<Locks, 'request'> {
     const run = (leadership: Leadership) => job?.({ name, ...leadership });
     let withdraw = () => {};
     const request = (id: number) => {
-      // After stop(), no request is open.
+      // This fails after stop(), when there is nothing left to withdraw.
       withdraw = () => void this.#call('withdrawLock', id).catch(() => undefined);
       signal?.addEventListener('abort', withdraw);
       return this.#call('requestLock', { id, name, options, hasJob: typeof job === 'function' });

@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-/** In the thread of the program: a node that runs in another thread. */
+/** Application thread: the proxy for a node that runs in a worker thread. */
 
 import type { Worker } from 'node:worker_threads';
 import { LeadershipLostError, NodeStoppedError, OutcomeUnknownError } from '../../raft/errors.ts';
@@ -23,14 +23,14 @@ import { HostedStore } from './hosted-store.ts';
 import type { OpenedNode } from './opened-node.ts';
 import type { ProgramCallbacks } from './program-callbacks.ts';
 import { canBeSent, receivedError } from './sent-errors.ts';
-import type { NodeThread, ProgramThread, ThreadStart } from './thread-calls.ts';
-import { type Answer, type Argument, ThreadChannel, type ThreadPort } from './thread-channel.ts';
+import type { ApplicationThread, NodeThread, ThreadStart } from './thread-calls.ts';
+import { type Argument, type ResultOf, ThreadChannel, type ThreadPort } from './thread-channel.ts';
 
-/** The calls that may have had an effect if the thread ends before it has answered them. */
+/** Calls whose outcome is unknown if the thread exits before it responds. */
 const callsWithEffect: readonly string[] = ['propose', 'changeStore', 'reconfigure', 'transferLeadership'];
 
 export class HostedNode implements OpenedNode {
-  /** Locks for the processes of the cluster. */
+  /** Distributed locks, shared by all processes of the cluster. */
   readonly locks: HostedLocks;
   /** The store in which `openMap` keeps its data. */
   readonly sharedStore = new HostedStore(
@@ -64,7 +64,7 @@ export class HostedNode implements OpenedNode {
     worker.on('exit', () => this.#failThread('process.exit() was called there'));
   }
 
-  /** Opens the node in the thread. Rejects as `openNode` does; then the thread has ended. */
+  /** Opens the node in the worker thread. Rejects like `openNode`, after terminating the thread. */
   async start(start: ThreadStart): Promise<this> {
     try {
       await this.#thread.call('open', start);
@@ -76,34 +76,34 @@ export class HostedNode implements OpenedNode {
     }
   }
 
-  /** As propose() of RaftNode. */
+  /** See `RaftNode.propose`. */
   propose(command: Uint8Array): Promise<Uint8Array> {
     return this.#request('propose', command);
   }
 
-  /** As read() of RaftNode. */
+  /** See `RaftNode.read`. */
   read(query: Uint8Array): Promise<Uint8Array> {
     return this.#request('read', query);
   }
 
-  /** As readLocal() of RaftNode. */
+  /** See `RaftNode.readLocal`. */
   readLocal(query: Uint8Array): Promise<Uint8Array> {
     return this.#request('readLocal', query);
   }
 
-  /** As reconfigure() of RaftNode. */
+  /** See `RaftNode.reconfigure`. */
   reconfigure(changes: readonly RequestedChange[]): Promise<void> {
     return this.#call('reconfigure', changes);
   }
 
-  /** As transferLeadership() of RaftNode. */
+  /** See `RaftNode.transferLeadership`. */
   transferLeadership(target: string | null): Promise<void> {
     return this.#call('transferLeadership', target);
   }
 
   /**
-   * As whileLeading() of RaftNode. The job runs in this thread, and keeps its leadership while this thread is
-   * blocked: for ever, or for `maxBlockedMs`.
+   * See `RaftNode.whileLeading`. The job runs in the calling thread, and keeps its leadership while that
+   * thread is blocked: indefinitely, or for at most `maxBlockedMs`.
    */
   async whileLeading<Result>(
     job: LeaderJob<Result>,
@@ -118,17 +118,19 @@ export class HostedNode implements OpenedNode {
     return end === 'closed' ? undefined : (resultOf(outcome) as Result);
   }
 
-  /** As leaders() of RaftNode. */
+  /** See `RaftNode.leaders`. */
   leaders(): AsyncIterableIterator<KnownLeader> {
     return this.#leaderChanges[Symbol.asyncIterator]();
   }
 
-  /** Rejects with NodeStoppedError after stop. */
+  /** See `RaftNode.status`. Rejects with NodeStoppedError after the node has stopped. */
   status(): Promise<NodeStatus> {
     return this.#call('status', undefined);
   }
 
-  /** Whether the other server is connected, as far as this thread has heard. False after stop. */
+  /**
+   * Whether the peer is connected, as last reported by the node's thread. False after the node has stopped.
+   */
   isReachable(id: string): boolean {
     return this.#reachable.has(id);
   }
@@ -138,14 +140,14 @@ export class HostedNode implements OpenedNode {
     return this.#call('trigger', event);
   }
 
-  /** As stop() of RaftNode. The thread ends as well, as soon as no job runs. */
+  /** See `RaftNode.stop`. The worker thread is terminated as soon as no job is running. */
   stop(): Promise<void> {
     this.#end(new NodeStoppedError(`Server ${this.#id} was stopped. Ask another one.`));
     this.#stopping ??= this.#stopThread();
     return this.#stopping;
   }
 
-  /** As close() of RaftNode. */
+  /** See `RaftNode.close`. */
   async close(options: CloseOptions = {}): Promise<void> {
     refuseOptions('close', options, closeOptions);
     try {
@@ -160,8 +162,8 @@ export class HostedNode implements OpenedNode {
     return this.close();
   }
 
-  /** What the thread of the node may call. */
-  #functions(): ProgramThread {
+  /** The functions that the node's thread may call. */
+  #functions(): ApplicationThread {
     const { onLeader, onReachable, onProblem, onPeerQuery, onFailure } = this.#callbacks;
     return {
       runJob: (start) => this.#jobs.start(start),
@@ -196,7 +198,7 @@ export class HostedNode implements OpenedNode {
     this.#requestCount += 1;
     this.#byteCount += byteLength;
     try {
-      // The caller may use the buffer of a query again before the query is sent.
+      // Copy a query, because the caller may reuse its buffer before the channel sends it.
       return await this.#thread.call(name, kind === 'query' ? new Uint8Array(payload) : payload);
     } finally {
       this.#requestCount -= 1;
@@ -207,7 +209,7 @@ export class HostedNode implements OpenedNode {
   #call<Name extends Exclude<keyof NodeThread, 'open'>>(
     name: Name,
     argument: Argument<NodeThread[Name]>,
-  ): Promise<Answer<NodeThread[Name]>> {
+  ): Promise<ResultOf<NodeThread[Name]>> {
     if (this.#stopReason !== null) return Promise.reject(this.#stopped());
     if (canBeSent(argument)) return this.#thread.call(name, argument);
     const text = `Cannot call ${name}() of server ${this.#id} with a function: it runs in another thread. Pass data only.`;
@@ -227,7 +229,7 @@ export class HostedNode implements OpenedNode {
       if (!this.#threadHasEnded) await this.#thread.call('stop', undefined);
     } finally {
       const threadEnded = this.#jobs.ended().then(() => this.#endThread());
-      // A job that does not end must not keep the process alive.
+      // A job that never returns must not keep the process alive.
       if (this.#jobs.isEmpty) await threadEnded;
       else this.#worker.unref();
     }
@@ -239,7 +241,7 @@ export class HostedNode implements OpenedNode {
     this.#settleCalls();
   }
 
-  /** The thread has ended without being asked to. */
+  /** Handles an unexpected exit of the thread. */
   #failThread(text: string, cause?: unknown): void {
     if (this.#threadHasEnded) return;
     this.#threadHasEnded = true;
@@ -251,7 +253,7 @@ export class HostedNode implements OpenedNode {
     if (isUnexpected) this.#callbacks.onFailure(reason);
   }
 
-  /** The thread has ended, so the open calls get no other answer. */
+  /** Settles the calls that were pending when the thread exited. */
   #settleCalls(): void {
     const reason = this.#stopReason;
     for (const { name, resolve, reject } of this.#thread.end()) {

@@ -1,4 +1,4 @@
-/** In the thread of the program: the store of maps of a node that runs in another thread. */
+/** Application thread: the proxy for the store behind the maps of a node that runs in a worker thread. */
 
 import type { UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { MapStore } from '../../shared/maps/shared-map.ts';
@@ -10,7 +10,7 @@ import type { KeyRange, KvCommand, KvQuery } from '../../store/requests.ts';
 import type { CallNode } from './thread-calls.ts';
 
 type Call = CallNode<'nextChange' | 'endChanges'>;
-/** Counts towards the limits for open requests. */
+/** Counts towards the limits on pending requests. */
 type Request = (name: 'readStore' | 'changeStore', payload: Uint8Array) => Promise<Uint8Array>;
 
 const nothing = new Uint8Array(0);
@@ -49,7 +49,7 @@ export class HostedStore implements MapStore {
     };
     const close = () => {
       isClosed = true;
-      // After stop(), the thread follows nothing.
+      // This fails after stop(), when the watch has ended anyway.
       this.#call('endChanges', followed.id).catch(() => undefined);
     };
     void pass();

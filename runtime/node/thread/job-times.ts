@@ -1,11 +1,11 @@
-/** The times that limit a job, in memory that the threads of the job and of its node share. */
+/** The deadlines of a job, in memory that the job's thread shares with the node's thread. */
 
 import type { Clock } from '../../raft/clock/clock.ts';
 import { systemClock } from '../system-clock.ts';
 
-/** The positions of the two times, which are in microseconds of `threadClock`. */
+/** The array indices of the two timestamps, which are in microseconds of `threadClock`. */
 const END = 0;
-const LAST_TURN = 1;
+const LAST_HEARTBEAT = 1;
 const BYTE_LENGTH = 2 * BigInt64Array.BYTES_PER_ELEMENT;
 
 export class JobTimes {
@@ -13,26 +13,26 @@ export class JobTimes {
   readonly #times: BigInt64Array;
   readonly #maxBlockedMs: number;
 
-  /** `maxBlockedMs`: as in WhileLeadingOptions, for the thread of the job. */
+  /** `maxBlockedMs` applies to the job's thread: see WhileLeadingOptions. */
   constructor(maxBlockedMs: number, memory: SharedArrayBuffer = new SharedArrayBuffer(BYTE_LENGTH)) {
     this.memory = memory;
     this.#times = new BigInt64Array(memory);
     this.#maxBlockedMs = maxBlockedMs;
   }
 
-  /** Written by the thread of the node: the time at which the leadership or the lock may end. */
+  /** Set by the node's thread: the time at which the lease of the leadership or lock expires. */
   set leaseEndMs(endMs: number) {
     this.#write(END, endMs);
   }
 
-  /** Called by the thread of the job at intervals, to show that its event loop is not blocked. */
-  recordTurn(): void {
-    this.#write(LAST_TURN, threadClock.nowMs());
+  /** Called periodically by the job's thread, to show that its event loop is not blocked. */
+  recordHeartbeat(): void {
+    this.#write(LAST_HEARTBEAT, threadClock.nowMs());
   }
 
   /** The time at which the thread of the job counts as blocked. */
   get blockedEndMs(): number {
-    return this.#read(LAST_TURN) + this.#maxBlockedMs;
+    return this.#read(LAST_HEARTBEAT) + this.#maxBlockedMs;
   }
 
   /** The time at which the job loses its leadership or lock. */
@@ -44,7 +44,7 @@ export class JobTimes {
     return Number(Atomics.load(this.#times, position)) / 1000;
   }
 
-  /** A time without an end becomes the greatest one. */
+  /** Clamps the time, so that Infinity can be stored. */
   #write(position: number, timeMs: number): void {
     const microseconds = Math.min(Math.max(0, Math.floor(timeMs * 1000)), Number.MAX_SAFE_INTEGER);
     Atomics.store(this.#times, position, BigInt(microseconds));
@@ -52,7 +52,8 @@ export class JobTimes {
 }
 
 /**
- * Shows the same time in all threads of a process. `performance.now()` may have another origin in each thread.
+ * A clock that is the same in all threads of a process. The origin of `performance.now()` may differ between
+ * threads.
  */
 export const threadClock: Clock = {
   ...systemClock,

@@ -1,4 +1,4 @@
-/** The program of the thread in which a node runs. `openNodeInThread` starts it. */
+/** The entry point of the worker thread that runs a node. `openNodeInThread` starts it. */
 
 import { parentPort } from 'node:worker_threads';
 import { InvalidOptionsError, NodeStoppedError } from '../../raft/errors.ts';
@@ -8,13 +8,13 @@ import { kindOf } from '../../raft/value-kinds.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { openNode } from '../open-node.ts';
 import { RemoteJobs } from './remote-jobs.ts';
-import { changeStore, ProgramFollowers, readStore } from './remote-store.ts';
+import { changeStore, RangeWatches, readStore } from './remote-store.ts';
 import { errorToSend } from './sent-errors.ts';
-import type { NodeThread, ProgramThread, ThreadStart } from './thread-calls.ts';
+import type { ApplicationThread, NodeThread, ThreadStart } from './thread-calls.ts';
 import { ThreadChannel, type ThreadPort } from './thread-channel.ts';
 
 let openedNode: RaftNode | null = null;
-const followers = new ProgramFollowers();
+const watches = new RangeWatches();
 
 function node(): RaftNode {
   if (openedNode === null) throw new NodeStoppedError('The node is not open. Open it first.');
@@ -25,17 +25,17 @@ async function open({ options, stateMachine, answersPeerQueries }: ThreadStart):
   openedNode = await openNode({
     ...options,
     ...(stateMachine === null ? {} : { stateMachine: await loadStateMachine(stateMachine) }),
-    ...(answersPeerQueries ? { onPeerQuery: (query) => program.call('onPeerQuery', query) } : {}),
-    onLeader: (leaderId) => program.notify('onLeader', leaderId),
-    onReachable: (peer, reachable) => program.notify('onReachable', [peer, reachable]),
-    onProblem: (problem) => program.notify('onProblem', problem),
-    onFailure: (reason) => program.notify('onFailure', errorToSend(reason)),
+    ...(answersPeerQueries ? { onPeerQuery: (query) => application.call('onPeerQuery', query) } : {}),
+    onLeader: (leaderId) => application.notify('onLeader', leaderId),
+    onReachable: (peer, reachable) => application.notify('onReachable', [peer, reachable]),
+    onProblem: (problem) => application.notify('onProblem', problem),
+    onFailure: (reason) => application.notify('onFailure', errorToSend(reason)),
   });
   void reportLeaders(openedNode);
 }
 
 async function reportLeaders(opened: RaftNode): Promise<void> {
-  for await (const leader of opened.leaders()) program.notify('leaderChanged', leader);
+  for await (const leader of opened.leaders()) application.notify('leaderChanged', leader);
 }
 
 const calls: NodeThread = {
@@ -50,16 +50,16 @@ const calls: NodeThread = {
   withdrawLock: (id) => jobs.withdrawLock(id),
   readStore: (query) => readStore(node().sharedStore, query),
   changeStore: (command) => changeStore(node().sharedStore, command),
-  nextChange: (range) => followers.next(node().sharedStore, range),
-  endChanges: (id) => followers.close(id),
+  nextChange: (range) => watches.next(node().sharedStore, range),
+  endChanges: (id) => watches.close(id),
   status: () => node().status(),
   trigger: (event) => node().trigger(event),
   stop: () => node().stop(),
   close: (options) => node().close(options),
 };
 
-const program = new ThreadChannel<ProgramThread>(parentPort as unknown as ThreadPort, calls);
-const jobs = new RemoteJobs(program);
+const application = new ThreadChannel<ApplicationThread>(parentPort as unknown as ThreadPort, calls);
+const jobs = new RemoteJobs(application);
 
 /** Rejects with InvalidOptionsError. */
 async function loadStateMachine(url: string): Promise<StateMachine> {

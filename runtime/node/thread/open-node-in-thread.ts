@@ -1,4 +1,4 @@
-/** Opens a node in a thread of its own, so that a busy main thread does not delay its heartbeats. */
+/** Opens a node in its own worker thread, so that a busy main thread does not delay its heartbeats. */
 
 import { existsSync } from 'node:fs';
 import module from 'node:module';
@@ -17,13 +17,13 @@ import { programCallbacks } from './program-callbacks.ts';
 import { canBeSent } from './sent-errors.ts';
 import type { ThreadStart } from './thread-calls.ts';
 
-/** The options of `openNode`, except those that only work in the thread of the node. */
+/** The options of `openNode`, except those that cannot be passed to another thread. */
 export interface OpenNodeInThreadOptions
   extends Omit<OpenNodeOptions, 'stateMachine' | 'core' | 'wrapTransport' | keyof DeprecatedNodeOptions> {
   /**
-   * The module whose default export is the replicated state machine:
-   * `new URL('./machine.js', import.meta.url)`. Each node loads the module anew. Default: none, so the node
-   * refuses commands and queries.
+   * The URL of a module whose default export is the replicated state machine: `new URL('./machine.js',
+   * import.meta.url)`. Each node loads its own instance of the module. Default: none, and the node rejects
+   * commands and queries.
    */
   readonly stateMachine?: URL;
   readonly core?: never;
@@ -37,22 +37,22 @@ const threadOptions: TypesOf<OpenNodeInThreadOptions> = {
 };
 
 /**
- * Opens a node as `openNode` does, in a thread of its own. Rejects as `openNode` does, and with
- * InvalidOptionsError if the module of the state machine cannot be used, or an option contains functions.
- * After a rejection nothing is left open.
+ * Like `openNode`, but runs the node in its own worker thread. Rejects like `openNode`, and with
+ * InvalidOptionsError if the state machine's module is unusable or an option contains a function that is not
+ * a callback. After a rejection nothing is left open.
  */
 export async function openNodeInThread(options: OpenNodeInThreadOptions): Promise<HostedNode> {
   return await openNodeWith(threadProgram(), options);
 }
 
-/** For tests, which run the sources: `program` is the compiled node-thread.ts. */
+/** For tests that run from source: `program` is the compiled node-thread.ts. */
 export async function openNodeWith(
   program: URL | string,
   options: OpenNodeInThreadOptions,
 ): Promise<HostedNode> {
   refuseOptions('openNodeInThread', options, threadOptions);
   const start = threadStart(options);
-  // A thread inherits the flags of its process. Node accepts this one for `--eval` only.
+  // A worker inherits the flags of its process, but Node accepts this flag only together with `--eval`.
   const isEvaluated = process.execArgv.some((flag) => flag.startsWith('--input-type'));
   const inherited = isEvaluated ? { execArgv: [] } : {};
   const worker = new Worker(program, { name: `raftchart ${options.id}`, ...inherited });
@@ -90,8 +90,8 @@ function refuseFunctions(option: string, value: unknown): void {
 }
 
 /**
- * A thread needs a file of its own, which bundlers do not copy. The path is not written as `new URL(…)`: webpack
- * would copy that file without the modules that it imports.
+ * Finds the worker's entry file, which bundlers do not copy. The path is deliberately not written as `new
+ * URL(…)`, because webpack would then copy that file without the modules that it imports.
  */
 function threadProgram(): string {
   const folder = dirname(moduleFile());

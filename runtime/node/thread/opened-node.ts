@@ -1,4 +1,4 @@
-/** A node in this thread or in another one: what `openNode` and `openNodeInThread` have in common. */
+/** The common interface of the nodes that `openNode` and `openNodeInThread` return. */
 
 import type { NodeStatus } from '../../raft/node-status.ts';
 import type { NodeTrigger } from '../../raft/raft-node-options.ts';
@@ -21,11 +21,11 @@ type CommonMethods = Pick<
   | typeof Symbol.asyncDispose
 >;
 
-/** A program that awaits `status()` and `trigger()` can use either kind of node. */
+/** Code that awaits `status()` and `trigger()` works with either kind of node. */
 export interface OpenedNode extends CommonMethods, NodeWithStore {
   readonly locks: Pick<Locks, 'request'>;
-  /** Throws or rejects with NodeStoppedError after stop. */
+  /** Throws or rejects with NodeStoppedError after the node has stopped. */
   status(): NodeStatus | Promise<NodeStatus>;
-  /** As in RaftNode. */
+  /** See `RaftNode.trigger`. */
   trigger(event: NodeTrigger): void | Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** The callbacks of a program whose node runs in another thread. */
+/** The callbacks of an application whose node runs in a worker thread. */
 
 import { guardedCallback } from '../../raft/node-problem.ts';
 import { isBytes, kindOf } from '../../raft/value-kinds.ts';
@@ -8,7 +8,7 @@ export type ProgramCallbacks = Required<
   Pick<OpenNodeOptions, 'onLeader' | 'onReachable' | 'onProblem' | 'onPeerQuery' | 'onFailure'>
 >;
 
-/** Errors in the callbacks are reported to `onProblem`, as in a node of the same thread. */
+/** Errors thrown by the callbacks are reported to `onProblem`, as with `openNode`. */
 export function programCallbacks(options: Partial<ProgramCallbacks>): ProgramCallbacks {
   const onProblem = guardedCallback('onProblem', options.onProblem);
   return {

@@ -1,4 +1,4 @@
-/** In the thread of the node: has a leadership or lock for a job in the thread of the program. */
+/** Node thread: holds a leadership or lock on behalf of a job that runs in the application thread. */
 
 import { LockLostError } from '../../raft/errors.ts';
 import { endMsOf, type Leadership } from '../../raft/leadership/job-run.ts';
@@ -9,31 +9,31 @@ import { systemClock } from '../system-clock.ts';
 import { JobTimes, threadClock } from './job-times.ts';
 import { errorToSend } from './sent-errors.ts';
 import type {
+  ApplicationThread,
   LeadingCallOutcome,
   LockCallOutcome,
-  ProgramThread,
   SentJob,
   SentLock,
 } from './thread-calls.ts';
 import type { ThreadChannel } from './thread-channel.ts';
 
-/** Stands for the error of a job, which stays in the thread of the job. */
+/** A placeholder for the error of a job. The real error stays in the job's thread. */
 const jobFailed = new Error('The job has failed.');
-/** Stands for the reason of the signal with which the program has withdrawn its request for a lock. */
+/** A placeholder for the abort reason with which the application has withdrawn a lock request. */
 const withdrawn = new Error('The request was withdrawn.');
-/** The interval at which the thread of a job learns of renewals of its lock. Time limits are much longer. */
+/** How often renewals of a lock are published to the job's thread. Lock TTLs are much longer. */
 const RENEWAL_REPORT_MS = 50;
 
 export class RemoteJobs {
-  readonly #program: ThreadChannel<ProgramThread>;
+  readonly #application: ThreadChannel<ApplicationThread>;
   /** By the id of the request. */
   readonly #lockRequests = new Map<number, AbortController>();
 
-  constructor(program: ThreadChannel<ProgramThread>) {
-    this.#program = program;
+  constructor(application: ThreadChannel<ApplicationThread>) {
+    this.#application = application;
   }
 
-  /** Runs the job while the node leads. Settles as `whileLeading` of the node does. */
+  /** Runs the job while the node is the leader. Settles like `RaftNode.whileLeading`. */
   async lead(node: RaftNode, { id, options }: SentJob): Promise<LeadingCallOutcome> {
     const lease = new SharedLease(options.maxBlockedMs ?? Number.POSITIVE_INFINITY);
     const remoteOptions: RemoteJobOptions = { ...options, limitEnd: (endMs) => lease.limitEnd(endMs) };
@@ -41,7 +41,8 @@ export class RemoteJobs {
       try {
         const job = (leadership: Leadership) => this.#run(id, leadership, lease);
         const outcome = await node.whileLeading(job, remoteOptions);
-        // By its clock, the job had lost the leadership. A renewal that arrived late has continued it here.
+        // 'lost': the lease expired in the job's thread, but a late renewal extended it here. Run the job
+        // again.
         if (outcome !== 'lost') return outcome ?? 'closed';
       } catch (error) {
         if (error !== jobFailed) throw error;
@@ -50,7 +51,7 @@ export class RemoteJobs {
     }
   }
 
-  /** Runs the job while the program has the lock. Settles as `locks.request` of the node does. */
+  /** Runs the job while the lock is held. Settles like `Locks.request`. */
   async lock(node: RaftNode, { id, name, options, hasJob }: SentLock): Promise<LockCallOutcome> {
     const request = new AbortController();
     this.#lockRequests.set(id, request);
@@ -84,7 +85,7 @@ export class RemoteJobs {
     }
   }
 
-  /** Resolves with 'lost' if only the thread of the job has seen the end of the lease. */
+  /** Returns 'lost' if only the job's thread has seen the lease expire. */
   async #run(
     id: number,
     { token, signal, isHeld }: Leadership,
@@ -92,9 +93,13 @@ export class RemoteJobs {
   ): Promise<'returned' | 'lost'> {
     signal.addEventListener('abort', () => {
       if (!isHeld()) lease.end();
-      this.#program.notify('abortJob', { id, reason: errorToSend(signal.reason) });
+      this.#application.notify('abortJob', { id, reason: errorToSend(signal.reason) });
     });
-    const { hasFailed, isLost } = await this.#program.call('runJob', { id, token, memory: lease.begin() });
+    const { hasFailed, isLost } = await this.#application.call('runJob', {
+      id,
+      token,
+      memory: lease.begin(),
+    });
     lease.end();
     if (isLost && !signal.aborted) return 'lost';
     if (hasFailed) throw jobFailed;
@@ -102,7 +107,7 @@ export class RemoteJobs {
   }
 }
 
-/** Tells a job in another thread when its leadership or lock ends. */
+/** Publishes the expiry time of a leadership or lock to a job in another thread. */
 class SharedLease {
   readonly #maxBlockedMs: number;
   #endMs = Number.NEGATIVE_INFINITY;
@@ -116,14 +121,14 @@ class SharedLease {
   /** Returns the memory that the thread of the job reads. */
   begin(): SharedArrayBuffer {
     this.#times = new JobTimes(this.#maxBlockedMs);
-    this.#times.recordTurn();
+    this.#times.recordHeartbeat();
     this.#writeEnd(this.#times);
     return this.#times.memory;
   }
 
   /**
-   * To be called when the end of the lease has moved. Returns the time at which the job loses it: see
-   * RemoteJobOptions.
+   * Call this when the expiry time of the lease changes. Returns the time at which the job loses the lease:
+   * see RemoteJobOptions.
    */
   limitEnd(endMs: number): number {
     const times = this.#times;
@@ -132,7 +137,7 @@ class SharedLease {
     if (times === null) return endMs;
     if (hasMoved) this.#writeEnd(times);
     if (threadClock.nowMs() < times.blockedEndMs) return endMs;
-    // Otherwise a job that is no longer blocked could believe that it still has the leadership.
+    // Revoke the lease. Otherwise the job, once unblocked, could believe that it still holds the leadership.
     this.end();
     return Number.NEGATIVE_INFINITY;
   }
@@ -142,7 +147,7 @@ class SharedLease {
     this.#times = null;
   }
 
-  /** If the process is stopped between the two readings, the end is too early, which is safe. */
+  /** If the process is paused between the two clock readings, the lease expires early, which is safe. */
   #writeEnd(times: JobTimes): void {
     times.leaseEndMs = threadClock.nowMs() + (this.#endMs - systemClock.nowMs());
   }

@@ -1,4 +1,4 @@
-/** In the thread of the node: the store of maps, for a program in another thread. */
+/** Node thread: serves the store behind maps to the application thread. */
 
 import { MapChanges, type UnreadChange } from '../../shared/maps/map-changes.ts';
 import type { SharedStore } from '../../shared/shared-store.ts';
@@ -7,7 +7,7 @@ import { decodeCommand, decodeQuery } from '../../store/request-encoding.ts';
 import type { KvCommand, KvQuery } from '../../store/requests.ts';
 import type { FollowedRange } from './thread-calls.ts';
 
-/** `query` is from the same program, so it can be decoded. */
+/** `query` was encoded by this process, so decoding cannot fail. */
 export async function readStore(store: SharedStore, query: Uint8Array): Promise<Uint8Array> {
   return encodeAnswer(await store.read(decodeQuery(query) as KvQuery));
 }
@@ -16,38 +16,38 @@ export async function changeStore(store: SharedStore, command: Uint8Array): Prom
   return encodeAnswer(await store.change(decodeCommand(command) as KvCommand));
 }
 
-interface Follower {
+interface Watch {
   readonly changes: AsyncIterator<UnreadChange>;
   readonly end: () => void;
 }
 
 /**
- * The ranges that the program follows. It asks for each change, so a busy program does not fill the memory:
- * of each key, only the latest change waits.
+ * The key ranges that the application watches. It pulls one change at a time, and only the latest change of
+ * each key is buffered, so a busy application thread does not exhaust memory.
  */
-export class ProgramFollowers {
-  readonly #followers = new Map<number, Follower>();
+export class RangeWatches {
+  readonly #watches = new Map<number, Watch>();
 
   async next(store: SharedStore, { id, range }: FollowedRange): Promise<UnreadChange | null> {
-    const follower = this.#followers.get(id) ?? this.#open(store, { id, range });
-    const { done, value } = await follower.changes.next();
+    const watch = this.#watches.get(id) ?? this.#open(store, { id, range });
+    const { done, value } = await watch.changes.next();
     return done === true ? null : value;
   }
 
   close(id: number): void {
-    this.#followers.get(id)?.end();
-    this.#followers.delete(id);
+    this.#watches.get(id)?.end();
+    this.#watches.delete(id);
   }
 
-  #open(store: SharedStore, { id, range }: FollowedRange): Follower {
+  #open(store: SharedStore, { id, range }: FollowedRange): Watch {
     const changes = new MapChanges((key, revision): Uint8Array | undefined => source.valueAt(key, revision));
     const source = store.follow(range, changes);
     const end = () => {
       source.close();
       changes.stopped();
     };
-    const follower = { changes: changes[Symbol.asyncIterator](), end };
-    this.#followers.set(id, follower);
-    return follower;
+    const watch = { changes: changes[Symbol.asyncIterator](), end };
+    this.#watches.set(id, watch);
+    return watch;
   }
 }

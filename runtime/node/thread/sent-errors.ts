@@ -1,4 +1,4 @@
-/** Errors that cross from one thread to another, with their class and all their fields. */
+/** Passes errors between threads, preserving their class and fields. */
 
 import * as errors from '../../raft/errors.ts';
 import { formatThrown } from '../../raft/format-value.ts';
@@ -19,12 +19,21 @@ interface SentInstance {
   readonly cause: SentError | undefined;
 }
 
-/** By the name of the export, because a bundler may rename a class. */
+/** Keyed by export name, because a bundler may rename a class. */
 const knownClasses = new Map<string, Error>(
   Object.entries({
-    ...{ ...errors, ...storageErrors },
-    ...{ NoSessionsError, SessionExpiredError, TransportFailedError },
-    ...{ TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError, Error },
+    ...errors,
+    ...storageErrors,
+    NoSessionsError,
+    SessionExpiredError,
+    TransportFailedError,
+    TypeError,
+    RangeError,
+    SyntaxError,
+    ReferenceError,
+    EvalError,
+    URIError,
+    Error,
   })
     .filter(([, { prototype }]) => prototype !== undefined && 'message' in prototype)
     .map(([name, { prototype }]) => [name, prototype]),
@@ -32,7 +41,7 @@ const knownClasses = new Map<string, Error>(
 
 const knownNames = new Map([...knownClasses].map(([name, prototype]) => [prototype, name]));
 
-/** Returns what `postMessage` can send. The value may be anything that was thrown. */
+/** Converts any thrown value to something that `postMessage` can send. */
 export function errorToSend(error: unknown): SentError {
   if (!isError(error)) return { value: canBeSent(error) ? error : formatThrown(error) };
   const { message, stack, cause, ...others } = error;

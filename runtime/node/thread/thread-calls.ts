@@ -1,4 +1,4 @@
-/** The functions that the thread of a node and the thread of its program offer to each other. */
+/** The RPC interfaces between the node's thread and the application thread. */
 
 import type { KnownLeader } from '../../raft/leadership/leader-changes.ts';
 import type { WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
@@ -11,9 +11,9 @@ import type { KeyRange } from '../../store/requests.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
 import type { SentError } from './sent-errors.ts';
-import type { Answer, Argument } from './thread-channel.ts';
+import type { Argument, ResultOf } from './thread-channel.ts';
 
-/** The options that a thread receives as they are. */
+/** The options that are passed to the worker thread unchanged. */
 type SentOptions = Omit<
   OpenNodeOptions,
   | 'stateMachine'
@@ -41,6 +41,7 @@ export interface SentJob {
 
 export interface JobStart {
   readonly id: number;
+  /** The fencing token of the leadership or lock. */
   readonly token: number;
   /** The memory of the JobTimes. */
   readonly memory: SharedArrayBuffer;
@@ -49,7 +50,7 @@ export interface JobStart {
 export interface JobEnd {
   /** The job has thrown an error, or its promise has rejected. */
   readonly hasFailed: boolean;
-  /** The leadership had ended before the job did, as far as the thread of the job knows. */
+  /** The job's thread saw the lease expire before the job returned. */
   readonly isLost: boolean;
 }
 
@@ -61,23 +62,23 @@ export interface SentLock {
   readonly id: number;
   readonly name: string;
   readonly options: Omit<LockOptions, 'signal'>;
-  /** False if the program has passed something else than a function. */
+  /** False if the caller passed something other than a function. */
   readonly hasJob: boolean;
 }
 
 /**
- * How a call of `locks.request` has ended. `taken`: the lock is not free, and the job gets null. `withdrawn`: by
- * the signal of the program.
+ * How a call of `locks.request` has ended. `taken`: somebody else holds the lock, and the job gets null.
+ * `withdrawn`: the caller's signal was aborted.
  */
 export type LockCallOutcome = 'returned' | 'failed' | 'taken' | 'withdrawn' | 'lost';
 
-/** A range of the store that the program follows. */
+/** A key range that the application watches. */
 export interface FollowedRange {
   readonly id: number;
   readonly range: KeyRange;
 }
 
-/** Functions of the thread that runs the node. They do what those of RaftNode do. */
+/** The functions of the node's thread. They correspond to those of RaftNode. */
 export interface NodeThread {
   open(start: ThreadStart): Promise<void>;
   propose(command: Uint8Array): Promise<Uint8Array>;
@@ -88,10 +89,10 @@ export interface NodeThread {
   whileLeading(job: SentJob): Promise<LeadingCallOutcome>;
   requestLock(lock: SentLock): Promise<LockCallOutcome>;
   withdrawLock(id: number): void;
-  /** Requests for the store of maps, and their answers, are encoded as in the log. */
+  /** Requests to the store behind maps, and their responses, use the store's binary encoding. */
   readStore(query: Uint8Array): Promise<Uint8Array>;
   changeStore(command: Uint8Array): Promise<Uint8Array>;
-  /** Resolves with the next change that was not read, or with null when the node is stopped. */
+  /** Waits for the next unread change. Returns null when the node has stopped. */
   nextChange(range: FollowedRange): Promise<UnreadChange | null>;
   endChanges(id: number): void;
   status(): NodeStatus;
@@ -100,17 +101,17 @@ export interface NodeThread {
   close(options: CloseOptions): Promise<void>;
 }
 
-/** Calls one of these functions of the thread that runs the node. */
+/** Calls one of the given functions in the node's thread. */
 export type CallNode<Names extends keyof NodeThread> = <Name extends Names>(
   name: Name,
   argument: Argument<NodeThread[Name]>,
-) => Promise<Answer<NodeThread[Name]>>;
+) => Promise<ResultOf<NodeThread[Name]>>;
 
-/** Functions of the thread that has opened the node. */
-export interface ProgramThread {
+/** The functions of the application thread, which has opened the node. */
+export interface ApplicationThread {
   /** Resolves when the job has ended. */
   runJob(start: JobStart): Promise<JobEnd>;
-  /** The job should end: its node is being closed, or its leadership or lock is lost. */
+  /** Aborts the job's signal: the node is closing, or the leadership or lock is lost. */
   abortJob(abort: { readonly id: number; readonly reason: SentError }): void;
   leaderChanged(leader: KnownLeader): void;
   onLeader(leaderId: string | null): void;

@@ -1,15 +1,15 @@
 /**
- * Calls between two threads, in both directions. All calls and answers of one turn of the event loop travel
- * in one message.
+ * Bidirectional RPC between two threads. All calls and responses of one event loop iteration are batched into
+ * one message.
  */
 
 import { isBytes } from '../../raft/value-kinds.ts';
 import { errorToSend, receivedError, type SentError } from './sent-errors.ts';
 
-/** The functions that one thread offers to the other one. Each has at most one argument. */
+/** The functions that one thread exposes to the other. Each takes at most one argument. */
 type Functions<Names> = { readonly [Name in keyof Names]: (argument: never) => unknown };
 export type Argument<Call> = Call extends (...given: infer Given) => unknown ? Given[0] : never;
-export type Answer<Call> = Call extends (...given: never[]) => infer Result ? Awaited<Result> : never;
+export type ResultOf<Call> = Call extends (...given: never[]) => infer Result ? Awaited<Result> : never;
 
 /** A MessagePort, or a Worker. */
 export interface ThreadPort {
@@ -17,25 +17,25 @@ export interface ThreadPort {
   on(event: 'message', listener: (message: Message) => void): unknown;
 }
 
-/** The number of a call that gets no answer. */
-const UNANSWERED = 0;
+/** The call id of a notification, which gets no response. */
+const NOTIFICATION = 0;
 
-/** The name of packed answers. */
-const ANSWER = '';
+/** The function name that marks a packed item as a response. */
+const RESPONSE = '';
 
 type SentCall = readonly [call: number, name: string, argument: unknown];
-type SentAnswer = readonly [call: number, value: unknown];
+type SentResponse = readonly [call: number, value: unknown];
 type SentFailure = readonly [call: number, error: SentError];
 
 interface Message {
-  /** The calls and answers that consist of bytes. */
+  /** The calls and responses whose payload is a byte array. */
   readonly packed: PackedBytes | null;
   readonly calls: readonly SentCall[];
-  readonly answers: readonly SentAnswer[];
+  readonly responses: readonly SentResponse[];
   readonly failures: readonly SentFailure[];
 }
 
-export interface OpenCall {
+export interface PendingCall {
   readonly name: string;
   readonly resolve: (value: never) => void;
   readonly reject: (error: unknown) => void;
@@ -44,13 +44,13 @@ export interface OpenCall {
 export class ThreadChannel<Remote extends Functions<Remote>> {
   readonly #port: ThreadPort;
   readonly #own: object;
-  readonly #open = new Map<number, OpenCall>();
+  readonly #pending = new Map<number, PendingCall>();
   readonly #packer = new BytePacker();
-  #callCount = UNANSWERED;
+  #callCount = NOTIFICATION;
   #calls: SentCall[] = [];
-  #answers: SentAnswer[] = [];
+  #responses: SentResponse[] = [];
   #failures: SentFailure[] = [];
-  #flushIsPlanned = false;
+  #isFlushScheduled = false;
 
   /** `own`: the functions that the other thread may call. */
   constructor(port: ThreadPort, own: object) {
@@ -63,34 +63,34 @@ export class ThreadChannel<Remote extends Functions<Remote>> {
   call<Name extends keyof Remote & string>(
     name: Name,
     argument: Argument<Remote[Name]>,
-  ): Promise<Answer<Remote[Name]>> {
+  ): Promise<ResultOf<Remote[Name]>> {
     return new Promise((resolve, reject) => {
       this.#callCount += 1;
-      this.#open.set(this.#callCount, { name, resolve, reject });
+      this.#pending.set(this.#callCount, { name, resolve, reject });
       if (isBytes(argument)) this.#packer.add(this.#callCount, name, argument);
       else this.#calls.push([this.#callCount, name, argument]);
-      this.#planFlush();
+      this.#scheduleFlush();
     });
   }
 
-  /** Calls the function at once, not at the end of this turn, and ignores its answer. */
+  /** Sends a call immediately, without batching, and expects no response. */
   notify<Name extends keyof Remote & string>(name: Name, argument: Argument<Remote[Name]>): void {
-    this.#calls.push([UNANSWERED, name, argument]);
+    this.#calls.push([NOTIFICATION, name, argument]);
     this.#flush();
   }
 
-  /** The other thread has ended. Returns the open calls, which the caller must settle. */
-  end(): readonly OpenCall[] {
-    const open = [...this.#open.values()];
-    this.#open.clear();
+  /** Call this when the other thread has exited. Returns the pending calls, which the caller must settle. */
+  end(): readonly PendingCall[] {
+    const open = [...this.#pending.values()];
+    this.#pending.clear();
     return open;
   }
 
-  #planFlush(): void {
-    if (this.#flushIsPlanned) return;
-    this.#flushIsPlanned = true;
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
     setImmediate(() => {
-      this.#flushIsPlanned = false;
+      this.#isFlushScheduled = false;
       this.#flush();
     });
   }
@@ -100,55 +100,57 @@ export class ThreadChannel<Remote extends Functions<Remote>> {
     const message: Message = {
       packed,
       calls: this.#calls,
-      answers: this.#answers,
+      responses: this.#responses,
       failures: this.#failures,
     };
-    if (packed === null && message.calls.length + message.answers.length + message.failures.length === 0)
+    if (packed === null && message.calls.length + message.responses.length + message.failures.length === 0)
       return;
     this.#calls = [];
-    this.#answers = [];
+    this.#responses = [];
     this.#failures = [];
     this.#port.postMessage(message, buffersOf(packed));
   }
 
-  #receive({ packed, calls, answers, failures }: Message): void {
+  #receive({ packed, calls, responses, failures }: Message): void {
     if (packed !== null)
       unpackBytes(packed, (call, name, bytes) => {
-        if (name === ANSWER) this.#close(call)?.resolve(withOwnBuffer(bytes) as never);
-        else void this.#carryOut(call, name, bytes);
+        if (name === RESPONSE) this.#close(call)?.resolve(withOwnBuffer(bytes) as never);
+        else void this.#execute(call, name, bytes);
       });
-    for (const [call, name, argument] of calls) void this.#carryOut(call, name, argument);
-    for (const [call, value] of answers) this.#close(call)?.resolve(value as never);
+    for (const [call, name, argument] of calls) void this.#execute(call, name, argument);
+    for (const [call, value] of responses) this.#close(call)?.resolve(value as never);
     for (const [call, error] of failures) this.#close(call)?.reject(receivedError(error));
   }
 
-  #close(call: number): OpenCall | undefined {
-    const open = this.#open.get(call);
-    this.#open.delete(call);
+  #close(call: number): PendingCall | undefined {
+    const open = this.#pending.get(call);
+    this.#pending.delete(call);
     return open;
   }
 
-  async #carryOut(call: number, name: string, argument: unknown): Promise<void> {
+  async #execute(call: number, name: string, argument: unknown): Promise<void> {
     try {
       const value = await Reflect.get(this.#own, name)(argument);
-      if (isBytes(value)) this.#packer.add(call, ANSWER, value);
-      else if (call !== UNANSWERED) this.#answers.push([call, value]);
+      if (isBytes(value)) this.#packer.add(call, RESPONSE, value);
+      else if (call !== NOTIFICATION) this.#responses.push([call, value]);
     } catch (error) {
-      if (call === UNANSWERED) throw error;
+      if (call === NOTIFICATION) throw error;
       this.#failures.push([call, errorToSend(error)]);
     }
-    this.#planFlush();
+    this.#scheduleFlush();
   }
 }
 
-/** A caller that keeps its answer, or transfers the buffer, must not affect the others. */
+/** Copies a response out of the shared buffer, because its caller may retain or transfer the buffer. */
 function withOwnBuffer(bytes: Uint8Array): Uint8Array {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }
 
-/** The calls and answers of one message that consist of bytes. Many small ones travel as two typed arrays. */
+/**
+ * The byte payloads of one message, packed into two typed arrays so that many small ones are cheap to send.
+ */
 interface PackedBytes {
-  /** Three numbers for each item: its call, the position of its name in `names`, and its size. */
+  /** Three numbers per item: its call id, the index of its function in `names`, and its size. */
   readonly items: Float64Array;
   readonly names: readonly string[];
   /** The bytes of all items, one after the other. */
@@ -171,7 +173,7 @@ class BytePacker {
     this.#byteCount += payload.byteLength;
   }
 
-  /** Copies the items, and forgets them. Null if there are none. */
+  /** Packs the items and resets the packer. Returns null if there are none. */
   take(): PackedBytes | null {
     if (this.#payloads.length === 0) return null;
     const bytes = new Uint8Array(this.#byteCount);
@@ -189,7 +191,7 @@ class BytePacker {
   }
 }
 
-/** Calls `take` with each item, in their order. The payloads share one buffer. */
+/** Calls `take` for each item, in order. The payloads share one buffer. */
 function unpackBytes(
   { items, names, bytes }: PackedBytes,
   take: (call: number, name: string, payload: Uint8Array) => void,
@@ -202,7 +204,7 @@ function unpackBytes(
   }
 }
 
-/** Both arrays move to the other thread without a copy. */
+/** Both arrays are transferred to the other thread without copying. */
 function buffersOf(packed: PackedBytes | null): readonly ArrayBuffer[] {
   return packed === null ? [] : [packed.items.buffer as ArrayBuffer, packed.bytes.buffer as ArrayBuffer];
 }

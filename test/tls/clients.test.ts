@@ -145,7 +145,7 @@ describe('a port with TLS', () => {
     const names = [await certificateAt(server.address), await certificateAt(server.address)];
 
     expect(names.map(({ subject }) => subject.CN)).toEqual(['n1', 'n1']);
-    expect(warnings).toEqual([expect.stringMatching(/^Cannot use the .* the certificate from before stays/)]);
+    expect(warnings).toEqual([expect.stringMatching(/^Cannot use the .* the previous certificate stays/)]);
   });
 });
 

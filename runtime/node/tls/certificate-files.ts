@@ -1,4 +1,4 @@
-/** Reads the files of a certificate in PEM (RFC 7468), and finds out why one cannot be used. */
+/** Loads PEM files (RFC 7468) with certificates and keys, and diagnoses those that are unusable. */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
@@ -10,11 +10,11 @@ import type { TlsFiles } from './tls-options.ts';
 export interface Certificates {
   readonly cert: string;
   readonly key: string;
-  /** Undefined: the public authorities. */
+  /** If undefined, the public CAs are trusted. */
   readonly ca?: string;
 }
 
-/** Throws InvalidOptionsError, which names the file, the reason and the next step. */
+/** Throws InvalidOptionsError, which names the file, the problem and the fix. */
 export function readCertificates({ certFile, keyFile, trustedCaFile }: TlsFiles): Certificates {
   const cert = readPem(certFile, 'certificate');
   const key = readPem(keyFile, 'private key');
@@ -26,7 +26,7 @@ export function readCertificates({ certFile, keyFile, trustedCaFile }: TlsFiles)
   return trustedCaFile === undefined ? own : { ...own, ca: readTrustedAuthority(trustedCaFile) };
 }
 
-/** Returns the certificates in PEM. Throws as `readCertificates` does. */
+/** Returns the CA certificates in PEM. Throws like `readCertificates`. */
 export function readTrustedAuthority(path: string): string {
   const ca = readPem(path, 'trusted authority');
   const blocks = certificateBlocks(ca);
@@ -34,7 +34,7 @@ export function readTrustedAuthority(path: string): string {
   return ca.text;
 }
 
-/** Returns a text that changes when a file changes or is replaced. */
+/** Returns a fingerprint that changes when a file is modified or replaced. */
 export function versionOfFiles({ certFile, keyFile, trustedCaFile }: TlsFiles): string {
   const paths = [certFile, keyFile, ...(trustedCaFile === undefined ? [] : [trustedCaFile])];
   const versions = paths.map((path) => {
@@ -60,10 +60,10 @@ function keyIn(file: PemFile): KeyObject {
   }
 }
 
-/** The first certificate is used. People often put that of the authority before it. */
+/** The key must match the first certificate. A common error is to put the CA certificate first. */
 function mismatch(cert: PemFile, { path }: PemFile, key: KeyObject): InvalidOptionsError {
-  const place = certificateBlocks(cert).findIndex((block) => certificateIn(cert, block).checkPrivateKey(key));
-  if (place < 0)
+  const index = certificateBlocks(cert).findIndex((block) => certificateIn(cert, block).checkPrivateKey(key));
+  if (index < 0)
     return unusable(
       cert,
       `the private key ${path} belongs to another one`,
@@ -71,8 +71,8 @@ function mismatch(cert: PemFile, { path }: PemFile, key: KeyObject): InvalidOpti
     );
   return unusable(
     cert,
-    `its certificates are in the wrong order: the private key ${path} belongs to number ${place + 1}`,
-    'Put that one first, and then those between it and its authority',
+    `its certificates are in the wrong order: the private key ${path} belongs to number ${index + 1}`,
+    'Put that one first, followed by the intermediate certificates',
   );
 }
 
@@ -105,7 +105,7 @@ function readPem(path: string, role: PemFile['role']): PemFile {
 
 const BYTE_ORDER_MARK = Buffer.from('\ufeff').toString('latin1');
 
-/** PEM is ASCII, but text beside it may have any encoding. Joined files have several byte-order marks. */
+/** PEM is ASCII, but surrounding text may have any encoding, and concatenated files may have several BOMs. */
 function textOf(bytes: Buffer): string {
   const [encoding, markBytes] = encodingOf(bytes);
   if (encoding !== 'utf-8') return decodeAs(encoding, bytes.subarray(markBytes), 1);
@@ -123,16 +123,16 @@ function unusable(file: PemFile, reason: string, next: string, cause?: unknown):
   return new InvalidOptionsError(problem, cause === undefined ? {} : { cause });
 }
 
-/** The error for a file in which nothing was found for its role. */
+/** Builds the error for a file that does not contain a valid certificate or key. */
 function explained(file: PemFile, cause: unknown): InvalidOptionsError {
   const [reason, next] = causeIn(file);
   return unusable(file, reason, next, cause);
 }
 
-/** A sequence with a long length, or one that begins with the version of a key. */
+/** Detects an ASN.1 SEQUENCE with a long-form length, or one that starts with the version field of a key. */
 const isDer = (text: string) =>
   text.startsWith('0\x82') || text.startsWith('0\x81') || (text.startsWith('0') && text[2] === '\x02');
-/** It follows the beginning of the sequence. */
+/** The version field that follows the SEQUENCE header of a PKCS #12 file. */
 const PKCS12_VERSION = '\x02\x01\x03';
 
 type Explanation = readonly [reason: string, next: string];
@@ -148,21 +148,21 @@ function causeIn(file: PemFile): Explanation {
   return damageIn(text) ?? contentIn(file);
 }
 
-/** Errors in the lines that begin and end a block. */
+/** Diagnoses malformed BEGIN and END lines. */
 function damageIn(text: string): Explanation | undefined {
-  const place = (found: RegExpExecArray) => `line ${text.slice(0, found.index).split('\n').length}`;
+  const lineOf = (found: RegExpExecArray) => `line ${text.slice(0, found.index).split('\n').length}`;
   const indented = /^[ \t]+(?=-----(?:BEGIN|END) )/m.exec(text);
-  if (indented !== null) return [`${place(indented)} begins with blanks`, 'Remove them in all lines'];
+  if (indented !== null) return [`${lineOf(indented)} begins with whitespace`, 'Remove it from all lines'];
   const joined = /-----END [^-\n]+-----.*-----BEGIN /.exec(text);
   if (joined !== null)
-    return [`${place(joined)} ends one part and begins another`, 'Insert a line break between them'];
+    return [`${lineOf(joined)} ends one PEM block and begins another`, 'Insert a line break between them'];
   const open = /-----BEGIN ([^-\n]+)-----(?![\s\S]*-----END \1-----)/.exec(text);
   if (open !== null)
-    return [`the part that begins in ${place(open)} has no end`, 'Copy the whole file again'];
+    return [`the PEM block that begins in ${lineOf(open)} has no end`, 'Copy the whole file again'];
   return undefined;
 }
 
-/** Names the other content of the file. */
+/** Describes what the file contains instead of the expected certificate or key. */
 function contentIn({ role, text, path }: PemFile): Explanation {
   const isKey = role === 'private key';
   const wanted = isKey ? 'private key' : 'certificate';
@@ -177,7 +177,7 @@ function contentIn({ role, text, path }: PemFile): Explanation {
     return ['it is in the format of OpenSSH', `Convert a copy with \`ssh-keygen -p -m PEM -f ${path}\``];
   if (has(isKey ? 'PRIVATE KEY' : 'CERTIFICATE')) return [`its ${wanted} is damaged`, 'Copy the file again'];
   if (has('CERTIFICATE REQUEST'))
-    return ['it is a request for a certificate', 'Let an authority sign it, and name the result'];
+    return ['it is a certificate signing request', 'Have a CA sign it, and use the result'];
   if (has('PKCS7')) return ['it is in PKCS #7', `Convert it with \`openssl pkcs7 -print_certs -in ${path}\``];
   if (labels.length > 0)
     return [`it has no ${wanted}, but ${aOrAn(labels[0] as string)}`, `Name the file with the ${wanted}`];

@@ -1,4 +1,4 @@
-/** Issues X.509 certificates (RFC 5280) with a new key each, because node:crypto can only read them. */
+/** Issues X.509 certificates (RFC 5280), each with a new key. node:crypto can only parse certificates. */
 
 import { createPrivateKey, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { isIPv4, isIPv6 } from 'node:net';
@@ -15,24 +15,24 @@ export interface CertificateRequest {
   readonly name: string;
   /** The host names and IP addresses for which the certificate is valid. */
   readonly hosts: readonly string[];
-  /** Default: a day ago, because clocks of clients may be late. */
+  /** Default: a day ago, to allow for clock skew. */
   readonly notBefore?: Date;
   readonly notAfter: Date;
-  /** Default: the certificate signs itself. */
+  /** Default: the certificate is self-signed. */
   readonly issuer?: IssuedCertificate;
 }
 
 const SEQUENCE = 0x30;
 const OBJECT_ID = 0x06;
 const OCTET_STRING = 0x04;
-/** Identifiers of the standard, encoded. */
+/** DER-encoded object identifiers. */
 const ECDSA_WITH_SHA256 = Buffer.from('2a8648ce3d040302', 'hex');
 const COMMON_NAME = Buffer.from('550403', 'hex');
 const SUBJECT_ALTERNATIVE_NAME = Buffer.from('551d11', 'hex');
 const BASIC_CONSTRAINTS = Buffer.from('551d13', 'hex');
 const DAY_MS = 86_400_000;
 
-/** A certificate that signs itself can also issue others. */
+/** A self-signed certificate is also a CA, and can issue others. */
 export function issueCertificate(request: CertificateRequest): IssuedCertificate {
   const { name, hosts, notAfter, issuer } = request;
   const { notBefore = new Date(Math.min(Date.now(), notAfter.getTime()) - DAY_MS) } = request;
@@ -41,7 +41,7 @@ export function issueCertificate(request: CertificateRequest): IssuedCertificate
   const content = der(
     SEQUENCE,
     der(0xa0, der(0x02, Buffer.of(2))),
-    // A positive number of 16 bytes.
+    // The serial number: a positive 16-byte integer.
     der(0x02, Buffer.concat([Buffer.of(1), randomBytes(15)])),
     algorithm,
     nameOf(issuer?.name ?? name),
@@ -60,7 +60,7 @@ export function issueCertificate(request: CertificateRequest): IssuedCertificate
   };
 }
 
-/** Encodes a value with its type and length. Go refuses a length that could be shorter. */
+/** Encodes a tag, a length and a value. Go's parser rejects a length that is not minimally encoded. */
 function der(type: number, ...content: readonly Buffer[]): Buffer {
   const value = Buffer.concat(content);
   if (value.length < 128) return Buffer.concat([Buffer.of(type, value.length), value]);
@@ -73,7 +73,7 @@ function nameOf(name: string): Buffer {
   return der(SEQUENCE, der(0x31, attribute));
 }
 
-/** Encodes 2026-01-31T12:00:00Z as 260131120000Z. The form is valid until 2049. */
+/** Encodes a UTCTime, such as 260131120000Z for 2026-01-31T12:00:00Z. The format is valid until 2049. */
 function time(date: Date): Buffer {
   const digits = date.toISOString().replace(/\D/g, '');
   return der(0x17, Buffer.from(`${digits.slice(2, 14)}Z`));

@@ -1,4 +1,4 @@
-/** The certificates that a server uses now. A changed file is used from the next connection on. */
+/** The current certificates of a server. A changed file is reloaded for the next connection. */
 
 import { messageOf } from '../../raft/value-kinds.ts';
 import { issueCertificate } from './certificate.ts';
@@ -15,8 +15,8 @@ export class TlsCredentials {
   #version = '';
 
   /**
-   * Throws InvalidOptionsError if a file cannot be used. Later `onProblem` is called once for each change
-   * that cannot be used, and the certificates from before stay in use.
+   * Throws InvalidOptionsError if a file is unusable. If a later reload fails, `onProblem` is called once for
+   * that change, and the previous certificates stay in use.
    */
   constructor(options: TlsOptions, onProblem: (message: string) => void) {
     this.#options = options;
@@ -44,12 +44,12 @@ export class TlsCredentials {
     try {
       this.#current = readCertificates(options);
     } catch (thrown) {
-      this.#onProblem(`${messageOf(thrown)} Until then the certificate from before stays in use.`);
+      this.#onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use.`);
     }
     return this.#current;
   }
 
-  /** True if this server can check the certificates of the servers to which it connects. */
+  /** True if this server verifies the certificates of the servers that it connects to. */
   get checksServers(): boolean {
     return !isSelfSigned(this.#options);
   }

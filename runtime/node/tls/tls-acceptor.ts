@@ -1,4 +1,4 @@
-/** Performs the TLS handshake on the connections that a port has accepted. */
+/** Performs the TLS handshake on accepted connections. */
 
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
@@ -11,16 +11,16 @@ export interface TlsAcceptorOptions {
   readonly credentials: TlsCredentials;
   /** The names of the application protocols (ALPN). Default: none is negotiated. */
   readonly protocols?: readonly string[];
-  /** How long the other side may take for the handshake. */
+  /** The handshake timeout. */
   readonly handshakeMs: number;
-  /** Called after the handshake, with the accepted connection below the one with TLS. */
+  /** Called after the handshake, with the TLS socket and the underlying TCP socket. */
   readonly onSecure: (socket: TLSSocket, accepted: Socket) => void;
-  /** Called if the other side does not use TLS. Its first bytes stay readable. */
+  /** Called if the client does not use TLS. The bytes that were peeked at can still be read. */
   readonly onPlain: (socket: Socket) => void;
   /** Called if the handshake has failed. The connection is closed. `address` may be unknown by then. */
   readonly onFailure?: (failure: TlsFailure, address: string | undefined) => void;
   /**
-   * Called if the other side has no certificate of a trusted authority. It must end the connection. Default:
+   * Called if the client has no certificate from a trusted CA. The callback must end the connection. Default:
    * the handshake fails.
    */
   readonly onUntrusted?: (socket: TLSSocket, failure: TlsFailure) => void;
@@ -30,7 +30,7 @@ export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   readonly #server: Server;
   #certificates: Certificates;
-  /** The connections before the end of their handshake, by their addresses. */
+  /** The connections whose handshake is in progress, by address. */
   readonly #pending = new Map<string, Socket>();
 
   constructor(options: TlsAcceptorOptions) {
@@ -57,28 +57,28 @@ export class TlsAcceptor {
     const { handshakeMs, onPlain } = this.#options;
     const key = addressesOf(socket);
     this.#pending.set(key, socket);
-    // 'close' follows. Without a listener, a connection that is reset now would end the process.
+    // 'close' follows every error. Without a listener, a connection reset would crash the process.
     socket.on('error', () => undefined);
     socket.once('close', () => {
       if (this.#pending.get(key) === socket) this.#pending.delete(key);
     });
-    const silence = () => socket.destroy();
-    socket.setTimeout(handshakeMs, silence);
-    const look = () => {
+    const onTimeout = () => socket.destroy();
+    socket.setTimeout(handshakeMs, onTimeout);
+    const peek = () => {
       const start = socket.read(TLS_START_BYTES) as Buffer | null;
       if (start === null) return;
       socket.unshift(start);
-      socket.off('readable', look);
+      socket.off('readable', peek);
       socket.setTimeout(0);
-      socket.off('timeout', silence);
+      socket.off('timeout', onTimeout);
       if (isTlsStart(start)) return this.#begin(socket);
       this.#pending.delete(key);
       onPlain(socket);
     };
-    socket.on('readable', look);
+    socket.on('readable', peek);
   }
 
-  /** Closes the connections whose handshake is not done. */
+  /** Closes the connections whose handshake is still in progress. */
   close(): void {
     for (const socket of this.#pending.values()) socket.destroy();
   }
@@ -101,21 +101,21 @@ export class TlsAcceptor {
   }
 }
 
-/** True if the other side has gone away, as some health checks do, and no certificate was refused. */
+/** True if the client just disconnected, as some health checks do, and no certificate was rejected. */
 function isLostConnection(error: Error, { authorizationError }: TLSSocket): boolean {
   const isReset = codeOf(error) === 'ECONNRESET';
   return isReset && typeof (authorizationError as unknown) !== 'string';
 }
 
-/** Different for any two open connections. */
+/** A key that is unique among open connections. */
 const addressesOf = ({ remoteAddress, remotePort, localAddress }: Socket) =>
   `${remoteAddress} ${remotePort} ${localAddress}`;
 
 export const TLS_START_BYTES = 3;
 
 /**
- * A connection with TLS begins with a handshake record (22) of version 3.x. A frame between servers of
- * raftchart can begin with the same two bytes, which are a part of its length; then the third one is 0.
+ * A TLS connection begins with a handshake record (22) of version 3.x. The length prefix of a plaintext
+ * raftchart frame can begin with the same two bytes, but its third byte is then 0.
  */
 export function isTlsStart(bytes: Uint8Array): boolean {
   return bytes.length >= TLS_START_BYTES && bytes[0] === 0x16 && bytes[1] === 0x03 && bytes[2] !== 0;

@@ -1,4 +1,4 @@
-/** Explains why a TLS handshake has failed. "It" is the other side. */
+/** Explains why a TLS handshake has failed. In the messages, "it" is the remote end. */
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -6,10 +6,10 @@ import type { TLSSocket } from 'node:tls';
 import { codeOf } from '../../raft/value-kinds.ts';
 
 export interface TlsFailure {
-  /** The same for all failures of a kind, also with other addresses. */
+  /** Identifies the kind of failure, independently of addresses, so that reports can be deduplicated. */
   readonly cause: string;
   readonly reason: string;
-  /** The next step of the operator. */
+  /** What the operator should do. */
   readonly next: string;
 }
 
@@ -19,7 +19,7 @@ const SHARE_AUTHORITY = 'Give it a certificate of an authority that this server 
 const noCertificate = ['it has sent no certificate', SHARE_AUTHORITY] as const;
 const unknownAuthority = ['the authority of its certificate is not trusted', SHARE_AUTHORITY] as const;
 
-/** The reason and the next step for each code of Node. Null: its message says more. */
+/** The reason and the fix for each Node error code. A null reason means that Node's message is better. */
 const causes: Readonly<Record<string, readonly [reason: string | null, next: string]>> = {
   ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: noCertificate,
   UNABLE_TO_GET_ISSUER_CERT: noCertificate,
@@ -56,7 +56,7 @@ const causes: Readonly<Record<string, readonly [reason: string | null, next: str
     'Check that it is meant to connect to this port',
   ],
 };
-/** Clients send these alerts for any fault of a certificate. */
+/** Clients send these generic alerts for any problem with a certificate. */
 const vagueAlerts: readonly string[] = [
   'ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE',
   'ERR_SSL_SSLV3_ALERT_CERTIFICATE_UNKNOWN',
@@ -69,15 +69,15 @@ export function isTlsFailure(error: Error): boolean {
 }
 
 /**
- * @param error Null if only the certificate of the other side was refused.
- * @param certificate Our own one in PEM, if the other side has connected to us.
+ * @param error Null if the handshake completed but the remote certificate was rejected.
+ * @param certificate Our own certificate in PEM, if this is the accepting side.
  */
 export function explainTlsFailure(error: Error | null, socket?: TLSSocket, certificate?: string): TlsFailure {
-  // Node types it as an Error, but gives the code.
+  // Node declares this as an Error, but sets it to the error code.
   const refusal = socket?.authorizationError as unknown;
   const code = typeof refusal === 'string' ? refusal : codeOf(error);
   if (certificate !== undefined && vagueAlerts.includes(code)) {
-    const fault = faultOfOurs(new X509Certificate(certificate), socket);
+    const fault = diagnoseOwnCertificate(new X509Certificate(certificate), socket);
     if (fault !== null) return fault;
   }
   const other = typeof refusal === 'string' ? `its certificate is refused (${refusal})` : error?.message;
@@ -85,8 +85,11 @@ export function explainTlsFailure(error: Error | null, socket?: TLSSocket, certi
   return { cause: code, reason: reason ?? other ?? noCertificate[0], next };
 }
 
-/** Null if our certificate is valid, and has the name to which the other side has connected. */
-function faultOfOurs(certificate: X509Certificate, socket: TLSSocket | undefined): TlsFailure | null {
+/** Diagnoses our own certificate. Returns null if it is unexpired and matches the name that was dialled. */
+function diagnoseOwnCertificate(
+  certificate: X509Certificate,
+  socket: TLSSocket | undefined,
+): TlsFailure | null {
   const { validTo, subjectAltName } = certificate;
   if (Date.parse(validTo) < Date.now())
     return {
@@ -94,17 +97,20 @@ function faultOfOurs(certificate: X509Certificate, socket: TLSSocket | undefined
       reason: `our certificate has expired on ${validTo}`,
       next: 'Renew it. This server uses a changed file without a restart',
     };
-  // Clients send a name, but no address.
-  const sought = (socket as { servername?: string | false } | undefined)?.servername || socket?.localAddress;
-  if (sought === undefined) return null;
+  // Clients send host names in SNI, but not IP addresses.
+  const dialledName =
+    (socket as { servername?: string | false } | undefined)?.servername || socket?.localAddress;
+  if (dialledName === undefined) return null;
   const found =
-    isIP(sought) === 0 ? certificate.checkHost(sought, { subject: 'never' }) : certificate.checkIP(sought);
+    isIP(dialledName) === 0
+      ? certificate.checkHost(dialledName, { subject: 'never' })
+      : certificate.checkIP(dialledName);
   if (found !== undefined) return null;
   const names =
     subjectAltName?.replace(/DNS:|IP Address:/g, '') ?? 'no name, because it has no subjectAltName';
   return {
     cause: 'otherName',
-    reason: `it has connected to ${sought}, and our certificate is for ${names}`,
+    reason: `it has connected to ${dialledName}, and our certificate is for ${names}`,
     next: 'Let it use a name in the certificate, or make one with this name',
   };
 }

@@ -1,26 +1,26 @@
-/** The options for TLS, the same for clients and for other servers. */
+/** The TLS options, for both client and peer connections. */
 
 import type { TypesOf } from '../../raft/option-checks.ts';
 
 export type TlsOptions = TlsFiles | SelfSignedTls;
 
-/** Each path names a file in PEM. The files are read again when they change. */
+/** Paths of PEM files. The files are reloaded when they change. */
 export interface TlsFiles {
-  /** The certificate of this server, followed by those between it and its authority. */
+  /** The certificate of this server, followed by any intermediate CA certificates. */
   readonly certFile: string;
   /** The private key of the certificate. */
   readonly keyFile: string;
   /**
-   * The authorities whose certificates are accepted. If it is given, the other side must have such a
-   * certificate too. Default: the other side needs none to connect, and a server to which this one connects
-   * must have a certificate of a public authority.
+   * The trusted CA certificates. Setting this enables mutual TLS: the remote end must present a certificate
+   * from one of these CAs. Default: incoming connections need no certificate, and a server that this one
+   * connects to needs one from a public CA.
    */
   readonly trustedCaFile?: string | undefined;
 }
 
 /**
- * This server makes a certificate for each start. Connections are encrypted, but neither side can check who
- * the other one is.
+ * The server generates a self-signed certificate on each start. Connections are encrypted, but neither side
+ * is authenticated.
  */
 export interface SelfSignedTls {
   readonly selfSigned: true;

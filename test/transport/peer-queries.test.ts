@@ -59,7 +59,7 @@ describe('a peer query', () => {
 
   it.each([
     ['belongs to another cluster', { onPeerQuery: echo }, 'other'],
-    ['answers no queries', {}, 'test'],
+    ['does not handle queries', {}, 'test'],
     ['failed to answer the query', { onPeerQuery: () => Promise.reject(new Error('…')) }, 'test'],
     ['failed to answer the query', { onPeerQuery: async () => new Uint8Array(2 ** 20) }, 'test'],
   ])('is refused by a server that %s', async (reason, options, clusterId) => {

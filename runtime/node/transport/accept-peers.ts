@@ -1,4 +1,4 @@
-/** Opens the port for other servers, and accepts their connections with TLS. */
+/** Listens on the peer port, and accepts TLS connections from peers. */
 
 import type { Server, Socket } from 'node:net';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
@@ -17,7 +17,7 @@ const WITHOUT_TLS: EarlyRefusal = {
 export interface PeerTlsOptions {
   readonly credentials: TlsCredentials;
   readonly handshakeMs: number;
-  /** If `early` is not null, the other side must be refused in its own protocol, so that it learns why. */
+  /** If `early` is set, the peer must be rejected in the raftchart protocol, so that it learns the reason. */
   readonly onPeer: (socket: Socket, early: EarlyRefusal | null) => void;
   readonly onFailure?: (detail: string, cause: string) => void;
 }
@@ -35,8 +35,8 @@ export function acceptPeersWithTls({
     onPlain: (socket) => onPeer(socket, WITHOUT_TLS),
     onUntrusted: (socket, failure) => onPeer(socket, { refusal: 'untrustedCertificate', ...failure }),
     onFailure: ({ cause, reason, next }, address) => {
-      const place = address === undefined ? '' : ` at ${address}`;
-      onFailure?.(`The TLS handshake with another server${place} has failed: ${reason}. ${next}.`, cause);
+      const where = address === undefined ? '' : ` at ${address}`;
+      onFailure?.(`The TLS handshake with another server${where} has failed: ${reason}. ${next}.`, cause);
     },
   });
 }

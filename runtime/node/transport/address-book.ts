@@ -1,4 +1,4 @@
-/** The members of the cluster, and the addresses at which each server may answer. */
+/** The members of the cluster, and the candidate addresses of each server. */
 
 import type { MemberAddress, NodeId } from '../../../generated/vocabulary.ts';
 import { addressIn, canonicalHost, hostAndPort } from '../endpoint.ts';
@@ -7,7 +7,7 @@ import type { PeerAddress } from './tcp-transport-options.ts';
 /** The longest address that fits into a hello, in bytes. */
 const LONGEST_ADDRESS = 255;
 
-/** An address at which a server may answer. */
+/** An address at which a server may be reachable. */
 export interface CandidateAddress extends PeerAddress {
   /** True if it is not known which server has this address. */
   readonly isGuess: boolean;
@@ -28,8 +28,8 @@ export class AddressBook {
   #listed: ReadonlyMap<NodeId, string>;
   /** The addresses that servers have sent in their hellos. */
   readonly #advertised = new Map<NodeId, string>();
-  /** The addresses at which servers have answered. */
-  readonly #answered = new Map<NodeId, PeerAddress>();
+  /** The address at which each server was last reached. */
+  readonly #reached = new Map<NodeId, PeerAddress>();
 
   constructor(own: NodeId, { lastKnown, seeds }: KnownAddresses) {
     this.#own = own;
@@ -44,9 +44,9 @@ export class AddressBook {
   }
 
   /**
-   * The address that this server sends to its peers; empty if it is unknown or too long. The address of this
-   * start is preferred to the one in the configuration: the peers know the latter, and the server may have
-   * moved.
+   * The address that this server advertises to its peers; empty if it is unknown or too long. The address in
+   * the startup options takes precedence over the one in the configuration, because the peers already know
+   * the latter and the server may have moved.
    */
   get ownAddress(): string {
     const listed = this.#listed.get(this.#own) ?? '';
@@ -64,7 +64,7 @@ export class AddressBook {
       const old = before.get(id);
       return old !== undefined && this.#preferred(id, old) !== this.#preferred(id, address);
     });
-    for (const { id } of moved) this.#answered.delete(id);
+    for (const { id } of moved) this.#reached.delete(id);
     return new Set(moved.map(({ id }) => id));
   }
 
@@ -74,25 +74,25 @@ export class AddressBook {
     else this.#advertised.set(id, address);
   }
 
-  /** Records that the server has answered at this address. So no other server has this address. */
-  recordAnswered(id: NodeId, { host, port }: PeerAddress): void {
+  /** Records that the server was reached at this address, and forgets any other server that had it. */
+  recordReached(id: NodeId, { host, port }: PeerAddress): void {
     const key = keyOf({ host, port });
-    for (const [other, address] of this.#answered) if (keyOf(address) === key) this.#answered.delete(other);
-    this.#answered.set(id, { host, port });
+    for (const [other, address] of this.#reached) if (keyOf(address) === key) this.#reached.delete(other);
+    this.#reached.set(id, { host, port });
   }
 
-  /** The address at which the server has answered last. */
-  answeredAddress(id: NodeId): PeerAddress | undefined {
-    return this.#answered.get(id);
+  /** The address at which the server was last reached. */
+  lastReachedAddress(id: NodeId): PeerAddress | undefined {
+    return this.#reached.get(id);
   }
 
   /**
-   * The addresses to try, in this order: where the server has answered, the one in the configuration, the
-   * last known one, the one that it has sent, and then the seeds. Invalid addresses are left out.
+   * The addresses to try, in order: where the server was last reached, its address in the configuration, its
+   * last known address, its advertised address, and the seeds. Invalid addresses are skipped.
    */
   addressesFor(id: NodeId): readonly CandidateAddress[] {
     const likely = [
-      this.#answered.get(id),
+      this.#reached.get(id),
       addressIn(this.#listed.get(id) ?? ''),
       this.#lastKnown.get(id),
       addressIn(this.#advertised.get(id) ?? ''),
@@ -111,11 +111,11 @@ export class AddressBook {
   /** The addresses of all servers except this peer, including this server. */
   #addressesOfOthers(peer: NodeId): ReadonlySet<string> {
     const expected = [...this.#lastKnown].filter(([id]) => id === this.#own || this.#listed.has(id));
-    const others = [...this.#answered, ...expected].filter(([id]) => id !== peer);
+    const others = [...this.#reached, ...expected].filter(([id]) => id !== peer);
     return new Set(others.map(([, address]) => keyOf(address)));
   }
 
-  /** The address that is tried first if the server has not answered yet, in its canonical spelling. */
+  /** The canonical form of the address that is tried first if the server has not been reached yet. */
   #preferred(id: NodeId, listed: string): string {
     const address = listed === '' ? this.#lastKnown.get(id) : addressIn(listed);
     return address === undefined ? listed : keyOf(address);
@@ -126,8 +126,8 @@ export class AddressBook {
 const keyOf = ({ host, port }: PeerAddress) => hostAndPort({ host: canonicalHost(host), port });
 
 /**
- * True if peers that reach `listed` also reach `known`. They do not if only `known` is a local address,
- * because 127.0.0.1 is a different machine for each of them.
+ * True if peers that can reach `listed` can also reach `known`. That is not the case if only `known` is a
+ * loopback address, which means a different machine to each of them.
  */
 function isReachableLike(known: PeerAddress, listed: PeerAddress | undefined): boolean {
   if (listed === undefined) return true;

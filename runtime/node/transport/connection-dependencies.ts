@@ -15,14 +15,14 @@ import type { VoterLists } from './voter-lists.ts';
 
 export interface ConnectionDependencies
   extends Pick<TcpTransportOptions, 'clusterId' | 'nodeId' | 'clock' | 'random'> {
-  /** As in Hello. */
+  /** See Hello. */
   readonly initialVotersId: string;
-  /** As in TcpTransportOptions. */
+  /** See TcpTransportOptions. */
   readonly refusedPeers: ReadonlySet<string>;
   readonly clusterVersion: ClusterVersion;
   readonly limits: TcpTransportLimits;
   readonly lookup: HostLookup;
-  /** Null: this server uses no TLS. */
+  /** Null if this server does not use TLS. */
   readonly tls: TlsCredentials | null;
   readonly codecs: MessageCodecs;
   /** Computes the checksum of a frame. */
@@ -30,9 +30,9 @@ export interface ConnectionDependencies
   readonly problems: ProblemReporter;
   readonly voterLists: VoterLists;
   readonly events: TransportEvents;
-  /** Null: this server answers no queries. */
+  /** Null if the application does not handle peer queries. */
   readonly onPeerQuery: ((query: Uint8Array) => Promise<Uint8Array>) | null;
-  /** Null: the disks of the servers are not compared. */
+  /** Null if peers are not checked for data loss. */
   readonly screening: PeerScreening | null;
   /** Counts the bytes of the connections with a peer. */
   readonly trafficWith: (peer: NodeId) => SocketTraffic;

@@ -1,19 +1,19 @@
-/** Connects to a host that may have a name and several addresses. */
+/** Connects to a host by IP address or by name. A name may resolve to several addresses. */
 
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 import { messageOf } from '../../raft/value-kinds.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { explainTlsFailure, isTlsFailure } from '../tls/tls-failure.ts';
-import { type HostLookup, hostLookup, type LookupTurn } from './host-lookup.ts';
+import { type HostLookup, hostLookup, type LookupAttempt } from './host-lookup.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 
-export interface DialOptions extends LookupTurn {
+export interface DialOptions extends LookupAttempt {
   /** Called when the name lookup is done and the connection attempt begins. */
   readonly onConnecting: (socket: Socket) => void;
   /** Called when data can be sent: with TLS, after its handshake. */
   readonly onConnected: (socket: Socket) => void;
-  /** Null: connect without TLS. */
+  /** Null for a plaintext connection. */
   readonly tls: TlsCredentials | null;
   /** Default: the lookup that the whole process shares. */
   readonly lookup?: HostLookup;
@@ -45,8 +45,8 @@ export function dial({ host, port }: PeerAddress, options: DialOptions): Socket 
 }
 
 /**
- * Returns the reason, `note`, and the next step if TLS has failed. If several addresses fail, Node gives one
- * error without a message, which contains the single errors.
+ * Formats a dial error: the reason, `note`, and for a TLS failure the fix. If several addresses fail, Node
+ * reports an AggregateError with an empty message.
  */
 export function dialFailure(error: Error, note = ''): string {
   if (isTlsFailure(error)) {

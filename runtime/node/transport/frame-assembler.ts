@@ -2,13 +2,13 @@
 
 import { LENGTH_BYTES } from '../../raft/transport/message-frame.ts';
 
-/** Receives the frame [start, end) of these bytes, and may keep them. Returns false to stop. */
+/** Receives the frame [start, end) of `bytes`, and may retain the buffer. Returns false to stop. */
 export type FrameHandler = (bytes: Uint8Array, start: number, end: number) => boolean;
 
 /**
- * A frame that arrives in one piece is not copied: it is a view of that piece, which has at most 64 KiB. Any
- * other frame gets a buffer of exactly its size. So an entry that stays in the log keeps little other memory
- * alive.
+ * A frame that arrives within one chunk is not copied: it is a view of that chunk, which has at most 64 KiB.
+ * Any other frame gets a buffer of exactly its size. An entry that stays in the log therefore retains little
+ * extra memory.
  */
 export class FrameAssembler {
   /** May be changed between frames. */
@@ -22,43 +22,43 @@ export class FrameAssembler {
     this.maxFrameBytes = maxFrameBytes;
   }
 
-  /** Takes the next piece. Returns the length of a frame that is too large; push nothing after that. */
-  push(piece: Uint8Array, handle: FrameHandler): number | null {
+  /** Consumes the next chunk. If a frame is too large, returns its length; push nothing after that. */
+  push(chunk: Uint8Array, handle: FrameHandler): number | null {
     let at = 0;
-    while (at < piece.length) {
+    while (at < chunk.length) {
       if (this.#frame !== null) {
-        at = this.#fill(this.#frame, piece, at);
+        at = this.#fill(this.#frame, chunk, at);
         if (!this.#deliver(handle)) return null;
         continue;
       }
-      at = this.#readHeader(piece, at);
+      at = this.#readHeader(chunk, at);
       if (this.#headerBytes < LENGTH_BYTES) return null;
       const byteLength = this.#header;
       if (byteLength > this.maxFrameBytes) return byteLength;
       this.#header = 0;
       this.#headerBytes = 0;
-      if (piece.length - at < byteLength) {
-        // Not filled with zeros: only a complete frame is delivered.
+      if (chunk.length - at < byteLength) {
+        // The buffer need not be zeroed, because only a complete frame is delivered.
         this.#frame = Buffer.allocUnsafeSlow(byteLength);
       } else {
         at += byteLength;
-        if (!handle(piece, at - byteLength, at)) return null;
+        if (!handle(chunk, at - byteLength, at)) return null;
       }
     }
     return null;
   }
 
-  #readHeader(piece: Uint8Array, start: number): number {
+  #readHeader(chunk: Uint8Array, start: number): number {
     let at = start;
-    while (this.#headerBytes < LENGTH_BYTES && at < piece.length) {
-      this.#header = (this.#header | ((piece[at++] as number) << (8 * this.#headerBytes++))) >>> 0;
+    while (this.#headerBytes < LENGTH_BYTES && at < chunk.length) {
+      this.#header = (this.#header | ((chunk[at++] as number) << (8 * this.#headerBytes++))) >>> 0;
     }
     return at;
   }
 
-  #fill(frame: Uint8Array, piece: Uint8Array, start: number): number {
-    const end = Math.min(piece.length, start + frame.length - this.#filled);
-    frame.set(piece.subarray(start, end), this.#filled);
+  #fill(frame: Uint8Array, chunk: Uint8Array, start: number): number {
+    const end = Math.min(chunk.length, start + frame.length - this.#filled);
+    frame.set(chunk.subarray(start, end), this.#filled);
     this.#filled += end - start;
     return end;
   }

@@ -1,7 +1,7 @@
 /**
- * The handshake between two servers: the dialling one sends a hello, the other one a reply. Each is one frame
- * without the checksum that later frames have. Magic number and version always come first, so that any two
- * versions understand a refusal. The layout comes next: it identifies messages, commands and cluster version.
+ * The peer handshake: the dialler sends a hello, and the acceptor a reply. Each is one frame, without the
+ * checksum of later frames. The magic number and the protocol version come first, so that any two releases
+ * understand a rejection. The layout fingerprint follows; it covers messages, commands and cluster version.
  */
 
 import { ByteReader } from '../../../generated/messages/byte-reader.ts';
@@ -12,13 +12,13 @@ import { packageVersion } from '../package-version.ts';
 
 /** 'RCHT', read as a little-endian number. */
 const MAGIC = 0x5448_4352;
-/** The version of frames and handshake. */
+/** The version of the framing and the handshake. */
 const PROTOCOL_VERSION = 4;
 /** The largest hello or reply. */
 export const MAX_HANDSHAKE_BYTES = 1024;
 const MAX_NAME_BYTES = 256;
 
-/** The reasons for refusing a connection, in the order of their numbers on the wire. */
+/** The reasons for rejecting a connection. The order defines their codes on the wire. */
 const REFUSALS = [
   /** The other end is not a raftchart server, or its handshake is invalid. */
   'notRaftchart',
@@ -29,7 +29,7 @@ const REFUSALS = [
   'wrongCluster',
   /** The server at this address is not the intended one. */
   'wrongPeer',
-  /** The clusters of the two servers began with different lists: each list could elect a leader. */
+  /** The two servers were bootstrapped with different initial voters, which risks a split brain. */
   'otherFounders',
   /** The other end has not sent its part of the handshake in time. */
   'handshakeTimeout',
@@ -47,11 +47,11 @@ export interface Hello {
   readonly from: NodeId;
   /** The server that it wants to reach. */
   readonly to: NodeId;
-  /** True if the configuration of the dialling server lists `to`; false if it dials only to answer. */
+  /** True if the dialler's configuration lists `to`; false if it dials only to respond to `to`. */
   readonly asMember: boolean;
-  /** True if the dialling server does not know which server is at this address, and tries to find `to`. */
+  /** True if the dialler is trying a seed address, and does not know which server is there. */
   readonly isSearching?: boolean;
-  /** The address of the dialling server, for peers that do not know it; empty if it has not changed. */
+  /** The advertised address of the dialler, for peers that do not know it; empty if it has none. */
   readonly address: string;
   /** A digest of the initial voters of its cluster; empty if it has joined an existing cluster. */
   readonly initialVotersId: string;
@@ -59,19 +59,19 @@ export interface Hello {
   readonly clusterVersion?: number;
 }
 
-/** Sent by the dialled server. */
+/** Sent by the accepting server. */
 export interface Reply {
-  /** Null: the connection is accepted. */
+  /** Null if the connection is accepted. */
   readonly refusal: HandshakeRefusal | null;
   readonly clusterId: string;
   readonly from: NodeId;
-  /** That of the hello; in a refusal because of the version, that of the cluster. Default: 1. */
+  /** The hello's cluster version, or the sender's own in a `wrongVersion` rejection. Default: 1. */
   readonly clusterVersion?: number;
 }
 
-/** The other end is raftchart, but its messages or commands are not known here. */
+/** The other end is a raftchart server with unknown messages or commands. */
 export class OtherVersion {
-  /** The id that it has sent; null if its handshake is of another version, too. */
+  /** The id that it has sent; null if its handshake format is unknown too. */
   readonly from: NodeId | null;
 
   constructor(from: NodeId | null) {
@@ -79,7 +79,7 @@ export class OtherVersion {
   }
 }
 
-/** Says how the version of the other end differs from that of this server. */
+/** Describes how the version of the other end differs from that of this server. */
 export function versionDifference(end: Hello | Reply | OtherVersion, current: number): string {
   const own = `this server runs raftchart ${packageVersion()}`;
   if (end instanceof OtherVersion) return `runs another version, with other messages or commands; ${own}`;
@@ -156,7 +156,7 @@ function decode<Content extends { readonly from: NodeId }>(
   if (reader.u8('version') !== PROTOCOL_VERSION) return new OtherVersion(null);
   const clusterVersion = clusterVersionWith(reader.u32('layout'));
   const content = read(reader);
-  // A later build may have more to say.
+  // Check this before the length, because a later build may append fields.
   if (clusterVersion === null) return new OtherVersion(reader.refusal === null ? content.from : null);
   reader.expectEnd();
   return reader.refusal === null ? { ...content, clusterVersion } : 'notRaftchart';

@@ -1,8 +1,7 @@
 /**
- * Looks up host names for connections. The system's lookup can take many seconds, cannot be cancelled, and
- * occupies a thread of the pool that also serves files. So there is one lookup per name at a time, however
- * many connections wait for it. A result is fresh for as long as its lookup took. If a new lookup is late or
- * fails, the previous result is used.
+ * Resolves host names. getaddrinfo can take many seconds, cannot be cancelled, and occupies a thread of the
+ * pool that also does file I/O, so concurrent lookups of a name are coalesced. A result is cached for as long
+ * as its lookup took. If a new lookup times out or fails, the previous result is used.
  */
 
 import dns, { type LookupAddress } from 'node:dns';
@@ -14,12 +13,12 @@ type Addresses = readonly LookupAddress[];
 /** A lookup that takes longer may never end, so a second one is started. */
 const LOST_MS = 15_000;
 
-export interface LookupTurn {
+export interface LookupAttempt {
   /** How long a connection waits for a lookup. The lookup continues after that. */
   readonly timeoutMs: number;
   /**
-   * How often connecting has failed before. If a host has several addresses, each attempt starts with
-   * another.
+   * The number of failed connection attempts so far. If a host has several addresses, each attempt starts
+   * with a different one.
    */
   readonly failures: number;
 }
@@ -48,29 +47,29 @@ export class LookupFailedError extends Error {
 }
 
 export class HostLookup {
-  readonly #ask: (host: string) => Promise<Addresses>;
+  readonly #resolveHost: (host: string) => Promise<Addresses>;
   readonly #running = new Map<string, Running>();
   readonly #latest = new Map<string, Result>();
   readonly #failures = new Map<string, string>();
 
-  /** `ask` returns all addresses of a host, in the order in which they should be tried. */
-  constructor(ask: (host: string) => Promise<Addresses> = askSystem) {
-    this.#ask = ask;
+  /** `resolveHost` returns all addresses of a host, in the order in which they should be tried. */
+  constructor(resolveHost: (host: string) => Promise<Addresses> = resolveWithSystem) {
+    this.#resolveHost = resolveHost;
   }
 
-  /** The reason why the last lookup of the host has failed or is late; null if it succeeded. */
+  /** Why the last lookup of the host failed or timed out; null if it succeeded. */
   failureOf(host: string): string | null {
     return this.#failures.get(host) ?? null;
   }
 
   /** Returns a function for the option `lookup` of `net.connect`. */
-  forConnection({ timeoutMs, failures }: LookupTurn): LookupFunction {
+  forConnection({ timeoutMs, failures }: LookupAttempt): LookupFunction {
     return (host, { all }, callback) => {
       const answer = (found: Addresses) => {
         const first = failures % found.length;
-        const inTurn = [...found.slice(first), ...found.slice(0, first)];
-        if (all === true) callback(null, inTurn);
-        else callback(null, inTurn[0]?.address ?? '', inTurn[0]?.family);
+        const rotated = [...found.slice(first), ...found.slice(0, first)];
+        if (all === true) callback(null, rotated);
+        else callback(null, rotated[0]?.address ?? '', rotated[0]?.family);
       };
       this.#find(host, timeoutMs).then(answer, (error: LookupFailedError) => callback(error, ''));
     };
@@ -103,19 +102,19 @@ export class HostLookup {
 
   #begin(host: string): Running {
     const beganMs = performance.now();
-    const running = { result: this.#look(host, beganMs), beganMs };
+    const running = { result: this.#resolve(host, beganMs), beganMs };
     this.#running.set(host, running);
     const end = () => {
       if (this.#running.get(host) === running) this.#running.delete(host);
     };
-    // Handles a failure that comes when no connection waits any more.
+    // Also prevents an unhandled rejection if the lookup fails after all connections have given up.
     running.result.then(end, end);
     return running;
   }
 
-  async #look(host: string, beganMs: number): Promise<Addresses> {
+  async #resolve(host: string, beganMs: number): Promise<Addresses> {
     try {
-      const found = await this.#ask(host);
+      const found = await this.#resolveHost(host);
       if (found.length === 0) throw new Error('it has no address');
       const nowMs = performance.now();
       this.#latest.set(host, { found, freshUntilMs: 2 * nowMs - beganMs });
@@ -132,7 +131,7 @@ export class HostLookup {
 }
 
 /** Returns all addresses, in the system's order of preference. */
-function askSystem(host: string): Promise<Addresses> {
+function resolveWithSystem(host: string): Promise<Addresses> {
   return new Promise((resolve, reject) => {
     dns.lookup(host, { all: true }, (error, found) => {
       if (error === null) resolve(found);

@@ -1,5 +1,5 @@
 /**
- * A connection that a peer has dialled. This server only reads messages from it, and reads none before the
+ * A connection that a peer has dialled. This server only receives messages on it, and only after the
  * handshake.
  */
 
@@ -23,7 +23,7 @@ import {
 import { answerPeerQuery, isPeerQuery, MAX_QUERY_BYTES, refusePeerQuery } from './peer-query.ts';
 import type { TransportProblem } from './transport-problem.ts';
 
-/** Sent to the peer now and then: it acknowledges that data has arrived. */
+/** Sent to the peer periodically, to acknowledge that data is arriving. */
 const ACKNOWLEDGEMENT = new Uint8Array(1);
 
 export interface IncomingEvents {
@@ -33,7 +33,7 @@ export interface IncomingEvents {
   onClosed(connection: IncomingConnection, peer: NodeId | null): void;
 }
 
-/** Why a peer is refused before its hello is read. */
+/** A TLS-level reason to reject a peer, known before its hello is read. */
 export interface EarlyRefusal extends TlsFailure {
   readonly refusal: 'tlsRequired' | 'untrustedCertificate';
 }
@@ -65,18 +65,20 @@ export class IncomingConnection {
     this.#events = events;
     this.#deadline = this.#startDeadline();
     socket.setNoDelay(true);
-    socket.on('data', (piece) => this.#receive(piece));
+    socket.on('data', (chunk) => this.#receive(chunk));
     // 'close' follows every error, and the peer dials again.
     socket.on('error', () => undefined);
     socket.on('close', () => this.#handleClose());
   }
 
-  /** True if the peer has connected like an earlier build, which may not be a member any more. */
+  /**
+   * True if the handshake used an earlier cluster version, so the peer may be a build that is now locked out.
+   */
   isOlderThan(clusterVersion: number): boolean {
     return this.#reader !== null && this.#clusterVersion < clusterVersion;
   }
 
-  /** Delivers no more messages. Resolves when the socket is closed. */
+  /** Stops delivering messages. Resolves when the socket is closed. */
   close(): Promise<void> {
     this.#isClosed = true;
     if (this.#socket.closed) return Promise.resolve();
@@ -90,10 +92,10 @@ export class IncomingConnection {
     return `${this.#socket.remoteAddress}:${this.#socket.remotePort}`;
   }
 
-  #receive(piece: Uint8Array): void {
+  #receive(chunk: Uint8Array): void {
     if (this.#isClosed) return;
-    if (this.#reader === null && isTlsStart(piece)) return this.#refuseTls();
-    const tooLarge = this.#assembler.push(piece, (bytes, start, end) => {
+    if (this.#reader === null && isTlsStart(chunk)) return this.#refuseTls();
+    const tooLarge = this.#assembler.push(chunk, (bytes, start, end) => {
       if (this.#reader === null) this.#receiveFirstFrame(bytes, start, end);
       else this.#readFrame(this.#reader, bytes, start, end);
       return !this.#isClosed;
@@ -117,7 +119,7 @@ export class IncomingConnection {
     });
   }
 
-  /** A process that sends a query waits for the answer and then closes the connection. */
+  /** Handles a one-shot peer query. The sender waits for the response and then closes the connection. */
   async #receiveQuery(...frame: [Uint8Array, number, number]): Promise<void> {
     this.#isClosed = true;
     this.#deadline.cancel();
@@ -168,6 +170,8 @@ export class IncomingConnection {
     const codec = this.#dependencies.codecs.codecFor(clusterVersion);
     this.#reader = new FrameReader(codec, this.#dependencies.checksum, hello.from);
     this.#dependencies.trafficWith(hello.from).add(this.#socket);
+    // Raise the version, which makes it durable, before replying. The peer may then send entries that an
+    // older binary must not find on this disk after a crash.
     this.#dependencies.clusterVersion.raise(clusterVersion);
     this.#reply(null, clusterVersion);
     this.#events.onAccepted(hello, this);
@@ -175,7 +179,7 @@ export class IncomingConnection {
 
   /** Sends the reason and ends the connection. The deadline closes it if the peer does not. */
   #refuse(refusal: HandshakeRefusal, hello: Hello | OtherVersion): void {
-    // It replaces the report below, because each kind is reported once.
+    // This detailed report suppresses the generic one below, because each kind is reported only once.
     if (refusal === 'otherFounders' && !(hello instanceof OtherVersion))
       this.#dependencies.voterLists.reportDifference(hello.from, addressIn(hello.address));
     const isWrongGuess = refusal === 'wrongPeer' && 'isSearching' in hello && hello.isSearching === true;
@@ -202,7 +206,7 @@ export class IncomingConnection {
     this.#report(refusal, `${server} ${dialled}${why}.`, cause);
   }
 
-  /** A peer with TLS cannot read the reply, but learns from it that this server has none. */
+  /** A TLS client cannot parse the reply, but concludes from it that this server does not use TLS. */
   #refuseTls(): void {
     const detail =
       `A server with TLS dialled from ${this.#remoteAddress}, and this server has no certificate. ` +
@@ -247,7 +251,7 @@ export class IncomingConnection {
   }
 
   #fail(kind: TransportProblem['kind'], detail: string): void {
-    // A refusal was reported before; the deadline that ends it is not reported again.
+    // A rejection was already reported, so do not also report the timeout that closes its connection.
     if (!this.#isClosed) this.#report(kind, detail);
     this.#isClosed = true;
     this.#socket.destroy();

@@ -1,4 +1,4 @@
-/** The codecs for the messages of each cluster version. The dialling server of a connection chooses one. */
+/** The message codecs for each cluster version. The dialler of a connection chooses the version. */
 
 import type { PeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { MessageEncoder } from '../../raft/transport/message-frame.ts';
@@ -7,14 +7,14 @@ import { zlibChecksum } from './zlib-checksum.ts';
 
 export class MessageCodecs {
   readonly #wrap: (codec: PeerCodec) => PeerCodec;
-  /** By the first cluster version that uses the messages. */
+  /** Keyed by the first cluster version that uses the layout. */
   readonly #encoders = new Map<number, MessageEncoder>();
 
   constructor(wrap: (codec: PeerCodec) => PeerCodec = (codec) => codec) {
     this.#wrap = wrap;
   }
 
-  /** All connections with the same messages share an encoder, which encodes a message to all of them once. */
+  /** Connections with the same layout share an encoder, so that a broadcast message is encoded only once. */
   encoderFor(clusterVersion: number): MessageEncoder {
     const { since, createCodec } = messagesOf(clusterVersion);
     const encoder = this.#encoders.get(since) ?? new MessageEncoder(this.#wrap(createCodec(zlibChecksum)));
@@ -26,7 +26,7 @@ export class MessageCodecs {
     return this.encoderFor(clusterVersion).codec;
   }
 
-  /** To be called before a buffer with encoded messages is reset. */
+  /** Call this before a buffer with encoded messages is reused. */
   forget(): void {
     for (const encoder of this.#encoders.values()) encoder.forget();
   }

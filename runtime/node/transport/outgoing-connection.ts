@@ -30,23 +30,23 @@ import { SendQueue } from './send-queue.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 import type { TransportProblem } from './transport-problem.ts';
 
-/** A frame without messages, only with its checksum, which is 0. */
+/** A keepalive probe: a frame that contains no messages, only its checksum, which is 0. */
 const PROBE = Uint8Array.of(CHECKSUM_BYTES, 0, 0, 0, 0, 0, 0, 0);
 
 export interface OutgoingConnectionOptions {
-  /** Called before each attempt. The addresses are tried in turn, the first one first. */
+  /** Called before each attempt. The addresses are tried in order. */
   readonly addressesFor: (peer: NodeId) => readonly CandidateAddress[];
-  /** As in Hello. */
+  /** See Hello. */
   readonly asMember: boolean;
-  /** Called with the server of the cluster that has answered at an address, even if it is not the peer. */
-  readonly onAnswered: (id: NodeId, address: CandidateAddress) => void;
+  /** Called with the id of the cluster member that responded at an address, even if it is not the peer. */
+  readonly onReached: (id: NodeId, address: CandidateAddress) => void;
 }
 
 export class OutgoingConnection {
   readonly #peer: NodeId;
-  /** As in the hello that it sends. */
+  /** See Hello. */
   readonly asMember: boolean;
-  /** As in its hello. */
+  /** The cluster version that this connection sends in its hello. */
   #clusterVersion = 1;
   readonly #options: OutgoingConnectionOptions;
   /** The address that was dialled last. */
@@ -105,8 +105,15 @@ export class OutgoingConnection {
       lookup,
       tls,
       onConnected: (connected) => {
-        const purpose = { to: this.#peer, asMember: this.asMember, isSearching: address.isGuess };
-        connected.write(encodeHello({ ...hello(), ...purpose, clusterVersion: this.#clusterVersion }));
+        connected.write(
+          encodeHello({
+            ...hello(),
+            to: this.#peer,
+            asMember: this.asMember,
+            isSearching: address.isGuess,
+            clusterVersion: this.#clusterVersion,
+          }),
+        );
       },
       timeoutMs: limits.handshakeMs,
       failures: Math.floor(this.#failures / addresses.length),
@@ -132,7 +139,7 @@ export class OutgoingConnection {
     this.#socket = socket;
     this.#dependencies.trafficWith(this.#peer).add(socket);
     const assembler = new FrameAssembler(MAX_HANDSHAKE_BYTES);
-    socket.on('data', (piece) => this.#receive(socket, piece, assembler));
+    socket.on('data', (chunk) => this.#receive(socket, chunk, assembler));
     socket.on('error', (error) => {
       if (this.#isOpen) return;
       const isLookup = error instanceof LookupFailedError;
@@ -144,7 +151,7 @@ export class OutgoingConnection {
     socket.on('close', () => this.#handleClose(socket));
   }
 
-  /** Ends a backoff. Call it when another connection has shown that the peer is up. */
+  /** Skips the backoff. Call this when another connection has shown that the peer is up. */
   dialNow(): void {
     if (!this.#isBackingOff) return;
     this.#timer?.cancel();
@@ -152,7 +159,7 @@ export class OutgoingConnection {
     this.dial();
   }
 
-  /** Connects again if the peer could be an earlier build, which may not be a member any more. */
+  /** Reconnects if the connection uses an earlier cluster version, so that an old build is locked out. */
   renew(): void {
     if (this.#isOpen && this.#clusterVersion < this.#dependencies.clusterVersion.current)
       this.#socket?.destroy();
@@ -189,16 +196,16 @@ export class OutgoingConnection {
     return this.#address === null ? '' : hostAndPort(this.#address);
   }
 
-  /** Says that the address may be outdated, and why. */
+  /** A note for error messages if the address may be stale because its lookup has failed. */
   get #addressNote(): string {
     const failure = this.#address === null ? null : this.#dependencies.lookup.failureOf(this.#address.host);
     return failure === null ? '' : `, at an earlier address, because ${failure}`;
   }
 
-  #receive(socket: Socket, piece: Uint8Array, assembler: FrameAssembler): void {
+  #receive(socket: Socket, chunk: Uint8Array, assembler: FrameAssembler): void {
     this.#lastHeardMs = this.#dependencies.clock.nowMs();
     if (this.#isOpen || this.#isStopped) return;
-    const tooLarge = assembler.push(piece, (bytes, start, end) => {
+    const tooLarge = assembler.push(chunk, (bytes, start, end) => {
       this.#receiveReply(socket, bytes, start, end);
       return false;
     });
@@ -214,20 +221,20 @@ export class OutgoingConnection {
       return void socket.destroy();
     }
     const isOfCluster = !(reply instanceof OtherVersion) && reply.clusterId === this.#dependencies.clusterId;
-    if (isOfCluster && this.#address !== null) this.#options.onAnswered(reply.from, this.#address);
+    if (isOfCluster && this.#address !== null) this.#options.onReached(reply.from, this.#address);
     const refusal =
       reply instanceof OtherVersion ? 'wrongVersion' : (reply.refusal ?? this.#refusalOf(reply));
     if (refusal === null) return void this.#introduceDisk(socket);
     if (isOfCluster && refusal === 'wrongVersion')
       this.#dependencies.clusterVersion.raise(reply.clusterVersion ?? 1);
-    // The next attempt has the version of the cluster, which this server has just learned.
+    // If this server has just learned a later cluster version, the next attempt uses it: nothing to report.
     const isRepeated = this.#clusterVersion < this.#dependencies.clusterVersion.current;
     if (!isRepeated) this.#reportRefusal(refusal, reply);
     socket.destroy();
   }
 
   #reportRefusal(refusal: HandshakeRefusal, reply: Reply | OtherVersion): void {
-    // It replaces the report below, because each kind is reported once.
+    // This detailed report suppresses the generic one below, because each kind is reported only once.
     if (refusal === 'otherFounders')
       this.#dependencies.voterLists.reportDifference(this.#peer, this.#address ?? undefined);
     // A wrong guess is not a problem: the next address is tried.
@@ -248,11 +255,14 @@ export class OutgoingConnection {
     return from === this.#peer ? null : 'wrongPeer';
   }
 
-  /** Nothing is sent before the peer has compared the disk of this server with the one that it remembers. */
+  /**
+   * No message is sent until the peer has checked this server's disk for data loss. Otherwise a server that
+   * has forgotten its vote could vote again.
+   */
   async #introduceDisk(socket: Socket): Promise<void> {
     const { screening } = this.#dependencies;
     try {
-      const maySend = (await screening?.introduce(this.#peer, (query) => this.#ask(query))) ?? true;
+      const maySend = (await screening?.introduce(this.#peer, (query) => this.#query(query))) ?? true;
       if (this.#socket !== socket || this.#isStopped || socket.destroyed) return;
       if (maySend) this.#startSending(socket);
       else socket.destroy();
@@ -261,8 +271,8 @@ export class OutgoingConnection {
     }
   }
 
-  /** Asks the peer at the address of this connection. Servers without screening refuse such queries. */
-  async #ask(query: Uint8Array): Promise<Uint8Array | null> {
+  /** Sends a query to this connection's address. Returns null if the peer does not support screening. */
+  async #query(query: Uint8Array): Promise<Uint8Array | null> {
     const { clusterId, limits, tls } = this.#dependencies;
     const address = this.#address as PeerAddress;
     try {
@@ -304,7 +314,7 @@ export class OutgoingConnection {
         return;
       }
       if (socket.writableLength === 0) socket.write(PROBE);
-      void this.#dependencies.screening?.reportProgress(this.#peer, (query) => this.#ask(query));
+      void this.#dependencies.screening?.reportProgress(this.#peer, (query) => this.#query(query));
       this.#checkSilence(socket);
     });
   }

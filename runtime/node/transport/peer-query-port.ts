@@ -1,4 +1,4 @@
-/** Answers queries at the peer port of a server that has not joined its cluster yet. */
+/** Serves peer queries on the peer port of a server that has not joined its cluster yet. */
 
 import { createServer, type Socket } from 'node:net';
 import type { TlsCredentials } from '../tls/credentials.ts';
@@ -17,8 +17,8 @@ export interface PeerQueryPortOptions {
 }
 
 /**
- * Resolves with a function that closes the port, as soon as the port is open. Rejects with
- * TransportFailedError if the port cannot be opened.
+ * Opens the port, and returns a function that closes it. Rejects with TransportFailedError if it cannot
+ * listen.
  */
 export async function openPeerQueryPort({
   listen,
@@ -30,8 +30,8 @@ export async function openPeerQueryPort({
   const serve = (socket: Socket, early: EarlyRefusal | null) => {
     socket.on('error', () => undefined);
     const assembler = new FrameAssembler(MAX_QUERY_BYTES);
-    socket.on('data', (piece) => {
-      const tooLarge = assembler.push(piece, (...frame) => {
+    socket.on('data', (chunk) => {
+      const tooLarge = assembler.push(chunk, (...frame) => {
         // Other frames come from running servers, which dial again later.
         if (!isPeerQuery(...frame)) socket.destroy();
         else if (early !== null) socket.end(refusePeerQuery(early.refusal));

@@ -1,6 +1,7 @@
 /**
- * Queries outside of the Raft protocol, for example for the list of members. A process connects to the peer
- * port, sends one frame and reads one; it need not be a member. The magic number tells a query from a hello.
+ * Queries outside the Raft protocol, for example for the member list. The sender, which need not be a member,
+ * connects to the peer port, sends one frame and reads one. The magic number distinguishes a query from a
+ * hello.
  */
 
 import type { Socket } from 'node:net';
@@ -16,14 +17,14 @@ import type { PeerAddress } from './tcp-transport-options.ts';
 
 /** 'RCHQ', read as a little-endian number. */
 const MAGIC = 0x5148_4352;
-/** Who answers a query: the program, or the transport itself, by its screening of disks. */
+/** The version byte selects the handler: the application (`program`), or the transport itself. */
 const QUERY_VERSIONS = { program: 1, transport: 2 } as const;
 export type QueryKind = keyof typeof QUERY_VERSIONS;
 export const MAX_QUERY_BYTES = 16 * 1024;
-const MAX_ANSWER_BYTES = 1024 * 1024;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
 const MAX_NAME_BYTES = 256;
 
-/** In the order of their numbers on the wire. */
+/** The order defines their codes on the wire. */
 const RESULTS = [
   'answered',
   'wrongVersion',
@@ -39,10 +40,10 @@ type Refusal = Exclude<(typeof RESULTS)[number], 'answered'>;
 const REFUSAL_TEXTS: Readonly<Record<Refusal, string>> = {
   wrongVersion: 'it uses another version of the protocol. Run the same version on all servers',
   wrongCluster: 'it belongs to another cluster. Correct the token of the cluster, or the address',
-  noHandler: 'it answers no queries. Ask another server',
+  noHandler: 'it does not handle queries. Try another server',
   failed: 'it failed to answer the query. Read its log',
   tlsRequired: 'it requires TLS. Give this server a certificate, or none to any server of the cluster',
-  untrustedCertificate: 'it does not trust the certificate of this server. Use one authority for all servers',
+  untrustedCertificate: 'it does not trust the certificate of this server. Use the same CA for all servers',
 };
 
 const NOT_RAFTCHART = 'the process there is not a raftchart server';
@@ -67,37 +68,37 @@ export function isPeerQuery(bytes: Uint8Array, start: number, end: number): bool
 
 export type QueryHandler = (query: Uint8Array) => Promise<Uint8Array>;
 
-/** Returns the frame that answers the query in `frame`. Never rejects. */
+/** Returns the response frame for the query in `frame`. Never rejects. */
 export async function answerPeerQuery(
   frame: readonly [bytes: Uint8Array, start: number, end: number],
   clusterId: string,
   handlers: Readonly<Record<QueryKind, QueryHandler | null>>,
 ): Promise<Uint8Array> {
   const decoded = decodeQueryFrame(frame, clusterId);
-  if (typeof decoded === 'string') return encodeAnswer(decoded, nothing);
+  if (typeof decoded === 'string') return encodeResponse(decoded, nothing);
   const handler = handlers[decoded.kind];
-  if (handler === null) return encodeAnswer('noHandler', nothing);
+  if (handler === null) return encodeResponse('noHandler', nothing);
   try {
-    const answer = encodeAnswer('answered', await handler(decoded.query));
-    // The asking server would take a larger frame for the bytes of another program.
-    return answer.length <= MAX_ANSWER_BYTES ? answer : encodeAnswer('failed', nothing);
+    const response = encodeResponse('answered', await handler(decoded.query));
+    // The sender would mistake a larger frame for a response from something other than raftchart.
+    return response.length <= MAX_RESPONSE_BYTES ? response : encodeResponse('failed', nothing);
   } catch {
-    return encodeAnswer('failed', nothing);
+    return encodeResponse('failed', nothing);
   }
 }
 
-/** Returns the frame that refuses a query because of its connection. */
+/** Returns the response frame that rejects a query for a TLS-level reason. */
 export const refusePeerQuery = (refusal: 'tlsRequired' | 'untrustedCertificate') =>
-  encodeAnswer(refusal, nothing);
+  encodeResponse(refusal, nothing);
 
 export interface PeerQueryOptions {
   readonly address: PeerAddress;
   readonly clusterId: string;
-  /** The timeout for the answer. The name lookup before it has the same timeout. */
+  /** The response timeout. The preceding name lookup has a separate timeout of the same length. */
   readonly timeoutMs: number;
   /** Default: the servers of the cluster use no TLS. */
   readonly tls?: TlsCredentials | null;
-  /** Default: the program answers. */
+  /** Default: `program`, which the peer's `onPeerQuery` handles. */
   readonly kind?: QueryKind;
 }
 
@@ -129,17 +130,17 @@ export function sendPeerQuery(
         new TransportFailedError(`Cannot ask the server at ${hostAndPort(address)}: ${reason}.`, { cause }),
       );
     };
-    const assembler = new FrameAssembler(MAX_ANSWER_BYTES);
+    const assembler = new FrameAssembler(MAX_RESPONSE_BYTES);
     socket.on('error', (error) => fail(dialFailure(error), error));
     socket.on('close', () => {
       clearTimeout(timer);
       fail(NOT_RAFTCHART);
     });
-    socket.on('data', (piece) => {
-      const tooLarge = assembler.push(piece, (bytes, start, end) => {
-        const answer = decodeAnswer(bytes, start, end);
-        if (isError(answer)) fail(answer.message, answer);
-        else resolve(answer);
+    socket.on('data', (chunk) => {
+      const tooLarge = assembler.push(chunk, (bytes, start, end) => {
+        const response = decodeResponse(bytes, start, end);
+        if (isError(response)) fail(response.message, response);
+        else resolve(response);
         socket.destroy();
         return false;
       });
@@ -182,22 +183,22 @@ function decodeQueryFrame(
   return cluster === clusterId ? { kind, query } : 'wrongCluster';
 }
 
-function encodeAnswer(result: (typeof RESULTS)[number], answer: Uint8Array): Uint8Array {
-  const writer = new ByteWriter(16 + answer.length);
+function encodeResponse(result: (typeof RESULTS)[number], response: Uint8Array): Uint8Array {
+  const writer = new ByteWriter(16 + response.length);
   writer.u32(0);
   writer.u8(RESULTS.indexOf(result));
-  writer.blob(answer);
+  writer.blob(response);
   writer.setU32(0, writer.length - 4);
   return writer.bytes();
 }
 
-/** Returns the answer, or the error that explains why there is none. */
-function decodeAnswer(bytes: Uint8Array, start: number, end: number): Uint8Array | Error {
+/** Returns the response, or an error that explains why there is none. */
+function decodeResponse(bytes: Uint8Array, start: number, end: number): Uint8Array | Error {
   const reader = new ByteReader();
   reader.open(bytes, start, end);
   const result = RESULTS[reader.choice('result', RESULTS.length)] ?? 'failed';
-  const answer = reader.blob('answer', MAX_ANSWER_BYTES);
+  const response = reader.blob('answer', MAX_RESPONSE_BYTES);
   reader.expectEnd();
   if (reader.refusal !== null) return new Error(NOT_RAFTCHART);
-  return result === 'answered' ? answer : new QueryRefusedError(result);
+  return result === 'answered' ? response : new QueryRefusedError(result);
 }

@@ -1,7 +1,7 @@
 /**
- * The messages that wait for one connection. Raft's own messages are dropped if too many bytes wait, because
- * the leader sends them again. No server resends a forwarded request or its response, so these wait in a
- * backlog, and enter the socket only as fast as it drains: heartbeats do not wait behind a burst.
+ * The send queue of one connection. Raft messages are dropped when it is full, because the leader resends
+ * them. Forwarded requests and their responses are never resent, so they wait in a backlog that is written
+ * only as fast as the socket drains. Heartbeats thus never queue behind a burst.
  */
 
 import type { Socket } from 'node:net';
@@ -10,10 +10,12 @@ import type { PeerMessage } from '../../../generated/vocabulary.ts';
 import { FrameBuilder, type FrameTools } from '../../raft/transport/message-frame.ts';
 import type { TcpTransportLimits } from './tcp-transport-options.ts';
 
-/** As a multiple of `maxQueueBytes`. By default, this is twice the size of all open requests of a server. */
+/**
+ * The backlog limit, as a multiple of `maxQueueBytes`. By default, twice a server's limit on pending bytes.
+ */
 const BACKLOG_FACTOR = 8;
-/** The backlog enters the socket in pieces of about this size. */
-const PIECE_BYTES = 256 * 1024;
+/** The backlog is written to the socket in chunks of about this size. */
+const CHUNK_BYTES = 256 * 1024;
 
 type Output = Pick<Socket, 'write' | 'writableLength'>;
 
@@ -21,64 +23,64 @@ export class SendQueue {
   readonly #maxQueueBytes: number;
   readonly #encoder: FrameTools['encoder'];
   readonly #frames: FrameBuilder;
-  /** The oldest piece is the first. */
+  /** Oldest chunk first. */
   readonly #backlog: ByteWriter[] = [];
   #backlogBytes = 0;
-  /** The end of the backlog. */
-  readonly #lastPiece: FrameBuilder;
+  /** The newest chunk of the backlog, which is still being filled. */
+  readonly #lastChunk: FrameBuilder;
 
   constructor(tools: FrameTools, limits: Pick<TcpTransportLimits, 'maxFrameBytes' | 'maxQueueBytes'>) {
     this.#maxQueueBytes = limits.maxQueueBytes;
     this.#encoder = tools.encoder;
     this.#frames = new FrameBuilder(new ByteWriter(), tools, limits.maxFrameBytes);
-    this.#lastPiece = new FrameBuilder(new ByteWriter(), tools, limits.maxFrameBytes);
+    this.#lastChunk = new FrameBuilder(new ByteWriter(), tools, limits.maxFrameBytes);
   }
 
   add(message: PeerMessage, output: Output): 'added' | 'full' | 'tooLarge' {
     const isForwarded = message.type === 'ForwardRequest' || message.type === 'ForwardResponse';
-    // A request must not overtake the backlog: the receiver takes one with a lower id for a duplicate.
+    // A request must not overtake the backlog: the receiver would discard the lower ids as duplicates.
     if (isForwarded && (this.#hasBacklog || this.#isCrowded(output))) return this.#addToBacklog(message);
     if (this.#frames.byteLength + output.writableLength > this.#maxQueueBytes) return 'full';
     return this.#frames.add(message) ? 'added' : 'tooLarge';
   }
 
-  /** Writes the new messages in one piece, and as much of the backlog as there is room for. */
+  /** Writes the new messages with a single write, and then as much of the backlog as fits. */
   flush(output: Output): void {
     if (this.#frames.byteLength > 0) this.#write(output, this.#frames.take());
     while (this.#hasBacklog && !this.#isCrowded(output)) {
-      if (this.#backlog.length === 0) this.#endPiece();
-      const piece = this.#backlog.shift() as ByteWriter;
-      this.#backlogBytes -= piece.length;
-      this.#write(output, piece);
+      if (this.#backlog.length === 0) this.#endChunk();
+      const chunk = this.#backlog.shift() as ByteWriter;
+      this.#backlogBytes -= chunk.length;
+      this.#write(output, chunk);
     }
   }
 
   get #hasBacklog(): boolean {
-    return this.#backlog.length > 0 || this.#lastPiece.byteLength > 0;
+    return this.#backlog.length > 0 || this.#lastChunk.byteLength > 0;
   }
 
-  /** The rest of the queue is for Raft's messages. */
+  /** Forwarded messages may fill only a quarter of the queue. The rest is reserved for Raft messages. */
   #isCrowded(output: Output): boolean {
     return this.#frames.byteLength + output.writableLength > this.#maxQueueBytes / 4;
   }
 
   #addToBacklog(message: PeerMessage): 'added' | 'full' | 'tooLarge' {
-    if (this.#backlogBytes + this.#lastPiece.byteLength > BACKLOG_FACTOR * this.#maxQueueBytes) return 'full';
-    if (!this.#lastPiece.add(message)) return 'tooLarge';
-    if (this.#lastPiece.byteLength >= PIECE_BYTES) this.#endPiece();
+    if (this.#backlogBytes + this.#lastChunk.byteLength > BACKLOG_FACTOR * this.#maxQueueBytes) return 'full';
+    if (!this.#lastChunk.add(message)) return 'tooLarge';
+    if (this.#lastChunk.byteLength >= CHUNK_BYTES) this.#endChunk();
     return 'added';
   }
 
-  #endPiece(): void {
-    const piece = this.#lastPiece.take();
-    this.#backlog.push(piece);
-    this.#backlogBytes += piece.length;
+  #endChunk(): void {
+    const chunk = this.#lastChunk.take();
+    this.#backlog.push(chunk);
+    this.#backlogBytes += chunk.length;
   }
 
   #write(output: Output, buffer: ByteWriter): void {
     output.write(buffer.bytes(), (error) => {
       if (error !== null && error !== undefined) return;
-      // The system has taken the bytes, so the buffer can be used again.
+      // The kernel has copied the bytes, so the buffer can be reused.
       this.#encoder.forget();
       this.#frames.giveBack(buffer);
       if (this.#hasBacklog) this.flush(output);

@@ -1,4 +1,4 @@
-/** Counts the bytes that sockets have sent and received, also after they are closed. */
+/** Counts the bytes sent and received on a set of sockets, including closed ones. */
 
 import type { Socket } from 'node:net';
 
@@ -7,7 +7,7 @@ export class SocketTraffic {
   #closedSent = 0;
   #closedReceived = 0;
 
-  /** Counts all bytes of the socket, also the earlier ones. */
+  /** Adds a socket, including the bytes that it has already transferred. */
   add(socket: Socket): void {
     this.#open.add(socket);
     socket.once('close', () => {

@@ -19,24 +19,24 @@ export interface TcpTransportLimits {
   /** Larger frames are neither sent nor read. Must exceed 64 MiB, the size of the largest message. */
   readonly maxFrameBytes: number;
   /**
-   * While more bytes than this wait for a peer, further Raft messages for it are dropped. Forwarded requests
-   * and their responses have a backlog of eight times this size.
+   * While more than this many bytes are queued for a peer, further Raft messages to it are dropped. Forwarded
+   * requests and their responses have a backlog of eight times this size.
    */
   readonly maxQueueBytes: number;
-  /** The number of incoming connections. Further ones are closed at once. */
+  /** The maximum number of incoming connections. Further ones are closed immediately. */
   readonly maxConnections: number;
   /**
    * The timeout for connecting and the handshake together. It starts when the address of the host is known.
    * The name lookup before that has the same timeout.
    */
   readonly handshakeMs: number;
-  /** How long the connection to a removed member stays open, so that requests in flight are answered. */
+  /** How long the connection to a removed member stays open, so that in-flight requests can complete. */
   readonly lingerMs: number;
-  /** The interval of probes on an idle connection. The peer acknowledges them. */
+  /** The interval between keepalive probes on an idle connection. The peer acknowledges them. */
   readonly probeMs: number;
   /** If the peer acknowledges nothing for this long, the connection is closed and dialled again. */
   readonly silenceMs: number;
-  /** The wait before dialling again. It doubles with each failure, and is randomized by up to half. */
+  /** The delay before redialling. It doubles with each failure, with a jitter of up to 50 %. */
   readonly minBackoffMs: number;
   readonly maxBackoffMs: number;
 }
@@ -57,26 +57,28 @@ export interface TcpTransportOptions extends DeprecatedTransportOptions {
   /** Servers with another cluster id are refused. */
   readonly clusterId: string;
   readonly nodeId: NodeId;
-  /** The address to listen on. Port 0 takes any free port: see TcpTransport.address. */
+  /** The address to listen on. Port 0 picks a free port: see TcpTransport.address. */
   readonly listen: PeerAddress;
   /**
-   * The last known addresses of servers, this one included. These servers are the peers until setPeers is
-   * called. Later their addresses are tried if a peer does not answer at the address from setPeers.
+   * The last known addresses of the servers, including this one. They are the peers until setPeers is called.
+   * After that, these addresses are fallbacks for a peer that is unreachable at its address from setPeers.
    */
   readonly peers: ReadonlyMap<NodeId, PeerAddress>;
-  /** Addresses of further servers whose ids are not known. Each is asked for its id. */
+  /** Additional addresses of servers whose ids are unknown. The handshake reveals which server is at each. */
   readonly seeds?: readonly PeerAddress[];
-  /** As in Hello; empty if absent. */
+  /** A digest of the initial voters. Peers with a different one are rejected. Default: empty, not checked. */
   readonly initialVotersId?: string;
   /** Servers that are refused although their cluster id is the same. Default: none. */
   readonly refusedPeers?: ReadonlySet<string>;
-  /** The cluster version of this server, which the transport raises when it meets a later one. Default: 1. */
+  /** This server's cluster version, which the transport raises when a peer has a later one. Default: 1. */
   readonly clusterVersion?: ClusterVersion;
-  /** The names of these voters, for the message that another server began with other ones. */
+  /**
+   * The ids of the initial voters, for the error message when a peer was bootstrapped with different ones.
+   */
   readonly initialVoters?: readonly string[];
-  /** Answers queries of other processes at this port. Default: they are refused. See sendPeerQuery. */
+  /** Handles queries from other processes on this port. Default: they are rejected. See sendPeerQuery. */
   readonly onPeerQuery?: (query: Uint8Array) => Promise<Uint8Array>;
-  /** Compares the disks of the servers before they exchange messages. Default: they are not compared. */
+  /** Checks peers for data loss before messages are exchanged. Default: no check. */
   readonly screening?: PeerScreening;
   /** The certificate of this server. All servers of a cluster use TLS, or none does. Default: none. */
   readonly tls?: TlsOptions;
@@ -87,7 +89,7 @@ export interface TcpTransportOptions extends DeprecatedTransportOptions {
   readonly limits?: Partial<TcpTransportLimits>;
   /** Looks up host names, for tests. Default: the system's lookup. */
   readonly lookup?: HostLookup;
-  /** Adds to each message, on both ends of a connection. Default: nothing. */
+  /** Wraps the codec on both ends of a connection, to add data to each message. Default: no wrapper. */
   readonly wrapCodec?: (codec: PeerCodec) => PeerCodec;
 }
 
@@ -116,21 +118,21 @@ export const tcpTransportOptions: TypesOf<TcpTransportOptions> = {
 };
 
 /**
- * Sends a query to the peer. Resolves with its answer, or with null if the peer runs a version that does not
- * know such queries. Rejects with TransportFailedError.
+ * Sends a query to the peer. Returns its response, or null if the peer runs a release that does not support
+ * such queries. Rejects with TransportFailedError.
  */
 export type SendPeerQuery = (query: Uint8Array) => Promise<Uint8Array | null>;
 
-/** Lets servers recognize each other's disks before they exchange messages: see DiskRegister. */
+/** Lets servers check each other for data loss before they exchange messages: see DiskRegister. */
 export interface PeerScreening {
   /**
-   * Called on each new connection before its first message. Resolves with true if this server may send.
-   * Rejects if the peer gives no answer. Unless it resolves with true, the connection is closed and dialled
-   * again.
+   * Called on each new connection, before its first message. Resolves with true if this server may send, and
+   * rejects if the peer does not respond. Unless it resolves with true, the connection is closed and
+   * redialled.
    */
   introduce(peer: NodeId, send: SendPeerQuery): Promise<boolean>;
-  /** Called from time to time while the connection is open. */
+  /** Called periodically while the connection is open. */
   reportProgress(peer: NodeId, send: SendPeerQuery): Promise<void>;
-  /** Answers the query of a peer. Rejects if the query is not known. */
+  /** Handles a query from a peer. Rejects if the query is unknown. */
   answer(query: Uint8Array): Promise<Uint8Array>;
 }

@@ -36,7 +36,7 @@ export class TcpTransport implements Transport {
   private readonly codecs: MessageCodecs;
   private readonly server: Server;
   private readonly book: AddressBook;
-  /** Null: this server uses no TLS. */
+  /** Null if this server does not use TLS. */
   readonly credentials: TlsCredentials | null;
   private readonly tlsAcceptor: TlsAcceptor | null;
   private dependencies: ConnectionDependencies | null = null;
@@ -97,8 +97,22 @@ export class TcpTransport implements Transport {
     const problems = new ProblemReporter(this.options.onProblem);
     const [isForced, timeoutMs] = [refusedPeers.size > 0, limits.handshakeMs];
     this.dependencies = {
-      ...{ clusterId, nodeId, initialVotersId, refusedPeers, onPeerQuery, screening, clock, random },
-      ...{ clusterVersion, lookup, tls, codecs, events, limits, problems, checksum: zlibChecksum },
+      clusterId,
+      nodeId,
+      initialVotersId,
+      refusedPeers,
+      onPeerQuery,
+      screening,
+      clock,
+      random,
+      clusterVersion,
+      lookup,
+      tls,
+      codecs,
+      events,
+      limits,
+      problems,
+      checksum: zlibChecksum,
       trafficWith: (peer) => this.trafficWith(peer),
       hello: () => ({ clusterId, from: nodeId, address: this.book.ownAddress, initialVotersId }),
       voterLists: new VoterLists({ own, isForced, clusterId, timeoutMs, tls, problems }),
@@ -134,12 +148,12 @@ export class TcpTransport implements Transport {
     return this.outgoing.get(peer)?.isReachable ?? false;
   }
 
-  /** The address at which the peer has answered last. It may differ from the one in the configuration. */
+  /** The address at which the peer was last reached. It may differ from the one in the configuration. */
   addressOf(peer: NodeId): PeerAddress | undefined {
-    return this.book.answeredAddress(peer);
+    return this.book.lastReachedAddress(peer);
   }
 
-  /** The bytes of all connections with the peer since the start. */
+  /** The bytes exchanged with the peer since startup, over all connections. */
   trafficWith(peer: NodeId): SocketTraffic {
     const traffic = this.traffic.get(peer) ?? new SocketTraffic();
     this.traffic.set(peer, traffic);
@@ -181,7 +195,7 @@ export class TcpTransport implements Transport {
     });
   }
 
-  /** Earlier builds may not be members any more. All servers connect again, with the new version. */
+  /** Reconnects to all peers with the new cluster version, so that the handshake locks out older builds. */
   private renewConnections(clusterVersion: number): void {
     for (const connection of this.outgoing.values()) connection.renew();
     for (const connection of this.incoming)
@@ -238,16 +252,16 @@ export class TcpTransport implements Transport {
     const options = {
       asMember,
       addressesFor: (id: NodeId) => book.addressesFor(id),
-      onAnswered: (id: NodeId, address: PeerAddress) => this.recordAnswered(id, address),
+      onReached: (id: NodeId, address: PeerAddress) => this.recordReached(id, address),
     };
     const connection = new OutgoingConnection(peer, options, dependencies);
     this.outgoing.set(peer, connection);
     connection.dial();
   }
 
-  /** The server need not be the one that was dialled. */
-  private recordAnswered(id: NodeId, address: PeerAddress): void {
-    this.book.recordAnswered(id, address);
+  /** `id` is the server that responded, which need not be the one that was dialled. */
+  private recordReached(id: NodeId, address: PeerAddress): void {
+    this.book.recordReached(id, address);
     this.outgoing.get(id)?.dialNow();
   }
 

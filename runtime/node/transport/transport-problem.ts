@@ -1,4 +1,4 @@
-/** Problems between two servers, as data for the log. */
+/** The problems that the transport reports to `onProblem`, and their deduplication. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { NodeProblem } from '../../raft/node-problem.ts';
@@ -11,11 +11,11 @@ export interface TransportProblem {
     | FrameRefusal['kind']
     /** A frame announces more bytes than maxFrameBytes. */
     | 'frameTooLarge'
-    /** A message of this server was dropped because no frame holds it. */
+    /** An outgoing message was dropped because it exceeds the maximum frame size. */
     | 'messageTooLarge'
     /** The peer has acknowledged no data for silenceMs. */
     | 'silentPeer'
-    /** A connection was not accepted: for example, maxConnections or too many files are open. */
+    /** A connection was not accepted, for example at maxConnections or at the limit on open files. */
     | 'acceptFailed'
     /** The lookup of the host name has failed or timed out. */
     | 'lookupFailed'
@@ -23,19 +23,19 @@ export interface TransportProblem {
     | 'unreachablePeer'
     /** The TLS handshake has failed, or only one of the two servers uses TLS. */
     | 'tlsFailed'
-    /** The peer has lost its data, or came back with an older copy, and is refused. */
+    /** The peer has lost its data or came back with a stale copy, and is rejected. */
     | 'lostData'
-    /** The changed certificate of this server cannot be used. The one from before stays in use. */
+    /** This server's changed certificate is unusable. The previous one stays in use. */
     | 'certificateRefused'
-    /** A problem with user code of this server: see NodeProblem. */
+    /** A problem with the application's code on this server: see NodeProblem. */
     | NodeProblem['kind'];
   /** The server that the problem is about; null if unknown. Before the handshake the id is not verified. */
   readonly peer: NodeId | null;
-  /** Sentences for the log: what happened, and what to do. */
+  /** A log message: what happened, and what to do. */
   readonly detail: string;
 }
 
-const LARGEST_MEMORY = 1000;
+const MAX_REMEMBERED_PROBLEMS = 1000;
 
 /** Reports each kind of problem, and each cause, once per peer, until the peer is reachable again. */
 export class ProblemReporter {
@@ -46,12 +46,12 @@ export class ProblemReporter {
     this.#onProblem = onProblem;
   }
 
-  /** `cause` tells problems of one kind apart, if the next step depends on it. */
+  /** `cause` distinguishes problems of the same kind that need different fixes. */
   report(problem: TransportProblem, cause = ''): void {
     if (this.#isNew(problem, cause)) this.#onProblem?.({ ...problem, detail: withNextStep(problem) });
   }
 
-  /** As `report`, for a text that takes time. `describe` must not reject. */
+  /** Like `report`, for a message that is computed asynchronously. `describe` must not reject. */
   async reportLater(
     problem: Omit<TransportProblem, 'detail'>,
     describe: () => Promise<string>,
@@ -62,20 +62,20 @@ export class ProblemReporter {
   #isNew({ kind, peer }: Omit<TransportProblem, 'detail'>, cause = ''): boolean {
     const key = `${kind} ${peer} ${cause}`;
     if (this.#reported.has(key)) return false;
-    if (this.#reported.size >= LARGEST_MEMORY) this.#reported.clear();
+    if (this.#reported.size >= MAX_REMEMBERED_PROBLEMS) this.#reported.clear();
     this.#reported.set(key, peer);
     return true;
   }
 
-  /** Call it when the peer is reachable again: later problems are reported anew. */
+  /** Call this when the peer is reachable again, so that later problems are reported again. */
   forget(peer: NodeId): void {
     for (const [key, about] of this.#reported) if (about === peer) this.#reported.delete(key);
   }
 }
 
-/** For problems whose texts do not name the next step of the operator. */
-const RECONNECTS = 'The connection is opened again. If this goes on, check';
+const RECONNECTS = 'The connection is opened again. If this persists, check';
 
+/** Advice that is appended to messages that do not already tell the operator what to do. */
 const nextSteps: Partial<Readonly<Record<TransportProblem['kind'], string>>> = {
   notRaftchart: 'Correct the address of the server, or keep other programs away from this port.',
   wrongVersion: 'Run the same version of raftchart on all servers.',
@@ -88,7 +88,7 @@ const nextSteps: Partial<Readonly<Record<TransportProblem['kind'], string>>> = {
   messageTooLarge: 'The message was dropped. Raise the limit on all servers.',
   silentPeer: `${RECONNECTS} the network, and whether the process there hangs.`,
   acceptFailed: 'Find out which processes connect here, or let this process open more files (ulimit -n).',
-  unreachablePeer: 'Start that server, or correct its address. This server goes on trying.',
+  unreachablePeer: 'Start that server, or correct its address. This server keeps trying.',
 };
 
 function withNextStep({ kind, detail }: Pick<TransportProblem, 'kind' | 'detail'>): string {

@@ -1,4 +1,6 @@
-/** Explains why two servers refuse each other whose clusters began with different voters, with both lists. */
+/**
+ * Reports that a peer was bootstrapped with different initial voters, and fetches its list for the message.
+ */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import { hostAndPort } from '../endpoint.ts';
@@ -7,8 +9,8 @@ import { sendPeerQuery } from './peer-query.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 import type { ProblemReporter } from './transport-problem.ts';
 
-/** The beginning of a cluster, as one of its servers describes it to another one. */
-interface Beginning {
+/** How a cluster was bootstrapped, as one server describes it to another. */
+interface Bootstrap {
   /** Empty if they are not known. */
   readonly initialVoters: readonly string[];
   /** True if the server was made the only member of a new cluster, after a majority was lost. */
@@ -16,7 +18,7 @@ interface Beginning {
 }
 
 export interface VoterListsOptions {
-  /** The initial voters of the cluster of this server. Null: not given, and other servers are not asked. */
+  /** The initial voters of this server's cluster. If null, they are unknown, and peers are not queried. */
   readonly own: readonly string[] | null;
   readonly isForced: boolean;
   readonly clusterId: string;
@@ -26,7 +28,7 @@ export interface VoterListsOptions {
 }
 
 const QUERY = Buffer.from(JSON.stringify({ ask: 'initialVoters' }));
-const unknown: Beginning = { initialVoters: [], isForced: false };
+const unknown: Bootstrap = { initialVoters: [], isForced: false };
 
 export class VoterLists {
   readonly #options: VoterListsOptions;
@@ -35,17 +37,17 @@ export class VoterLists {
     this.#options = options;
   }
 
-  /** Null if the query is another one. */
+  /** Handles the query for the initial voters. Returns null for any other query. */
   answer(query: Uint8Array): Uint8Array | null {
     return QUERY.equals(query) ? Buffer.from(JSON.stringify(this.#own)) : null;
   }
 
-  /** `address`: where the peer answers queries; undefined if it is not known. */
+  /** `address` is the peer's address for queries, or undefined if it is unknown. */
   reportDifference(peer: NodeId, address: PeerAddress | undefined): void {
     const own = this.#own;
     const describe = async () => {
       const isAsked = this.#options.own !== null && !own.isForced && address !== undefined;
-      const theirs = isAsked ? await this.#ask(address) : unknown;
+      const theirs = isAsked ? await this.#query(address) : unknown;
       const name = address === undefined ? peer : `${peer} at ${hostAndPort(address)}`;
       if (own.isForced) return forcedText('This server', name);
       return theirs.isForced ? forcedText(name, 'this server') : differenceText(name, own, theirs);
@@ -53,17 +55,17 @@ export class VoterLists {
     void this.#options.problems.reportLater({ kind: 'otherFounders', peer }, describe);
   }
 
-  get #own(): Beginning {
+  get #own(): Bootstrap {
     const { own: initialVoters, isForced } = this.#options;
     return { initialVoters: initialVoters ?? [], isForced };
   }
 
-  /** A server of an older version does not tell. */
-  async #ask(address: PeerAddress): Promise<Beginning> {
+  /** Older releases do not support the query. */
+  async #query(address: PeerAddress): Promise<Bootstrap> {
     const { clusterId, timeoutMs, tls } = this.#options;
     try {
       const answer = await sendPeerQuery(QUERY, { address, clusterId, timeoutMs, tls, kind: 'transport' });
-      const { initialVoters, isForced } = JSON.parse(new TextDecoder().decode(answer)) as Partial<Beginning>;
+      const { initialVoters, isForced } = JSON.parse(new TextDecoder().decode(answer)) as Partial<Bootstrap>;
       return {
         initialVoters: Array.isArray(initialVoters) ? initialVoters.map(String) : [],
         isForced: isForced === true,
@@ -78,11 +80,11 @@ const forcedText = (forced: string, former: string) =>
   `${forced} was made the only member of a new cluster (--force-new-cluster), so it and ${former}, which belongs to the ` +
   `former cluster, refuse each other. Delete the data of ${former}, and add it under a new id.`;
 
-const differenceText = (peer: string, own: Beginning, theirs: Beginning) =>
+const differenceText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
   `This server and ${peer} refuse each other, because their clusters began with different servers, and each list could ` +
   `elect a leader. This server began with ${listed(own)}, and the other one with ${listed(theirs)}. Only the first start ` +
   'uses the list. Stop each server with a wrong one, correct its peers (--initial-cluster), and start it with a new ' +
   'data directory.';
 
-const listed = ({ initialVoters }: Beginning) =>
+const listed = ({ initialVoters }: Bootstrap) =>
   initialVoters.length === 0 ? 'a list that is not known' : initialVoters.join(', ');

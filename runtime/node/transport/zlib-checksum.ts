@@ -1,10 +1,10 @@
-/** CRC-32, which seals the entries on the wire and on disk. Long pieces are left to zlib. */
+/** The CRC-32 of entries on the wire and on disk. Long inputs are passed to zlib. */
 
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import type { Checksum } from '../../../generated/messages/byte-reader.ts';
 import { crc32 } from '../../raft/checksum.ts';
 
-/** For shorter pieces, creating the view that zlib needs takes longer than the whole sum. */
+/** For shorter inputs, creating the view that zlib needs takes longer than computing the checksum. */
 const SHORT_BYTES = 320;
 
 export const zlibChecksum: Checksum = (bytes, start, end) =>

@@ -11,7 +11,7 @@ import { type StreamSink, TraceStream } from './trace-stream.ts';
 export interface WatchOptions {
   /** The running timers, from `status()` of the node. */
   readonly timers: readonly string[];
-  /** The number of log entries at the beginning of the stream; the last ones are sent. */
+  /** How many of the most recent log entries to send at the start of the stream. */
   readonly entries: number;
 }
 
@@ -63,11 +63,11 @@ export class LiveTrace {
 
 type WatchedCoreOptions = Omit<TracingOptions, 'output'>;
 
-/** A core whose trace can begin while the server runs. Until then it costs nothing. */
+/** A core that can start tracing while the server is running. It has no tracing overhead until then. */
 export class WatchedCore implements ServerCore {
   readonly #options: WatchedCoreOptions;
   readonly #core: ServerCore;
-  /** Takes the steps: a tracing core while a watcher is connected, otherwise the core itself. */
+  /** Executes the steps: a tracing core while a watcher is connected, otherwise the plain core. */
   #active: ServerCore;
   #server: Server | null = null;
   #steps = 0;
@@ -100,8 +100,8 @@ export class WatchedCore implements ServerCore {
   }
 
   /**
-   * Call it between two steps of a running server. It replaces an earlier watcher. The returned function ends
-   * the trace.
+   * Starts tracing, replacing any earlier watcher. Call this between two steps of a running server. Returns a
+   * function that stops the trace.
    */
   watch(output: TracingOptions['output'], joined: Omit<JoinedLife, 'steps'>): () => void {
     const tracing = new TracingCore({ ...this.#options, core: this.#core, output });

@@ -8,7 +8,7 @@ import { packageVersion } from '../package-version.ts';
 import { TraceFile, type TraceFileOptions, traceFileOptions } from './trace-file.ts';
 
 export interface NodeTrace {
-  /** The option `core` for openNode, openGroup and RaftNode. Use it for one node, and one start. */
+  /** Pass this as the `core` option of openNode, openGroup or RaftNode. It serves one start of one node. */
   readonly core: ServerCore;
   /** Call it after node.stop(). Resolves when the file is complete. */
   close(): Promise<void>;
@@ -38,7 +38,7 @@ export function tracingDependencies() {
   return { nowMs, base64: toBase64, version: packageVersion() };
 }
 
-/** All bytes of a trace pass through here: proposals, entries in messages, and the log. */
+/** Every payload in a trace passes through here: proposals, entries in messages, and the log. */
 function toBase64(bytes: Uint8Array): string {
   const { buffer, byteOffset, byteLength } = withoutSecrets(bytes);
   return Buffer.from(buffer, byteOffset, byteLength).toString('base64');

@@ -1,4 +1,4 @@
-/** A trace file. Lines wait in memory, up to a limit, until the disk has written the previous ones. */
+/** A trace file. Lines are buffered in memory, up to a limit, while a write is in progress. */
 
 import { closeSync, writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -6,7 +6,7 @@ import { atLeast, type TypesOf } from '../../raft/option-checks.ts';
 import { QueuedTrace } from './trace-queue.ts';
 
 export interface TraceFileOptions {
-  /** The number of characters that may wait for the disk. Further lines are dropped. Default: 16 Mi. */
+  /** The maximum number of buffered characters. Further lines are dropped. Default: 16 Mi. */
   readonly bufferCharacters?: number;
   /** Called once if the file can no longer be written. The trace ends there. */
   readonly onProblem?: (cause: unknown) => void;
@@ -17,8 +17,8 @@ export const traceFileOptions: TypesOf<TraceFileOptions> = {
   onProblem: 'function',
 };
 
-/** Lines within this time are written together. */
-const GATHER_MS = 10;
+/** Lines are collected for this long and then written together. */
+const BATCH_MS = 10;
 /** The approximate number of characters per write. */
 const WRITE_CHARACTERS = 1_048_576;
 const DEFAULT_BUFFER_CHARACTERS = 16 * 1_048_576;
@@ -28,8 +28,8 @@ export class TraceFile extends QueuedTrace {
   readonly #onProblem: (cause: unknown) => void;
   /** The offset of the next write. */
   #position: number;
-  /** The bytes of the current write, which may be written in part. */
-  #underWay: Buffer | null = null;
+  /** The bytes of the write in progress, which may be partially written. */
+  #inFlight: Buffer | null = null;
   #writing: Promise<void> | null = null;
   #timer: NodeJS.Timeout | null = null;
   readonly #finishNow = () => this.#writeAllNow();
@@ -39,13 +39,13 @@ export class TraceFile extends QueuedTrace {
     this.#file = file;
     this.#position = position;
     this.#onProblem = options.onProblem ?? (() => {});
-    // Writes the last steps when the process ends itself, because they show the reason.
+    // Flush on exit, because the last steps usually show why the process exited.
     process.on('exit', this.#finishNow);
   }
 
   /** Opens the file for appending, or creates it. Rejects with the error of the file system. */
   static async open(path: string, options: TraceFileOptions = {}): Promise<TraceFile> {
-    // Not in append mode: if the process ends during a write, the bytes are written again at the same offset.
+    // Not append mode: an exit during a write repeats it, and the bytes must land at the same offset.
     const file = await open(path, 'r+').catch((cause: NodeJS.ErrnoException) => {
       if (cause.code !== 'ENOENT') throw cause;
       return open(path, 'wx+', 0o600);
@@ -53,8 +53,8 @@ export class TraceFile extends QueuedTrace {
     try {
       const stats = await file.stat();
       const { size } = stats;
-      // A trace has the commands of clients, and an existing file may have any mode. A device keeps its own,
-      // and so does a file of another user, or one on a file system without modes.
+      // A trace contains client data, and an existing file may have any mode. Devices are left alone, and
+      // chmod may fail on another user's file or on a file system without modes.
       if (stats.isFile()) await file.chmod(0o600).catch(() => undefined);
       const last = Buffer.alloc(1);
       if (size > 0) await file.read(last, 0, 1, size - 1);
@@ -80,18 +80,18 @@ export class TraceFile extends QueuedTrace {
     await this.#release();
   }
 
-  protected plan(): void {
+  protected scheduleWrite(): void {
     if (this.#writing !== null || this.#timer !== null) return;
     this.#timer = setTimeout(() => {
       this.#timer = null;
       this.#write();
-    }, GATHER_MS).unref();
+    }, BATCH_MS).unref();
   }
 
   #write(): void {
     if (this.#writing !== null || this.isClosed || this.isEmpty) return;
     const bytes = this.take(WRITE_CHARACTERS);
-    this.#underWay = bytes;
+    this.#inFlight = bytes;
     this.#writing = this.#put(bytes).then(
       () => this.#continue(bytes.length),
       (cause: unknown) => this.#fail(cause),
@@ -112,15 +112,15 @@ export class TraceFile extends QueuedTrace {
 
   #continue(written: number): void {
     this.#position += written;
-    this.#underWay = null;
+    this.#inFlight = null;
     this.#writing = null;
     if (this.holds(WRITE_CHARACTERS)) this.#write();
-    else if (!this.isEmpty) this.plan();
+    else if (!this.isEmpty) this.scheduleWrite();
   }
 
   async #fail(cause: unknown): Promise<void> {
     this.#writing = null;
-    this.#underWay = null;
+    this.#inFlight = null;
     await this.#release();
     this.#onProblem(cause);
   }
@@ -137,13 +137,13 @@ export class TraceFile extends QueuedTrace {
     if (this.isClosed) return;
     this.isClosed = true;
     const rest = this.take(Number.POSITIVE_INFINITY);
-    const bytes = this.#underWay === null ? rest : Buffer.concat([this.#underWay, rest]);
+    const bytes = this.#inFlight === null ? rest : Buffer.concat([this.#inFlight, rest]);
     try {
       for (let done = 0; done < bytes.length; )
         done += writeSync(this.#file.fd, bytes, done, bytes.length - done, this.#position + done);
       closeSync(this.#file.fd);
     } catch {
-      // The process ends anyway.
+      // The process is exiting anyway.
     }
   }
 }

@@ -1,41 +1,41 @@
-/** Lines of a trace that wait to be written. */
+/** A bounded queue of trace lines. */
 
 import type { TraceOutput } from '../../raft/trace/tracing-core.ts';
 
-/** Keeps lines up to a limit. A series is an iterator of lines, which are made when they are taken. */
+/** Buffers lines up to a limit. A series is an iterator whose lines are generated lazily, on dequeue. */
 export abstract class QueuedTrace implements TraceOutput {
-  /** True: no more lines are taken. */
+  /** Once true, no more lines are accepted. */
   protected isClosed = false;
   readonly #maxCharacters: number;
   #queue: (string | Iterator<string>)[] = [];
-  #waitingCharacters = 0;
+  #queuedCharacters = 0;
   #seriesCount = 0;
 
   constructor(maxCharacters: number) {
     this.#maxCharacters = maxCharacters;
   }
 
-  /** Lines wait to be written. */
-  protected abstract plan(): void;
+  /** Schedules a write. Called whenever lines are queued. */
+  protected abstract scheduleWrite(): void;
 
   get hasRoom(): boolean {
-    return !this.isClosed && this.#seriesCount === 0 && this.#waitingCharacters * 2 <= this.#maxCharacters;
+    return !this.isClosed && this.#seriesCount === 0 && this.#queuedCharacters * 2 <= this.#maxCharacters;
   }
 
   protected get isEmpty(): boolean {
     return this.#queue.length === 0;
   }
 
-  /** True if at least so many characters wait. A series always counts as enough. */
+  /** True if at least this many characters are queued. A series always counts as enough. */
   protected holds(characters: number): boolean {
-    return this.#waitingCharacters >= characters || this.#seriesCount > 0;
+    return this.#queuedCharacters >= characters || this.#seriesCount > 0;
   }
 
   append(line: string): boolean {
-    if (this.isClosed || this.#waitingCharacters + line.length > this.#maxCharacters) return false;
+    if (this.isClosed || this.#queuedCharacters + line.length > this.#maxCharacters) return false;
     this.#queue.push(line);
-    this.#waitingCharacters += line.length + 1;
-    this.plan();
+    this.#queuedCharacters += line.length + 1;
+    this.scheduleWrite();
     return true;
   }
 
@@ -43,16 +43,16 @@ export abstract class QueuedTrace implements TraceOutput {
     if (this.isClosed) return;
     this.#queue.push(lines);
     this.#seriesCount += 1;
-    this.plan();
+    this.scheduleWrite();
   }
 
   protected clear(): void {
     this.#queue = [];
-    this.#waitingCharacters = 0;
+    this.#queuedCharacters = 0;
     this.#seriesCount = 0;
   }
 
-  /** Returns about this many characters, or fewer if no more wait, as UTF-8 with line breaks. */
+  /** Dequeues about this many characters, or all if there are fewer, as UTF-8 with line breaks. */
   protected take(characters: number): Buffer {
     const lines: string[] = [];
     let length = 0;
@@ -72,7 +72,7 @@ export abstract class QueuedTrace implements TraceOutput {
   #lineAt(position: number): string | null {
     const next = this.#queue[position] as string | Iterator<string>;
     if (typeof next === 'string') {
-      this.#waitingCharacters -= next.length + 1;
+      this.#queuedCharacters -= next.length + 1;
       return next;
     }
     const { done, value } = next.next();

@@ -1,8 +1,8 @@
-/** Sends a trace to a client. While the client is slow, lines wait up to a limit. */
+/** Streams a trace to a client. While the client is slow, lines are buffered up to a limit. */
 
 import { QueuedTrace } from './trace-queue.ts';
 
-/** The part of a response that the stream needs. */
+/** The subset of an HTTP response that the stream needs. */
 export interface StreamSink {
   /** Returns false if the caller should wait for 'drain'. */
   write(piece: Uint8Array): boolean;
@@ -10,10 +10,10 @@ export interface StreamSink {
   end(): unknown;
 }
 
-/** Lines within this time are written together. */
-const GATHER_MS = 10;
-const PIECE_CHARACTERS = 262_144;
-/** The number of characters that may wait for a slow client. Further lines are dropped. */
+/** Lines are collected for this long and then written together. */
+const BATCH_MS = 10;
+const CHUNK_CHARACTERS = 262_144;
+/** The maximum number of characters buffered for a slow client. Further lines are dropped. */
 const DEFAULT_BUFFER_CHARACTERS = 4 * 1_048_576;
 
 export class TraceStream extends QueuedTrace {
@@ -35,17 +35,17 @@ export class TraceStream extends QueuedTrace {
     this.#sink.end();
   }
 
-  protected plan(): void {
+  protected scheduleWrite(): void {
     if (this.#timer !== null || this.#isBlocked) return;
     this.#timer = setTimeout(() => {
       this.#timer = null;
       this.#write();
-    }, GATHER_MS).unref();
+    }, BATCH_MS).unref();
   }
 
   #write(): void {
     while (!this.isClosed && !this.#isBlocked && !this.isEmpty) {
-      if (this.#sink.write(this.take(PIECE_CHARACTERS))) continue;
+      if (this.#sink.write(this.take(CHUNK_CHARACTERS))) continue;
       this.#isBlocked = true;
       this.#sink.once('drain', () => {
         this.#isBlocked = false;

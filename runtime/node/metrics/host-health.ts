@@ -1,4 +1,4 @@
-/** How a host and all of its groups do, for the view "Health" of the inspector. */
+/** The health of a host and all of its groups, for the inspector's Health view. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NodeId } from '../../../generated/vocabulary.ts';
@@ -22,16 +22,16 @@ export interface HostHealth {
   readonly hosts: readonly { readonly id: string; readonly isReachable: boolean }[];
   /** The groups that run on this host. */
   readonly groups: readonly GroupHealth[];
-  /** The parts of all tables, also those that this host has no copy of. */
+  /** The shards of all tables, including those without a replica on this host. */
   readonly parts: readonly PartKeys[];
   readonly isDiskFull: boolean;
-  /** Of the process and its disk, in the text format of Prometheus. */
+  /** The metrics of the process and its disk, in the Prometheus text format. */
   readonly metrics: string;
 }
 
 export interface GroupHealth {
   readonly name: string;
-  /** A leader needs a majority of each list. There are two lists while the members change. */
+  /** A quorum needs a majority of each list. There are two lists during joint consensus. */
   readonly voters: readonly (readonly string[])[];
   readonly term: number;
   /** Null if this host knows no leader, or has no connection to it. */
@@ -44,17 +44,17 @@ export interface PartKeys {
   readonly group: string;
   readonly table: string;
   readonly members: readonly string[];
-  /** In a table by hash, the share of all keys. A range ends before `to`; null: with the last key. */
+  /** For a hash-sharded table, the shard's fraction of all keys. Otherwise [from, to); null is unbounded. */
   readonly keys: number | { readonly from: string; readonly to: string | null };
 }
 
 /** About a millisecond of work. */
-const GROUPS_IN_A_TURN = 100;
+const GROUPS_PER_SLICE = 100;
 
 /**
- * Returns JSON text for `npm run inspect -- --hosts`: the leader and the voters of each group, and the keys at
- * which tables are split. Groups that rest are not woken. Only the inspector should read the text: its fields
- * may change.
+ * Returns a JSON string for `npm run inspect -- --hosts`: the leader and the voters of each group, and the
+ * key ranges of the shards. It does not wake quiesced groups. The format is only for the inspector, and may
+ * change.
  */
 export async function hostHealth(host: RaftHost): Promise<string> {
   const options = optionsOfHosts.get(host);
@@ -65,7 +65,7 @@ export async function hostHealth(host: RaftHost): Promise<string> {
   const groups: GroupHealth[] = [];
   let isDiskFull = false;
   for (const [at, [name, node]] of [...host.openNodes].entries()) {
-    if (at % GROUPS_IN_A_TURN === 0) await nextTurn();
+    if (at % GROUPS_PER_SLICE === 0) await nextTurn();
     if (!node.isRunning) continue;
     const status = node.status();
     const { configuration, currentTerm: term, leaderId, commitIndex, openRequests } = status;
@@ -77,15 +77,15 @@ export async function hostHealth(host: RaftHost): Promise<string> {
   }
   others.delete(host.id);
   const hosts = [...others].map((id) => ({ id, isReachable: host.links.isReachable(id as NodeId) }));
-  const parts = [...(recordsOfHosts.get(host) ?? [])].flatMap(([table, record]) => partsOf(table, record));
-  const metrics = metricsText([processorMetric(), diskMetrics(), ...(await diskSpaceMetrics(dataDir))]);
+  const parts = [...(recordsOfHosts.get(host) ?? [])].flatMap(([table, record]) => shardsOf(table, record));
+  const metrics = metricsText([cpuMetric(), diskMetrics(), ...(await diskSpaceMetrics(dataDir))]);
   const { id } = host;
   const health: HostHealth = { ...HOST_HEALTH, id, cluster, hosts, groups, parts, isDiskFull, metrics };
   return JSON.stringify(health);
 }
 
-/** A new part that gets its places by a handover is among them. */
-function partsOf(table: string, { splitBy, parts, underWay }: TableRecord): readonly PartKeys[] {
+/** Includes new shards that a migration is still filling. */
+function shardsOf(table: string, { splitBy, parts, underWay }: TableRecord): readonly PartKeys[] {
   const keysOf = (places: Places): PartKeys['keys'] =>
     splitBy === 'hash'
       ? shareOf(places)
@@ -103,13 +103,14 @@ function partsOf(table: string, { splitBy, parts, underWay }: TableRecord): read
   return all.map(({ id, members, places }) => ({ group: PART + id, table, members, keys: keysOf(places) }));
 }
 
-/** The share of all keys of a table by hash. A place begins with its slot, in two bytes. */
+/** The fraction of a hash-sharded table that a range covers. A shard key begins with its 2-byte hash slot. */
 function shareOf({ start, end }: Places): number {
-  const before = (place: string) => ((place.charCodeAt(0) || 0) + (place.charCodeAt(1) || 0) / 256) / 256;
+  const before = (shardKey: string) =>
+    ((shardKey.charCodeAt(0) || 0) + (shardKey.charCodeAt(1) || 0) / 256) / 256;
   return (end === null ? 1 : before(end)) - before(start);
 }
 
-function processorMetric(): Metric {
+function cpuMetric(): Metric {
   const { user, system } = process.cpuUsage();
-  return counter('process_cpu_seconds_total', 'The processor time of this process.', (user + system) / 1e6);
+  return counter('process_cpu_seconds_total', 'The CPU time of this process.', (user + system) / 1e6);
 }

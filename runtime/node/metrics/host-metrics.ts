@@ -1,4 +1,4 @@
-/** The metrics of all groups of a host, for the page `/metrics` of a program. */
+/** The metrics of all groups of a host, for an application's `/metrics` endpoint. */
 
 import type { RaftHost } from '../../groups/raft-host.ts';
 import { atLeast, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
@@ -8,8 +8,8 @@ import { diskMetrics, metricsOf } from './node-metrics.ts';
 
 export interface HostMetricsOptions {
   /**
-   * The number of groups with metrics of their own. If more are open, those without a leader come first, and
-   * then those in use. `raftchart_groups` counts all of them. Default: 100, which gives about 3000 lines.
+   * The maximum number of groups with their own metrics. If more are open, leaderless groups come first, then
+   * active ones. `raftchart_groups` counts all of them. Default: 100, which gives about 3000 lines.
    */
   readonly maxGroups?: number;
 }
@@ -20,8 +20,8 @@ const STATES = ['without leader', 'in use', 'resting', 'stopped'] as const;
 type GroupState = (typeof STATES)[number];
 
 /**
- * Returns the metrics of `nodeMetrics` for the groups of a host, each with the label `group`, and one
- * histogram of their common disk.
+ * Returns the metrics of `nodeMetrics` for the groups of a host, each with the label `group`, and one fsync
+ * latency histogram for their shared disk.
  */
 export async function hostMetrics(host: RaftHost, options: HostMetricsOptions = {}): Promise<string> {
   refuseOptions('hostMetrics', options, hostMetricsOptions);
@@ -35,7 +35,7 @@ export async function hostMetrics(host: RaftHost, options: HostMetricsOptions = 
   }));
   const count: Metric = {
     name: 'raftchart_groups',
-    help: 'The open groups of this host, by what they do.',
+    help: 'The open groups of this host, by state.',
     samples: STATES.map((state) => [{ state }, groups.filter((group) => group.state === state).length]),
   };
   const shown = groups
@@ -61,7 +61,7 @@ function labelled(group: string, metrics: readonly Metric[]): readonly Metric[] 
   }));
 }
 
-/** Prometheus wants all samples of a metric together. */
+/** Prometheus requires all samples of a metric to be adjacent. */
 function joined(metrics: readonly Metric[]): readonly Metric[] {
   const byName = new Map<string, Metric>();
   for (const metric of metrics) {

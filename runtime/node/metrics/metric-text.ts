@@ -1,4 +1,4 @@
-/** The text format of Prometheus, version 0.0.4. */
+/** The Prometheus text format, version 0.0.4. */
 import type { Histogram } from '../histogram.ts';
 
 export type Labels = Readonly<Record<string, string>>;
@@ -46,7 +46,7 @@ function labelsText(labels: Labels): string {
   return texts.length === 0 ? '' : `{${texts.join(',')}}`;
 }
 
-/** Names of servers may contain any character. */
+/** Server ids may contain any character. */
 function escaped(value: string): string {
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
 }

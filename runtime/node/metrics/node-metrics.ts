@@ -1,4 +1,4 @@
-/** The metrics of a node and of its disk, for `/metrics` and for the pages of programs. */
+/** The metrics of a node and its disk, for the `/metrics` endpoint of the server or of an application. */
 
 import { statfs } from 'node:fs/promises';
 import { countsAsLearner } from '../../../generated/vocabulary.ts';
@@ -18,7 +18,7 @@ export interface MeasuredStatus extends Readonly<Record<LogFigure | RequestFigur
   readonly isLearner: boolean;
   /** The other members. `member` is the value of the label. */
   readonly peers: readonly { readonly member: string; readonly isReachable: boolean }[];
-  /** Empty on a server that does not lead. */
+  /** Empty unless this server is the leader. */
   readonly followers: readonly MeasuredFollower[];
 }
 
@@ -29,23 +29,23 @@ interface MeasuredFollower extends Readonly<Record<FollowerFigure, number>> {
   readonly isCaughtUp: boolean;
 }
 
-/** Under the names that etcd uses. */
+/** These have the same names as in etcd. */
 export function requestMetrics(status: MeasuredStatus): readonly Metric[] {
   const { hasLeader, isLeader, isLearner, commitIndex, lastApplied, openRequests } = status;
   return [
     metric('etcd_server_has_leader', 'Whether this server knows of a leader.', hasLeader),
-    metric('etcd_server_is_leader', 'Whether this server leads.', isLeader),
-    metric('etcd_server_is_learner', 'Whether this server only learns.', isLearner),
-    metric('etcd_server_proposals_committed_total', 'The last entry that is committed.', commitIndex),
-    metric('etcd_server_proposals_applied_total', 'The last entry that is applied.', lastApplied),
-    metric('etcd_server_proposals_pending', 'Requests that are not answered yet.', openRequests),
+    metric('etcd_server_is_leader', 'Whether this server is the leader.', isLeader),
+    metric('etcd_server_is_learner', 'Whether this server is a learner.', isLearner),
+    metric('etcd_server_proposals_committed_total', 'The commit index.', commitIndex),
+    metric('etcd_server_proposals_applied_total', 'The index of the last applied entry.', lastApplied),
+    metric('etcd_server_proposals_pending', 'The number of pending requests.', openRequests),
   ];
 }
 
 export const fullDiskMetric = ({ diskIsFull = false }: { readonly diskIsFull?: boolean }): Metric =>
   metric(
     'raftchart_disk_full',
-    'Whether the disk lacks space, so that this server takes no commands.',
+    'Whether the disk is full, so that this server rejects commands.',
     diskIsFull,
   );
 
@@ -54,7 +54,7 @@ export function chartMetrics(status: MeasuredStatus): readonly Metric[] {
   return [
     {
       name: 'raftchart_role',
-      help: 'The active state of the chart, and what stands first in its path.',
+      help: 'The active state of the chart, and its top-level state as the role.',
       samples: [[{ role: role.split('.')[0] as string, state: role }, 1]],
     },
     metric('raftchart_current_term', 'The term of this server.', status.term),
@@ -64,7 +64,7 @@ export function chartMetrics(status: MeasuredStatus): readonly Metric[] {
       firstLogIndex,
     ),
     metric('raftchart_last_log_index', 'The last entry in the log.', lastLogIndex),
-    metric('raftchart_durable_index', 'The last entry that is on the own disk.', durableIndex),
+    metric('raftchart_durable_index', 'The last entry that is durable on this server.', durableIndex),
     metric(
       'raftchart_snapshot_index',
       'The last entry in the newest snapshot; 0 without one.',
@@ -72,7 +72,7 @@ export function chartMetrics(status: MeasuredStatus): readonly Metric[] {
     ),
     metric(
       'raftchart_uncommitted_bytes',
-      'Of commands that a leader has not committed yet.',
+      'The size of the commands that a leader has not committed yet.',
       status.uncommittedBytes,
     ),
     ...memberMetrics(status),
@@ -83,11 +83,11 @@ function memberMetrics({ peers, followers }: MeasuredStatus): readonly Metric[] 
   const of = (
     name: string,
     help: string,
-    told: (follower: MeasuredFollower) => number | boolean,
+    valueIn: (follower: MeasuredFollower) => number | boolean,
   ): Metric => ({
     name: `raftchart_follower_${name}`,
     help,
-    samples: followers.map((follower) => [{ member: follower.member }, told(follower)]),
+    samples: followers.map((follower) => [{ member: follower.member }, valueIn(follower)]),
   });
   return [
     {
@@ -102,36 +102,44 @@ function memberMetrics({ peers, followers }: MeasuredStatus): readonly Metric[] 
     },
     of('next_index', 'The entry that a leader sends next.', ({ nextIndex }) => nextIndex),
     of('match_index', 'The last entry that the member is known to have.', ({ matchIndex }) => matchIndex),
-    of('in_flight_messages', 'Sent and not acknowledged.', ({ inFlightMessages }) => inFlightMessages),
-    of('in_flight_bytes', 'Of the commands in them.', ({ inFlightBytes }) => inFlightBytes),
+    of(
+      'in_flight_messages',
+      'Messages that were sent and not acknowledged yet.',
+      ({ inFlightMessages }) => inFlightMessages,
+    ),
+    of('in_flight_bytes', 'The size of the commands in flight.', ({ inFlightBytes }) => inFlightBytes),
     of('caught_up', 'Whether the member keeps up with the log.', ({ isCaughtUp }) => isCaughtUp),
   ];
 }
 
-/** Of all storages in this thread. */
+/** The fsync latency of all storages in this thread. */
 export function diskMetrics(): Metric {
   return {
     name: 'etcd_disk_wal_fsync_duration_seconds',
-    help: 'How long the disk takes to make a write durable.',
+    help: 'The latency of fsync.',
     type: 'histogram',
     samples: diskSyncs.count === 0 ? [] : histogramSamples(diskSyncs, {}),
   };
 }
 
-/** As `df` counts: without the space that only root may use. */
+/** Counts like `df`, without the space that is reserved for root. */
 export async function diskSpaceMetrics(dataDir: string | undefined): Promise<readonly Metric[]> {
   const found = dataDir === undefined ? null : await statfs(dataDir).catch(() => null);
   if (found === null) return [];
   const { blocks, bfree, bavail, bsize } = found;
   return [
-    metric('raftchart_disk_size_bytes', 'The disk of the data directory.', (blocks - bfree + bavail) * bsize),
-    metric('raftchart_disk_free_bytes', 'Of that, what this server can still use.', bavail * bsize),
+    metric(
+      'raftchart_disk_size_bytes',
+      'The size of the disk of the data directory.',
+      (blocks - bfree + bavail) * bsize,
+    ),
+    metric('raftchart_disk_free_bytes', 'The disk space that is available to this server.', bavail * bsize),
   ];
 }
 
 /**
- * Returns metrics in the text format of Prometheus 0.0.4, under the names that the API server uses. The label
- * `member` has the name of a server. Rejects with NodeStoppedError after stop.
+ * Returns metrics in the Prometheus text format 0.0.4, under the same names as the API server. The label
+ * `member` is a server id. Rejects with NodeStoppedError after the node has stopped.
  */
 export async function nodeMetrics(node: OpenedNode): Promise<string> {
   return metricsText([...(await metricsOf(node)), diskMetrics()]);
@@ -153,7 +161,7 @@ export async function metricsOf(node: OpenedNode): Promise<readonly Metric[]> {
   };
   const version = metric(
     'raftchart_machine_version',
-    'The version of the state machine that is in force.',
+    'The active version of the state machine.',
     machineVersion,
   );
   return [...requestMetrics(measured), ...chartMetrics(measured), fullDiskMetric(status), version];

@@ -7,7 +7,7 @@ import { InvalidOptionsError } from '../raft/errors.ts';
 const MAX_TOKEN_LENGTH = 64;
 const DIGEST_LENGTH = 16;
 
-/** The id is the token itself, because it must not depend on the members. Throws InvalidOptionsError. */
+/** The cluster id is the token itself: it must not depend on the membership. Throws InvalidOptionsError. */
 export function clusterIdOf(token: string): string {
   if (typeof token !== 'string') {
     throw new InvalidOptionsError(
@@ -29,8 +29,8 @@ export function clusterIdOf(token: string): string {
 }
 
 /**
- * A digest of the initial voters. Servers that began with different lists refuse each other: each list could
- * elect a leader of its own.
+ * A digest of the initial voters. Servers that were bootstrapped with different lists reject each other,
+ * because each list could elect its own leader.
  */
 export function initialVotersId(names: readonly string[]): string {
   const sorted = JSON.stringify([...names].sort());

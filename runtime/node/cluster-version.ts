@@ -1,6 +1,7 @@
 /**
- * The cluster version says which builds of raftchart may be members. It only rises. A server learns it from
- * its disk and from every server that it meets, and then refuses builds that know only an earlier one.
+ * The cluster version determines which builds of raftchart may be members, and which messages and disk
+ * formats they use. It never decreases. A server learns it from its disk and from its peers, and then rejects
+ * builds that know only an earlier one. See docs/internals/versions.md.
  */
 
 import { crc32 } from 'node:zlib';
@@ -8,8 +9,7 @@ import { MESSAGE_LAYOUTS, type MessageLayout } from '../../generated/messages/pe
 import { COMMAND_VERSION } from '../store/command-version.ts';
 
 /**
- * The first version, 1, is that of the first releases. From this one on, the log may raise the machine
- * version.
+ * The first cluster version in which a log entry may raise the machine version. Every cluster starts at 1.
  */
 export const WITH_MACHINE_VERSIONS = 2;
 export const LATEST_CLUSTER_VERSION = Math.max(
@@ -17,27 +17,28 @@ export const LATEST_CLUSTER_VERSION = Math.max(
   ...MESSAGE_LAYOUTS.map(({ since }) => since),
 );
 
-/** The messages that the servers of a cluster exchange. */
+/** The message layout that servers use at a cluster version. */
 export function messagesOf(clusterVersion: number): MessageLayout {
   return MESSAGE_LAYOUTS.findLast(({ since }) => since <= clusterVersion) ?? MESSAGE_LAYOUTS[0];
 }
 
 /**
- * The number with which two servers compare their builds when they connect. It covers the messages, the
- * commands and the cluster version.
+ * The fingerprint that two servers compare in their handshake. It covers the message layout, the command
+ * version and the cluster version.
  */
 export function layoutOf(clusterVersion: number, commandVersion = COMMAND_VERSION): number {
   const { hash } = messagesOf(clusterVersion);
+  // This is what releases without cluster versions send, so they can connect until the version rises.
   if (clusterVersion === 1 && commandVersion === 1) return hash;
   return crc32(`${hash} ${commandVersion} ${clusterVersion}`);
 }
 
-const layouts = Array.from({ length: LATEST_CLUSTER_VERSION }, (_, place) => layoutOf(place + 1));
+const layouts = Array.from({ length: LATEST_CLUSTER_VERSION }, (_, index) => layoutOf(index + 1));
 
-/** Null if the build has other messages or commands, or a later cluster version. */
+/** The cluster version for a fingerprint. Null if the peer's messages, commands or version are unknown. */
 export function clusterVersionWith(layout: number): number | null {
-  const place = layouts.indexOf(layout);
-  return place === -1 ? null : place + 1;
+  const index = layouts.indexOf(layout);
+  return index === -1 ? null : index + 1;
 }
 
 export class ClusterVersion {
@@ -48,7 +49,7 @@ export class ClusterVersion {
     return this.#current;
   }
 
-  /** Calls `listener` with each later version, before `raise` returns. */
+  /** Registers a listener that `raise` calls synchronously, in the order of registration. */
   onRaise(listener: (version: number) => void): void {
     this.#listeners.push(listener);
   }

@@ -1,4 +1,4 @@
-/** Decodes text files that people have written. */
+/** Decodes hand-written text files, such as configuration files. */
 
 import { RaftError } from '../raft/errors.ts';
 import { isError } from '../raft/value-kinds.ts';
@@ -15,11 +15,11 @@ export class NotUtf8Error extends RaftError {
   }
 }
 
-/** The text is longer than the longest string of JavaScript. */
+/** The content exceeds the maximum length of a JavaScript string. */
 export class TextTooLongError extends RaftError {
   override readonly name = 'TextTooLongError';
 
-  /** @param bytes Null: the file is packed, and was not unpacked to its end. */
+  /** @param bytes Null if the file is compressed and decompression was aborted. */
   constructor(bytes: number | null, cause?: unknown) {
     const size = bytes === null ? 'more than 512 MB' : `${Math.round(bytes / 1e6)} MB`;
     super(`the text has ${size}, and at most 512 MB can be read at once. Split it`, { cause });
@@ -38,7 +38,7 @@ export function encodingOf([first, second, third]: Uint8Array): readonly [TextEn
 const LINE_FEED = 0x0a;
 
 /**
- * Decodes UTF-8 with or without a byte-order mark, and UTF-16 with one. All line ends become ` `. Throws
+ * Decodes UTF-8 with or without a byte-order mark, and UTF-16 with one. Normalizes line endings to LF. Throws
  * NotUtf8Error for other encodings and binary data, and TextTooLongError.
  */
 export function decodeText(bytes: Uint8Array): string {
@@ -46,11 +46,11 @@ export function decodeText(bytes: Uint8Array): string {
   return decodeAs(encoding, bytes.subarray(markBytes), 1);
 }
 
-/** Decodes a part of a file without a byte-order mark. `firstLine` is the number of its first line. */
+/** Decodes a chunk of a file, without a byte-order mark. `firstLine` is the number of its first line. */
 export function decodeAs(encoding: TextEncoding, bytes: Uint8Array, firstLine: number): string {
   try {
     const text = decoderOf(encoding).decode(bytes);
-    // Searching the text is much faster than searching the bytes.
+    // Searching the string is much faster than searching the bytes.
     if (encoding === 'utf-8' && text.includes('\0')) throw new TypeError('zero byte');
     return text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text;
   } catch (cause) {

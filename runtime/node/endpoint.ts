@@ -1,4 +1,4 @@
-/** Addresses of servers in settings and options: as URLs, as etcd writes them, and as host:port. */
+/** Parses and compares server addresses, given as etcd-style URLs or as host:port. */
 
 import { InvalidOptionsError } from '../raft/errors.ts';
 import type { PeerAddress } from './transport/tcp-transport-options.ts';
@@ -36,12 +36,12 @@ export function hostAndPort({ host, port }: Endpoint): string {
 export const urlOf = (endpoint: Endpoint) =>
   `${endpoint.isTls === true ? 'https' : 'http'}://${hostAndPort(endpoint)}`;
 
-/** True if both have the same host and port, in any spelling, with or without TLS. Does not look up names. */
+/** True if both have the same canonical host and port. Ignores the scheme, and does not resolve names. */
 export function sameEndpoint(one: Endpoint, other: Endpoint): boolean {
   return one.port === other.port && canonicalHost(one.host) === canonicalHost(other.host);
 }
 
-/** The same for URLs, which may be invalid. */
+/** Like sameEndpoint, for URLs that may be invalid. */
 export function sameUrl(one: string, other: string): boolean {
   if (one === other) return true;
   return form.test(one) && form.test(other) && sameEndpoint(endpointOf(one), endpointOf(other));
@@ -67,7 +67,7 @@ function withoutMapping(host: string): string {
   return [upper >> 8, upper & 255, lower >> 8, lower & 255].join('.');
 }
 
-/** Parses 'host:port' or '[IPv6]:port', also as a URL. Returns undefined if the text is neither. */
+/** Parses 'host:port' or '[IPv6]:port', with an optional URL scheme. Returns undefined if it is neither. */
 export function addressIn(text: string): PeerAddress | undefined {
   const match = /^(?:https?:\/\/)?(?:\[([^\]]+)\]|([^:[\]/]+)):(\d{1,5})\/?$/i.exec(text);
   const host = match?.[1] ?? match?.[2];

@@ -4,20 +4,20 @@ import type { NodeId } from '../../generated/vocabulary.ts';
 import type { Transport } from '../raft/transport/transport.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 
-/** Simulates the broken links of one server. Each direction of a link can be broken separately. */
+/** Simulates a network partition around one server. Each direction of a link can be cut separately. */
 export class CutLinks {
   #to: ReadonlySet<string> = new Set();
   #from: ReadonlySet<string> = new Set();
 
-  /** Breaks exactly these links: messages to the servers in `to` and from those in `from` are lost. */
+  /** Sets the cut links: messages to the servers in `to` and from those in `from` are dropped. */
   replace(to: readonly string[], from: readonly string[]): void {
     this.#to = new Set(to);
     this.#from = new Set(from);
   }
 
   /**
-   * Wraps a transport so that the broken links lose messages. Connections stay open, as they do for a while
-   * when a cable is unplugged. Peer queries have separate connections, which are not affected.
+   * Wraps a transport so that it drops the messages on cut links. Connections stay open, as they do for a
+   * while when a cable is unplugged. Peer queries use separate connections, and are not affected.
    */
   wrap(transport: Transport): Transport {
     return {
@@ -42,13 +42,13 @@ export class CutLinks {
 export type FaultOrder =
   /** Starts an election, sends heartbeats, or takes a snapshot now. */
   | { order: 'elect' | 'heartbeat' | 'snapshot' }
-  /** Null: to the follower with the longest log. */
+  /** Transfers leadership; if `to` is null, to the follower with the longest log. */
   | { order: 'transfer'; to: string | null }
-  /** Breaks exactly these links. */
+  /** Cuts these links, and restores all others. */
   | { order: 'cut'; to: string[]; from: string[] };
 
 export interface ServedFaults {
-  /** Resolves when the fault is injected. Rejects with a RaftError that gives the reason if it cannot be. */
+  /** Injects the fault. Rejects with a RaftError that gives the reason if that is not possible. */
   obey(order: FaultOrder): Promise<void>;
 }
 

@@ -15,7 +15,7 @@ export class Histogram {
     this.#counts = bounds.map(() => 0);
   }
 
-  /** The sums of histograms with the same bounds. */
+  /** Merges the buckets of histograms with the same bounds. */
   static bucketsOf(histograms: readonly Histogram[]): HistogramBuckets {
     const sums = new Map<number, number>();
     for (const { le, value } of histograms.flatMap((histogram) => histogram.samples())) {
@@ -58,7 +58,7 @@ export function doublingBounds(first: number, count: number): readonly number[] 
   return Array.from({ length: count }, (_, at) => Number((first * 2 ** at).toPrecision(6)));
 }
 
-/** In milliseconds: 99 of 100 observations were shorter. Null if there were none. */
+/** Estimates the p99 in milliseconds, interpolating within its bucket. Null if there are no observations. */
 export function ninetyNinthMs(buckets: HistogramBuckets): number | null {
   const sorted = [...buckets].sort(([one], [other]) => one - other);
   const total = sorted.at(-1)?.[1] ?? 0;

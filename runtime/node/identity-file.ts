@@ -1,6 +1,6 @@
 /**
- * The file that names the server that owns a data directory, and the initial voters of its cluster. It is
- * written before the server takes part, and never changed. Later starts use it instead of the settings.
+ * The file `identity.json`: the server that owns a data directory, and the initial voters of its cluster. It
+ * is written once, before the server first joins the protocol. On later starts it overrides the options.
  */
 
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { replaceFileSync } from './storage/replace-file.ts';
 export interface Identity {
   /** The id of the server in the configuration. */
   readonly id: string;
-  /** The voters with which its cluster began; empty if it has joined an existing cluster. */
+  /** The voters with which the cluster was bootstrapped; empty if the server joined an existing cluster. */
   readonly initialVoters: readonly string[];
 }
 
@@ -40,8 +40,8 @@ export function readIdentity(dataDir: string): Identity | null {
 }
 
 /**
- * Writes the identity if there is none, and makes it durable. Only the process that has locked the directory
- * may call it. Throws StorageFailedError, also if another process has written another identity meanwhile.
+ * Durably writes the identity if there is none. The caller must hold the directory lock. Throws
+ * StorageFailedError, also if a racing process wrote a different identity before this one got the lock.
  */
 export function settleIdentity(dataDir: string, identity: Identity): void {
   const known = readIdentity(dataDir);

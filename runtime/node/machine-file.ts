@@ -1,6 +1,6 @@
 /**
- * The file `state-machine.json` in a data directory: the kind of state machine for which its data was written.
- * The data itself cannot show it, because the commands of a program may be any bytes.
+ * The file `state-machine.json`: the kind of state machine that a data directory was written for. The data
+ * itself cannot reveal this, because an application's commands are arbitrary bytes.
  */
 
 import { join } from 'node:path';
@@ -26,7 +26,9 @@ function kindOfMachine(machine: StateMachine | undefined): string {
 export class MachineFile {
   readonly #path: string;
   readonly #kind: string;
-  /** True if the node may still stop when it applies its log, because the machine lacks sessions. */
+  /**
+   * True if the log seems to use sessions but the machine has none, so that replay may still stop the node.
+   */
   #isInDoubt = false;
 
   constructor(dataDir: string, machine: StateMachine | undefined) {
@@ -34,12 +36,14 @@ export class MachineFile {
     this.#kind = kindOfMachine(machine);
   }
 
-  /** Throws InvalidOptionsError if the directory has commands or a snapshot for another kind of machine. */
+  /**
+   * Throws InvalidOptionsError if the directory has commands or a snapshot of another kind of state machine.
+   */
   refuseOtherKind({ snapshot, log }: DiskImage): void {
     const recorded = this.#read();
     this.#isInDoubt = [NONE, PLAIN].includes(this.#kind) && isLogOfSessions({ snapshot, log });
     if (recorded === undefined || recorded === this.#kind) return;
-    // A server without a machine has stopped before the first command, and may continue with one.
+    // A server without a state machine stops before it applies a command, so it may restart with one.
     const hasCommands = recorded !== NONE && log.some((entry) => machineCommandOf(entry) !== null);
     if (snapshot === null && !hasCommands) return;
     const exception =
@@ -53,17 +57,17 @@ export class MachineFile {
     );
   }
 
-  /** Call it when the node has started: a machine that was refused must not be recorded. */
+  /** Call this only after the node has started, so that a rejected state machine is never recorded. */
   record(): void {
     if (this.#isInDoubt || this.#read() === this.#kind) return;
     try {
       replaceFileSync(files, this.#path, `${JSON.stringify({ writtenFor: this.#kind })}\n`);
     } catch {
-      // A full or damaged disk is reported when the log is written. The next start tries again.
+      // The next log write reports a full or failing disk. The next start tries again.
     }
   }
 
-  /** Undefined without a usable file, as in the directories of earlier versions. */
+  /** Undefined if the file is unreadable or missing, as in directories of earlier releases. */
   #read(): string | undefined {
     try {
       return JSON.parse(files.readAll(this.#path).toString('utf8')).writtenFor;

@@ -1,4 +1,7 @@
-/** Raises the version of the state machine when the programs of all members support a later one. */
+/**
+ * Raises the machine version, and with it the cluster version, once all members support a later one. See
+ * docs/internals/versions.md.
+ */
 
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
@@ -12,41 +15,41 @@ import {
   encodeVersionMessage,
   type MemberVersion,
   type SupportedVersion,
-  supportIn,
+  supportedVersionOf,
   UnsupportedVersionError,
 } from './version-messages.ts';
 
-/** The pause between two attempts to raise the version. */
+/** The minimum interval between attempts to raise the version. */
 const RETRY_MS = 1000;
-/** With a delay, the members are asked this many times until it has passed. */
+/** With a long delay, the members are polled only this many times per delay. */
 const ATTEMPTS_PER_DELAY = 1000;
-/** How long `require` tries. Clients of etcd wait for five seconds. */
-const REQUIRE_MS = 4000;
+/** The timeout of `require`. It is below the five seconds that etcd clients wait. */
+const REQUIRE_TIMEOUT_MS = 4000;
 const REQUIRE_RETRY_MS = 50;
-/** How long another server may take for an answer. */
-const ANSWER_MS = 1000;
+/** The timeout of a query to a peer. */
+const QUERY_TIMEOUT_MS = 1000;
 
 export interface MachineVersionsOptions {
-  /** The latest version that the program of this server supports. */
+  /** The highest machine version that this server's binary supports. */
   readonly supported: number;
   /**
-   * The leader raises the version by itself when all members have supported the next one for this time, in
+   * The leader raises the version automatically once all members have supported the next one for this many
    * milliseconds.
    */
   readonly delayMs: number;
-  /** Asks another server. Rejects with TransportFailedError. */
+  /** Sends a query to a peer. Rejects with TransportFailedError. */
   readonly ask: (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
   readonly clusterVersion: ClusterVersion;
   readonly clock: Clock;
   readonly file: Pick<VersionFile, 'noteStart' | 'hold' | 'isHeld'>;
 }
 
-/** The version in force, and the versions that the members support. */
+/** The active machine version, and the versions that the members support. */
 export interface VersionReport {
   readonly version: number;
-  /** The latest version that this server supports. */
+  /** The highest version that this server supports. */
   readonly supported: number;
-  /** How long all members must have supported the next version before the leader raises it by itself. */
+  /** How long all members must have supported the next version before the leader raises it automatically. */
   readonly delayMs: number;
   readonly members: readonly MemberVersion[];
 }
@@ -59,7 +62,7 @@ interface VersionedNode {
 
 export class MachineVersions {
   readonly #options: MachineVersionsOptions;
-  /** When this directory first had a program that supports the version, on the clock of this process. */
+  /** Since when this server has supported its highest version, across restarts, in the time of `clock`. */
   #sinceMs = 0;
   #node: VersionedNode | null = null;
   #timer: RunningTimer | null = null;
@@ -69,26 +72,26 @@ export class MachineVersions {
     this.#options = options;
   }
 
-  /** Call it at each start, when the directory is locked. */
+  /** Call this at each start, once the directory is locked. */
   open(): void {
     const { clock, file, supported } = this.#options;
     this.#sinceMs = clock.nowMs() - file.noteStart(supported);
   }
 
-  /** Resolves with null if the query is another one. */
+  /** Handles a version query from a peer. Returns null for any other query. */
   async answer(bytes: Uint8Array): Promise<Uint8Array | null> {
     const query = decodeVersionQuery(bytes);
     if (query?.ask === 'raiseMachineVersion') await this.#raise(query.version);
     return query === null ? null : encodeVersionMessage(this.#own);
   }
 
-  /** Begins to look for a chance to raise the version, until it is the latest one of this program. */
+  /** Periodically tries to raise the version, until it is the highest one that this binary supports. */
   follow(node: VersionedNode): void {
     this.#node = node;
     if (this.#isClosed || this.#options.supported === 1) return;
     const { clock, delayMs } = this.#options;
     this.#timer = clock.startTimer(Math.max(RETRY_MS, delayMs / ATTEMPTS_PER_DELAY), async () => {
-      // A refusal or a lost leadership is no problem: the next attempt follows.
+      // If the proposal is rejected or leadership is lost, the next attempt retries.
       const isDone = await this.#tryToRaise(node).catch(() => false);
       if (!isDone) this.follow(node);
     });
@@ -100,30 +103,30 @@ export class MachineVersions {
   }
 
   /**
-   * Raises the version, on any server. Resolves when this server has applied it. Rejects with
-   * UnsupportedVersionError if a member does not support it or does not answer, and with RequestTimeoutError
-   * if there is no leader.
+   * Raises the version now; it may be called on any server. Resolves once this server has applied the change.
+   * Rejects with UnsupportedVersionError if a member does not support the version or is unreachable, and with
+   * RequestTimeoutError if there is no leader.
    */
   async require(version: number): Promise<void> {
     const { clock } = this.#options;
     let lacking: readonly MemberVersion[] = [];
-    for (const deadlineMs = clock.nowMs() + REQUIRE_MS; clock.nowMs() < deadlineMs; ) {
+    for (const deadlineMs = clock.nowMs() + REQUIRE_TIMEOUT_MS; clock.nowMs() < deadlineMs; ) {
       const node = this.#node as VersionedNode;
       if (node.status().machineVersion >= version) return;
       lacking = (await this.#membersOf(node)).filter(({ supported }) => supported < version);
-      // A server without an answer may just be starting.
+      // Fail fast only for an old binary. An unreachable member may just be starting.
       if (lacking.some(({ supported }) => supported > 0)) break;
       if (lacking.length === 0) await this.#raiseOnLeader(node, version);
       await new Promise<void>((resolve) => clock.startTimer(REQUIRE_RETRY_MS, resolve));
     }
     if (lacking.length > 0) throw new UnsupportedVersionError(version, lacking);
     throw new RequestTimeoutError(
-      `Cannot say whether version ${version} is in use: no leader has raised it within ${REQUIRE_MS} ms. Try again.`,
+      `Cannot confirm that version ${version} is in use: no leader has raised it within ${REQUIRE_TIMEOUT_MS} ms. Try again.`,
       'unknown',
     );
   }
 
-  /** A member that does not answer supports version 0. */
+  /** Queries all members. An unreachable one is reported as supporting version 0. */
   async report(): Promise<VersionReport> {
     const { supported, delayMs } = this.#options;
     const node = this.#node as VersionedNode;
@@ -135,7 +138,9 @@ export class MachineVersions {
     };
   }
 
-  /** Keeps the leader from raising the version by itself, until `require` does. Throws StorageFailedError. */
+  /**
+   * Stops the leader from raising the version automatically; `require` still can. Throws StorageFailedError.
+   */
   hold(): void {
     this.#options.file.hold();
   }
@@ -151,12 +156,13 @@ export class MachineVersions {
     };
   }
 
-  /** Without a leader, or an answer of it, nothing happens: `require` tries again. */
+  /** Does nothing if there is no leader or it does not respond: `require` retries. */
   async #raiseOnLeader(node: VersionedNode, version: number): Promise<void> {
     const { id, leaderId } = node.status();
     const query = encodeVersionMessage({ ask: 'raiseMachineVersion', version });
     if (leaderId === id) await this.#raise(version);
-    else if (leaderId !== null) await this.#options.ask(leaderId, query, ANSWER_MS).catch(() => undefined);
+    else if (leaderId !== null)
+      await this.#options.ask(leaderId, query, QUERY_TIMEOUT_MS).catch(() => undefined);
   }
 
   /** Raises the version if this server leads and all members support it. */
@@ -165,12 +171,12 @@ export class MachineVersions {
     const { id, leaderId, machineVersion = 0 } = node?.status() ?? {};
     if (node === null || leaderId !== id || machineVersion >= version) return;
     const members = await this.#membersOf(node);
-    // A change of the members may be under way. The next attempt follows.
+    // This fails if a membership change is in progress. The caller retries.
     if (members.every(({ supported }) => supported >= version))
       await this.#append(node, version, members).catch(() => undefined);
   }
 
-  /** Resolves with true if there is nothing left to do. */
+  /** Makes one attempt. Returns true if no further attempts are needed. */
   async #tryToRaise(node: VersionedNode): Promise<boolean> {
     const { supported, delayMs } = this.#options;
     const { id, leaderId, machineVersion } = node.status();
@@ -183,12 +189,12 @@ export class MachineVersions {
     return false;
   }
 
-  /**
-   * From here on, servers of a build without machine versions are refused: they would not see the entry. The
-   * servers also begin to exchange the latest messages that all know.
-   */
+  /** Proposes the entry that raises the machine version. */
   async #append(node: VersionedNode, version: number, supporters: readonly MemberVersion[]): Promise<void> {
+    // Raise the cluster version first. It locks out builds without machine versions, which would ignore the
+    // entry and diverge. Peers then reconnect with the latest messages that all of them know.
     this.#options.clusterVersion.raise(Math.min(...supporters.map(({ clusterVersion }) => clusterVersion)));
+    // The ids let the node reject the change if a member was added after the poll: it may run an old binary.
     const ids = supporters.map(({ id }) => id);
     await node.raiseMachineVersion(version, ids);
   }
@@ -198,7 +204,12 @@ export class MachineVersions {
     const query = encodeVersionMessage({ ask: 'machineVersion' });
     return await Promise.all(
       membersOf(configuration).map(async (id) => {
-        return { id, ...(id === own ? this.#own : await supportIn(this.#options.ask(id, query, ANSWER_MS))) };
+        return {
+          id,
+          ...(id === own
+            ? this.#own
+            : await supportedVersionOf(this.#options.ask(id, query, QUERY_TIMEOUT_MS))),
+        };
       }),
     );
   }

@@ -1,4 +1,4 @@
-/** The types of the options of `openNode`, which are also those of `openNodeInThread`. */
+/** Runtime type checks for the options of `openNode` and `openNodeInThread`. */
 
 import type { TypesOf } from '../raft/option-checks.ts';
 import { MAX_TIMER_MS, numericOptions, versionRange } from '../raft/option-ranges.ts';

@@ -38,87 +38,86 @@ import type { PeerAddress } from './transport/tcp-transport-options.ts';
 import type { TransportProblem } from './transport/transport-problem.ts';
 import { zlibChecksum } from './transport/zlib-checksum.ts';
 import { VersionFile } from './version-file.ts';
-import { watchedTransport } from './watched-transport.ts';
 
 const passedOptions = [...commonOptions, 'machineVersion'] as const;
 
 export interface OpenNodeOptions
   extends DeprecatedNodeOptions,
     Pick<RaftNodeOptions, (typeof passedOptions)[number]> {
-  /** The name of this server, one of the names in `peers`; 1 to 64 bytes. */
+  /** The id of this server, one of the keys of `peers`; 1 to 64 bytes. */
   readonly id: string;
   /**
-   * The directory for the log, the term and the vote; not empty. It is made if it is missing. No other server
-   * may use it.
+   * The data directory, for the log, the term, the vote and snapshots. It is created if it is missing. The
+   * path must not be empty, and no other server may use the directory.
    */
   readonly dataDir: string;
-  /** The same on every server of the cluster, and on no server of another one; 1 to 64 characters. */
+  /**
+   * Identifies the cluster: the same on all of its servers, and unique among clusters; 1 to 64 characters.
+   */
   readonly clusterToken: string;
   /**
-   * The addresses of the servers, this one included, as 'host:port'. When a cluster begins, these are its
-   * members, and each server must list the same names. Later the log lists the members and their addresses;
-   * then a server is looked for here if it does not answer at its address in the log.
+   * The addresses of the servers by id, including this one, as 'host:port'. When a cluster is bootstrapped,
+   * these are its members, and every server must list the same ids. After that, the membership and the
+   * addresses come from the log, and these are fallbacks for a peer that is unreachable at its address there.
    */
   readonly peers: Readonly<Record<string, string>>;
   /**
-   * Addresses of further servers whose names are not known, as 'host:port': for example of servers that were
-   * added later and have moved since. Each is asked for its name. Default: none.
+   * Additional addresses, as 'host:port', of servers whose ids are unknown, for example members that were
+   * added later and have since moved. The handshake reveals which server is at each. Default: none.
    */
   readonly seeds?: readonly string[];
   /**
-   * True if this server was added to an existing cluster, by `reconfigure` under this name. It then receives
-   * the list of members from the leader. Default: false. Only the first start uses it.
+   * Set this if the server was added to an existing cluster with `reconfigure`, under this id. It then
+   * receives the membership from the leader. Only the first start uses it. Default: false.
    */
   readonly joinExisting?: boolean;
   /**
-   * True after a majority of the servers was lost for ever: makes this server the only member of the cluster,
-   * with all data that it has. The lost servers must never start again with their data. Takes effect once:
-   * again only after a start without it. Default: false. See runtime/node/recovery.md.
+   * Disaster recovery after the permanent loss of a quorum: makes this server the only member of the cluster,
+   * with all the data that it has. The lost servers must never be restarted with their data. It takes effect
+   * once, and again only after a start without it. Default: false. See docs/server/backup.md.
    */
   readonly forceNewCluster?: boolean;
-  /** The address to listen on for other servers, as 'host:port'. Default: the one in `peers`. */
+  /** The address to listen on for peers, as 'host:port'. Default: this server's address in `peers`. */
   readonly listen?: string;
   /**
-   * The certificate of this server for the connections between servers. All servers of a cluster use TLS, or
-   * none does. Default: none.
+   * The certificate of this server for peer connections. Either all servers of a cluster use TLS, or none.
+   * Default: no TLS.
    */
   readonly tls?: TlsOptions;
   /**
-   * The leader raises the version of the state machine when all members have supported the next one for this
-   * time, in milliseconds; until then the way back to the earlier program is open. Default: 0.
+   * The leader raises the machine version once all members have supported the next one for this many
+   * milliseconds. Until then, you can roll back to the previous version of your application. Default: 0.
    */
   readonly machineVersionDelayMs?: number;
   /**
-   * The replicated state machine, on every server or on none. Give a new one to each start: it applies the
-   * whole log again. Default: none, so the node refuses commands and queries.
+   * The replicated state machine. Either all servers have one, or none. Pass a fresh instance on each start,
+   * because the node replays the log into it. Default: none, and the node rejects commands and queries.
    */
   readonly stateMachine?: StateMachine;
-  /** Called when this server learns who leads, and with null when it no longer knows a leader. */
+  /** Called when this server learns of a new leader, and with null when it no longer knows one. */
   readonly onLeader?: (leaderId: string | null) => void;
-  /** Called when a connection to a peer was made (true) or lost (false). */
+  /** Called when a connection to a peer is established (true) or lost (false). */
   readonly onReachable?: (peer: string, reachable: boolean) => void;
   /**
    * Called for problems with a peer, once per kind until the peer is reachable again. Also called if the
    * state machine blocks the event loop or returns no snapshot, or if a callback throws.
    */
   readonly onProblem?: (problem: TransportProblem) => void;
-  /**
-   * Answers queries that arrive at the peer port, also from processes that are not members. Default: none.
-   */
+  /** Handles queries that arrive at the peer port, including those from non-members. Default: none. */
   readonly onPeerQuery?: (query: Uint8Array) => Promise<Uint8Array>;
   /** For tests and tools: wraps the transport that the node uses. */
   readonly wrapTransport?: (transport: Transport) => Transport;
 }
 
 /**
- * Opens the log, listens for peers, and takes part in the cluster. Rejects with InvalidOptionsError, with the
- * errors of the storage (DamagedStorageError, ForeignStorageError, StorageLockedError, StorageFailedError),
- * or with TransportFailedError if it cannot listen. After a rejection nothing is left open.
+ * Opens the log, listens for peers, and joins the cluster. Rejects with InvalidOptionsError, with a storage
+ * error (DamagedStorageError, ForeignStorageError, StorageLockedError, StorageFailedError), or with
+ * TransportFailedError if it cannot listen. After a rejection nothing is left open.
  */
 export async function openNode(givenOptions: OpenNodeOptions): Promise<RaftNode> {
   refuseOptions('openNode', givenOptions, openNodeOptions);
   const options = withCurrentNames(givenOptions);
-  // Wrong options are refused before the directory is changed.
+  // Validate the options before the directory is modified.
   refuseEmptyPath(options.dataDir);
   peersOf(options);
   const settled = settleForcedCluster(options);
@@ -157,30 +156,30 @@ const transports = new WeakMap<RaftNode, TcpTransport>();
 
 const machineVersions = new WeakMap<RaftNode, MachineVersions>();
 
-/** Shows and raises the version of the state machine. Undefined if `openNode` has not opened the node. */
+/** Reports and raises the machine version. Undefined if the node was not opened by `openNode`. */
 export function machineVersionsOf(node: RaftNode): MachineVersions | undefined {
   return machineVersions.get(node);
 }
 
 /**
- * The address at which a peer answered last. After a move it differs from the address in the configuration.
- * Undefined if the peer has not answered yet, or if `openNode` has not opened the node.
+ * The address at which a peer was last reached, which differs from the configured one if it has moved.
+ * Undefined if the peer has not been reached yet, or if the node was not opened by `openNode`.
  */
 export function addressOfPeer(node: RaftNode, peer: string): PeerAddress | undefined {
   return transports.get(node)?.addressOf(peer as NodeId);
 }
 
-/** The traffic with a peer since the start. Undefined if `openNode` has not opened the node. */
+/** The bytes exchanged with a peer since startup. Undefined if the node was not opened by `openNode`. */
 export function trafficWithPeer(node: RaftNode, peer: string): SocketTraffic | undefined {
   return transports.get(node)?.trafficWith(peer as NodeId);
 }
 
-/** The certificates with which this node connects to others. Null if it uses no TLS. */
+/** The certificates with which this node connects to its peers. Null if it does not use TLS. */
 export function tlsOfNode(node: RaftNode): TlsCredentials | null {
   return transports.get(node)?.credentials ?? null;
 }
 
-/** Parts of a node that begin and end with its storage. */
+/** The components of a node that are opened and closed together with its storage. */
 interface StorageCompanions {
   readonly register: DiskRegister;
   readonly versions: MachineVersions;
@@ -188,7 +187,7 @@ interface StorageCompanions {
   readonly machineFile: MachineFile;
 }
 
-/** Writes the files that identify the directory while it is locked: only the owner of the lock may do so. */
+/** Also maintains the metadata files of the directory, which may only be written while it is locked. */
 class IdentifiedStorage extends FileStorage {
   readonly #directory: string;
   readonly #identity: Identity;
@@ -215,6 +214,9 @@ class IdentifiedStorage extends FileStorage {
       this.#register.open(image.currentTerm);
       this.#versions.open();
       this.#clusterVersion.raise(this.clusterVersion);
+      // The transport starts later, so this listener runs first: a new cluster version is on disk before a
+      // peer can send anything that needs it. After a crash, an old binary can therefore never open such
+      // data.
       this.#clusterVersion.onRaise((version) => this.raiseClusterVersion(version));
       return image;
     } catch (cause) {
@@ -258,7 +260,7 @@ function createDependencies(options: OpenNodeOptions, forced: ForcedClusterRecor
     clusterVersion,
     clock: backgroundClock,
     file: new VersionFile(dataDir),
-    ask: (peer, query, timeoutMs) => askPeer(tcp, query, { peer, clusterId, timeoutMs }),
+    ask: (peer, query, timeoutMs) => queryPeer(tcp, query, { peer, clusterId, timeoutMs }),
   });
   const machineFile = new MachineFile(dataDir, options.stateMachine ?? undefined);
   const storage = new IdentifiedStorage(
@@ -294,14 +296,37 @@ function createDependencies(options: OpenNodeOptions, forced: ForcedClusterRecor
   return { storage, tcp, transport, initialVoters, register, versions, machineFile };
 }
 
-/** Asks the transport of a server that is connected. Rejects with TransportFailedError. */
-async function askPeer(
+/** Wraps `transport` so that `onReachable` is called before the transport's own listener. */
+function watchedTransport(
+  transport: Transport,
+  onReachable: (peer: NodeId, reachable: boolean) => void,
+): Transport {
+  return {
+    start: (events) =>
+      transport.start({
+        onMessage: (message) => events.onMessage(message),
+        onReachable: (peer, reachable) => {
+          onReachable(peer, reachable);
+          events.onReachable(peer, reachable);
+        },
+      }),
+    setPeers: (peers) => transport.setPeers(peers),
+    send: (to, message) => transport.send(to, message),
+    flush: () => transport.flush(),
+    isReachable: (peer) => transport.isReachable(peer),
+    stop: () => transport.stop(),
+  };
+}
+
+/** Queries the transport of a peer that has been reached before. Rejects with TransportFailedError. */
+async function queryPeer(
   tcp: TcpTransport,
   query: Uint8Array,
   { peer, ...options }: Pick<PeerQueryOptions, 'clusterId' | 'timeoutMs'> & { readonly peer: NodeId },
 ): Promise<Uint8Array> {
   const address = tcp.addressOf(peer);
-  if (address === undefined) throw new TransportFailedError(`Cannot ask ${peer}: it has not answered yet.`);
+  if (address === undefined)
+    throw new TransportFailedError(`Cannot query ${peer}: it has not been reached yet.`);
   return await sendPeerQuery(query, { ...options, address, tls: tcp.credentials, kind: 'transport' });
 }
 

@@ -1,2 +1,4 @@
-/** The version in package.json. It is not read from there: a bundle would find that of its program. */
+/**
+ * Must equal the version in package.json. It is not read from there: a bundle would find the application's.
+ */
 export const packageVersion = (): string => '0.1.0';

@@ -1,16 +1,16 @@
-/** Recognizes packed files by their first bytes. Only gzip is unpacked. */
+/** Detects compressed files and archives by their magic bytes. Only gzip is decompressed. */
 import { RaftError } from '../raft/errors.ts';
 import { codeOf } from '../raft/value-kinds.ts';
 
-/** The file is damaged, or only other programs can unpack it. */
+/** The file is corrupt, or needs an external tool to unpack it. */
 export class PackedFileError extends RaftError {
   override readonly name = 'PackedFileError';
 }
 
-/** As many bytes as `refusePacked` looks at. */
+/** The number of leading bytes that `refusePacked` needs. */
 export const START_BYTES = 512;
 
-/** `at`: where the first bytes are, if it is not the beginning. */
+/** `start` is the magic string, and `at` its offset if that is not 0. */
 const packings: readonly {
   readonly name: string;
   readonly start: string;
@@ -30,19 +30,19 @@ export function isGzip(start: Uint8Array): boolean {
   return start[0] === 0x1f && start[1] === 0x8b;
 }
 
-/** Throws PackedFileError if the bytes begin a packed file. */
+/** Throws PackedFileError if these are the first bytes of an archive or a compressed file. */
 export function refusePacked(start: Uint8Array): void {
   const found = packings.find(({ start: first, at = 0 }) => hasText(start, first, at));
   if (found !== undefined) throw packedWith(found.name, found.command);
 }
 
-/** Throws PackedFileError if the unpacked bytes begin a packed file again. */
+/** Throws PackedFileError if the decompressed content is itself an archive or compressed. */
 export function refusePackedTwice(start: Uint8Array): void {
   if (isGzip(start)) throw packedWith('gzip twice', 'gunzip');
   refusePacked(start);
 }
 
-/** Translates an error of zlib. */
+/** Converts a zlib error to a PackedFileError. */
 export function gzipDamage(cause: unknown): PackedFileError {
   const isCut = codeOf(cause) === 'Z_BUF_ERROR';
   const state = isCut ? 'incomplete' : 'damaged';
@@ -54,7 +54,7 @@ function packedWith(name: string, command: string): PackedFileError {
 }
 
 function hasText(bytes: Uint8Array, text: string, at: number): boolean {
-  for (let place = 0; place < text.length; place++)
-    if (bytes[at + place] !== text.charCodeAt(place)) return false;
+  for (let index = 0; index < text.length; index++)
+    if (bytes[at + index] !== text.charCodeAt(index)) return false;
   return true;
 }

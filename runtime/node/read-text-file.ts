@@ -1,4 +1,4 @@
-/** Reads text files that people have written, and unpacks those that are packed with gzip. */
+/** Reads hand-written text files, and transparently decompresses gzip. */
 
 import { constants } from 'node:buffer';
 import { readFileSync } from 'node:fs';
@@ -9,10 +9,10 @@ import { codeOf } from '../raft/value-kinds.ts';
 import { decodeText, TextTooLongError } from './decode-text.ts';
 import { gzipDamage, isGzip, refusePacked, refusePackedTwice, START_BYTES } from './packed-files.ts';
 
-/** The default would split the text into pieces of a few lines. */
+/** With the default size, a chunk would hold only a few lines. */
 const CHUNK_BYTES = 1_048_576;
 
-/** Throws the error of the system, PackedFileError, TextTooLongError, or NotUtf8Error if it is not text. */
+/** Throws an I/O error, PackedFileError, TextTooLongError, or NotUtf8Error if the file is not text. */
 export function readTextFile(path: string): string {
   const bytes = readFileSync(path);
   const isPacked = isGzip(bytes);
@@ -32,8 +32,8 @@ function unzipped(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * Unpacks a file while it is read, so that it may have any size. Ends `chunks`, also if the file is refused.
- * Throws PackedFileError.
+ * Decompresses a file as a stream, so that it may have any size. Always closes `chunks`, even if the file is
+ * rejected. Throws PackedFileError.
  */
 export async function* unpackedChunks(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const source = chunks[Symbol.asyncIterator]();
@@ -64,7 +64,7 @@ async function* unzippedChunks(packed: AsyncIterable<Buffer>): AsyncGenerator<Bu
 
 const isOfZlib = (cause: unknown) => codeOf(cause).startsWith('Z_');
 
-/** Returns the first bytes, which may come in small pieces, and all bytes. */
+/** Peeks at the first bytes, which may arrive in small chunks. Returns them, and the complete stream. */
 async function beginningOf(iterator: AsyncIterator<Buffer>): Promise<[Buffer, AsyncGenerator<Buffer>]> {
   const first: Buffer[] = [];
   for (let bytes = 0; bytes < START_BYTES; ) {

@@ -1,4 +1,4 @@
-/** Reads the lines of a text file of any size, as read-text-file.ts reads a whole file. */
+/** Streams the lines of a text file of any size, with the same decoding as read-text-file.ts. */
 
 import { constants } from 'node:buffer';
 import { createReadStream } from 'node:fs';
@@ -13,7 +13,7 @@ export interface TextLine {
   readonly problem: NotUtf8Error | null;
 }
 
-/** Lines are returned in groups, because awaiting each one would take longer than reading it. */
+/** Lines are returned in batches, because awaiting each one would take longer than reading it. */
 export interface TextLines {
   readonly lines: readonly TextLine[];
   /** The number of bytes of the file that were read so far. */
@@ -23,7 +23,7 @@ export interface TextLines {
 const CHUNK_BYTES = 1_048_576;
 const LINE_FEED = 0x0a;
 
-/** Throws the error of the file system, PackedFileError, or TextTooLongError for a line. */
+/** Throws an I/O error, PackedFileError, or TextTooLongError if a single line is too long. */
 export async function* readTextLines(path: string): AsyncGenerator<TextLines> {
   const splitter = new LineSplitter();
   const file = createReadStream(path, { highWaterMark: CHUNK_BYTES });
@@ -44,7 +44,7 @@ class LineSplitter {
     const end = this.#encoding === undefined ? 0 : this.#lastLineEnd(chunk);
     this.#held.push(chunk.subarray(0, end === 0 ? chunk.length : end));
     this.#heldBytes += chunk.length;
-    // A small packed file can have a line of any length.
+    // A small gzip file can expand to a line of any length.
     if (this.#heldBytes > constants.MAX_STRING_LENGTH) throw new TextTooLongError(this.#heldBytes);
     if (this.#encoding === undefined) return this.#begin();
     if (end === 0) return [];

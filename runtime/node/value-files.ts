@@ -1,16 +1,18 @@
-/** Files for the values of earlier versions. They have no name, so that nothing is left after a crash. */
+/**
+ * Spill files for the values of old revisions. They are unlinked at once, so a crash leaves nothing behind.
+ */
 import { join } from 'node:path';
 import type { ValueFile, ValueFiles } from '../store/disk-values.ts';
 import {
   type FileSystem,
   nodeFileSystem,
   readFullySync,
-  type WriteOrder,
+  type WriteRequest,
   writeAll,
   writeAllSync,
 } from './storage/file-system.ts';
 
-/** At its start, the storage removes files that end with it. */
+/** If a crash precedes the unlink, the storage removes the file at startup, like every `.new` file. */
 const NAME = 'values.new';
 
 export function valueFilesIn(directory: string, files: FileSystem = nodeFileSystem): ValueFiles {
@@ -40,12 +42,12 @@ class OpenFile implements ValueFile {
   }
 
   async append(bytes: Uint8Array): Promise<void> {
-    await writeAll(this.#files, this.#orderFor(bytes));
+    await writeAll(this.#files, this.#requestFor(bytes));
     this.#byteLength += bytes.length;
   }
 
   appendSync(bytes: Uint8Array): void {
-    writeAllSync(this.#files, this.#orderFor(bytes));
+    writeAllSync(this.#files, this.#requestFor(bytes));
     this.#byteLength += bytes.length;
   }
 
@@ -59,7 +61,7 @@ class OpenFile implements ValueFile {
     this.#files.close(this.#file);
   }
 
-  #orderFor({ buffer, byteOffset, length }: Uint8Array): WriteOrder {
+  #requestFor({ buffer, byteOffset, length }: Uint8Array): WriteRequest {
     const bytes = Buffer.from(buffer, byteOffset, length);
     return { file: this.#file, bytes, from: 0, to: length, position: this.#byteLength };
   }

@@ -1,6 +1,6 @@
 /**
- * The file `version.json` in a data directory: since when its programs have supported the latest version of
- * the state machine, and whether an operator holds the version back.
+ * The file `version.json`: since when this server has supported its highest machine version, and whether an
+ * operator has put the upgrade on hold.
  */
 
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { replaceFileSync } from './storage/replace-file.ts';
 
 interface VersionRecord {
   readonly supported: number;
-  /** In milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   readonly sinceMs: number;
   readonly isHeld: boolean;
 }
@@ -29,8 +29,8 @@ export class VersionFile {
   }
 
   /**
-   * Call it at each start, when the directory is locked. Returns for how long programs in this directory have
-   * supported the version, in milliseconds. If the file cannot be used, the time begins with this start.
+   * Call this at each start, once the directory is locked. Returns for how many milliseconds this server has
+   * supported the version, so that restarts do not reset the upgrade delay. If the file is unusable, it is 0.
    */
   noteStart(supported: number): number {
     const nowMs = Date.now();
@@ -40,7 +40,7 @@ export class VersionFile {
       if (known !== null && known.supported >= supported) this.#record = known;
       else this.#write(this.#record);
     } catch {
-      // A full or damaged disk is reported when the log is written.
+      // The next log write reports a full or failing disk.
     }
     return Math.max(0, nowMs - this.#record.sinceMs);
   }

@@ -1,4 +1,4 @@
-/** What servers ask each other about the version of the state machine, in JSON. */
+/** The JSON queries and responses with which servers agree on the machine version. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { RaftError } from '../raft/errors.ts';
@@ -10,17 +10,17 @@ type VersionQuery =
   /** Only the leader can raise the version. */
   | { readonly ask: 'raiseMachineVersion'; readonly version: number };
 
-/** What the program of a server supports. */
+/** What the binary of a server supports. */
 export interface SupportedVersion {
-  /** The latest version; 0 if the server does not answer. */
+  /** The highest machine version; 0 if the server does not respond. */
   readonly supported: number;
-  /** The latest cluster version that its raftchart knows. */
+  /** The highest cluster version that its build of raftchart knows. */
   readonly clusterVersion: number;
   /** For how long it has supported `supported`. */
   readonly forMs: number;
   /** The version of raftchart. Null if it is unknown. */
   readonly build: string | null;
-  /** True if an operator has asked this server to hold the version back. */
+  /** True if an operator has put the upgrade on hold on this server. */
   readonly isHeld: boolean;
 }
 
@@ -31,7 +31,7 @@ export interface MemberVersion extends SupportedVersion {
 export const encodeVersionMessage = (message: VersionQuery | SupportedVersion): Uint8Array =>
   Buffer.from(JSON.stringify(message));
 
-/** Null if it is another query. */
+/** Returns null for any other kind of query. */
 export function decodeVersionQuery(bytes: Uint8Array): VersionQuery | null {
   const query = parsed(bytes) as Partial<VersionQuery> | null;
   if (query?.ask === 'machineVersion') return { ask: query.ask };
@@ -39,26 +39,28 @@ export function decodeVersionQuery(bytes: Uint8Array): VersionQuery | null {
   return query as VersionQuery;
 }
 
-/** What the server supports that gives this answer. Never rejects. */
-export async function supportIn(answer: Promise<Uint8Array>): Promise<SupportedVersion> {
+/** Parses a peer's response to the version query. Never rejects. */
+export async function supportedVersionOf(response: Promise<Uint8Array>): Promise<SupportedVersion> {
   try {
-    const value = parsed(await answer);
-    return isSupport(value) ? value : NO_ANSWER;
+    const value = parsed(await response);
+    return isSupport(value) ? value : NO_RESPONSE;
   } catch (thrown) {
     const cause = isError(thrown) ? thrown.cause : null;
-    // The first releases do not know the query, and answer like this.
-    return cause instanceof QueryRefusedError && cause.refusal === 'wrongVersion' ? FIRST : NO_ANSWER;
+    // The first releases do not know the query, and reject it with this reason.
+    return cause instanceof QueryRefusedError && cause.refusal === 'wrongVersion'
+      ? FIRST_RELEASES
+      : NO_RESPONSE;
   }
 }
 
-const NO_ANSWER: SupportedVersion = {
+const NO_RESPONSE: SupportedVersion = {
   supported: 0,
   clusterVersion: 1,
   forMs: 0,
   build: null,
   isHeld: false,
 };
-const FIRST: SupportedVersion = { ...NO_ANSWER, supported: 1 };
+const FIRST_RELEASES: SupportedVersion = { ...NO_RESPONSE, supported: 1 };
 
 function isSupport(value: unknown): value is SupportedVersion {
   const { supported, clusterVersion, forMs } = (value ?? {}) as Partial<SupportedVersion>;

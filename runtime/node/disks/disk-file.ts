@@ -1,6 +1,7 @@
 /**
- * The file `disks.json`: the identity of a data directory, its starts, and the disks of the other servers as
- * this one remembers them. A copy of the directory contains it, and so is recognized as a copy.
+ * The file `disks.json`: the random id of a data directory, a random id for each of its starts, and what this
+ * server remembers about its peers' disks. A copy of the directory includes the file, so peers can detect a
+ * stale copy.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -12,13 +13,13 @@ import { type FileSystem, isMissing } from '../storage/file-system.ts';
 import { replaceFile, replaceFileSync } from '../storage/replace-file.ts';
 import { isRememberedDisk } from './disk-messages.ts';
 
-/** The identity of this directory, and the servers that it remembers, by their ids. */
+/** The identity of this directory, and the last known state of each peer's disk, by server id. */
 export interface DiskFileContent extends Pick<DiskDescription, 'diskId' | 'startCount' | 'starts'> {
   readonly others: Readonly<Record<string, RememberedDisk>>;
 }
 
 const FILE_NAME = 'disks.json';
-/** A server that was cut off for more starts than this cannot tell whether the directory is an older copy. */
+/** A peer that has missed more starts than this cannot tell whether the directory is a stale copy. */
 const KEPT_STARTS = 500;
 
 export class DiskFile {
@@ -31,9 +32,9 @@ export class DiskFile {
   }
 
   /**
-   * Adds a start to the file, and returns the new content. Only the process that has locked the directory
-   * may call it. A full disk does not prevent a start: then the file stays as it is, and null is returned if
-   * there is none. Throws StorageFailedError.
+   * Records a start, and returns the new content. The caller must hold the directory lock. A full disk does
+   * not prevent a start: the existing content is returned unchanged, or null if there is no file. Throws
+   * StorageFailedError.
    */
   noteStart(): DiskFileContent | null {
     try {
@@ -61,7 +62,7 @@ export class DiskFile {
     }
   }
 
-  /** Resolves when the content is durable. Rejects with Node's errors. Do not call it twice at once. */
+  /** Resolves when the content is durable. Rejects with Node's errors. Do not call it concurrently. */
   write(content: DiskFileContent): Promise<void> {
     return replaceFile(this.#files, this.#path, textOf(content));
   }

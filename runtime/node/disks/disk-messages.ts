@@ -1,21 +1,21 @@
-/** The query with which a server describes its disk to another one, and the answer. Both are JSON. */
+/** The JSON query with which a server describes its disk to a peer, and the response. */
 
 import type { DiskDescription, DiskLoss, RememberedDisk } from '../../../generated/disk-vocabulary.ts';
 
 export interface DiskQuery {
   readonly ask: 'rememberDisk';
-  /** The id of the asking server. */
+  /** The id of the sender. */
   readonly from: string;
   readonly disk: DiskDescription;
   /**
-   * True before the first message on a new connection. False later, when the description may be older than
-   * the messages on that connection, so that it cannot prove a loss.
+   * True before the first message on a new connection. False for later progress reports, which may be
+   * overtaken by messages on that connection, and so cannot prove data loss.
    */
   readonly isIntroduction: boolean;
 }
 
-export interface DiskAnswer {
-  /** Null if the disk has lost nothing that the answering server remembers. */
+export interface DiskResponse {
+  /** Null if the disk still has everything that the responding server remembers. */
   readonly loss: DiskLoss | null;
 }
 
@@ -27,10 +27,10 @@ const losses: readonly unknown[] = [
   null,
 ] satisfies (DiskLoss | null)[];
 
-export const encodeJson = (message: DiskAnswer | DiskQuery): Uint8Array =>
+export const encodeJson = (message: DiskResponse | DiskQuery): Uint8Array =>
   Buffer.from(JSON.stringify(message));
 
-/** Null if it is another query, or of a later version. */
+/** Returns null for any other kind of query, including one from a later release. */
 export function decodeDiskQuery(bytes: Uint8Array): DiskQuery | null {
   const value = parsed(bytes) as Partial<DiskQuery> | null;
   if (value?.ask !== 'rememberDisk' || typeof value.from !== 'string') return null;
@@ -38,9 +38,9 @@ export function decodeDiskQuery(bytes: Uint8Array): DiskQuery | null {
   return isDescription(disk) ? { ask, from, disk, isIntroduction } : null;
 }
 
-/** Null if it is not an answer. */
-export function decodeDiskAnswer(bytes: Uint8Array): DiskAnswer | null {
-  const value = parsed(bytes) as Partial<DiskAnswer> | null;
+/** Returns null if the response is malformed. */
+export function decodeDiskResponse(bytes: Uint8Array): DiskResponse | null {
+  const value = parsed(bytes) as Partial<DiskResponse> | null;
   return value !== null && losses.includes(value.loss) ? { loss: value.loss ?? null } : null;
 }
 

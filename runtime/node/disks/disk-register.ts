@@ -1,6 +1,7 @@
 /**
- * Introduces the disk of this server to the others, and remembers theirs. A server that comes back with
- * another disk, or with an older copy of its own, is told so and stops: the others rely on what it had.
+ * Detects data loss: describes this server's disk to its peers, and remembers theirs. A server that comes
+ * back with an empty disk or a stale copy is told so and stops, because it could vote twice in a term or
+ * forget entries that it has acknowledged.
  */
 
 import type { DiskDescription, DiskLoss } from '../../../generated/disk-vocabulary.ts';
@@ -13,9 +14,9 @@ import { nodeFileSystem } from '../storage/file-system.ts';
 import type { PeerScreening, SendPeerQuery } from '../transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../transport/transport-problem.ts';
 import { DiskFile, type DiskFileContent } from './disk-file.ts';
-import { decodeDiskAnswer, decodeDiskQuery, encodeJson } from './disk-messages.ts';
+import { decodeDiskQuery, decodeDiskResponse, encodeJson } from './disk-messages.ts';
 
-/** The shortest time between two reports to one server, and between two writes that only note progress. */
+/** The minimum interval between progress reports to a peer, and between the file writes that record them. */
 const REPORT_MS = 5000;
 
 export interface DiskRegisterOptions {
@@ -31,7 +32,7 @@ export type RegisteredProgress = Pick<
 
 /** The node whose log is on the disk. */
 export interface RegisteredNode {
-  /** Throws while the node does not run. */
+  /** Throws unless the node is running. */
   status(): RegisteredProgress;
   stopWith(cause: LostDataError): void;
 }
@@ -39,7 +40,7 @@ export interface RegisteredNode {
 export class DiskRegister implements PeerScreening {
   readonly #options: DiskRegisterOptions;
   readonly #file: DiskFile;
-  /** The progress that was last described to each server, and when. */
+  /** The progress that was last reported to each peer, and when. */
   readonly #described = new Map<string, { readonly heldIndex: LogIndex; readonly atMs: number }>();
   /** Null before the start, and if the disk was already full at the first start. */
   #own: DiskFileContent | null = null;
@@ -56,28 +57,28 @@ export class DiskRegister implements PeerScreening {
     this.#file = new DiskFile(nodeFileSystem, options.dataDir);
   }
 
-  /** Call it at each start, when the directory is locked. Throws StorageFailedError. */
+  /** Call this at each start, once the directory is locked. Throws StorageFailedError. */
   open(currentTerm: Term): void {
     this.#currentTerm = currentTerm;
     this.#own = this.#file.noteStart();
     this.#memory = new DiskMemory(this.#own?.others ?? {});
   }
 
-  /** Names the node whose log is on the disk. */
+  /** Attaches the node whose log is on the disk. */
   follow(node: RegisteredNode): void {
     this.#node = node;
   }
 
-  /** Call it when the term is durable. */
+  /** Call this only once the term is durable. A term that a crash then loses would look like data loss. */
   noticeTerm(currentTerm: Term): void {
     this.#currentTerm = currentTerm;
   }
 
   async introduce(peer: NodeId, send: SendPeerQuery): Promise<boolean> {
-    // A full disk had no room for the identity of the directory.
+    // The disk was too full to store the directory's identity.
     if (this.#own === null) return true;
-    const answer = await this.#describe(peer, send, true);
-    const loss = answer === null ? null : (decodeDiskAnswer(answer)?.loss ?? null);
+    const response = await this.#describe(peer, send, true);
+    const loss = response === null ? null : (decodeDiskResponse(response)?.loss ?? null);
     if (loss === null) return true;
     const { id, dataDir } = this.#options;
     this.#node?.stopWith(new LostDataError({ id, dataDir, peer, loss }));
@@ -88,7 +89,7 @@ export class DiskRegister implements PeerScreening {
     const last = this.#described.get(peer);
     const isEarly = last !== undefined && performance.now() - last.atMs < REPORT_MS;
     if (this.#own === null || isEarly || last?.heldIndex === this.#status?.lastApplied) return;
-    // The next report repeats what this one could not tell.
+    // If this report fails, the next one covers it.
     await this.#describe(peer, send, false).catch(() => null);
   }
 
@@ -101,13 +102,16 @@ export class DiskRegister implements PeerScreening {
       if (performance.now() - this.#savedAtMs > REPORT_MS) void this.#save();
       return encodeJson({ loss: null });
     }
-    // The server may vote and acknowledge after the answer, so this one must not forget its disk.
+    // Save before responding. The peer may then vote and acknowledge entries, and a crash of this server must
+    // not make it forget which disk those are on.
     if (loss === null) await this.#save();
     else this.#reportLoss(from as NodeId, loss);
     return encodeJson({ loss });
   }
 
-  /** Call it before the directory is released. Resolves when no write is under way; none begins later. */
+  /**
+   * Call this before the directory lock is released. Waits for a pending write, and prevents further ones.
+   */
   async close(): Promise<void> {
     this.#own = null;
     await this.#saving;
@@ -155,8 +159,8 @@ export class DiskRegister implements PeerScreening {
   }
 
   /**
-   * Writes the present memory, after the write that may be under way. Never rejects: without space the memory
-   * lasts until this server stops.
+   * Saves what is known about the peers' disks, after any pending write. Never rejects: on a full disk the
+   * information is kept only in memory.
    */
   #save(): Promise<void> {
     this.#savedAtMs = performance.now();

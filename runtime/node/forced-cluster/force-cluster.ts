@@ -1,6 +1,6 @@
 /**
- * Makes the server in a data directory the only member of its cluster, after the majority was lost for ever.
- * An interruption leaves either the old cluster, or a record with which the next start completes the change.
+ * Makes the server in a data directory the only member of its cluster, after the permanent loss of a quorum.
+ * A crash leaves either the old cluster, or a record from which the next start completes the change.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -30,7 +30,7 @@ import { QueryRefusedError, sendPeerQuery } from '../transport/peer-query.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
 import { type ForcedClusterRecord, readForcedCluster, writeForcedCluster } from './forced-cluster-file.ts';
 
-export interface ForcedClusterOrder {
+export interface ForcedClusterOptions {
   readonly id: string;
   readonly dataDir: string;
   readonly clusterToken: string;
@@ -41,23 +41,22 @@ export interface ForcedClusterOrder {
 }
 
 /**
- * To be called before each start, while the directory is not in use. Returns the record of the forced
- * cluster, or null if there was never one; a promise only if there is something to do. Fails with
- * InvalidOptionsError if there is no data, or if a majority of the cluster still runs, and with the errors of
- * the storage.
+ * Call this before each start, while the directory is not in use. Returns the record of the forced cluster,
+ * or null if there never was one. It returns a promise only if the directory must be changed. Fails with
+ * InvalidOptionsError if there is no data or a quorum is still running, or with a storage error.
  */
 export function settleForcedCluster(
-  order: ForcedClusterOrder,
+  options: ForcedClusterOptions,
 ): ForcedClusterRecord | null | Promise<ForcedClusterRecord> {
-  const isRequested = order.forceNewCluster === true;
-  const known = readForcedCluster(order.dataDir);
+  const isRequested = options.forceNewCluster === true;
+  const known = readForcedCluster(options.dataDir);
   const isUnchanged = known === null ? !isRequested : known.phase === phaseAfterStart(isRequested);
-  return isUnchanged ? known : changeDirectory(order);
+  return isUnchanged ? known : changeDirectory(options);
 }
 
-async function changeDirectory(order: ForcedClusterOrder): Promise<ForcedClusterRecord> {
-  const { id, dataDir, clusterToken } = order;
-  if (!existsSync(join(dataDir, VOTE_FILE))) throw noData(order);
+async function changeDirectory(options: ForcedClusterOptions): Promise<ForcedClusterRecord> {
+  const { id, dataDir, clusterToken } = options;
+  if (!existsSync(join(dataDir, VOTE_FILE))) throw noData(options);
   const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
   const storage = new FileStorage({
     directory: dataDir,
@@ -67,7 +66,7 @@ async function changeDirectory(order: ForcedClusterOrder): Promise<ForcedCluster
   });
   const { currentTerm, votedFor, snapshot, log } = await storage.open();
   try {
-    return await settle({ id: id as NodeId, currentTerm, votedFor, snapshot, log }, storage, order);
+    return await settle({ id: id as NodeId, currentTerm, votedFor, snapshot, log }, storage, options);
   } finally {
     await storage.close();
   }
@@ -78,13 +77,14 @@ const phaseAfterStart = (isRequested: boolean) => (isRequested ? 'requested' : '
 async function settle(
   disk: SurvivingDisk,
   storage: FileStorage,
-  order: ForcedClusterOrder,
+  options: ForcedClusterOptions,
 ): Promise<ForcedClusterRecord> {
-  const { id, dataDir, peers } = order;
-  const isRequested = order.forceNewCluster === true;
+  const { id, dataDir, peers } = options;
+  const isRequested = options.forceNewCluster === true;
   const known = readForcedCluster(dataDir);
   const begins = known === null || (known.phase === 'settled' && isRequested);
-  const record = begins ? await newRecord(disk, known, order) : known;
+  const record = begins ? await newRecord(disk, known, options) : known;
+  // Write the record first. After a crash, a changed log without it would not keep the former members out.
   if (begins) writeForcedCluster(dataDir, record);
   if (record.phase === 'begun') {
     const { termAndVote, entry } = forcedCluster(disk, peers[id] ?? '');
@@ -94,7 +94,7 @@ async function settle(
   try {
     writeForcedCluster(dataDir, completed);
   } catch (thrown) {
-    // Only the note that the option was left out is lost. The next start writes it.
+    // Only the record that this start lacked the option is lost, and the next start writes it.
     if (record.phase === 'begun' || !isFullDisk((thrown as Error).cause)) throw thrown;
   }
   return completed;
@@ -103,19 +103,19 @@ async function settle(
 async function newRecord(
   disk: SurvivingDisk,
   known: ForcedClusterRecord | null,
-  order: ForcedClusterOrder,
+  options: ForcedClusterOptions,
 ): Promise<ForcedClusterRecord> {
-  const { id, clusterToken, peers, tls } = order;
+  const { id, clusterToken, peers, tls } = options;
   const configuration = savedConfigurations(disk).at(-1);
-  if (configuration === undefined) throw noData(order);
-  const living = await livingMajority({
+  if (configuration === undefined) throw noData(options);
+  const live = await liveQuorum({
     id: disk.id,
     configuration,
     peers,
     clusterId: clusterIdOf(clusterToken),
     tls: tls ? new TlsCredentials(tls, () => {}) : null,
   });
-  if (living.length > 0) throw majorityRuns(id, living);
+  if (live.length > 0) throw majorityRuns(id, live);
   return {
     name: `forced-${randomBytes(8).toString('hex')}`,
     formerMembers: [...new Set([...(known?.formerMembers ?? []), ...formerMembers(disk)])].sort(),
@@ -123,22 +123,22 @@ async function newRecord(
   };
 }
 
-function noData({ id, dataDir }: ForcedClusterOrder): InvalidOptionsError {
+function noData({ id, dataDir }: ForcedClusterOptions): InvalidOptionsError {
   return new InvalidOptionsError(
     `Cannot force a new cluster of ${id}: ${dataDir} has no data of a cluster. Name the directory that this server had.`,
   );
 }
 
-function majorityRuns(id: string, living: readonly string[]): InvalidOptionsError {
+function majorityRuns(id: string, live: readonly string[]): InvalidOptionsError {
   return new InvalidOptionsError(
-    `Cannot force a new cluster of ${id}: ${living.join(', ')} still run, and are a majority of the cluster together ` +
-      `with ${id}. Start ${id} without this option. If the others have to be given up, stop them for ever first.`,
+    `Cannot force a new cluster of ${id}: ${live.join(', ')} still run, and are a majority of the cluster together ` +
+      `with ${id}. Start ${id} without this option. To abandon the others, stop them permanently first.`,
   );
 }
 
-/** As in `api/peers/peer-queries.ts`, which needs packages that the library does without. */
+/** Duplicated from the server's peer-queries.ts, whose dependencies the library must not import. */
 export const HAS_BEGUN = '{"ask":"hasBegun"}';
-const ANSWER_MS = 2000;
+const QUERY_TIMEOUT_MS = 2000;
 
 interface Search {
   readonly id: NodeId;
@@ -150,35 +150,37 @@ interface Search {
 }
 
 /**
- * Resolves with the other servers that answer, if they are a majority together with this one: they could
- * elect a leader. Otherwise resolves with an empty list.
+ * Returns the peers that respond, if they form a quorum together with this server and so could elect a
+ * leader. Otherwise returns an empty list.
  */
-async function livingMajority(search: Search): Promise<readonly NodeId[]> {
+async function liveQuorum(search: Search): Promise<readonly NodeId[]> {
   const { id, configuration, peers } = search;
   const others = configuration.addresses.filter((member) => member.id !== id);
-  const living = await Promise.all(
+  const live = await Promise.all(
     others.map(async (member) => {
       const addresses = new Set([member.address, peers[member.id] ?? '']);
-      const answers = await Promise.all([...addresses].map((address) => isAlive(address, search)));
-      return answers.includes(true) ? [member.id] : [];
+      const responses = await Promise.all([...addresses].map((address) => isAlive(address, search)));
+      return responses.includes(true) ? [member.id] : [];
     }),
   );
-  const found = living.flat();
+  const found = live.flat();
   return isMajority(configuration, new Set([id, ...found])) ? found : [];
 }
 
-/** A server that waits with an empty directory does not count: it has nothing that a leader could use. */
+/**
+ * A server that is waiting with an empty directory does not count: it has no data that a leader could use.
+ */
 async function isAlive(text: string, { clusterId, tls }: Search): Promise<boolean> {
   const address = addressIn(text);
   if (address === undefined) return false;
   try {
-    const answer = await sendPeerQuery(Buffer.from(HAS_BEGUN), {
+    const response = await sendPeerQuery(Buffer.from(HAS_BEGUN), {
       address,
       clusterId,
-      timeoutMs: ANSWER_MS,
+      timeoutMs: QUERY_TIMEOUT_MS,
       tls,
     });
-    return Buffer.from(answer).toString() !== 'false';
+    return Buffer.from(response).toString() !== 'false';
   } catch (thrown) {
     const cause = isError(thrown) ? thrown.cause : undefined;
     return cause instanceof QueryRefusedError && cause.refusal !== 'wrongCluster';

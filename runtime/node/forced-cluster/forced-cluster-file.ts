@@ -1,7 +1,6 @@
 /**
- * The file `forced-cluster.json`, which says that the server in this directory was made the only member of its
- * cluster. It is written before the log is changed, so that every later start can complete an interrupted
- * change.
+ * The file `forced-cluster.json`, which records that this server was made the only member of its cluster. It
+ * is written before the log is changed, so that a later start can complete an interrupted change.
  */
 
 import { join } from 'node:path';
@@ -11,16 +10,17 @@ import { nodeFileSystem as files, isMissing } from '../storage/file-system.ts';
 import { replaceFileSync } from '../storage/replace-file.ts';
 
 /**
- * `begun`: the log may lack the configuration in which this server is the only member. `requested`: the log has
- * it, and the last start had the option, which must not take effect again if it was left by mistake. `settled`:
- * the last start did not have the option.
+ * - `begun`: the log may still lack the configuration in which this server is the only member.
+ * - `requested`: the log has it, and the last start had `forceNewCluster`. If the option was left in place by
+ * accident, it must not take effect again.
+ * - `settled`: the last start did not have the option.
  */
 const phases = ['begun', 'requested', 'settled'] as const;
 
 export interface ForcedClusterRecord {
-  /** A random name. Initial voters of the former cluster do not know it, and are refused. */
+  /** A random name that goes into the digest of the initial voters, so that the former ones are rejected. */
   readonly name: string;
-  /** The other servers of the former cluster. They are refused, too. */
+  /** The other members of the former cluster, which are also rejected by id. */
   readonly formerMembers: readonly string[];
   readonly phase: (typeof phases)[number];
 }
@@ -41,7 +41,7 @@ export function readForcedCluster(dataDir: string): ForcedClusterRecord | null {
   }
 }
 
-/** Only the process that has locked the directory may call it. Throws StorageFailedError. */
+/** The caller must hold the directory lock. Throws StorageFailedError. */
 export function writeForcedCluster(dataDir: string, record: ForcedClusterRecord): void {
   const path = join(dataDir, FILE_NAME);
   try {

@@ -12,8 +12,17 @@ import { COMMAND_VERSION } from '../store/command-version.ts';
  * The first cluster version in which a log entry may raise the machine version. Every cluster starts at 1.
  */
 export const WITH_MACHINE_VERSIONS = 2;
+
+/**
+ * The formats of log segments and snapshot files that are written from a cluster version on, in ascending
+ * order. Never edit a row: a rollback could not read the files. Append one with an unreleased `since`.
+ */
+export const DISK_FORMATS = [{ since: 1, log: 4, snapshot: 3 }] as const;
+
+/** The highest cluster version that this build supports. */
 export const LATEST_CLUSTER_VERSION = Math.max(
   WITH_MACHINE_VERSIONS,
+  ...DISK_FORMATS.map(({ since }) => since),
   ...MESSAGE_LAYOUTS.map(({ since }) => since),
 );
 

@@ -38,7 +38,7 @@ const bothMachines = () => [NodeMachine, Released].map((Machine) => new Machine(
 const snapshotOf = (machine: { readonly snapshot?: () => SnapshotSource }) =>
   wholeOf((machine as Required<typeof machine>).snapshot());
 
-const hint = 'Both versions must apply a command in the same way. Otherwise raise COMMAND_VERSION.';
+const hint = 'Both versions must apply a command in the same way. See docs/internals/versions.md.';
 
 it('the key-value store has the same state as that of commit 81d82b8 after the same commands', () => {
   fc.assert(

@@ -22,6 +22,7 @@ import {
 } from '../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
 import { type FileSystem, nodeFileSystem } from './file-system.ts';
+import { formatsOf } from './format-version.ts';
 import { DirectoryLock } from './lock/directory-lock.ts';
 import { type LogDirectory, recoverLog } from './log/log-recovery.ts';
 import type { LogReplay } from './log/log-replay.ts';
@@ -84,7 +85,7 @@ interface Opened {
 export class FileStorage implements Storage {
   readonly #options: FileStorageOptions;
   readonly #files: FileSystem;
-  readonly #location: LogDirectory;
+  readonly #location: Omit<LogDirectory, 'format'>;
   readonly #snapshots: SnapshotDirectory;
   #opened: Opened | null = null;
   #failure: StorageFailedError | null = null;
@@ -183,7 +184,7 @@ export class FileStorage implements Storage {
   }
 
   createSnapshot(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter {
-    return this.#snapshots.create(metadata);
+    return this.#snapshots.create(metadata, this.clusterVersion);
   }
 
   readSnapshot(offset: number, maxBytes: number): Uint8Array {
@@ -296,7 +297,10 @@ export class FileStorage implements Storage {
   async #openLog(votes: VoteFile, syncs: SyncRecord): Promise<{ image: DiskImage; writer: LogWriter }> {
     const { codec, synchronousBytes = DEFAULT_SYNCHRONOUS_BYTES, onLostEntries = null } = this.#options;
     const { currentTerm, votedFor, firstSegment, sequence } = votes.record;
-    const recovered = recoverLog(this.#location, {
+    // Both copies of the vote file are durable by now. A binary that cannot read this format therefore
+    // refuses the directory even after a crash, instead of discarding the new batches as a torn write.
+    const location = { ...this.#location, format: formatsOf(votes.clusterVersion).log };
+    const recovered = recoverLog(location, {
       accept: ({ before }) => {
         // Upgrade only after all checks have passed, so that the old binary can still open a rejected
         // directory.
@@ -310,7 +314,7 @@ export class FileStorage implements Storage {
       onLostEntries,
       syncs,
     });
-    const writer = new LogWriter(this.#location, { codec, synchronousBytes }, recovered);
+    const writer = new LogWriter(location, { codec, synchronousBytes }, recovered);
     try {
       await writer.start(recovered, firstSegment);
       syncs.begin(await repeatLastBatch(recovered, writer, syncs));

@@ -1,28 +1,55 @@
-/** The format versions. Each is in the first four bytes of a file or a batch. */
+/**
+ * Which format each file has. Writers call `formatsOf` with the durable cluster version, so a new format is
+ * never written while a rollback is still possible. See docs/internals/versions.md.
+ */
 
-import { LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
+import { DISK_FORMATS, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
+
+/** The format numbers of the files in a data directory. Each is in the fourth byte of a file or a batch. */
+export interface DiskFormats {
+  readonly vote: number;
+  readonly log: number;
+  readonly snapshot: number;
+}
 
 /**
- * In version 4 each batch has blocks of 4096 bytes of its own, and the header of a segment is written before
- * its first batch. In version 3 batches share blocks; such a log is read, and continues in version 4. Older
- * versions are refused by name.
+ * The vote record never changed, but its format number rises with every cluster version. All releases check
+ * it first, so one that is too old refuses the directory before it can misread or modify anything.
  */
-export const LOG_VERSION = 4;
-export const SHARED_BLOCKS_VERSION = 3;
+const VOTE_FORMAT_OFFSET = 3;
+
+/** The formats that a server writes at a cluster version. */
+export function formatsOf(clusterVersion: number): DiskFormats {
+  const { log, snapshot } = DISK_FORMATS.findLast(({ since }) => since <= clusterVersion) ?? DISK_FORMATS[0];
+  return { vote: VOTE_FORMAT_OFFSET + clusterVersion, log, snapshot };
+}
+
+/** The cluster version that a vote file records. Format 3 predates cluster versions, and counts as 1. */
+export function clusterVersionOf(voteFormat: number): number {
+  return Math.max(1, voteFormat - VOTE_FORMAT_OFFSET);
+}
+
+export const OLDEST_VOTE_FORMAT = 3;
+export const LATEST_VOTE_FORMAT = formatsOf(LATEST_CLUSTER_VERSION).vote;
 
 /**
- * Rises with the version of the log, although the record is the same. Programs that know only an older log
- * check this version first, and refuse the directory without changing it.
+ * The log format of the first release, which is only read. Its batches share disk blocks, and a segment's
+ * header is written with its first batch. Since format 4, each batch has its own blocks of 4096 bytes, and
+ * the header is durable before the first batch.
  */
-export const VOTE_VERSION = 4;
-export const OLDEST_VOTE_VERSION = 3;
-/** The version rises with the cluster version, too: earlier builds must not open the directory any more. */
-export const LATEST_VOTE_VERSION = VOTE_VERSION + LATEST_CLUSTER_VERSION - 1;
+export const SHARED_BLOCKS_FORMAT = 3;
 
-export const SNAPSHOT_VERSION = 3;
+/** Readers accept these at every cluster version. */
+export const READABLE_LOG_FORMATS = [SHARED_BLOCKS_FORMAT, ...DISK_FORMATS.map(({ log }) => log)];
+export const READABLE_SNAPSHOT_FORMATS = DISK_FORMATS.map(({ snapshot }) => snapshot);
 
-/** Returns three letters and the version as a number of four bytes. */
-export function magicOf(letters: string, version: number): number {
+/** The magic number that begins a file or a batch: three letters and the format, as a little-endian u32. */
+export function magicOf(letters: string, format: number): number {
   const [first = 0, second = 0, third = 0] = Buffer.from(letters, 'latin1');
-  return first + second * 2 ** 8 + third * 2 ** 16 + version * 2 ** 24;
+  return first + second * 2 ** 8 + third * 2 ** 16 + format * 2 ** 24;
+}
+
+/** Maps the magic number of each format to that format. */
+export function formatsByMagic(letters: string, formats: readonly number[]): ReadonlyMap<number, number> {
+  return new Map(formats.map((format) => [magicOf(letters, format), format]));
 }

@@ -9,7 +9,13 @@ import type { NodeId, Term } from '../../../generated/vocabulary.ts';
 import { DamagedStorageError, OutdatedStorageError } from '../../raft/storage/storage-errors.ts';
 import { readInteger, readText, writeInteger, writeText } from './binary-fields.ts';
 import { type FileSystem, readFullySync, VOTE_FILE, writeAllSync } from './file-system.ts';
-import { LATEST_VOTE_VERSION, magicOf, OLDEST_VOTE_VERSION, VOTE_VERSION } from './format-version.ts';
+import {
+  clusterVersionOf,
+  formatsOf,
+  LATEST_VOTE_FORMAT,
+  magicOf,
+  OLDEST_VOTE_FORMAT,
+} from './format-version.ts';
 import type { StorageIdentity } from './log/segment-header.ts';
 
 export { VOTE_FILE };
@@ -71,7 +77,7 @@ export class VoteFile {
     const file = files.open(`${path}.new`, 'create');
     try {
       const bytes = Buffer.alloc(2 * SLOT_BYTES);
-      encodeSlot(bytes, { version: VOTE_VERSION, record: initial });
+      encodeSlot(bytes, { version: formatsOf(1).vote, record: initial });
       bytes.copy(bytes, SLOT_BYTES, 0, SLOT_BYTES);
       writeAllSync(files, { file, bytes, from: 0, to: bytes.length, position: 0 });
       files.flushSync(file);
@@ -127,17 +133,21 @@ export class VoteFile {
    * format 3 refuse the directory. It must precede the first write in log format 4, which they would misread.
    */
   upgrade(): void {
-    this.#useVersion(VOTE_VERSION);
+    this.raiseClusterVersion(1);
   }
 
   /** The highest cluster version that was recorded: see ../cluster-version.ts. */
   get clusterVersion(): number {
-    return Math.max(1, this.#version - VOTE_VERSION + 1);
+    return clusterVersionOf(this.#version);
   }
 
   /** Both copies are durable when it returns. */
   raiseClusterVersion(clusterVersion: number): void {
-    this.#useVersion(VOTE_VERSION + clusterVersion - 1);
+    const { vote } = formatsOf(clusterVersion);
+    if (vote <= this.#version) return;
+    this.#version = vote;
+    this.#writeSlot(0);
+    this.#writeSlot(1);
   }
 
   /** Both copies are durable on return. They are synced one after the other, so a crash tears at most one. */
@@ -149,13 +159,6 @@ export class VoteFile {
 
   close(): void {
     this.#files.close(this.#file);
-  }
-
-  #useVersion(version: number): void {
-    if (version <= this.#version) return;
-    this.#version = version;
-    this.#writeSlot(0);
-    this.#writeSlot(1);
   }
 
   #writeSlot(slot: number): void {
@@ -204,12 +207,12 @@ function refuseOtherVersion(path: string, slot: Buffer): void {
   if (slot.readUInt32LE(CHECKSUM_AT) !== crc32(slot.subarray(0, CHECKSUM_AT))) return;
   const found = slot[LETTERS.length] ?? 0;
   if (!isReadable(found)) {
-    throw new OutdatedStorageError({ path, found, wanted: LATEST_VOTE_VERSION, oldest: OLDEST_VOTE_VERSION });
+    throw new OutdatedStorageError({ path, found, wanted: LATEST_VOTE_FORMAT, oldest: OLDEST_VOTE_FORMAT });
   }
 }
 
 function isReadable(version: number): boolean {
-  return version >= OLDEST_VOTE_VERSION && version <= LATEST_VOTE_VERSION;
+  return version >= OLDEST_VOTE_FORMAT && version <= LATEST_VOTE_FORMAT;
 }
 
 function newerOf(one: Copy | null, other: Copy | null): Copy | null {

@@ -14,12 +14,12 @@ import {
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { readInteger, writeInteger } from '../binary-fields.ts';
-import { LOG_VERSION, magicOf, SHARED_BLOCKS_VERSION } from '../format-version.ts';
+import { formatsByMagic, magicOf, READABLE_LOG_FORMATS, SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, roundUpToSector, SECTOR_BYTES } from '../sectors.ts';
 
 /** Only the first sector of a batch begins with 'R', so client data can never be mistaken for a batch. */
-const BATCH_MAGIC = magicOf('RCB', LOG_VERSION);
-const SHARED_BLOCKS_MAGIC = magicOf('RCB', SHARED_BLOCKS_VERSION);
+const LETTERS = 'RCB';
+const FORMATS_BY_MAGIC = formatsByMagic(LETTERS, READABLE_LOG_FORMATS);
 /** The entries of a batch begin after its header. */
 export const HEADER_BYTES = 48;
 
@@ -113,11 +113,13 @@ function contentBytesOf(payloadEnd: number): number {
 /** Encodes one batch at a time into a reused buffer. */
 export class BatchBuffer {
   readonly #codec: EntryCodec;
+  readonly #magic: number;
   bytes: Buffer = Buffer.alloc(0);
   #lastBytes = 0;
 
-  constructor(codec: EntryCodec) {
+  constructor(codec: EntryCodec, format: number) {
     this.#codec = codec;
+    this.#magic = magicOf(LETTERS, format);
   }
 
   /** Encodes the batch into `bytes`. Returns its length, a multiple of the block size. */
@@ -131,7 +133,7 @@ export class BatchBuffer {
     const bytes = this.bytes.subarray(0, extentBytes);
     bytes.fill(0, contentBytes);
     displace(bytes, payloadEnd, contentBytes, markerOf(sequence));
-    bytes.writeUInt32LE(BATCH_MAGIC, AT.magic);
+    bytes.writeUInt32LE(this.#magic, AT.magic);
     bytes.writeUInt32LE(crc32(bytes.subarray(HEADER_BYTES, contentBytes)), AT.bodyChecksum);
     writeInteger(bytes, sequence, AT.sequence);
     writeInteger(
@@ -236,7 +238,8 @@ function restoreDisplaced(bytes: Buffer, offset: number, payloadEnd: number): vo
 /** Returns the header of the batch at `offset`; null if there is none or its checksum is wrong. */
 export function readBatchHeader(bytes: Buffer, offset: number): BatchHeader | null {
   const magic = offset + HEADER_BYTES > bytes.length ? 0 : bytes.readUInt32LE(offset);
-  if (magic !== BATCH_MAGIC && magic !== SHARED_BLOCKS_MAGIC) return null;
+  const version = FORMATS_BY_MAGIC.get(magic);
+  if (version === undefined) return null;
   const checksum = crc32(bytes.subarray(offset, offset + AT.checksum));
   if (bytes.readUInt32LE(offset + AT.checksum) !== checksum) return null;
   const payloadEnd = bytes.readUInt32LE(offset + AT.payloadEnd);
@@ -246,7 +249,7 @@ export function readBatchHeader(bytes: Buffer, offset: number): BatchHeader | nu
   const flags = bytes.readUInt32LE(offset + AT.flags);
   const resets = (flags & RESETS) !== 0;
   return {
-    version: magic === BATCH_MAGIC ? LOG_VERSION : SHARED_BLOCKS_VERSION,
+    version,
     sequence: readInteger(bytes, offset + AT.sequence),
     repeats: (flags & REPEATS) !== 0,
     firstIndex,
@@ -255,7 +258,8 @@ export function readBatchHeader(bytes: Buffer, offset: number): BatchHeader | nu
     payloadEnd,
     bodyChecksum: bytes.readUInt32LE(offset + AT.bodyChecksum),
     contentBytes,
-    extentBytes: magic === BATCH_MAGIC ? roundUpToDiskBlock(contentBytes) : roundUpToSector(contentBytes),
+    extentBytes:
+      version === SHARED_BLOCKS_FORMAT ? roundUpToSector(contentBytes) : roundUpToDiskBlock(contentBytes),
   };
 }
 

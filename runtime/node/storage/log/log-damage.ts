@@ -5,7 +5,7 @@
  */
 
 import type { LogEntry } from '../../../../generated/vocabulary.ts';
-import { LOG_VERSION } from '../format-version.ts';
+import { SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { isBlankSector, SECTOR_BYTES } from '../sectors.ts';
 import { type BatchHeader, bodyChecksum, readBatchHeader } from './batch-format.ts';
 
@@ -73,7 +73,8 @@ export function headerDamage({
   const location = { offset: 0, expected: 'the header of a segment' };
   for (let at = SECTOR_BYTES; at < bytes.length; at += SECTOR_BYTES) {
     const header = readBatchHeader(bytes, at);
-    if (header === null || (header.sequence === nextSequence && header.version !== LOG_VERSION)) continue;
+    if (header === null || (header.sequence === nextSequence && header.version === SHARED_BLOCKS_FORMAT))
+      continue;
     return { ...location, actual: `something else, although batch ${header.sequence} was written after it` };
   }
   if (isBlankSector(bytes, 0) || fileBytes < SECTOR_BYTES) return null;

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
 import { type FileSystem, writeAllSync } from '../file-system.ts';
-import { LOG_VERSION, SHARED_BLOCKS_VERSION } from '../format-version.ts';
+import { SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { isBlank, roundUpToDiskBlock, SECTOR_BYTES } from '../sectors.ts';
 import type { SyncRecord } from '../sync-record.ts';
 import { LogReplay, type ReplayedSegment, type ReplaySettings, type SegmentFile } from './log-replay.ts';
@@ -30,6 +30,8 @@ export interface LogDirectory {
   readonly identity: StorageIdentity;
   /** The size of a regular segment. */
   readonly segmentBytes: number;
+  /** The log format that is written. It stays the same until the directory is opened again. */
+  readonly format: number;
 }
 
 export interface RecoverySettings extends Omit<ReplaySettings, 'files' | 'identity'> {
@@ -41,7 +43,7 @@ export interface RecoverySettings extends Omit<ReplaySettings, 'files' | 'identi
   readonly accept: (replay: LogReplay) => void;
 }
 
-type LogLocation = Omit<LogDirectory, 'segmentBytes'>;
+type LogLocation = Omit<LogDirectory, 'segmentBytes' | 'format'>;
 type ReadSettings = Omit<RecoverySettings, 'syncs' | 'accept'>;
 
 /** Replays the log without modifying anything. Throws DamagedStorageError. */
@@ -175,7 +177,7 @@ function withoutUnusedTail(reader: SegmentReader, ordinals: readonly number[]): 
  */
 function isUnused(bytes: Buffer): boolean {
   if (!isBlank(bytes, SECTOR_BYTES, bytes.length)) return false;
-  return readSegmentHeader(bytes)?.version !== SHARED_BLOCKS_VERSION;
+  return readSegmentHeader(bytes)?.version !== SHARED_BLOCKS_FORMAT;
 }
 
 interface NextSegment {
@@ -191,7 +193,7 @@ function preparedSegment(
   location: LogDirectory,
   { ordinals, next, isPrepared, syncs }: NextSegment,
 ): number | null {
-  const { files, directory, identity, segmentBytes } = location;
+  const { files, directory, identity, segmentBytes, format } = location;
   // Remove the newest first, so that a crash in this loop leaves no gap in the ordinals.
   for (const ordinal of ordinals.filter((each) => each > next).reverse()) {
     files.remove(join(directory, segmentName(ordinal)));
@@ -204,7 +206,7 @@ function preparedSegment(
     syncs.forget();
     files.truncate(path, segmentBytes);
   }
-  const header = segmentHeaderBlock(identity, { ordinal: next, segmentBytes });
+  const header = segmentHeaderBlock(identity, { version: format, ordinal: next, segmentBytes });
   const bytes = isWhole ? header : Buffer.concat([header], segmentBytes);
   overwrite(location, path, { bytes, position: 0 });
   return next;
@@ -219,7 +221,7 @@ function preparedSegment(
 function repairTail(location: LogDirectory, segment: ReplayedSegment, syncs: SyncRecord): void {
   const { path, version, end, segmentBytes, isBlankAfterEnd } = segment;
   if (sizeOf(location.files, path) < segmentBytes) location.files.truncate(path, segmentBytes);
-  const isSettled = version !== LOG_VERSION || (syncs.isClean && isBlankAfterEnd);
+  const isSettled = version === SHARED_BLOCKS_FORMAT || (syncs.isClean && isBlankAfterEnd);
   if (!isSettled) syncs.forget();
   const bytes = Buffer.alloc(isSettled ? 0 : Math.max(0, segmentBytes - end));
   overwrite(location, path, { bytes, position: end });

@@ -7,7 +7,7 @@ import type { LogEntry, LogIndex, LogPosition, Term } from '../../../../generate
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError, ForeignStorageError } from '../../../raft/storage/storage-errors.ts';
 import type { FileSystem } from '../file-system.ts';
-import { LOG_VERSION, SHARED_BLOCKS_VERSION } from '../format-version.ts';
+import { SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { isBlank, paddedTo, SECTOR_BYTES } from '../sectors.ts';
 import {
   type BatchContent,
@@ -47,8 +47,8 @@ export interface ReplayedSegment {
   readonly ordinal: number;
   readonly path: string;
   readonly segmentBytes: number;
-  /** The log format of the segment. */
-  readonly version: number;
+  /** The log format of the segment; null if it has no valid header. */
+  readonly version: number | null;
   readonly hasBatches: boolean;
   /** The offset after the last batch, or after the header if there is none. */
   readonly end: number;
@@ -190,7 +190,7 @@ export class LogReplay {
       ordinal,
       path,
       segmentBytes: bytes.length,
-      version: LOG_VERSION,
+      version: null,
       hasBatches: false,
       end: 0,
       isBlankAfterEnd: false,
@@ -214,7 +214,7 @@ export class LogReplay {
       const actual = describeIdentity(header);
       throw new ForeignStorageError({ path, expected: describeIdentity(identity), actual });
     }
-    const knowsFirstBatch = header.version === SHARED_BLOCKS_VERSION;
+    const knowsFirstBatch = header.version === SHARED_BLOCKS_FORMAT;
     if (knowsFirstBatch && !this.#hasBegun && ordinal === firstSegment)
       this.#beginWith(header.firstSequence, header.firstIndex);
     const damage =

@@ -9,7 +9,6 @@ import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DiskFullError, isFullDisk } from '../../../raft/storage/storage-errors.ts';
 import { type FileSystem, type WriteRequest, writeAll, writeAllSync } from '../file-system.ts';
-import { LOG_VERSION } from '../format-version.ts';
 import { DISK_BLOCK_BYTES } from '../sectors.ts';
 import { BatchBuffer, type BatchContent, type BatchSequence } from './batch-format.ts';
 import type { LogDirectory, RecoveredLog } from './log-recovery.ts';
@@ -86,7 +85,7 @@ export class LogWriter {
     this.#files = location.files;
     this.#location = location;
     this.#settings = settings;
-    this.#buffer = new BatchBuffer(settings.codec);
+    this.#buffer = new BatchBuffer(settings.codec, location.format);
     this.#supply = new SegmentSupply(location);
     this.#batches = recovered.replay.batches;
     const { sealedLength } = settings.codec;
@@ -110,7 +109,8 @@ export class LogWriter {
     else this.#supply.adopt(recovered.prepared);
     if (newest === undefined) return this.#supply.settle();
     const { segmentBytes, end, version } = newest;
-    if (version !== LOG_VERSION) return;
+    // A segment never mixes formats: after a change of format, the next batch starts a new one.
+    if (version !== this.#location.format) return;
     const { path } = newest;
     this.#open = { path, file: this.#files.open(path, 'existing'), segmentBytes, end };
   }

@@ -2,7 +2,7 @@
 
 import { crc32 } from 'node:zlib';
 import { readInteger, readText, writeInteger, writeText } from '../binary-fields.ts';
-import { LOG_VERSION, magicOf, SHARED_BLOCKS_VERSION } from '../format-version.ts';
+import { formatsByMagic, magicOf, READABLE_LOG_FORMATS, SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { DISK_BLOCK_BYTES, LARGEST_SEGMENT_BYTES, SECTOR_BYTES } from '../sectors.ts';
 
 /** The server that owns the directory. */
@@ -26,6 +26,8 @@ export interface SegmentHeader extends StorageIdentity {
 /** In all formats the header fits into the first sector, so the checksum is always at the same offset. */
 const CHECKSUM_AT = SECTOR_BYTES - 4;
 const IDS_AT = 36;
+const LETTERS = 'SCS';
+const FORMATS_BY_MAGIC = formatsByMagic(LETTERS, READABLE_LOG_FORMATS);
 
 const fileName = /^log-(\d{12})\.segment$/;
 
@@ -47,19 +49,19 @@ export function describeIdentity(identity: StorageIdentity): string {
  * Returns the alignment of batches in a log format. The first batch starts one such unit into the segment.
  */
 export function unitBytesOf(version: number): number {
-  return version === SHARED_BLOCKS_VERSION ? SECTOR_BYTES : DISK_BLOCK_BYTES;
+  return version === SHARED_BLOCKS_FORMAT ? SECTOR_BYTES : DISK_BLOCK_BYTES;
 }
 
 /** Returns the first block of a new segment. */
 export function segmentHeaderBlock(
   identity: StorageIdentity,
-  location: Pick<SegmentHeader, 'ordinal' | 'segmentBytes'>,
+  segment: Pick<SegmentHeader, 'version' | 'ordinal' | 'segmentBytes'>,
 ): Buffer {
   const { clusterId, nodeId } = identity;
-  const { ordinal, segmentBytes } = location;
+  const { version, ordinal, segmentBytes } = segment;
   const bytes = Buffer.alloc(DISK_BLOCK_BYTES);
   writeHeader(bytes, {
-    version: LOG_VERSION,
+    version,
     clusterId,
     nodeId,
     ordinal,
@@ -71,7 +73,7 @@ export function segmentHeaderBlock(
 }
 
 function writeHeader(bytes: Buffer, header: SegmentHeader): void {
-  bytes.writeUInt32LE(magicOf('SCS', header.version), 0);
+  bytes.writeUInt32LE(magicOf(LETTERS, header.version), 0);
   writeInteger(bytes, header.ordinal, 4);
   writeInteger(bytes, header.segmentBytes, 12);
   writeInteger(bytes, header.firstSequence, 20);
@@ -83,9 +85,7 @@ function writeHeader(bytes: Buffer, header: SegmentHeader): void {
 /** Returns null if there is no header, or if its checksum is wrong. */
 export function readSegmentHeader(bytes: Buffer): SegmentHeader | null {
   if (bytes.length < SECTOR_BYTES) return null;
-  const version = [LOG_VERSION, SHARED_BLOCKS_VERSION].find(
-    (each) => magicOf('SCS', each) === bytes.readUInt32LE(0),
-  );
+  const version = FORMATS_BY_MAGIC.get(bytes.readUInt32LE(0));
   if (version === undefined) return null;
   if (bytes.readUInt32LE(CHECKSUM_AT) !== crc32(bytes.subarray(0, CHECKSUM_AT))) return null;
   const [clusterId, afterClusterId] = readText(bytes, IDS_AT);

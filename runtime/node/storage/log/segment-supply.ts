@@ -10,7 +10,7 @@ import { segmentHeaderBlock, segmentName } from './segment-header.ts';
 const zeros = Buffer.alloc(256 * 1024);
 
 /** Removes temporary files that a crash has left behind. */
-export function removeLeftovers({ files, directory }: LogDirectory): void {
+export function removeLeftovers({ files, directory }: Pick<LogDirectory, 'files' | 'directory'>): void {
   for (const name of files.list(directory)) {
     if (name.startsWith('spare-') || name.endsWith('.new')) files.remove(join(directory, name));
   }
@@ -139,7 +139,7 @@ export class SegmentSupply {
    * that a full disk is detected before a batch is written.
    */
   async #make(ordinal: number, segmentBytes: number): Promise<void> {
-    const { directory, identity } = this.#location;
+    const { directory, identity, format } = this.#location;
     const spare = this.#spares.pop();
     const temporary = spare ?? join(directory, `spare-${ordinal}`);
     // The rename to `spare-<n>` must be durable before the content changes. Otherwise a power failure could
@@ -149,7 +149,7 @@ export class SegmentSupply {
     let path = temporary;
     try {
       if (spare !== undefined) this.#files.truncate(temporary, segmentBytes);
-      const bytes = segmentHeaderBlock(identity, { ordinal, segmentBytes });
+      const bytes = segmentHeaderBlock(identity, { version: format, ordinal, segmentBytes });
       await writeAll(this.#files, { file, bytes, from: 0, to: bytes.length, position: 0 });
       await this.#fillWithZeros(file, DISK_BLOCK_BYTES, segmentBytes);
       // Rename only after the sync, so that a crash never exposes a segment with stale batches in it.

@@ -6,6 +6,7 @@ import { BrokenInvariantError, type RaftError } from '../../../raft/errors.ts';
 import { configurationProblem } from '../../../raft/storage/snapshot-metadata-bytes.ts';
 import type { SnapshotWriter } from '../../../raft/storage/storage.ts';
 import { DamagedStorageError, DiskFullError, isFullDisk } from '../../../raft/storage/storage-errors.ts';
+import { formatsOf } from '../format-version.ts';
 import { SnapshotFileWriter, type SnapshotLocation, type SnapshotOwner } from './snapshot-file-writer.ts';
 import { snapshotName, snapshotPositionOf } from './snapshot-format.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
@@ -69,7 +70,8 @@ export class SnapshotDirectory {
     for (const name of this.#names().slice(0, -1)) files.remove(join(directory, name));
   }
 
-  create(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter {
+  /** `clusterVersion` selects the format, and must be durable. The groups of a host always have version 1. */
+  create(metadata: Omit<SnapshotMetadata, 'bytes'>, clusterVersion = 1): SnapshotWriter {
     this.#owner.refuseIfUnusable();
     if (this.#writer !== null)
       throw new BrokenInvariantError(
@@ -78,7 +80,7 @@ export class SnapshotDirectory {
     const problem = configurationProblem(metadata.configuration);
     if (problem !== null)
       throw new BrokenInvariantError(`Cannot save a snapshot that could not be read again: ${problem}`);
-    const writer = this.#makeWriter(metadata);
+    const writer = this.#makeWriter(metadata, formatsOf(clusterVersion).snapshot);
     this.#writer = writer;
     this.#unclosed.add(writer);
     void writer.closed.then(() => this.#unclosed.delete(writer));
@@ -100,10 +102,10 @@ export class SnapshotDirectory {
     this.#current = null;
   }
 
-  #makeWriter(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotFileWriter {
+  #makeWriter(metadata: Omit<SnapshotMetadata, 'bytes'>, format: number): SnapshotFileWriter {
     this.#serial += 1;
     try {
-      return new SnapshotFileWriter(this.#location, this.#owner, { metadata, serial: this.#serial });
+      return new SnapshotFileWriter(this.#location, this.#owner, { metadata, format, serial: this.#serial });
     } catch (cause) {
       if (isFullDisk(cause)) throw new DiskFullError(this.#location.directory, 'a snapshot', cause);
       throw this.#fail(cause);

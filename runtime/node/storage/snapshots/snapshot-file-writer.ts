@@ -40,12 +40,20 @@ export interface SnapshotOwner {
   fail(cause: unknown): RaftError;
 }
 
+interface NewSnapshot {
+  readonly metadata: Omit<SnapshotMetadata, 'bytes'>;
+  readonly format: number;
+  /** Makes the temporary name unique, because the file of a discarded snapshot may still exist. */
+  readonly serial: number;
+}
+
 export class SnapshotFileWriter implements SnapshotWriter {
   /** Resolves when the file is closed. */
   readonly closed: Promise<void>;
   readonly #location: SnapshotLocation;
   readonly #owner: SnapshotOwner;
   readonly #metadata: Omit<SnapshotMetadata, 'bytes'>;
+  readonly #format: number;
   readonly #headerBytes: number;
   readonly #file: number;
   #temporary: string | null;
@@ -63,14 +71,11 @@ export class SnapshotFileWriter implements SnapshotWriter {
   #markClosed: () => void = () => undefined;
 
   /** Throws an I/O error if the file cannot be created. */
-  constructor(
-    location: SnapshotLocation,
-    owner: SnapshotOwner,
-    snapshot: { readonly metadata: Omit<SnapshotMetadata, 'bytes'>; readonly serial: number },
-  ) {
+  constructor(location: SnapshotLocation, owner: SnapshotOwner, snapshot: NewSnapshot) {
     this.#location = location;
     this.#owner = owner;
     this.#metadata = snapshot.metadata;
+    this.#format = snapshot.format;
     this.#headerBytes = headerBytesOf(location.identity, snapshot.metadata);
     this.#position = this.#headerBytes;
     this.#temporary = join(location.directory, `${snapshotName(snapshot.metadata)}.${snapshot.serial}.new`);
@@ -130,7 +135,12 @@ export class SnapshotFileWriter implements SnapshotWriter {
     const { files, directory, identity } = this.#location;
     if (this.#blockUsed > 0) this.#sealBlock();
     await this.#writeBuffered();
-    const header = encodeSnapshotHeader({ ...identity, metadata, headerBytes: this.#headerBytes });
+    const header = encodeSnapshotHeader({
+      ...identity,
+      version: this.#format,
+      metadata,
+      headerBytes: this.#headerBytes,
+    });
     await writeAll(files, { file: this.#file, bytes: header, from: 0, to: header.length, position: 0 });
     // Sync before the rename. Otherwise a power failure could leave an incomplete file as the newest
     // snapshot, and the next start would refuse the directory.

@@ -7,11 +7,12 @@ import {
   encodeSnapshotMetadata,
 } from '../../../raft/storage/snapshot-metadata-bytes.ts';
 import { readText, writeInteger, writeText } from '../binary-fields.ts';
-import { magicOf, SNAPSHOT_VERSION } from '../format-version.ts';
+import { formatsByMagic, magicOf, READABLE_SNAPSHOT_FORMATS } from '../format-version.ts';
 import type { StorageIdentity } from '../log/segment-header.ts';
 import { roundUpToSector } from '../sectors.ts';
 
-const SNAPSHOT_MAGIC = magicOf('SNP', SNAPSHOT_VERSION);
+const LETTERS = 'SNP';
+const FORMATS_BY_MAGIC = formatsByMagic(LETTERS, READABLE_SNAPSHOT_FORMATS);
 const IDS_AT = 8;
 /** A header with a larger size is invalid. */
 const LARGEST_HEADER_BYTES = 2 * 1024 * 1024;
@@ -25,6 +26,8 @@ const fileName = /^snapshot-(\d{16})-(\d{16})\.snapshot$/;
 type SnapshotPosition = Pick<SnapshotMetadata, 'lastIncludedIndex' | 'lastIncludedTerm'>;
 
 export interface SnapshotHeader extends StorageIdentity {
+  /** The snapshot file format. */
+  readonly version: number;
   readonly metadata: SnapshotMetadata;
   /** The offset of the first block. */
   readonly headerBytes: number;
@@ -52,9 +55,9 @@ export function headerBytesOf(identity: StorageIdentity, metadata: Omit<Snapshot
 }
 
 export function encodeSnapshotHeader(header: SnapshotHeader): Buffer {
-  const { clusterId, nodeId, metadata, headerBytes } = header;
+  const { version, clusterId, nodeId, metadata, headerBytes } = header;
   const bytes = Buffer.alloc(headerBytes);
-  bytes.writeUInt32LE(SNAPSHOT_MAGIC, 0);
+  bytes.writeUInt32LE(magicOf(LETTERS, version), 0);
   bytes.writeUInt32LE(headerBytes, 4);
   const metadataAt = writeText(bytes, nodeId, writeText(bytes, clusterId, IDS_AT));
   const metadataBytes = encodeSnapshotMetadata(metadata);
@@ -66,13 +69,13 @@ export function encodeSnapshotHeader(header: SnapshotHeader): Buffer {
 
 /** Returns the size of the header that begins with these eight bytes; null if they are not a header. */
 export function claimedHeaderBytes(bytes: Buffer): number | null {
-  if (bytes.length < IDS_AT || bytes.readUInt32LE(0) !== SNAPSHOT_MAGIC) return null;
+  if (bytes.length < IDS_AT || !FORMATS_BY_MAGIC.has(bytes.readUInt32LE(0))) return null;
   const headerBytes = bytes.readUInt32LE(4);
   const isPossible = headerBytes > 0 && headerBytes <= LARGEST_HEADER_BYTES;
   return isPossible && headerBytes === roundUpToSector(headerBytes) ? headerBytes : null;
 }
 
-/** Returns the header, or a description of the corruption. */
+/** Decodes a header that `claimedHeaderBytes` has accepted, or returns a description of the corruption. */
 export function decodeSnapshotHeader(bytes: Buffer): SnapshotHeader | { readonly refusal: string } {
   const checksumAt = bytes.length - CHECKSUM_BYTES;
   const checksum = crc32(bytes.subarray(0, checksumAt));
@@ -85,7 +88,8 @@ export function decodeSnapshotHeader(bytes: Buffer): SnapshotHeader | { readonly
   );
   const metadata = decodeSnapshotMetadata(metadataBytes);
   if ('refusal' in metadata) return metadata;
-  const header: SnapshotHeader = { clusterId, nodeId, metadata, headerBytes: bytes.length };
+  const version = bytes.readUInt8(LETTERS.length);
+  const header: SnapshotHeader = { version, clusterId, nodeId, metadata, headerBytes: bytes.length };
   const isComplete = clusterId !== '' && nodeId !== '' && headerBytesOf(header, metadata) === bytes.length;
   if (isComplete && encodeSnapshotHeader(header).equals(bytes)) return header;
   return { refusal: 'fields with another encoding than expected' };

@@ -23,8 +23,8 @@ export function clusterIdOf(token: string): string {
   }
   if (isWellFormedText(token)) return token;
   throw new InvalidOptionsError(
-    `Cannot use ${JSON.stringify(token)} as the token of a cluster: it has half of a surrogate pair, which has no ` +
-      'UTF-8. Choose another one.',
+    `Cannot use ${JSON.stringify(token)} as the token of a cluster: it has half of a surrogate pair, ` +
+      'which has no UTF-8. Choose another one.',
   );
 }
 

@@ -50,8 +50,8 @@ export function settleIdentity(dataDir: string, identity: Identity): void {
   const described = ({ id, initialVoters }: Identity) =>
     `${id} (initial voters: ${initialVoters.join(', ') || 'none'})`;
   throw new StorageFailedError(
-    `Cannot use ${dataDir} for ${described(identity)}: another process has just started ${described(known)} ` +
-      'there. Give each server its own directory.',
+    `Cannot use ${dataDir} for ${described(identity)}: another process has just started ` +
+      `${described(known)} there. Give each server its own directory.`,
   );
 }
 

@@ -49,11 +49,11 @@ export class MachineFile {
     const exception =
       recorded === NONE
         ? 'Or let restore() read a snapshot of the single byte 0 as the initial state, and'
-        : 'To change it, copy the state into a new cluster. If the earlier start was the wrong one, or a wrapper of ' +
-          'yours hides the same SessionMachine,';
+        : 'To change it, copy the state into a new cluster. If the earlier start was the wrong one, or ' +
+          'your own wrapper hides the same SessionMachine,';
     throw new InvalidOptionsError(
-      `Cannot start with ${this.#kind}: the data was written for ${recorded}, and would be misread. Start with ` +
-        `the same stateMachine as before. ${exception} delete ${this.#path}.`,
+      `Cannot start with ${this.#kind}: the data was written for ${recorded}, and would be misread. ` +
+        `Start with the same stateMachine as before. ${exception} delete ${this.#path}.`,
     );
   }
 

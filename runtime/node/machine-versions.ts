@@ -121,7 +121,8 @@ export class MachineVersions {
     }
     if (lacking.length > 0) throw new UnsupportedVersionError(version, lacking);
     throw new RequestTimeoutError(
-      `Cannot confirm that version ${version} is in use: no leader has raised it within ${REQUIRE_TIMEOUT_MS} ms. Try again.`,
+      `Cannot confirm that version ${version} is in use: no leader has raised it within ` +
+        `${REQUIRE_TIMEOUT_MS} ms. Try again.`,
       'unknown',
     );
   }

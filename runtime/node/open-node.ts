@@ -345,15 +345,15 @@ export function peersOf({
 export function refuseEmptyPath(dataDir: unknown): void {
   if (typeof dataDir === 'string' && dataDir !== '') return;
   throw new InvalidOptionsError(
-    `Cannot keep a log in the directory ${dataDir === '' ? '""' : String(dataDir)}: dataDir is a path of at least ` +
-      'one character. Name a directory that belongs to this server alone.',
+    `Cannot keep a log in the directory ${dataDir === '' ? '""' : String(dataDir)}: dataDir is a path ` +
+      'of at least one character. Name a directory that belongs to this server alone.',
   );
 }
 
 function noPeers(peers: unknown): InvalidOptionsError {
   return new InvalidOptionsError(
-    `Cannot find the servers of the cluster: peers is ${kindOf(peers)}, not an object of names and addresses. ` +
-      "Write it as { n1: '10.0.0.1:2380', n2: '10.0.0.2:2380' }, with this server in it.",
+    `Cannot find the servers of the cluster: peers is ${kindOf(peers)}, not an object of names and ` +
+      "addresses. Write it as { n1: '10.0.0.1:2380', n2: '10.0.0.2:2380' }, with this server in it.",
   );
 }
 

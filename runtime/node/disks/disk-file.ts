@@ -54,9 +54,10 @@ export class DiskFile {
       }
     } catch (cause) {
       throw new StorageFailedError(
-        `Cannot use ${this.#path}, by which the other servers recognize this directory: ${messageOf(cause)}. Correct that. If ` +
-          'this is the only server of its cluster, delete the file. Otherwise remove this server from the cluster, and ' +
-          'add it under a new id, with an empty directory.',
+        `Cannot use ${this.#path}, which identifies this directory to the other servers: ` +
+          `${messageOf(cause)}. Correct that. If this is the only server of its cluster, delete the ` +
+          'file. Otherwise remove this server from the cluster, and add it under a new id, with an empty ' +
+          'directory.',
         { cause },
       );
     }

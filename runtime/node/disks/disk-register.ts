@@ -153,8 +153,8 @@ export class DiskRegister implements PeerScreening {
       kind: 'lostData',
       peer,
       detail:
-        `${peer} is refused: it ${lossTexts[loss]}. Start it with its latest directory, or add it under a new id, ` +
-        'with an empty directory.',
+        `${peer} is refused: it ${lossTexts[loss]}. Start it with its latest directory, or add it ` +
+        'under a new id, with an empty directory.',
     });
   }
 

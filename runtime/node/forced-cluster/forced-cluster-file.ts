@@ -64,7 +64,8 @@ function isRecord(content: unknown): content is ForcedClusterRecord {
 
 function unusable(path: string, cause: unknown): StorageFailedError {
   return new StorageFailedError(
-    `Cannot use ${path}, by which servers of the former cluster are refused: ${messageOf(cause)}. Correct that.`,
+    `Cannot use ${path}, which keeps out the servers of the former cluster: ${messageOf(cause)}. ` +
+      'Correct that.',
     { cause },
   );
 }

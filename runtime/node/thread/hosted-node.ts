@@ -212,7 +212,9 @@ export class HostedNode implements OpenedNode {
   ): Promise<ResultOf<NodeThread[Name]>> {
     if (this.#stopReason !== null) return Promise.reject(this.#stopped());
     if (canBeSent(argument)) return this.#thread.call(name, argument);
-    const text = `Cannot call ${name}() of server ${this.#id} with a function: it runs in another thread. Pass data only.`;
+    const text =
+      `Cannot call ${name}() of server ${this.#id} with a function: it runs in another thread. Pass data ` +
+      'only.';
     return Promise.reject(invalidArgument(text));
   }
 
@@ -246,7 +248,9 @@ export class HostedNode implements OpenedNode {
     if (this.#threadHasEnded) return;
     this.#threadHasEnded = true;
     const isUnexpected = this.#isOpen && this.#stopReason === null;
-    const message = `Server ${this.#id} has stopped, because its thread has failed: ${text}. Correct that, and start it again.`;
+    const message =
+      `Server ${this.#id} has stopped, because its thread has failed: ${text}. Correct that, and start ` +
+      'it again.';
     const reason = new NodeStoppedError(message, { cause });
     this.#end(reason);
     this.#settleCalls();

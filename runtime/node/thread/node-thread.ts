@@ -91,8 +91,11 @@ async function importModule(url: string): Promise<object> {
 function adviceFor(cause: unknown): string {
   const { code }: { readonly code?: unknown } = Object(cause);
   if (code === 'ERR_MODULE_NOT_FOUND')
-    return "Correct the path, for example new URL('./machine.js', import.meta.url), or install what the module imports.";
+    return (
+      "Correct the path, for example new URL('./machine.js', import.meta.url), or install what the " +
+      'module imports.'
+    );
   if (code === 'ERR_UNKNOWN_FILE_EXTENSION')
-    return `Node ${process.version} cannot load such a file. Compile TypeScript, and name the compiled module.`;
+    return `Node ${process.version} cannot load such a file. Compile TypeScript, and pass the result.`;
   return 'Correct the module.';
 }

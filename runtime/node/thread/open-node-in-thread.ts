@@ -76,16 +76,16 @@ function urlOf(stateMachine: unknown): string {
   if (kindOf(stateMachine) === 'URL') return String(stateMachine);
   const found = typeof stateMachine === 'string' ? formatValue(stateMachine) : kindOf(stateMachine);
   throw new InvalidOptionsError(
-    `Cannot use ${found} as the state machine of a node in a thread: it is not a URL. Export the state machine ` +
-      "from a module, and pass new URL('./machine.js', import.meta.url).",
+    `Cannot use ${found} as the state machine of a node in a thread: it is not a URL. Export the state ` +
+      "machine from a module, and pass new URL('./machine.js', import.meta.url).",
   );
 }
 
 function refuseFunctions(option: string, value: unknown): void {
   if (canBeSent(value)) return;
   throw new InvalidOptionsError(
-    `Cannot use the option ${option} of a node in a thread: its value contains a function, which cannot run in another ` +
-      'thread. Leave it out, or use openNode.',
+    `Cannot use the option ${option} of a node in a thread: its value contains a function, which ` +
+      'cannot run in another thread. Leave it out, or use openNode.',
   );
 }
 
@@ -101,8 +101,9 @@ function threadProgram(): string {
     return found ?? module.createRequire(moduleFile()).resolve('raftchart/thread');
   } catch (cause) {
     throw new InvalidOptionsError(
-      'Cannot start the thread of a node: the program is bundled, and a thread needs a file of its own. Install the same ' +
-        `version of raftchart beside the bundle, or bundle 'raftchart/thread' as an ES module to ${bundled}, or use openNode.`,
+      'Cannot start the thread of a node: the program is bundled, and a thread needs a file of its ' +
+        "own. Install the same version of raftchart beside the bundle, or bundle 'raftchart/thread' as " +
+        `an ES module to ${bundled}, or use openNode.`,
       { cause },
     );
   }

@@ -245,8 +245,8 @@ export class IncomingConnection {
   #failAsForeign(): void {
     this.#fail(
       'notRaftchart',
-      `The process that dialled from ${this.#remoteAddress} is not a raftchart server. This port is for the ` +
-        'servers of the cluster: give clients an address of the port for clients.',
+      `The process that dialled from ${this.#remoteAddress} is not a raftchart server. This port is ` +
+        'for the servers of the cluster: give clients an address of the port for clients.',
     );
   }
 

@@ -77,14 +77,15 @@ export class VoterLists {
 }
 
 const forcedText = (forced: string, former: string) =>
-  `${forced} was made the only member of a new cluster (--force-new-cluster), so it and ${former}, which belongs to the ` +
-  `former cluster, refuse each other. Delete the data of ${former}, and add it under a new id.`;
+  `${forced} was made the only member of a new cluster (--force-new-cluster), so it and ${former}, ` +
+  `which belongs to the former cluster, refuse each other. Delete the data of ${former}, and add it ` +
+  'under a new id.';
 
 const differenceText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
-  `This server and ${peer} refuse each other, because their clusters began with different servers, and each list could ` +
-  `elect a leader. This server began with ${listed(own)}, and the other one with ${listed(theirs)}. Only the first start ` +
-  'uses the list. Stop each server with a wrong one, correct its peers (--initial-cluster), and start it with a new ' +
-  'data directory.';
+  `This server and ${peer} refuse each other, because their clusters began with different servers, and ` +
+  `each list could elect a leader. This server began with ${listed(own)}, and the other one with ` +
+  `${listed(theirs)}. Only the first start uses the list. Stop each server with a wrong one, correct ` +
+  'its peers (--initial-cluster), and start it with a new data directory.';
 
 const listed = ({ initialVoters }: Bootstrap) =>
   initialVoters.length === 0 ? 'a list that is not known' : initialVoters.join(', ');

@@ -45,8 +45,8 @@ export function lockedError(directory: string, holder: LockHolder): StorageLocke
   if (holder.host === null || sharesPidNamespace(holder)) return error;
   const where = isOfThisBoot(holder) ? 'in another container of this machine' : 'on another machine';
   error.message =
-    `Cannot open ${directory}: process ${holder.pid} ${where} (host name ${holder.host}) is using it and is alive. ` +
-    'Stop that process, or give this server its own directory.';
+    `Cannot open ${directory}: process ${holder.pid} ${where} (host name ${holder.host}) is using it ` +
+    'and is alive. Stop that process, or give this server its own directory.';
   if (!isOfThisBoot(holder)) error.message += ` ${AFTER_MACHINE_LOSS}`;
   return error;
 }
@@ -55,14 +55,15 @@ export function lockedError(directory: string, holder: LockHolder): StorageLocke
 export function unknownHolderError(directory: string): StorageLockedError {
   const error = new StorageLockedError(directory, 0);
   error.message =
-    `Cannot open ${directory}: a running process has locked it, although its lock file was deleted or is empty. Find the ` +
-    'process (lsof, or the other containers that mount this volume) and stop it, or give this server its own directory.';
+    `Cannot open ${directory}: a running process has locked it, although its lock file was deleted or ` +
+    'is empty. Find the process (lsof, or the other containers that mount this volume) and stop it, or ' +
+    'give this server its own directory.';
   return error;
 }
 
 const AFTER_MACHINE_LOSS =
-  'If that machine is gone, nothing needs to be deleted: a network file system releases its lock automatically, NFS ' +
-  'after up to 90 seconds. Start this server again then.';
+  'If that machine is gone, nothing needs to be deleted: a network file system releases its lock ' +
+  'automatically, NFS after up to 90 seconds. Start this server again then.';
 
 /** Systems without a boot id have no containers either, so the host name identifies the machine. */
 function isOfThisBoot({ boot, host }: LockHolder): boolean {

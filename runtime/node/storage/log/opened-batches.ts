@@ -93,7 +93,8 @@ export class OpenedBatches {
         this.#files.close(file);
       }
     } catch (cause) {
-      const message = `Cannot read an entry from ${path}: ${messageOf(cause)}. Stop the server and check its disk.`;
+      const reason = messageOf(cause);
+      const message = `Cannot read an entry from ${path}: ${reason}. Stop the server and check its disk.`;
       throw new StorageFailedError(message, { cause });
     }
   }

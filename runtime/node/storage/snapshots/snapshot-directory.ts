@@ -75,7 +75,8 @@ export class SnapshotDirectory {
     this.#owner.refuseIfUnusable();
     if (this.#writer !== null)
       throw new BrokenInvariantError(
-        `Cannot begin a snapshot up to ${metadata.lastIncludedIndex}: another one is being written. Discard it first.`,
+        `Cannot begin a snapshot up to ${metadata.lastIncludedIndex}: another one is being written. ` +
+          'Discard it first.',
       );
     const problem = configurationProblem(metadata.configuration);
     if (problem !== null)

@@ -62,7 +62,7 @@ it.each<[string, Written]>([
     'ends one PEM block and begins another. Insert a line break',
     { cert: own.cert.trimEnd() + authority.cert },
   ],
-  ['line 1 begins with whitespace. Remove them', { key: indented(own.key) }],
+  ['line 1 begins with whitespace. Remove it', { key: indented(own.key) }],
   ['the PEM block that begins in line 1 has no end. Copy', { cert: own.cert.slice(0, 200) }],
   ['its certificate is damaged. Copy the file again', { cert: damaged }],
   ['it is empty', { key: '\n' }],

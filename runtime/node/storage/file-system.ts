@@ -103,7 +103,7 @@ export function openDataFile(path: string, flags: number): number {
     return file;
   } catch (cause) {
     if (codeOf(cause) !== 'EEXIST') throw cause;
-    // Leave the owner unchanged: the path may be a link to somebody else's file.
+    // Leave the owner unchanged: the path may be a link to another user's file.
     return fs.openSync(path, flags | O_CREAT, 0o600);
   }
 }

@@ -67,7 +67,7 @@ export interface SentLock {
 }
 
 /**
- * How a call of `locks.request` has ended. `taken`: somebody else holds the lock, and the job gets null.
+ * How a call of `locks.request` has ended. `taken`: another client holds the lock, and the job gets null.
  * `withdrawn`: the caller's signal was aborted.
  */
 export type LockCallOutcome = 'returned' | 'failed' | 'taken' | 'withdrawn' | 'lost';

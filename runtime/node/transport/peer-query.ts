@@ -112,8 +112,8 @@ export function sendPeerQuery(
 ): Promise<Uint8Array> {
   const frame = encodeQueryFrame(clusterId, query, kind);
   if (frame.length > MAX_QUERY_BYTES) {
-    const reason =
-      `the query has ${frame.length} bytes, and the limit is ${MAX_QUERY_BYTES}. ` + 'Use shorter addresses';
+    const sizes = `the query has ${frame.length} bytes, and the limit is ${MAX_QUERY_BYTES}`;
+    const reason = `${sizes}. Use shorter addresses`;
     return Promise.reject(
       new TransportFailedError(`Cannot ask the server at ${hostAndPort(address)}: ${reason}.`),
     );

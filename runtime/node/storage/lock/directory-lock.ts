@@ -22,7 +22,7 @@ export class DirectoryLock {
   readonly #files: FileSystem;
   readonly #path: string;
   readonly #claim: Claim;
-  /** A lock on the directory itself, which still protects it if somebody deletes the lock file. */
+  /** A lock on the directory itself, which still protects it if the lock file is deleted. */
   readonly #directoryKernelLock: KernelLock | null;
   readonly #stopResponding: () => void;
 

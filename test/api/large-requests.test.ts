@@ -25,6 +25,30 @@ async function put(body: string, path = 'put') {
   return { answer, stored: Buffer.from(kvs[0]?.value ?? []) };
 }
 
+describe('a gzip-compressed request', () => {
+  const valid = gzipSync(toBinary(RangeRequestSchema, create(RangeRequestSchema, { key })));
+
+  it.each([
+    ['is served', valid, 'grpc-status: 0'],
+    ['may be empty', Buffer.alloc(0), 'key%20is%20not%20provided'],
+    ['is rejected if it expands beyond the limit', gzipSync(Buffer.alloc(3 * mebibyte)), 'grpc-status: 8'],
+    ['is rejected if it is not gzip', Buffer.from('not gzip'), 'grpc-status: 3'],
+    ['is rejected if it is truncated', valid.subarray(0, 12), 'grpc-status: 13'],
+  ])('%s', async (_, message, expected) => {
+    const { url } = await serve();
+    const head = Buffer.alloc(5, 1);
+    head.writeUInt32BE(message.length, 1);
+
+    const response = await fetch(`${url}/etcdserverpb.KV/Range`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/grpc-web+proto', 'grpc-encoding': 'gzip' },
+      body: Buffer.concat([head, message]),
+    });
+
+    expect(await response.text()).toContain(`${expected}\r\n`);
+  });
+});
+
 describe('a large value in JSON', () => {
   const encoded = value.toString('base64');
 

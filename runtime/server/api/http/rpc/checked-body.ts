@@ -2,8 +2,8 @@
  * Checks the message of a call before the Connect library parses it at once. A message with too many parts is
  * refused, and a large JSON message is parsed here in slices.
  */
-import { promisify } from 'node:util';
-import { gunzip, gzipSync } from 'node:zlib';
+
+import { gzipSync } from 'node:zlib';
 import type { DescMessage, Message, MessageShape } from '@bufbuild/protobuf';
 import { type ContextValues, createContextKey, type Interceptor } from '@connectrpc/connect';
 import { etcdError } from '../../etcd/etcd-errors.ts';
@@ -11,6 +11,7 @@ import { type CallRequest, hold } from '../call.ts';
 import { readRequest } from '../json-request.ts';
 import { turnAfterCopy } from '../turn-after-copy.ts';
 import { isGrpcType } from './grpc-format.ts';
+import { gzipCompression } from './gzip-compression.ts';
 import { hasTooManyParts } from './message-parts.ts';
 
 /** Smaller messages are passed on unchecked. */
@@ -94,7 +95,7 @@ async function messageIn(
 ): Promise<Uint8Array | undefined> {
   if (!isCompressed) return message;
   try {
-    return await promisify(gunzip)(message, { maxOutputLength: maxBytes });
+    return await gzipCompression.decompress(message, maxBytes);
   } catch {
     return undefined;
   }

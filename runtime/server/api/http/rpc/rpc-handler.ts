@@ -11,7 +11,6 @@ import {
   type Interceptor,
   type ServiceImpl,
 } from '@connectrpc/connect';
-import { compressionGzip } from '@connectrpc/connect-node';
 import type { Client } from '../../etcd/auth/client.ts';
 import type { Call } from '../../etcd/backend-client.ts';
 import { connectErrorOf, etcdError } from '../../etcd/etcd-errors.ts';
@@ -25,6 +24,7 @@ import { Auth, Cluster, KV, Maintenance, Watch, type WatchRequest } from '../../
 import type { CallRequest, CallResponse } from '../call.ts';
 import { useReadMessage } from './checked-body.ts';
 import { routerRequest, sendRouterResponse, sendRouterStream } from './connect-adapter.ts';
+import { gzipCompression } from './gzip-compression.ts';
 import { DEEPEST_MESSAGE, libraryResponse, pendingAnswer, sendLargeResponse } from './large-response.ts';
 
 /** As in etcd, a message may be this much larger than the request in it. */
@@ -45,7 +45,7 @@ export function rpcHandlers(services: Services, maxRequestBytes: number): Readon
   const maxBytes = maxRequestBytes + ENVELOPE_BYTES;
   const router = createConnectRouter({
     interceptors: [leaderIfRequired(services), useReadMessage],
-    acceptCompression: [compressionGzip],
+    acceptCompression: [gzipCompression],
     compressMinBytes: NEVER_COMPRESS_BYTES,
     binaryOptions: { recursionLimit: DEEPEST_MESSAGE },
     readMaxBytes: maxBytes,

@@ -1,4 +1,4 @@
-/** Connects a node with the key-value store to the API server. */
+/** Adapts a RaftNode that runs the key-value store to the API server. */
 
 import { becomesVoter, countsAsLearner, type MemberChange, type NodeId } from '../../generated/vocabulary.ts';
 import { clusterIdOf } from '../node/cluster-id.ts';
@@ -28,7 +28,7 @@ import { etcdIdOf } from './api/etcd/etcd-id.ts';
 import { LeaseExpiry } from './api/etcd/leases/lease-expiry.ts';
 import type { ServedTrace } from './api/pages/trace-page.ts';
 
-/** How long a leader may take for a change of the members. After that the outcome is unknown. */
+/** Timeout for a peer query, such as a membership change. After it, the outcome is unknown. */
 const ANSWER_MS = 7000;
 
 const NOT_CONNECTED: ReadonlySet<unknown> = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN']);
@@ -92,7 +92,7 @@ function proposeTo(node: RaftNode): EtcdBackend['propose'] {
   return withCallbackForm(
     (command) => node.propose(command),
     (command, callbacks) => {
-      // The program may have given its node another method.
+      // The application may have overridden `propose`.
       if (node.propose !== RaftNode.prototype.propose) return false;
       node.proposeFor(command, callbacks);
       return true;
@@ -158,7 +158,7 @@ async function askLeader(
   } catch (thrown) {
     const { message, cause } = thrown as TransportFailedError;
     if (wasNotAsked(cause)) return undefined;
-    throw new OutcomeUnknownError(`${message} It may have changed the members: look at them.`);
+    throw new OutcomeUnknownError(`${message} The membership may have changed: check the member list.`);
   }
 }
 
@@ -178,7 +178,7 @@ async function askPeer(
   query: Uint8Array,
 ): Promise<Uint8Array | undefined> {
   const listed = node.status().configuration.addresses.find(({ id }) => id === peer);
-  // After a move the configuration has the old address, until `member update` corrects it.
+  // After a server moves, the configuration keeps its old address until `member update`.
   const address = addressOfPeer(node, peer) ?? addressIn(listed?.address ?? '');
   if (address === undefined) return undefined;
   const clusterId = clusterIdOf(clusterToken);

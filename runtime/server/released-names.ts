@@ -1,4 +1,4 @@
-/** Names of the first release that have better ones now. Programs that use them keep working. */
+/** Deprecated names from the first release, kept for compatibility. */
 
 import type { EtcdBackend } from './api/etcd/etcd-backend.ts';
 import { raftBackend } from './raft-backend.ts';

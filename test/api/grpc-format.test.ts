@@ -77,7 +77,7 @@ it.each(['application/grpcx', 'application/grpc-other', 'text/plain', ''])(
 );
 
 it.each([
-  ['a short call', PUT, [message(key, 2)], 2],
+  ['a fast-path call', PUT, [message(key, 2)], 2],
   ['another call', STATUS, [message(Buffer.alloc(0), 3)], 3],
   ['a large message', PUT, cut(message(Buffer.alloc(300_000), 255), 16_000), 255],
   ['a stream', WATCH, [message(watch), message(watch, 128)], 128],

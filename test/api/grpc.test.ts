@@ -164,8 +164,8 @@ describe('over gRPC', () => {
     ],
     ['etcdserver: too many requests', 2, new QueueFullError('…')],
     [
-      'raftchart: the request took effect, but its answer is too large to pass on; do not repeat it: read, or ask ' +
-        'the leader',
+      'raftchart: the request took effect, but its response is too large to forward; ' +
+        'do not retry it: read the keys, or send such requests to the leader',
       8,
       new AnswerTooLargeError('…'),
     ],

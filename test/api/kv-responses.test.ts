@@ -84,8 +84,8 @@ it('a response has the same bytes as one written by the general encoders, at onc
       const expected = written(answer);
       const response = new KvResponse(encodeAnswer(answer), header);
 
-      const { length, pieces } = await response.protobufPieces();
-      const binary = await joined(pieces);
+      const { length, chunks } = await response.protobufChunks();
+      const binary = await joined(chunks);
 
       expect(binary.equals(expected.binary)).toBe(true);
       expect(length).toBe(binary.length);
@@ -94,7 +94,7 @@ it('a response has the same bytes as one written by the general encoders, at onc
         ['protobuf', expected.gateway],
         ['camelCase', expected.connect],
       ] as const) {
-        expect((await joined(response.jsonPieces(names))).toString()).toBe(JSON.stringify(json));
+        expect((await joined(response.jsonChunks(names))).toString()).toBe(JSON.stringify(json));
         expect(Buffer.from(response.json(names)).toString()).toBe(JSON.stringify(json));
       }
     }),
@@ -126,7 +126,7 @@ it('a piece has about 64 KiB, whatever the answer contains', async () => {
   const answer = encodeAnswer({ kind: 'range', revision: 3, kvs, more: false, count: 5000 });
   const large = new KvResponse(answer, header);
 
-  for (const pieces of [(await large.protobufPieces()).pieces, large.jsonPieces('protobuf')]) {
+  for (const pieces of [(await large.protobufChunks()).chunks, large.jsonChunks('protobuf')]) {
     const lengths: number[] = [];
     for await (const piece of pieces) lengths.push(piece.length);
     expect(Math.max(...lengths)).toBeLessThan(70_000);

@@ -9,7 +9,7 @@ import {
   createGrpcWebTransport,
 } from '@connectrpc/connect-node';
 import { describe, expect, it } from 'vitest';
-import { hasTooManyParts } from '../../runtime/server/api/http/rpc/message-parts.ts';
+import { hasTooManyFields } from '../../runtime/server/api/http/rpc/field-limits.ts';
 import { KV, RangeRequestSchema, TxnRequestSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { base64, post, serve } from './served.ts';
 
@@ -153,8 +153,8 @@ describe('a request with too many parts is refused before it is parsed', () => {
     } as const;
     const most = create(TxnRequestSchema, { success: Array(32).fill(inner) });
 
-    expect(hasTooManyParts(TxnRequestSchema, toBinary(TxnRequestSchema, most))).toBe(false);
-    expect(hasTooManyParts(TxnRequestSchema, empties(20_000))).toBe(true);
-    expect(hasTooManyParts(RangeRequestSchema, Buffer.from('0800'.repeat(70_000), 'hex'))).toBe(true);
+    expect(hasTooManyFields(TxnRequestSchema, toBinary(TxnRequestSchema, most))).toBe(false);
+    expect(hasTooManyFields(TxnRequestSchema, empties(20_000))).toBe(true);
+    expect(hasTooManyFields(RangeRequestSchema, Buffer.from('0800'.repeat(70_000), 'hex'))).toBe(true);
   });
 });

@@ -60,7 +60,7 @@ it('a server that has stopped itself is not live', async () => {
 it('a server with a full disk is live and not ready, and shows it in its status and its metrics', async () => {
   served.node.diskIsFull = true;
 
-  const reason = 'the disk of this server is full, so it takes no puts. Make room';
+  const reason = 'the disk of this server is full, so it rejects puts. Free some space';
   expect(await page('/livez')).toEqual([200, 'ok\n']);
   expect(await page('/readyz/disk_space')).toEqual([503, `[-]disk_space failed: ${reason}\n\n`]);
   expect(await page('/readyz')).toEqual([503, expect.stringContaining(`[-]disk_space failed: ${reason}\n`)]);

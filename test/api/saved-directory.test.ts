@@ -80,7 +80,7 @@ describe('the snapshot of a stopped server', () => {
     await node.propose(Uint8Array.of(255, 1));
     await node.stop();
 
-    await expect(saveDirectory(dataDir, file)).rejects.toThrow('no command of the key-value store');
+    await expect(saveDirectory(dataDir, file)).rejects.toThrow('not a key-value command');
   });
 
   it('names the path that cannot be written', async () => {

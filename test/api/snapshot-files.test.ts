@@ -173,7 +173,7 @@ describe('snapshot restore', () => {
   });
 
   it.each([
-    ['saved.db/new', /^Cannot use the data directory .*ENOTDIR.* A part of this path is a file/],
+    ['saved.db/new', /^Cannot use the data directory .*ENOTDIR.* A component of this path is a file/],
     ['n'.repeat(250), /^Cannot use the data directory .*ENAMETOOLONG.* The path is too long/],
   ])('names the problem with the path %s', async (path, message) => {
     await expect(run('restore', file, '--data-dir', join(directory, path))).rejects.toThrow(message);

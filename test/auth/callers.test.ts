@@ -131,7 +131,7 @@ describe('the name in a certificate', () => {
 
     const { users } = await auth.userList({});
     expect(await command.json(baseUrl, '/v3/auth/user/list', call)).toMatchObject({ users });
-    await expect(command.json(baseUrl, '/upgrade', call)).rejects.toThrow('has no versions');
+    await expect(command.json(baseUrl, '/upgrade', call)).rejects.toThrow('does not support store upgrades');
     for (const path of ['/v3/auth/user/list', '/upgrade'])
       expect(await (await browser.send(baseUrl + path, call)).text()).toContain('user name is empty');
   });

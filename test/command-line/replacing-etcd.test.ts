@@ -52,7 +52,9 @@ describe('a variable for etcd', () => {
   it('is overridden by RAFTCHART_…, the file and flags, with a warning if the values differ', () => {
     const environment = { ETCD_NAME: 'a', RAFTCHART_NAME: 'b', ETCD_LOG_LEVEL: 'warn' };
 
-    expect(notesFrom({}, environment)).toEqual(['ETCD_NAME=a has no effect: RAFTCHART_NAME says b.']);
+    expect(notesFrom({}, environment)).toEqual([
+      'ETCD_NAME=a has no effect: RAFTCHART_NAME overrides it with b.',
+    ]);
     expect(notesFrom({ name: 'a' }, environment)).toEqual([]);
     expect(settingsInFile('name: c', { ETCD_NAME: 'a', ETCD_LOG_LEVEL: 'warn' })).toMatchObject({
       name: 'c',
@@ -92,7 +94,7 @@ describe('a variable that names no setting', () => {
     };
 
     expect(notesFrom({}, service)).toEqual([
-      `${Object.keys(service).join(', ')}: no effect. Kubernetes describes a Service with such variables.`,
+      `${Object.keys(service).join(', ')}: no effect. Kubernetes sets these variables for a Service.`,
     ]);
   });
 });
@@ -134,12 +136,12 @@ describe('a flag', () => {
   });
 
   it.each([
-    ['client-cert-allowed-cn', 'root', 'raftchart accepts every certificate of the trusted authority'],
-    ['tls-min-version', 'TLS1.3', 'TLS from version 1.2 on'],
-    ['peer-client-cert-file', '/tls/client.crt', 'a server of raftchart has one certificate'],
-    ['host-whitelist', 'kv.example', 'raftchart does not check the host name'],
-    ['discovery', 'https://discovery.example/1', 'List the first servers with --initial-cluster.'],
-    ['discovery-srv', 'example.com', 'List the first servers with --initial-cluster.'],
+    ['client-cert-allowed-cn', 'root', 'raftchart accepts any certificate from the trusted CA'],
+    ['tls-min-version', 'TLS1.3', 'TLS 1.2 or later'],
+    ['peer-client-cert-file', '/tls/client.crt', 'raftchart uses the same certificate'],
+    ['host-whitelist', 'kv.example', 'raftchart does not check the Host header'],
+    ['discovery', 'https://discovery.example/1', 'List the initial voters with --initial-cluster.'],
+    ['discovery-srv', 'example.com', 'List the initial voters with --initial-cluster.'],
     ['proxy', 'on', 'raftchart is a server and not a proxy'],
     ['unsafe-no-fsync', 'true', 'acknowledged writes would be lost in a power failure'],
   ])('--%s %s is refused, because ignoring it would be less safe', (flag, value, words) => {
@@ -263,7 +265,7 @@ describe('the space quota', () => {
   });
 
   it.each([
-    [{ 'auto-compaction-retention': 'soon' }, '"soon" is not a duration. Write it like 30m'],
+    [{ 'auto-compaction-retention': 'soon' }, '"soon" is not a duration. Use a value like 30m'],
     [{ 'auto-compaction-retention': '-1' }, '"-1" is not a duration.'],
     [
       { 'auto-compaction-mode': 'revision', 'auto-compaction-retention': '5m' },

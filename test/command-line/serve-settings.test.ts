@@ -81,7 +81,7 @@ describe('--allow-faults', () => {
     expect(settingsFrom({ name: 'n1' }).allowsFaults).toBe(false);
     expect(settingsFrom({ name: 'n1', 'allow-faults': 'yes' }).allowsFaults).toBe(true);
     expect(() => settingsFrom(open)).toThrow(
-      'Cannot allow faults at http://0.0.0.0:2379: others than this machine may reach it',
+      'Cannot allow faults at http://0.0.0.0:2379: other machines may reach it',
     );
     expect(settingsFrom({ ...open, 'allow-faults': 'no' }).allowsFaults).toBe(false);
     expect(() => settingsFrom({ 'allow-faults': 'yes', 'listen-client-http-urls': 'http://kv:1' })).toThrow(
@@ -179,8 +179,8 @@ const refusedFlags: readonly (readonly [Flags, string])[] = [
   [
     { 'election-timeout': '249' },
     'Cannot use an election timeout of 249 ms with a heartbeat every 50 ms: a few late heartbeats ' +
-      'would end a leadership.\nMake --election-timeout at least 250, five times --heartbeat-interval, ' +
-      'or the latter smaller.',
+      'would trigger an election.\nMake --election-timeout at least 250, five times --heartbeat-interval, ' +
+      'or reduce the heartbeat interval.',
   ],
   [
     { name: 'n4', 'initial-cluster': 'n1=http://a:1,n2=http://b:2' },
@@ -195,8 +195,11 @@ const refusedFlags: readonly (readonly [Flags, string])[] = [
     { 'listen-client-urls': 'http://127.0.0.1:66000' },
     '"http://127.0.0.1:66000" has no port: the largest is',
   ],
-  [{ 'listen-peer-urls': 'http://127.0.0.1:0' }, 'has port 0, and the others must know it. Choose one.'],
-  [{ 'listen-peer-urls': 'http://a:1,http://b:1' }, 'are several URLs, and the other servers use one.'],
+  [{ 'listen-peer-urls': 'http://127.0.0.1:0' }, 'has port 0, but peers need a fixed port. Choose one.'],
+  [
+    { 'listen-peer-urls': 'http://a:1,http://b:1' },
+    'lists several URLs, but only one peer URL is supported.',
+  ],
   [{ 'initial-cluster': 'http://a:1' }, '"http://a:1" is not of the form name=http://host:port'],
   [
     { 'initial-cluster': 'n1=http://a:1,n1=http://b:1' },
@@ -250,7 +253,7 @@ describe('an error message', () => {
   });
 
   it.each([
-    ['name: { a: b }', 'its value is neither a text nor a list of texts.'],
+    ['name: { a: b }', 'its value is neither a string nor a list of strings.'],
     ['name: *n1', 'Cannot use the configuration file a.yaml: Unresolved alias'],
     ['- name', 'it does not hold settings. Write one setting per line, like "name: n1".'],
     ['name: "n1', 'Cannot use the configuration file a.yaml: '],

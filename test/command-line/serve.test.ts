@@ -223,7 +223,7 @@ describe('a server refuses', () => {
 
     expect(output).toBe(
       `raftchart: Cannot listen for the other servers on 127.0.0.1:${port}: another process listens there. ` +
-        'Stop that process, or change --listen-peer-urls, and what --initial-cluster says of n1 ' +
+        'Stop that process, or change --listen-peer-urls, and the --initial-cluster entry for n1 ' +
         'on every server.\n',
     );
   });
@@ -236,7 +236,7 @@ describe('a server refuses', () => {
     const output = await refusal([...words, '--data-dir', join(file, 'n1')]);
 
     expect(output).toContain(`raftchart: Cannot use the data directory ${join(file, 'n1')}: ENOTDIR`);
-    expect(output).toContain('A part of this path is a file: change --data-dir.');
+    expect(output).toContain('A component of this path is a file: change --data-dir.');
   });
 
   it('a data directory inside one that is not writable', async () => {
@@ -261,7 +261,7 @@ describe('a server refuses', () => {
     expect(foreign).toMatch(
       /^raftchart: Cannot use .* for server n1 of cluster other.* it belongs to server n1 of /,
     );
-    expect(foreign).toContain('make --initial-cluster-token what it was when this data was written');
+    expect(foreign).toContain('Set --initial-cluster-token to the value with which this data was written');
   });
 
   it('a damaged log, with path, offset, expected, actual and the next step', async () => {

@@ -53,9 +53,9 @@ const textOf = (thrown: unknown) => (thrown instanceof CommandRefusedError ? thr
 describe('a port that cannot be opened', () => {
   it.each([
     ['EADDRINUSE', 'another process listens there. Stop that process, or change'],
-    ['EACCES', 'this user may not listen there. Take a port from 1024 on, which needs no right: change'],
-    ['EADDRNOTAVAIL', 'this machine has no such address. Take an address of this machine, or 0.0.0.0'],
-    ['ENOTFOUND', 'no machine of this name is known. Correct the name, or write an address of this'],
+    ['EACCES', 'this user may not listen there. Use an unprivileged port (1024 or higher): change'],
+    ['EADDRNOTAVAIL', 'this machine has no such address. Use an address of this machine, or 0.0.0.0'],
+    ['ENOTFOUND', 'the host name cannot be resolved. Correct the name, or use an address of this'],
     ['EMFILE', 'EMFILE: reason. Correct that, or change'],
   ])('because of %s gives a next step', (code, nextStep) => {
     const peers = new TransportFailedError('No port.', { cause: failure(code) });
@@ -66,21 +66,18 @@ describe('a port that cannot be opened', () => {
     for (const text of texts) expect(text.includes('Stop that process')).toBe(code === 'EADDRINUSE');
     expect(texts[0]).toMatch(/ change --listen-client-urls\.$/);
     expect(texts[1]).toMatch(
-      / change --listen-peer-urls, and what --initial-cluster says of n1 on every server\.$/,
+      / change --listen-peer-urls, and the --initial-cluster entry for n1 on every server\.$/,
     );
   });
 });
 
 describe('a data directory that cannot be used', () => {
   it.each([
-    ['EACCES', 'Let this user write there, or change --data-dir.'],
-    ['EPERM', 'Let this user write there, or change --data-dir.'],
-    ['EROFS', 'Mount this file system for writing, or change --data-dir.'],
-    ['EDQUOT', 'Give this user more space there, then start again.'],
-    [
-      'EIO',
-      'The disk fails: look into the log of the system. Do not start this server with an empty directory',
-    ],
+    ['EACCES', 'Grant this user write access, or change --data-dir.'],
+    ['EPERM', 'Grant this user write access, or change --data-dir.'],
+    ['EROFS', 'Mount the file system read-write, or change --data-dir.'],
+    ['EDQUOT', 'Raise the disk quota of this user, then start again.'],
+    ['EIO', 'The disk is failing: check the system log. Do not start this server with an empty directory'],
     ['EBUSY', 'Correct that, then start again.'],
   ])('because of %s gives a next step', (code, nextStep) => {
     const failed = new StorageFailedError('No directory.', { cause: failure(code) });
@@ -88,7 +85,7 @@ describe('a data directory that cannot be used', () => {
     const text = textOf(startFailure(failed, settings));
 
     expect(text).toContain(`Cannot use the data directory /data/n1: ${code}: reason. ${nextStep}`);
-    expect(text.includes('Let this user write')).toBe(code === 'EACCES' || code === 'EPERM');
+    expect(text.includes('Grant this user write')).toBe(code === 'EACCES' || code === 'EPERM');
   });
 
   it('because it is full gives the message of the storage', () => {
@@ -107,7 +104,7 @@ describe('a data directory that cannot be used', () => {
     const text = textOf(startFailure(foreign, settings));
 
     expect(text).toContain('for server n1 of cluster x: it belongs to server n1 of cluster y.');
-    expect(text).toContain('make --initial-cluster-token what it was when this data was written');
-    expect(text).toContain('or name another --data-dir than /data/n1 for a new server.');
+    expect(text).toContain('Set --initial-cluster-token to the value with which this data was written');
+    expect(text).toContain('or use a --data-dir other than /data/n1 for a new server.');
   });
 });

@@ -30,17 +30,17 @@ describe('the settings for TLS', () => {
   it.each<[Readonly<Record<string, string>>, string]>([
     [
       client,
-      'Cannot listen on https://127.0.0.1:2379: https:// needs a certificate. Name its files with --cert-file',
+      'Cannot listen on https://127.0.0.1:2379: https:// needs a certificate. Give its files with --cert-file',
     ],
-    [peer, 'Name its files with --peer-cert-file and --peer-key-file'],
+    [peer, 'Give its files with --peer-cert-file and --peer-key-file'],
     [pair, 'Cannot use --cert-file: no URL in --listen-client-urls begins with https://'],
     [
       { 'peer-auto-tls': 'yes' },
       'Cannot use --peer-auto-tls: no URL in --listen-peer-urls begins with https',
     ],
     [{ ...client, 'cert-file': 'a.crt' }, 'belong together. Add --key-file.'],
-    [{ ...client, ...pair, 'client-cert-auth': 'yes' }, 'no authority is trusted. Name the file'],
-    [{ ...client, 'auto-tls': 'yes', 'trusted-ca-file': 'ca.crt' }, 'comes from no authority'],
+    [{ ...client, ...pair, 'client-cert-auth': 'yes' }, 'no CA is configured. Give the CA certificate'],
+    [{ ...client, 'auto-tls': 'yes', 'trusted-ca-file': 'ca.crt' }, 'has no CA'],
     [
       { ...peer, 'peer-auto-tls': 'yes', name: 'n1', 'initial-cluster': 'n1=https://a:1,n2=http://b:1' },
       'because n2 is at http://b:1: all servers of a cluster use TLS, or none does',

@@ -1,6 +1,4 @@
-/**
- * The API server: etcd's API over gRPC, gRPC-web, Connect and JSON, and pages about the server, on one port.
- */
+/** Serves etcd's API (gRPC, gRPC-web, Connect and JSON) and the HTTP status endpoints on one port. */
 
 import { Code } from '@connectrpc/connect';
 import type { ServedFaults } from '../../node/faults.ts';
@@ -38,59 +36,47 @@ const DEFAULT_MAX_CONNECTIONS = 10_000;
 /** As in etcd. */
 export const DEFAULT_MAX_LEARNERS = 1;
 const DEFAULT_GRACE_MS = 5000;
-/** Pages that can need the role root. Web pages of other origins cannot read them. */
+/** Endpoints that may require the root role. They never send CORS headers. */
 const ROOT_PAGES: ReadonlySet<string> = new Set(['/upgrade', '/faults', '/trace']);
 
 export interface ApiServerOptions {
   readonly node: EtcdBackend;
   readonly host: string;
-  /** Port 0 takes any free port. */
+  /** Port 0 picks a free port. */
   readonly port: number;
-  /** Larger commands are refused. Default: 1.5 MiB, as in etcd. */
+  /** Maximum size of a command. Default: 1.5 MiB, as in etcd. */
   readonly maxRequestBytes?: number;
   /**
-   * The largest number of connected clients. The limit is lower if the process may not open so many files,
-   * because some are reserved for the log and the other servers. Default: 10,000.
+   * Maximum number of client connections. A low limit on open files reduces it, because some descriptors are
+   * reserved for the log and for peers. Default: 10,000.
    */
   readonly maxConnections?: number;
-  /**
-   * When to disconnect clients that no longer answer. Default: 20 s after a PING, which follows 30 s of
-   * silence.
-   */
+  /** When to disconnect unresponsive clients. Default: PING after 30 s of silence, then wait 20 s. */
   readonly keepAlive?: Partial<KeepAlive>;
-  /** The largest number of learners. Default: 1, as in etcd. */
+  /** Maximum number of learners. Default: 1, as in etcd. */
   readonly maxLearners?: number;
-  /**
-   * How often a watcher without events reports its progress, if the client asks for that. Default: 10 min.
-   */
+  /** Interval of progress notifications for idle watchers that request them. Default: 10 min. */
   readonly watchProgressMs?: number;
   /**
-   * The election timeout of the cluster. After three of them without a leader, watchers that require one are
-   * disconnected. Default: 400 ms.
+   * The cluster's election timeout. Streams that require a leader are closed after three timeouts without
+   * one. Default: 400 ms.
    */
   readonly electionTimeoutMs?: number;
-  /** How long a login of a user is valid. Default: until it was unused for 5 minutes, as in etcd. */
+  /** Lifetime of auth tokens. Default: 5 minutes since the last use, as in etcd. */
   readonly tokenLife?: TokenLife;
-  /**
-   * Whether a client without a login is the user whose name its certificate has as common name. Default: no.
-   */
+  /** Authenticate clients without a token by their certificate's common name. Default: false. */
   readonly trustsCommonNames?: boolean;
-  /** The origins whose pages may read answers in a browser. Default: `*`, all origins, as in etcd. */
+  /** Allowed CORS origins. Default: `*`, as in etcd. */
   readonly corsOrigins?: readonly string[];
-  /** The certificate of this port. Default: clients connect without TLS. */
+  /** TLS settings of this port. Default: no TLS. */
   readonly tls?: TlsOptions | undefined;
-  /** The trace that clients can read at `/trace`. Default: the page refuses them. */
+  /** The trace to serve at `/trace`. Default: the endpoint is disabled. */
   readonly trace?: ServedTrace;
-  /**
-   * The faults that clients can inject at `/faults`. Use it only on a port that listens on this machine
-   * alone. Default: the page refuses them.
-   */
+  /** Enables fault injection at `/faults`. Use it only on a loopback port. Default: disabled. */
   readonly faults?: ServedFaults;
-  /**
-   * Called with errors that clients did not cause; a client sees 'internal error'. Default: they are ignored.
-   */
+  /** Called with server-side errors, which clients see as 'internal error'. Default: ignore them. */
   readonly onFailure?: (error: unknown) => void;
-  /** Called with a warning for the operator, at most once an hour for each cause. Default: `onFailure` is called. */
+  /** Called with warnings for the operator, at most once per cause and hour. Default: `onFailure`. */
   readonly onWarning?: (warning: string) => void;
 }
 
@@ -164,8 +150,8 @@ export class ApiServer {
   }
 
   /**
-   * Resolves when clients can connect. Rejects with the error of the operating system if the port cannot be
-   * opened, and with InvalidOptionsError if a certificate cannot be used.
+   * Starts listening. Rejects with the system error if the port cannot be bound, and with InvalidOptionsError
+   * if a certificate is unusable.
    */
   static async start(options: ApiServerOptions): Promise<ApiServer> {
     refuseOptions('ApiServer.start', options, apiServerOptions);
@@ -181,7 +167,7 @@ export class ApiServer {
     return this.#address;
   }
 
-  /** Accepts no new calls, gives open calls up to `graceMs` to finish, then closes every connection. */
+  /** Stops accepting calls, gives open ones up to `graceMs` to finish, then closes all connections. */
   async close(graceMs = DEFAULT_GRACE_MS): Promise<void> {
     if (!this.#isClosed) this.#counters.closed();
     this.#isClosed = true;
@@ -234,13 +220,13 @@ export class ApiServer {
     answerTrace(this.#trace && gatedTrace(this.#trace, this.#services, call), request.url ?? '', response);
   }
 
-  /** Undefined if the request changes nothing and shows no data, or if the page is switched off. */
+  /** Returns undefined if the request neither changes nor reveals data, or the endpoint is disabled. */
   #ruleOfPage(path: string, { method }: CallRequest): Rule | undefined {
     if (path === '/upgrade') return method === 'POST' ? ADMINISTRATION : undefined;
     const hasRecovered = this.#node.status().hasRecovered !== false;
     if (path === '/trace') return this.#trace === null ? undefined : ruleOfTrace(this.#trace, hasRecovered);
     if (this.#faults === null) return undefined;
-    // A server whose links were cut must take the order that restores them.
+    // A partitioned server has no quorum, but must accept the request that heals the partition.
     return hasRecovered ? { needs: root, freshness: 'diagnostic' } : ADMINISTRATION;
   }
 

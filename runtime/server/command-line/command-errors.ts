@@ -1,9 +1,9 @@
-/** Errors of the command line: a message for a person and an exit code for a script. */
+/** Command-line errors and their exit codes. */
 
 import { RaftError } from '../../raft/errors.ts';
 import { isError } from '../../raft/value-kinds.ts';
 
-/** EX_SOFTWARE of sysexits.h: a bug of this program, not a mistake of its user. */
+/** EX_SOFTWARE from sysexits.h: a bug in raftchart rather than a usage error. */
 export const EXIT_BUG = 70;
 /** The command line is invalid. */
 export const EXIT_USAGE = 2;
@@ -22,16 +22,14 @@ export class ServerRemovedError extends RaftError {
   override readonly name = 'ServerRemovedError';
 }
 
-/** Prints a message for people. The prefix tells it from the JSON lines of the log. */
+/** Prints a human-readable message. The prefix distinguishes it from the JSON log lines. */
 export function say(text: string): void {
-  // Without a listener, a closed pipe or terminal would end the program.
+  // Without a listener, a closed pipe or terminal would crash the process.
   if (process.stderr.listenerCount('error') === 0) process.stderr.on('error', () => {});
   process.stderr.write(`raftchart: ${text}\n`);
 }
 
-/**
- * Prints the reason for ending the program and returns the exit code. A stack trace is printed only for bugs.
- */
+/** Prints the error and returns the exit code. Only bugs get a stack trace. */
 export function reportFailure(thrown: unknown): number {
   if (thrown instanceof RaftError) {
     say(thrown.message);
@@ -42,7 +40,7 @@ export function reportFailure(thrown: unknown): number {
   return EXIT_BUG;
 }
 
-/** Ends the program with an error message after any uncaught exception. */
+/** Exits with an error message on any uncaught exception. */
 export function exitOnBugs(): void {
   const exit = (thrown: unknown) => {
     reportFailure(thrown);

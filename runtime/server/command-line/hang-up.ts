@@ -1,7 +1,6 @@
 /**
- * Handles SIGHUP, which arrives when the terminal is closed. `nohup` ignores that signal, but Node restores
- * its default, which ends the process. Under nohup neither stdout nor stderr is a terminal, so these two
- * decide.
+ * Handles SIGHUP, which arrives when the terminal closes. `nohup` ignores the signal, but Node restores the
+ * default action of exiting. So nohup is detected by neither stdout nor stderr being a terminal.
  */
 
 import { closeSync, openSync } from 'node:fs';
@@ -10,8 +9,8 @@ import { isatty } from 'node:tty';
 const STDIO = [0, 1, 2] as const;
 
 /**
- * Calls `stop` on SIGHUP if the program writes to a terminal, otherwise `ignore`. Call this function at the
- * start of the program, because a closed terminal is no longer recognized.
+ * On SIGHUP, calls `stop` if the process writes to a terminal, and `ignore` otherwise. Call this at startup,
+ * because a terminal cannot be detected once it is closed.
  */
 export function onHangUp({ stop, ignore }: { readonly stop: () => void; readonly ignore: () => void }): void {
   const terminals = STDIO.filter((fd) => isatty(fd));

@@ -1,11 +1,11 @@
-/** Loads the code of a command when it is used, so that other commands start faster and open fewer files. */
+/** Loads a command's code on demand, so that other commands start faster and open fewer files. */
 
 import { codeOf } from '../../raft/value-kinds.ts';
 import { CommandRefusedError } from './command-errors.ts';
 
 /**
- * Resolves with the module that `load` imports. Node opens many files at once for an import, so a low limit
- * of open files shows here. It is reported as CommandRefusedError.
+ * Returns the module that `load` imports. An import opens many files at once, so a low file descriptor limit
+ * surfaces here; it is reported as CommandRefusedError.
  */
 export async function loadForCommand<Module>(load: () => Promise<Module>): Promise<Module> {
   try {
@@ -14,8 +14,8 @@ export async function loadForCommand<Module>(load: () => Promise<Module>): Promi
     const isLimit = codeOf(cause) === 'EMFILE';
     if (!isLimit) throw cause;
     throw new CommandRefusedError(
-      'Cannot start: this process may not open as many files as it needs. Start it with a higher limit, 1024 or ' +
-        'more: ulimit -n, or LimitNOFILE= in a unit of systemd.',
+      'Cannot start: this process may not open as many files as it needs. ' +
+        'Raise the limit to 1024 or more: ulimit -n, or LimitNOFILE= in the systemd unit.',
       { cause },
     );
   }

@@ -13,7 +13,7 @@ const SOCK_DGRAM = 2;
 export async function notifyServiceManager(state: string): Promise<void> {
   const path = process.env.NOTIFY_SOCKET ?? '';
   if (path === '') return;
-  // Node cannot send datagrams to Unix sockets. systemd ignores messages of other processes.
+  // Node cannot send datagrams to Unix sockets, and by default systemd ignores messages from child processes.
   const koffi = await import('koffi').then(
     (module) => module.default,
     () => null,
@@ -29,7 +29,7 @@ export async function notifyServiceManager(state: string): Promise<void> {
   const sentBytes: number = sendto(fd, message, message.length, 0, address, address.length);
   const errorNumber = koffi.errno();
   close(fd);
-  if (sentBytes !== message.length) throw new Error(`error ${errorNumber} of the system at ${path}`);
+  if (sentBytes !== message.length) throw new Error(`cannot send to ${path}: errno ${errorNumber}`);
 }
 
 /** Encodes a struct sockaddr_un. A name that begins with @ is an abstract socket. */

@@ -1,6 +1,6 @@
-/** Quotes words of a command that a person copies into a shell. */
+/** Shell quoting for commands that users copy from our output. */
 
-/** Quotes the text if a shell would change or split it. */
+/** Quotes the string if a shell would expand or split it. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,4 +1,4 @@
-# Rules for Prometheus. The job that reads /metrics of all servers of a cluster is named raftchart.
+# Prometheus alerting rules. They expect one scrape job, named raftchart, for all servers of a cluster.
 groups:
   - name: raftchart
     rules:
@@ -7,27 +7,27 @@ groups:
         for: 3m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} does not answer.'
+          summary: '{{ $labels.instance }} is down.'
           description: >-
-            Start it again with its data; its log says why it has ended. If its disk is lost, remove the
+            Restart it with its data; its log says why it exited. If its disk is lost, remove the
             member and add it again.
       - alert: RaftchartMajorityLost
         expr: sum by (job) (up{job="raftchart"}) <= count by (job) (up{job="raftchart"}) / 2
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'The number of running servers is {{ $value }}, which is no majority. No writes are possible.'
+          summary: 'Quorum is lost (running servers: {{ $value }}). No writes are possible.'
           description: >-
-            Start the others with their data: nothing is lost. Without the data of a majority, see
-            runtime/node/recovery.md.
+            Start the others with their data: nothing is lost. If a majority has lost its data, see
+            docs/server/backup.md.
       - alert: RaftchartNoLeader
         expr: etcd_server_has_leader{job="raftchart"} == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} knows no leader.'
+          summary: '{{ $labels.instance }} has no leader.'
           description: >-
-            If a majority runs, check whether this server reaches the others at their peer ports. Otherwise
+            If a majority is running, check that this server can reach their peer ports. Otherwise
             start the others.
       - alert: RaftchartManyLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total{job="raftchart"}[15m]) >= 4
@@ -35,7 +35,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has seen {{ $value | printf "%.0f" }} new leaders in 15 minutes.'
           description: >-
-            Look for a server that restarts, or lacks processor time. If the servers are far apart, raise
+            Look for a server that keeps restarting or lacks CPU. If the servers are far apart, raise
             --election-timeout.
       - alert: RaftchartDataDiffers
         expr: raftchart_corrupt_member{job="raftchart"} == 1
@@ -50,10 +50,10 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'Member {{ $labels.member }} does not catch up with the leader.'
+          summary: 'Member {{ $labels.member }} is not catching up with the leader.'
           description: >-
-            If it runs, check its disk, its network and its processor. It cannot replace a server that fails
-            now.
+            If it is running, check its disk, network and CPU. Until it catches up, the cluster is less
+            tolerant of failures.
       - alert: RaftchartFailedCalls
         expr: |
           sum by (instance, grpc_method) (rate(grpc_server_handled_total{job="raftchart",
@@ -62,7 +62,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Of the calls of {{ $labels.grpc_method }}, {{ $value | humanizePercentage }} fail.'
+          summary: '{{ $value | humanizePercentage }} of {{ $labels.grpc_method }} calls fail.'
           description: >-
             The label grpc_code of grpc_server_handled_total has the reason. Unavailable: there was no
             leader, or it was too slow. ResourceExhausted: the store is full, or was full and needs
@@ -82,9 +82,9 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'One of 100 calls of {{ $labels.grpc_method }} takes {{ $value | humanizeDuration }}.'
+          summary: 'The p99 latency of {{ $labels.grpc_method }} is {{ $value | humanizeDuration }}.'
           description: >-
-            Look for other alerts, such as those about disk and network. If there are none, the processor is
+            Look for other alerts, such as those about disk and network. If there are none, the CPU is
             busy, or the requests are large.
       - alert: RaftchartSlowNetwork
         expr: |
@@ -94,22 +94,22 @@ groups:
         annotations:
           summary: 'A round trip from {{ $labels.instance }} to {{ $labels.To }} takes {{ $value | humanizeDuration }}.'
           description: >-
-            Check the network. If only the times of one server are long, its processor is busy.
+            Check the network. If only one server reports long round trips, its CPU is busy.
       - alert: RaftchartSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job="raftchart"}[5m])) > 0.5
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The disk of {{ $labels.instance }} needs {{ $value | humanizeDuration }} for a write.'
+          summary: 'The p99 fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}.'
           description: >-
-            Give the data directory a faster disk, or one without other programs.
+            Move the data directory to a faster or dedicated disk.
       - alert: RaftchartDiskFull
         expr: raftchart_disk_full{job="raftchart"} == 1
         labels: { severity: critical }
         annotations:
           summary: 'The disk of {{ $labels.instance }} is full.'
           description: >-
-            Free space on it: then the server continues by itself. Until then, clients should use other
+            Free some space; the server then resumes automatically. Until then, clients should use other
             servers.
       - alert: RaftchartStoreNearlyFull
         expr: etcd_mvcc_db_total_size_in_bytes{job="raftchart"} / etcd_server_quota_backend_bytes > 0.8
@@ -125,9 +125,9 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its open files.'
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           description: >-
-            Start it with a higher limit (LimitNOFILE= in a unit of systemd, else ulimit -n), or close
+            Start it with a higher limit (LimitNOFILE= in the systemd unit, or ulimit -n), or close
             unused connections.
       - alert: RaftchartTooManyClients
         expr: increase(raftchart_clients_at_limit_total{job="raftchart"}[5m]) > 0

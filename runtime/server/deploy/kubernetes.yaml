@@ -27,7 +27,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: { name: raftchart }
 data:
-  # The first three servers begin the cluster. Later ones join it: first as learners, which the leader promotes.
+  # The first three servers bootstrap the cluster. Later ones join as learners, which the leader promotes.
   start.sh: |
     set -eu
     url() { echo "http://$1.raftchart-peers:2380"; }
@@ -112,7 +112,7 @@ spec:
           readinessProbe:
             httpGet: { path: /readyz, port: client }
             timeoutSeconds: 10
-          # It also succeeds without a leader: a restart would take away one more vote.
+          # Succeeds even without a leader, because a restart would take away one more vote.
           livenessProbe:
             httpGet: { path: /livez, port: client }
             timeoutSeconds: 10

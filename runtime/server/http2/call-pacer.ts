@@ -1,22 +1,22 @@
 /**
  * Shares the event loop among HTTP/2 connections. One packet can contain thousands of calls, and a client can
- * cancel each of them at once to start the next. So a turn of the event loop has a limit: heartbeats are sent
- * between two turns, and a client that floods the server waits behind the others.
+ * cancel each immediately to start the next. So each turn (event loop iteration) has a budget: heartbeats run
+ * between turns, and a flooding client queues behind the others.
  */
 
-/** All commands of a turn share a step of the core, a write, and a message to each server. */
+/** All commands of a turn are batched into one core step, one disk write and one message per peer. */
 const STEPS_PER_TURN = 1024;
-/** Answering the calls takes time, too, and the event loop must not be blocked for more than 20 ms. */
+/** Leaves time for the responses, because the event loop must not block for more than 20 ms. */
 const TURN_MS = 5;
 /** How many steps a connection takes before the next waiting connection gets its turn. */
 const STEPS_AT_ONCE = 4;
 
 export interface PacedConnection {
   /**
-   * Handles received frames. A call takes two steps: it begins, and its request is complete. Takes up to
-   * `most` steps, and returns their number.
+   * Handles received frames for up to `limit` steps, and returns the number taken. A call takes two steps:
+   * the start and the end of its request.
    */
-  passCalls(most: number): number;
+  passCalls(limit: number): number;
   /** True if it stopped because of the limit. */
   readonly hasMoreCalls: boolean;
 }

@@ -6,8 +6,8 @@ const SETTING_BYTES = 6;
 const LARGEST_FRAME_BYTES = 2 ** 24 - 1;
 
 /**
- * The settings that matter to this server. It does not push, does not use the dynamic table, and sends frames
- * of the size that every client accepts.
+ * The client settings that matter here. This server does not push or encode with the dynamic table, and sends
+ * only frames of the default size.
  */
 export interface ClientSettings {
   /** The window of new streams. */

@@ -1,19 +1,18 @@
 /**
- * Limits for one client. Floods of frames are slowed down, and clients that would use much memory are
- * refused.
+ * Per-connection limits. Frame floods are throttled, and requests that would use too much memory are refused.
  */
 import type { Rate } from './rate-limit.ts';
 
 export interface ConnectionLimits {
-  /** Further requests are refused with REFUSED_STREAM, and the client can repeat them. */
+  /** Further requests get REFUSED_STREAM, and are safe to retry. */
   readonly openStreams: number;
   /** The size of a decoded request header, as in SETTINGS_MAX_HEADER_LIST_SIZE. */
   readonly headerListBytes: number;
   /** CONTINUATION frames for one header. A header at the limit above needs three. */
   readonly continuations: number;
-  /** Bytes of responses that wait because the client does not read them. */
+  /** Response bytes queued because the client is not reading. */
   readonly waitingResponseBytes: number;
-  /** Bytes of whole requests and responses that open calls keep in memory. The last call may exceed it. */
+  /** Request and response bytes that open calls hold in memory. The last call may exceed it. */
   readonly heldBytes: number;
   /** Cancelled calls, including those that the server cancels because of invalid frames. */
   readonly resets: Rate;

@@ -1,4 +1,4 @@
-/** Checks the form of received frames (RFC 9113 §6). */
+/** Validates received frames (RFC 9113 §6). */
 import { ConnectionError } from './connection-error.ts';
 import { ErrorCode, Flag, LARGEST_INTEGER } from './frames.ts';
 

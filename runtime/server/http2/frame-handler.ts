@@ -28,11 +28,11 @@ import { ResponseSender } from './response-sender.ts';
 import { ServerStream, type StreamOwner } from './server-stream.ts';
 import { StreamTable } from './stream-table.ts';
 
-/** How much of all request bodies together may be on its way. It limits the memory that they take. */
+/** The flow-control window for all request bodies together, which bounds their memory. */
 export const CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;
-/** Frames that a client may send for each request without being slowed down. */
+/** Control frames that a client may send per request without being throttled. */
 const FRAMES_PER_REQUEST = 4;
-/** Changing the windows of all streams takes as long as handling so many other frames. */
+/** A SETTINGS frame can update every stream's window, so it counts as this many frames. */
 const SETTINGS_COST = 50;
 
 export interface Frame {
@@ -48,7 +48,7 @@ export interface FrameHandlerOptions {
   readonly limits: ConnectionLimits;
   /** Called when the header of a request is complete. It sets the receiver of the stream. */
   readonly onRequest: (stream: ServerStream) => void;
-  /** Called when the client has answered a PING. */
+  /** Called when the client acknowledges a PING. */
   readonly onPong: () => void;
   /** Called when the last open stream has closed. */
   readonly onIdle: () => void;
@@ -71,9 +71,9 @@ export class FrameHandler implements StreamOwner {
   readonly #answeredEarly = new Set<number>();
   #initialSendWindow = DEFAULT_WINDOW_BYTES;
   #hasSettings = false;
-  /** A header that is not complete yet. No other frame may follow. */
+  /** An incomplete header block. Only CONTINUATION frames may follow. */
   #block: HeaderBlock | undefined;
-  /** How long no frames should be read, because the client has sent too many of a kind. */
+  /** How long to stop reading, because the client has exceeded a rate limit. */
   delayMs = 0;
   /** If true, new requests are refused. */
   isClosing = false;
@@ -129,8 +129,8 @@ export class FrameHandler implements StreamOwner {
   }
 
   /**
-   * The rest of a request that is answered early is not needed (§8.1). Often it has arrived already, and then
-   * the client must not be told to stop.
+   * After an early response, the rest of the request is not needed (§8.1). RST_STREAM is deferred, because
+   * the rest has often arrived already, and a closed stream must not be reset.
    */
   #stopRequest(streamId: number): void {
     this.streams.cutOff(streamId);
@@ -144,14 +144,14 @@ export class FrameHandler implements StreamOwner {
     const isAboutConnection =
       type === FrameType.settings || type === FrameType.ping || type === FrameType.goAway;
     if (isAboutConnection && streamId !== 0)
-      throw new ConnectionError(ErrorCode.protocolError, 'a frame about the connection names a stream');
+      throw new ConnectionError(ErrorCode.protocolError, 'a connection-level frame has a stream id');
     if (type === FrameType.settings) this.#handleSettings(flags, payload);
     if (type === FrameType.ping) this.#handlePing(flags, payload);
     if (type === FrameType.goAway && payload.length < 8) throw wrongLength('GOAWAY');
     if (type === FrameType.pushPromise)
       throw new ConnectionError(ErrorCode.protocolError, 'a client cannot send PUSH_PROMISE');
     if (type !== FrameType.priority) return;
-    if (streamId === 0) throw new ConnectionError(ErrorCode.protocolError, 'PRIORITY names no stream');
+    if (streamId === 0) throw new ConnectionError(ErrorCode.protocolError, 'PRIORITY has no stream id');
     checkPriority(streamId, payload);
   }
 
@@ -160,10 +160,7 @@ export class FrameHandler implements StreamOwner {
     const content = withoutPadding(flags, payload);
     const endsStream = (flags & Flag.endStream) !== 0;
     if (!this.#window.take(payload.length))
-      throw new ConnectionError(
-        ErrorCode.flowControlError,
-        'the client ignores the window of the connection',
-      );
+      throw new ConnectionError(ErrorCode.flowControlError, 'the client exceeded the connection window');
     if (content.length === 0 && !endsStream) this.#delay(this.#otherFrames.count());
     if (stream === undefined) {
       this.#ignoreLate(streamId, endsStream);
@@ -271,7 +268,7 @@ export class FrameHandler implements StreamOwner {
     this.#delay(this.#otherFrames.count(SETTINGS_COST));
     const { initialWindow, headerTableBytes = DEFAULT_TABLE_BYTES } = clientSettingsIn(payload);
     if (headerTableBytes < DEFAULT_TABLE_BYTES) this.sender.emptyTable();
-    // The client expects larger frames only after the acknowledgement.
+    // Acknowledge first: the client applies a larger window only after that.
     this.#output.send(frame({ type: FrameType.settings, flags: Flag.acknowledgement }, Buffer.alloc(0)));
     if (initialWindow === undefined) return;
     const increment = initialWindow - this.#initialSendWindow;
@@ -285,7 +282,7 @@ export class FrameHandler implements StreamOwner {
     this.#output.send(frame({ type: FrameType.ping, flags: Flag.acknowledgement }, payload));
   }
 
-  /** Closes the stream if `code` is an error of the client. */
+  /** Resets the stream if `code` is defined. */
   #closeInvalid(stream: ServerStream | undefined, code: number | undefined): void {
     if (code === undefined || stream === undefined) return;
     this.#delay(this.#resets.count());

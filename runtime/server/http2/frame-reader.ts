@@ -5,7 +5,7 @@ import { DEFAULT_FRAME_BYTES, ErrorCode, FRAME_HEADER_BYTES, LARGEST_INTEGER, PR
 const NOTHING = Buffer.alloc(0);
 
 export class FrameReader {
-  /** Received bytes that are not joined yet, because a frame is still incomplete. */
+  /** Received chunks that are not concatenated yet, because a frame is incomplete. */
   #waiting: Buffer[] = [];
   #waitingBytes = 0;
   #missingBytes = PREFACE.length;
@@ -17,7 +17,7 @@ export class FrameReader {
   type = 0;
   flags = 0;
   streamId = 0;
-  /** The positions of its payload, from the beginning of the received bytes. */
+  /** The bounds of its payload in `#bytes`. */
   #payloadStart = 0;
   #end = 0;
 

@@ -3,13 +3,13 @@
 /** The first bytes that a client sends (§3.4). */
 export const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
 export const FRAME_HEADER_BYTES = 9;
-/** The default of SETTINGS_MAX_FRAME_SIZE, which this server does not change. */
+/** The default of SETTINGS_MAX_FRAME_SIZE, which this server keeps. */
 export const DEFAULT_FRAME_BYTES = 16_384;
 /** The default of SETTINGS_HEADER_TABLE_SIZE, which this server does not change. */
 export const DEFAULT_TABLE_BYTES = 4096;
 /** The default window of a stream, and the first window of a connection. */
 export const DEFAULT_WINDOW_BYTES = 65_535;
-/** The largest window, and the largest stream number. */
+/** The maximum window size and stream id. */
 export const LARGEST_INTEGER = 0x7fff_ffff;
 
 export const FrameType = {

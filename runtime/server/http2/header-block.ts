@@ -16,8 +16,8 @@ export class HeaderBlock {
   }
 
   /**
-   * Throws a ConnectionError if there are too many frames or bytes, because the block must be decoded in any
-   * case.
+   * Throws a ConnectionError if the block is too large. Rejecting only the stream is not possible, because
+   * every block must be decoded to keep the dynamic table in sync.
    */
   add(part: Buffer, limits: { readonly continuations: number; readonly headerListBytes: number }): void {
     this.#parts.push(part);

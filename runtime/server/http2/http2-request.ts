@@ -1,4 +1,4 @@
-/** The request of a stream, as `IncomingMessage` of `node:http` presents it. */
+/** Adapts a stream's request to the interface of `IncomingMessage` in `node:http`. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { type Duplex, Readable } from 'node:stream';
 import type { ServerStream, StreamReceiver } from './server-stream.ts';
@@ -13,7 +13,7 @@ export class Http2Request extends Readable implements StreamReceiver {
   readonly socket: Duplex;
   readonly stream: ServerStream;
   readonly #onClose: () => void;
-  /** Bytes in the buffer that the client may not replace yet. */
+  /** Buffered bytes that have not been returned to the flow-control window. */
   #unreadBytes = 0;
   #hasEnded = false;
 

@@ -1,4 +1,4 @@
-/** The response of a stream, as `ServerResponse` of `node:http` presents it. */
+/** Adapts a stream's response to the interface of `ServerResponse` in `node:http`. */
 import { Writable } from 'node:stream';
 import { ErrorCode } from './frames.ts';
 import { encodeHeaders, type HeaderValue } from './hpack/header-encoder.ts';

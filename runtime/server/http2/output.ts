@@ -1,18 +1,18 @@
 /**
- * Collects the frames that a connection sends, and writes them once per turn of the event loop. Short frames
- * are written into one buffer, because a buffer for each frame would take longer than the frame.
+ * Batches a connection's outgoing frames into one write per event loop iteration. Small frames share a
+ * buffer, because allocating one each would cost more than encoding them.
  */
 import type { Duplex } from 'node:stream';
 
 /** Above this, no more data is taken from the streams. */
 const FULL_BYTES = 256 * 1024;
-/** Only answers to other frames can get above `FULL_BYTES`, such as those to PING. */
+/** Only replies to control frames, such as PING acknowledgements, can exceed `FULL_BYTES`. */
 const FLOODED_BYTES = 2 * FULL_BYTES;
-/** Longer pieces are written without copying them. */
+/** Longer chunks are written without copying. */
 const COPIED_BYTES = 2048;
 const BUFFER_BYTES = 64 * 1024;
 /** Each connection with frames to send needs a buffer until the end of the turn. */
-const MOST_SPARE_BUFFERS = 32;
+const MAX_SPARE_BUFFERS = 32;
 
 /** All connections share them, so that an idle connection needs none. */
 const spareBuffers: Buffer[] = [];
@@ -21,15 +21,15 @@ export class Output {
   readonly #socket: Duplex;
   readonly #onDrained: () => void;
   readonly #flush = () => this.flush();
-  #pieces: Buffer[] = [];
-  #pieceBytes = 0;
-  /** The frames after `#pieces`. */
+  #chunks: Buffer[] = [];
+  #chunkBytes = 0;
+  /** The frames after `#chunks`. */
   #buffer: Buffer | undefined;
   #position = 0;
-  #isPlanned = false;
+  #isFlushScheduled = false;
   #wasFull = false;
 
-  /** @param onDrained Called when `isFull` was true, and the client has read everything since. */
+  /** @param onDrained Called when the socket drains after `isFull` was true. */
   constructor(socket: Duplex, onDrained: () => void) {
     this.#socket = socket;
     this.#onDrained = onDrained;
@@ -43,20 +43,20 @@ export class Output {
     return isFull;
   }
 
-  /** True if the client requests answers and does not read them. */
+  /** True if the client keeps triggering replies without reading them. */
   get isFlooded(): boolean {
     return this.isFull && this.#waitingBytes >= FLOODED_BYTES;
   }
 
-  send(piece: Buffer): void {
-    if (piece.length <= COPIED_BYTES) {
-      this.reserve(piece.length).set(piece, this.#position);
-      this.#position += piece.length;
+  send(chunk: Buffer): void {
+    if (chunk.length <= COPIED_BYTES) {
+      this.reserve(chunk.length).set(chunk, this.#position);
+      this.#position += chunk.length;
     } else {
       this.#endBuffer();
-      this.#plan();
-      this.#pieces.push(piece);
-      this.#pieceBytes += piece.length;
+      this.#scheduleFlush();
+      this.#chunks.push(chunk);
+      this.#chunkBytes += chunk.length;
     }
   }
 
@@ -67,7 +67,7 @@ export class Output {
   reserve(bytes: number): Buffer {
     if (this.#position + bytes > BUFFER_BYTES) this.#endBuffer();
     this.#buffer ??= spareBuffers.pop() ?? Buffer.allocUnsafeSlow(BUFFER_BYTES);
-    this.#plan();
+    this.#scheduleFlush();
     return this.#buffer;
   }
 
@@ -80,44 +80,44 @@ export class Output {
   }
 
   flush(): void {
-    this.#isPlanned = false;
+    this.#isFlushScheduled = false;
     this.#endBuffer();
-    const pieces = this.#pieces;
-    if (pieces.length === 0) return;
-    this.#pieces = [];
-    this.#pieceBytes = 0;
+    const chunks = this.#chunks;
+    if (chunks.length === 0) return;
+    this.#chunks = [];
+    this.#chunkBytes = 0;
     if (!this.#socket.writable) return;
-    if (pieces.length === 1) {
-      this.#socket.write(pieces[0]);
+    if (chunks.length === 1) {
+      this.#socket.write(chunks[0]);
     } else {
       this.#socket.cork();
-      for (const piece of pieces) this.#socket.write(piece);
+      for (const chunk of chunks) this.#socket.write(chunk);
       this.#socket.uncork();
     }
     this.#checkDrained();
   }
 
   get #waitingBytes(): number {
-    return this.#pieceBytes + this.#position + this.#socket.writableLength;
+    return this.#chunkBytes + this.#position + this.#socket.writableLength;
   }
 
-  #plan(): void {
-    if (this.#isPlanned) return;
-    this.#isPlanned = true;
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
     setImmediate(this.#flush);
   }
 
-  /** The socket gets a copy, because it may need the bytes for longer than the next frames can wait. */
+  /** The socket gets a copy, because the buffer may be reused before the write completes. */
   #endBuffer(): void {
     const buffer = this.#buffer;
     if (buffer === undefined) return;
     if (this.#position > 0) {
-      this.#pieces.push(Buffer.from(buffer.subarray(0, this.#position)));
-      this.#pieceBytes += this.#position;
+      this.#chunks.push(Buffer.from(buffer.subarray(0, this.#position)));
+      this.#chunkBytes += this.#position;
     }
     this.#position = 0;
     this.#buffer = undefined;
-    if (spareBuffers.length < MOST_SPARE_BUFFERS) spareBuffers.push(buffer);
+    if (spareBuffers.length < MAX_SPARE_BUFFERS) spareBuffers.push(buffer);
   }
 
   #checkDrained(): void {

@@ -1,9 +1,7 @@
-/**
- * Limits how many frames of a kind a client can send per second. Unused frames can be sent later, at once.
- */
+/** A token bucket that limits the rate of one kind of frame. */
 export interface Rate {
   readonly perSecond: number;
-  /** How many can be sent at once after a pause. */
+  /** The burst size. */
   readonly atOnce: number;
 }
 
@@ -17,10 +15,7 @@ export class RateLimit {
     this.#left = rate.atOnce;
   }
 
-  /**
-   * Counts a frame, or one that costs as much as several. Returns how many milliseconds the client must wait
-   * before it may send more; 0 if it need not.
-   */
+  /** Charges `cost` tokens. Returns how many milliseconds to wait before reading more frames, or 0. */
   count(cost = 1): number {
     this.#left -= cost;
     if (this.#left > 0) return 0;
@@ -30,7 +25,7 @@ export class RateLimit {
     return this.#left > 0 ? 0 : ((1 - this.#left) / this.#rate.perSecond) * 1000;
   }
 
-  /** Allows more frames, because the client has also sent something useful. */
+  /** Adds tokens, up to the burst size. */
   give(count: number): void {
     this.#left = Math.min(this.#rate.atOnce, this.#left + count);
   }

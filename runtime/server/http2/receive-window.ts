@@ -1,8 +1,8 @@
-/** How many bytes of data the client may send, for one stream or for the connection (RFC 9113 §5.2). */
+/** The receive window of a stream or connection (RFC 9113 §5.2). */
 export class ReceiveWindow {
   readonly #size: number;
   #left: number;
-  /** Bytes that were handled and not announced to the client yet. */
+  /** Bytes consumed but not yet announced in a WINDOW_UPDATE. */
   #released = 0;
 
   constructor(size: number) {
@@ -17,8 +17,8 @@ export class ReceiveWindow {
   }
 
   /**
-   * Call it when the bytes need no memory any more. Returns the increment to announce, which is 0 until half
-   * of the window is used, so that few frames are needed.
+   * Marks bytes as consumed. Returns the increment to announce, which is 0 until half the window is consumed,
+   * to save frames.
    */
   release(bytes: number): number {
     this.#released += bytes;

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { HeaderField } from './hpack/header-field.ts';
 
-/** Clients send another value with each call. They repeat all other fields. */
+/** The only field that usually differs between a client's calls. */
 const DEADLINE = 'grpc-timeout';
 
 /** The fields of a request without its deadline. Many requests share them. */
@@ -51,22 +51,22 @@ const CONNECTION_FIELDS = new Set([
   'transfer-encoding',
   'upgrade',
 ]);
-/** Clients call few methods at a time. */
-const MOST_KNOWN = 4;
-/** A longer header is not remembered, because it would take memory of each connection. */
-const MOST_KNOWN_BYTES = 2048;
+/** A client usually calls only a few methods at a time. */
+const MAX_KNOWN = 4;
+/** Larger headers are not cached, to limit the memory per connection. */
+const MAX_KNOWN_BYTES = 2048;
 
-/** A header that was checked. */
+/** A validated header. */
 interface KnownHead {
   readonly fields: readonly HeaderField[];
-  /** The place of the deadline; −1 if there is none. */
+  /** The index of the deadline field; −1 if there is none. */
   readonly deadlineAt: number;
   readonly common: CommonFields;
 }
 
 /**
- * Reads the headers of one connection. It remembers the last ones, because clients repeat their headers, and
- * checking one again would take longer than the rest of its frame.
+ * Validates the request headers of one connection. Recent ones are cached, because clients repeat them and
+ * validation would cost more than the rest of the frame.
  */
 export class HeadReader {
   readonly #known: KnownHead[] = [];
@@ -86,15 +86,15 @@ export class HeadReader {
     const deadlineAt = fields.findIndex(isDeadline);
     const hasOneDeadline = deadlineAt === fields.findLastIndex(isDeadline);
     const bytes = fields.reduce((sum, field) => sum + field.bytes, 0);
-    if (!hasOneDeadline || bytes > MOST_KNOWN_BYTES) return;
+    if (!hasOneDeadline || bytes > MAX_KNOWN_BYTES) return;
     this.#known.unshift({ fields, deadlineAt, common });
-    if (this.#known.length > MOST_KNOWN) this.#known.pop();
+    if (this.#known.length > MAX_KNOWN) this.#known.pop();
   }
 }
 
 const isDeadline = ({ name }: HeaderField): boolean => name === DEADLINE;
 
-/** Whether only the deadline may differ, and is valid. */
+/** Whether the fields equal the cached ones, except for a valid deadline. */
 function areRepeated(fields: readonly HeaderField[], { fields: known, deadlineAt }: KnownHead): boolean {
   if (fields.length !== known.length) return false;
   for (let at = 0; at < fields.length; at += 1) {

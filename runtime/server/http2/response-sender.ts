@@ -1,4 +1,4 @@
-/** Sends the responses of all streams of a connection, as far as the client allows it (RFC 9113 §5.2). */
+/** Sends the responses of a connection's streams, subject to flow control (RFC 9113 §5.2). */
 import {
   DEFAULT_FRAME_BYTES,
   DEFAULT_WINDOW_BYTES,
@@ -17,12 +17,12 @@ const EMPTY_TABLE = Buffer.of(0x20);
 /** The data of one stream that is not sent yet. */
 export interface WaitingData {
   readonly id: number;
-  /** How much the client accepts for this stream. Negative if the client has made all windows smaller. */
+  /** The stream's send window. Negative if the client has reduced the initial window size. */
   readonly sendWindow: number;
   readonly hasData: boolean;
-  /** Removes and returns up to `most` bytes. */
-  take(most: number): Buffer;
-  /** Called after each `take`, when the bytes are on their way. */
+  /** Removes and returns up to `maxBytes` bytes. */
+  take(maxBytes: number): Buffer;
+  /** Called after each `take`, once the bytes are queued for sending. */
   onTaken(): void;
 }
 
@@ -34,9 +34,9 @@ export interface ShortResponse {
   readonly message: ShortMessage;
 }
 
-/** A message that is written where it is sent, because a buffer for it would take longer to create. */
+/** A message that serializes itself straight into the output buffer, which saves an allocation. */
 export interface ShortMessage {
-  /** The message is not longer than this. */
+  /** An upper bound for its size. */
   readonly mostBytes: number;
   /** Writes the message at position `at`, and returns the position after it. */
   write(target: Buffer, at: number): number;
@@ -49,7 +49,7 @@ export class ResponseSender {
   readonly #waiting = new Set<WaitingData>();
   #waitingBytes = 0;
   #window = DEFAULT_WINDOW_BYTES;
-  /** False until the client is told; undefined if it need not be told. */
+  /** Whether the table size update has been sent; undefined if none is needed. */
   #tableIsEmptied: boolean | undefined;
 
   constructor(output: Output, maxWaitingBytes: number) {
@@ -71,7 +71,7 @@ export class ResponseSender {
     }
   }
 
-  /** Sends a whole response. Returns false, and sends nothing, if the client does not accept it now. */
+  /** Sends a whole response. Returns false and sends nothing if flow control or backpressure prevents it. */
   sendShort(streamId: number, { header, message, trailers }: ShortResponse): boolean {
     const { mostBytes } = message;
     const isLarge = mostBytes > DEFAULT_FRAME_BYTES || mostBytes > this.#window;
@@ -95,8 +95,8 @@ export class ResponseSender {
   }
 
   /**
-   * Call it when the client has reduced the size of the dynamic table. The next header must confirm this (RFC
-   * 9113 §4.3.1). As the table is not used, it is given up at once, and never needs to be confirmed again.
+   * Call it when the client reduces the dynamic table size. The next header block must acknowledge that (RFC
+   * 9113 §4.3.1). The table is unused, so it is set to size 0, which never needs another update.
    */
   emptyTable(): void {
     this.#tableIsEmptied ??= false;
@@ -108,8 +108,8 @@ export class ResponseSender {
   }
 
   /**
-   * Sends what the windows allow. If only the window of the stream is too small, call this again when it has
-   * become larger.
+   * Sends as much as the windows allow. If the stream's own window is the limit, call it again when that
+   * grows.
    */
   sendData(stream: WaitingData): void {
     while (stream.hasData && stream.sendWindow > 0) {
@@ -122,7 +122,7 @@ export class ResponseSender {
     }
   }
 
-  /** Counts bytes that wait in a stream, or no longer do. Returns false if the client lets too many wait. */
+  /** Adjusts the count of queued bytes. Returns false if it exceeds the limit. */
   countWaiting(bytes: number): boolean {
     this.#waitingBytes += bytes;
     return this.#waitingBytes <= this.#maxWaitingBytes;
@@ -141,7 +141,7 @@ export class ResponseSender {
     return true;
   }
 
-  /** Continues with the streams that wait, each in its turn. */
+  /** Resumes the waiting streams in order. */
   resume(): void {
     for (const stream of this.#waiting) {
       if (!this.#canSend()) return;

@@ -9,7 +9,7 @@ import { DEFAULT_WINDOW_BYTES, ErrorCode, Flag, FrameType, frame, numberFrame, S
 import { Output } from './output.ts';
 import { type ServerStream, STREAM_WINDOW_BYTES } from './server-stream.ts';
 
-/** How long a client may take to read why the connection ends, and to close it. */
+/** How long the client gets to read the GOAWAY and close the connection. */
 const CLOSE_TIMEOUT_MS = 1000;
 
 export interface ServerConnectionOptions {
@@ -71,15 +71,15 @@ export class ServerConnection implements PacedConnection {
     return this.#hasMoreCalls;
   }
 
-  /** Sends a PING. `onPong` is called when the client has answered it or an earlier one. */
+  /** Sends a PING. `onPong` is called when the client acknowledges this or an earlier one. */
   ping(onPong: () => void): void {
     this.#onPong = onPong;
     this.#output.send(frame({ type: FrameType.ping }, Buffer.alloc(8)));
   }
 
   /**
-   * Refuses new requests, and ends the connection when the open ones are answered. Resolves when the answers
-   * are passed to the socket, or the connection is lost.
+   * Refuses new requests and closes the connection after the open ones. Resolves when their responses are
+   * written to the socket, or the connection is lost.
    */
   close(): Promise<void> {
     return new Promise((resolve) => {
@@ -91,7 +91,7 @@ export class ServerConnection implements PacedConnection {
     });
   }
 
-  /** Cuts off the connection and all calls. */
+  /** Aborts the connection and all calls. */
   destroy(): void {
     this.#isClosed = true;
     clearTimeout(this.#delay);
@@ -100,13 +100,13 @@ export class ServerConnection implements PacedConnection {
     this.#onClosed?.();
   }
 
-  passCalls(most: number): number {
+  passCalls(limit: number): number {
     let steps = 0;
     this.#hasMoreCalls = false;
     try {
       while (!this.#isClosed && this.#delay === undefined && this.#reader.next()) {
         const isStep = this.#isStep();
-        this.#hasMoreCalls = isStep && steps === most;
+        this.#hasMoreCalls = isStep && steps === limit;
         if (this.#hasMoreCalls) break;
         if (isStep) steps += 1;
         this.#reader.skip();
@@ -119,7 +119,7 @@ export class ServerConnection implements PacedConnection {
     }
     this.#isOffered = this.#hasMoreCalls;
     if (this.#hasEnded && !this.#hasMoreCalls) this.destroy();
-    this.#regulate();
+    this.#updateBackpressure();
     return steps;
   }
 
@@ -143,7 +143,7 @@ export class ServerConnection implements PacedConnection {
     this.#pacer.offer(this);
   }
 
-  /** Stops reading until the client may send more frames of the kind that it has sent too often. */
+  /** Stops reading until the rate limit allows more frames. */
   #wait(): void {
     this.#delay = setTimeout(() => {
       this.#delay = undefined;
@@ -152,8 +152,8 @@ export class ServerConnection implements PacedConnection {
     this.#frames.delayMs = 0;
   }
 
-  /** Reads more when all frames are handled, and the client reads what it has asked for. */
-  #regulate(): void {
+  /** Backpressure: pauses the socket while frames are pending or the client is not reading. */
+  #updateBackpressure(): void {
     const isBusy = this.#hasMoreCalls || this.#delay !== undefined || this.#output.isFlooded;
     if (isBusy === this.#socket.isPaused()) return;
     if (isBusy) this.#socket.pause();
@@ -162,7 +162,7 @@ export class ServerConnection implements PacedConnection {
 
   #continueSending(): void {
     this.#frames.sender.resume();
-    this.#regulate();
+    this.#updateBackpressure();
   }
 
   #sendFirstFrames({ openStreams, headerListBytes }: ConnectionLimits): void {
@@ -181,7 +181,7 @@ export class ServerConnection implements PacedConnection {
     this.#output.send(numberFrame({ type: FrameType.windowUpdate }, increment));
   }
 
-  /** The reason is for the log of the client. */
+  /** `reason` is debug data for the client's log. */
   #sendGoAway(code: number, reason: string): void {
     const numbers = Buffer.alloc(8);
     numbers.writeUInt32BE(this.#frames.streams.lastId);
@@ -203,8 +203,8 @@ export class ServerConnection implements PacedConnection {
   }
 
   /**
-   * Closing the socket at once could discard frames that the client has not read yet, if it has sent more in
-   * the meantime.
+   * Half-closes first. Closing a socket with unread input sends a TCP reset, which could discard frames that
+   * the client has not read yet.
    */
   #end(): void {
     this.#output.flush();

@@ -5,12 +5,12 @@ import { ReceiveWindow } from './receive-window.ts';
 import type { RequestHead } from './request-head.ts';
 import type { ResponseSender, ShortResponse, WaitingData } from './response-sender.ts';
 
-/** How much of a request body may be on its way. */
+/** The flow-control window for one request body. */
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
 
 /** Gets the body of a request. */
 export interface StreamReceiver {
-  /** Call `release` of the stream when the chunk needs no memory any more. */
+  /** Call the stream's `release` when the chunk has been consumed. */
   onData(chunk: Buffer): void;
   /** The request is complete. */
   onEnd(): void;
@@ -24,13 +24,13 @@ export interface StreamOwner {
   readonly sender: ResponseSender;
   /** How many more bytes the open calls of the connection may hold; negative if they hold too many. */
   freeBytes: number;
-  /** Allows the client to send so many bytes more, for all streams together, and for this one. */
+  /** Returns `bytes` to the connection's receive window, and `streamBytes` to the stream's. */
   openWindows(streamId: number, bytes: number, streamBytes: number): void;
-  /** Forgets the stream. If the client does not know that it is closed, `code` tells it why. */
+  /** Forgets the stream. If `code` is defined, the stream is reset with it. */
   onClosed(stream: ServerStream, code: number | undefined): void;
 }
 
-interface Piece {
+interface Chunk {
   bytes: Buffer;
   readonly onSent: (() => void) | undefined;
 }
@@ -48,7 +48,7 @@ export class ServerStream implements WaitingData {
   #missingBytes: number;
   #hasRequest = false;
   #sendWindow: number;
-  readonly #pieces: Piece[] = [];
+  readonly #chunks: Chunk[] = [];
   /** Undefined until the response ends; null if it has no trailers. */
   #trailers: Buffer | null | undefined;
   #isClosed = false;
@@ -80,15 +80,13 @@ export class ServerStream implements WaitingData {
     if (!this.#isClosed) this.#owner.sender.sendHeaders(this.id, block, false);
   }
 
-  /**
-   * `onSent` is called when the client has allowed to send all bytes. It is not called if the stream closes.
-   */
+  /** Calls `onSent` when flow control has let all bytes through, unless the stream closes first. */
   write(bytes: Buffer, onSent?: () => void): void {
     if (this.#isClosed) return;
     if (bytes.length === 0) return onSent?.();
-    this.#pieces.push({ bytes, onSent });
+    this.#chunks.push({ bytes, onSent });
     if (!this.#owner.sender.countWaiting(bytes.length)) return this.close(ErrorCode.enhanceYourCalm);
-    if (this.#pieces.length === 1) this.#owner.sender.sendData(this);
+    if (this.#chunks.length === 1) this.#owner.sender.sendData(this);
   }
 
   /** Ends the response when all data is sent, with an encoded block of trailers if there are any. */
@@ -99,8 +97,7 @@ export class ServerStream implements WaitingData {
   }
 
   /**
-   * Sends a whole response, with its header. Returns false, and sends nothing, if the client does not accept
-   * it at once.
+   * Sends a whole response, including its header. Returns false and sends nothing if it would have to wait.
    */
   respond(response: ShortResponse): boolean {
     if (this.#isClosed || this.#trailers !== undefined || this.hasData) return false;
@@ -111,14 +108,14 @@ export class ServerStream implements WaitingData {
     return true;
   }
 
-  /** Cancels the call, and tells the client the error code. Does nothing if the call has ended. */
+  /** Resets the stream with the error code, unless it is closed. */
   close(code: number): void {
     this.#close(code);
   }
 
   /**
-   * Counts memory that the call needs until it ends. Returns false, and cancels the call, if the other calls
-   * of the connection have used up the limit.
+   * Charges memory to the call until it ends. Returns false and cancels the call if the connection's other
+   * calls have used up the limit.
    */
   hold(bytes: number): boolean {
     if (this.#isClosed) return false;
@@ -131,7 +128,7 @@ export class ServerStream implements WaitingData {
     return true;
   }
 
-  /** Call it for each chunk of the body, when it needs no memory any more. */
+  /** Returns a consumed body chunk to the flow-control windows. */
   release(bytes: number): void {
     if (this.#isClosed) return;
     this.#unreleasedBytes -= bytes;
@@ -139,8 +136,8 @@ export class ServerStream implements WaitingData {
   }
 
   /**
-   * Handles a DATA frame, whose padding counts for the window, too. Returns the code of an error of the
-   * client, or undefined.
+   * Handles a DATA frame. Its padding counts against the window too. Returns an error code if the client
+   * violated the protocol.
    */
   receiveData(chunk: Buffer, paddingBytes: number, isLast: boolean): number | undefined {
     this.#unreleasedBytes += chunk.length + paddingBytes;
@@ -157,8 +154,8 @@ export class ServerStream implements WaitingData {
   }
 
   /**
-   * Call it when a frame ends the request, before its content is passed on: the receiver may answer at once,
-   * and a complete request must not be cancelled. Returns the same as `receiveData`.
+   * Call it when a frame ends the request, before passing on its content: the receiver may respond
+   * immediately, and a complete request must not be reset. Returns the same as `receiveData`.
    */
   completeRequest(): number | undefined {
     if (this.#hasRequest) return ErrorCode.streamClosed;
@@ -167,12 +164,12 @@ export class ServerStream implements WaitingData {
     return undefined;
   }
 
-  /** Tells the receiver that the request is complete. */
+  /** Notifies the receiver that the request is complete. */
   announceEnd(): void {
     if (!this.#isClosed) this.receiver?.onEnd();
   }
 
-  /** Handles the cancellation of the call by the client. */
+  /** Handles RST_STREAM from the client. */
   receiveReset(): void {
     this.#close(undefined);
   }
@@ -190,21 +187,21 @@ export class ServerStream implements WaitingData {
   }
 
   get hasData(): boolean {
-    return this.#pieces.length > 0;
+    return this.#chunks.length > 0;
   }
 
-  take(most: number): Buffer {
-    const piece = this.#pieces[0] as Piece;
-    const bytes = piece.bytes.subarray(0, most);
-    piece.bytes = piece.bytes.subarray(bytes.length);
+  take(maxBytes: number): Buffer {
+    const chunk = this.#chunks[0] as Chunk;
+    const bytes = chunk.bytes.subarray(0, maxBytes);
+    chunk.bytes = chunk.bytes.subarray(bytes.length);
     this.#sendWindow -= bytes.length;
     this.#owner.sender.countWaiting(-bytes.length);
     return bytes;
   }
 
   onTaken(): void {
-    if ((this.#pieces[0] as Piece).bytes.length > 0) return;
-    this.#pieces.shift()?.onSent?.();
+    if ((this.#chunks[0] as Chunk).bytes.length > 0) return;
+    this.#chunks.shift()?.onSent?.();
     this.#endIfSent();
   }
 
@@ -229,7 +226,7 @@ export class ServerStream implements WaitingData {
 
   #dropData(): void {
     let waitingBytes = 0;
-    for (const { bytes } of this.#pieces.splice(0)) waitingBytes += bytes.length;
+    for (const { bytes } of this.#chunks.splice(0)) waitingBytes += bytes.length;
     this.#owner.sender.countWaiting(-waitingBytes);
   }
 }

@@ -26,11 +26,11 @@ export interface RehearsalOptions {
   readonly path: string;
   /** The file that is forked for each server. */
   readonly entryPoint: string;
-  /** An existing directory for the temporary data. Default: that of the system. */
+  /** An existing directory for the temporary data. Default: the system's temporary directory. */
   readonly directory?: string;
   readonly nodes: number;
   /**
-   * A user in the file, with the role root. Default: root gets a random password in the temporary cluster.
+   * A user in the file, with the root role. Default: root gets a random password in the temporary cluster.
    * Authentication stays enabled either way, because every user of this machine can reach the servers.
    */
   readonly user?: User | null;
@@ -63,8 +63,8 @@ export async function rehearse({
     const addresses = new Map(members.map(({ name, peer }) => [name, hostAndPort(peer)]));
     for (const { name } of members) {
       const dataDir = join(work, name);
-      const order = { path, skipsHashCheck: false, skippedRevisions: 0, token: TOKEN };
-      await restoreDirectory({ ...order, ...root, dataDir, name, members: addresses });
+      const restoration = { path, skipsHashCheck: false, skippedRevisions: 0, token: TOKEN };
+      await restoreDirectory({ ...restoration, ...root, dataDir, name, members: addresses });
     }
     const started = members.map((member) => {
       const flags = { ...memberFlags(member, members, work), 'initial-cluster-token': TOKEN };
@@ -96,7 +96,7 @@ function temporaryIn(directory: string): string {
   }
 }
 
-/** Variables for the server of this machine must not reach the temporary ones. Empty ones count as unset. */
+/** Blanks this machine's RAFTCHART_… variables, so that they do not affect the temporary servers. */
 function withoutSettings(): Readonly<Record<string, string>> {
   const names = Object.keys(process.env).filter((name) => name.startsWith('RAFTCHART_'));
   return Object.fromEntries(names.map((name) => [name, '']));
@@ -115,12 +115,13 @@ async function compare(
   const answer = await ask(started, 'maintenance/hashkv', { revision });
   if (answer.hash === hash) return;
   throw new CommandRefusedError(
-    `The rehearsal has failed: at revision ${revision}, ${started.member.name} has the hash ${answer.hash}, and the ` +
-      `file has ${hash}. Do not rely on this file. Please report it as a bug of raftchart.`,
+    `The rehearsal has failed: at revision ${revision}, ${started.member.name} has the hash ` +
+      `${answer.hash}, and the file has ${hash}. Do not rely on this file. Please report it as a bug of ` +
+      'raftchart.',
   );
 }
 
-/** Asks until the server answers. Rejects if it ends, refuses the user, or does not answer in time. */
+/** Retries until the server responds. Rejects if it exits, rejects the user, or times out. */
 async function ask({ member, server, client }: StartedServer, path: string, body: object) {
   let reason = '';
   for (const deadlineMs = performance.now() + LEADER_MS; performance.now() < deadlineMs; ) {
@@ -131,7 +132,8 @@ async function ask({ member, server, client }: StartedServer, path: string, body
       reason = reasonOf(thrown, LEADER_MS);
       if (thrown instanceof ServerRefusalError && /authentication failed|permission denied/.test(reason)) {
         throw new CommandRefusedError(
-          `Cannot rehearse with this user: ${reason}. Without --user and ETCDCTL_USER, the rehearsal needs no password.`,
+          `Cannot rehearse with this user: ${reason}. Without --user and ETCDCTL_USER, the rehearsal ` +
+            'needs no password.',
         );
       }
     }

@@ -30,30 +30,27 @@ interface RestoreFlags {
 }
 
 /** Longer numbers are not exact in JavaScript. */
-const MOST_REVISIONS = 999_999_999_999_999;
+const MAX_REVISIONS = 999_999_999_999_999;
 
 export function restoreCommand(): Command {
   return new Command('restore')
     .argument('<file>')
     .description(
-      'Make the data directory of one server of a new cluster. Run it for each server, with the same file.',
+      'Create the data directory for one server of a new cluster. Run it for each server, with the same ' +
+        'file.',
     )
     .option('--data-dir <path>', 'the new directory (default: "<name>.raftchart")')
     .option('--name <name>', 'the name of this server in --initial-cluster', 'default')
     .option('--initial-cluster <name=url,…>', 'the servers of the new cluster (default: only this one)')
     .option('--initial-cluster-token <token>', 'the token for raftchart serve', 'raftchart')
-    .option(
-      '--initial-advertise-peer-urls <url>',
-      'the address of this server for the others',
-      DEFAULT_PEER_URL,
-    )
+    .option('--initial-advertise-peer-urls <url>', 'the peer URL of this server', DEFAULT_PEER_URL)
     .option('--skip-hash-check', 'accept a file whose checksum is missing or wrong')
     .option(
       '--bump-revision <count>',
-      'continue so many revisions later, above all that clients may know; needs --mark-compacted',
+      'add this to the revision, to exceed any that clients have seen; requires --mark-compacted',
       '0',
     )
-    .option('--mark-compacted', 'compact the new revision, so that every watcher reads everything again')
+    .option('--mark-compacted', 'compact the new revision, so that all watchers must resynchronize')
     .exitOverride()
     .action(restore);
 }
@@ -93,23 +90,25 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
     token,
   ];
   process.stdout.write(
-    `Restored revision ${revision} to ${dataDir}. When all servers of the new cluster are restored, start this one:\n` +
+    `Restored revision ${revision} to ${dataDir}. When all servers of the new cluster are restored, ` +
+      'start this one:\n' +
       `raftchart serve ${words.map(shellWord).join(' ')}\n`,
   );
 }
 
 /** As in etcd, each of the two flags needs the other one. */
 function skippedRevisionsOf({ bumpRevision, markCompacted = false }: RestoreFlags): number {
-  const count = readSetting(wholeNumber('count', 0, MOST_REVISIONS), bumpRevision, '--bump-revision');
+  const count = readSetting(wholeNumber('count', 0, MAX_REVISIONS), bumpRevision, '--bump-revision');
   if (count > 0 && !markCompacted) {
     throw new CommandRefusedError(
-      'Cannot use --bump-revision without --mark-compacted: watchers would wait for the skipped revisions. Add it.',
+      'Cannot use --bump-revision without --mark-compacted: watchers would wait for the skipped ' +
+        'revisions. Add it.',
     );
   }
   if (count === 0 && markCompacted) {
     throw new CommandRefusedError(
-      'Cannot use --mark-compacted without --bump-revision: name the number of revisions to skip, for example ' +
-        '--bump-revision 1000000000.',
+      'Cannot use --mark-compacted without --bump-revision: name the number of revisions to skip, for ' +
+        'example --bump-revision 1000000000.',
     );
   }
   return count;
@@ -120,13 +119,13 @@ function refuseUnlistedServer(name: string, cluster: ClusterList, ownUrl: string
   const listed = cluster.get(name);
   if (listed === undefined) {
     throw new CommandRefusedError(
-      `Cannot restore server "${name}": --initial-cluster lists ${[...cluster.keys()].join(', ')}. Correct --name, ` +
-        `or add ${name}=http://host:port to the list.`,
+      `Cannot restore server "${name}": --initial-cluster lists ${[...cluster.keys()].join(', ')}. ` +
+        `Correct --name, or add ${name}=http://host:port to the list.`,
     );
   }
   if (ownUrl === DEFAULT_PEER_URL || sameEndpoint(listed, endpointOf(ownUrl))) return;
   throw new CommandRefusedError(
-    `Cannot restore server "${name}": --initial-advertise-peer-urls is ${ownUrl}, but --initial-cluster lists ` +
-      `http://${hostAndPort(listed)}. Make them the same, or leave out --initial-advertise-peer-urls.`,
+    `Cannot restore server "${name}": --initial-advertise-peer-urls is ${ownUrl}, but --initial-cluster ` +
+      `lists http://${hostAndPort(listed)}. Make them the same, or leave out --initial-advertise-peer-urls.`,
   );
 }

@@ -26,10 +26,7 @@ export interface Restoration extends SnapshotFile {
   /** The initial voters of the cluster, with their peer addresses as `host:port`. */
   readonly members: ReadonlyMap<string, string>;
   readonly token: string;
-  /**
-   * The store continues above the saved revision plus this number, and everything before is compacted. 0: the
-   * store stays as it was saved.
-   */
+  /** Bumps the revision by this amount and compacts everything before it. 0 restores the store as saved. */
   readonly skippedRevisions: number;
   /** Replaces the password hash of root, for a temporary copy. */
   readonly rootPassword?: Uint8Array;
@@ -42,30 +39,34 @@ const LARGEST_REVISION = 2 ** 52;
 const FIRST = { index: 1 as LogIndex, term: 1 as Term };
 
 /** Resolves with the revision of the store. Rejects with CommandRefusedError. */
-export async function restoreDirectory(order: Restoration): Promise<number> {
+export async function restoreDirectory(restoration: Restoration): Promise<number> {
   try {
-    return await stageDirectory(order.dataDir, (staging) => restoreInto(staging, order));
+    return await stageDirectory(restoration.dataDir, (staging) => restoreInto(staging, restoration));
   } catch (thrown) {
-    const isOfSystem = thrown instanceof StorageFailedError || codeOf(thrown) !== '';
-    throw isOfSystem ? dataDirRefusal(thrown as Error, order.dataDir) : thrown;
+    const isSystemError = thrown instanceof StorageFailedError || codeOf(thrown) !== '';
+    throw isSystemError ? dataDirRefusal(thrown as Error, restoration.dataDir) : thrown;
   }
 }
 
-async function restoreInto(directory: string, order: Restoration): Promise<number> {
-  const { source, digest, revision, version } = sourceOf(order);
-  const skipped = order.skippedRevisions === 0 ? '' : `-${order.skippedRevisions}`;
-  await write(directory, source, { ...order, version });
-  // Servers with different lists of initial voters refuse each other. The digest in the list makes the new
-  // cluster refuse servers of the old one, and those restored from another file or to another revision.
-  // Servers that an earlier program has restored are refused too, because they have kept the signing key.
+async function restoreInto(directory: string, restoration: Restoration): Promise<number> {
+  const { source, digest, revision, version } = sourceOf(restoration);
+  const skipped = restoration.skippedRevisions === 0 ? '' : `-${restoration.skippedRevisions}`;
+  await write(directory, source, { ...restoration, version });
+  // Servers with different lists of initial voters reject each other. Adding the digest to the list prevents
+  // split brain with servers of the old cluster, or with those restored from another file or to another
+  // revision. It also excludes servers restored by an older binary, which kept the signing key.
   const origin = `snapshot-${digest.slice(0, 32)}${skipped}${version < WITH_KEY_ROTATION ? '' : '-rekeyed'}`;
-  settleIdentity(directory, { id: order.name, initialVoters: [...order.members.keys(), origin].sort() });
+  settleIdentity(directory, {
+    id: restoration.name,
+    initialVoters: [...restoration.members.keys(), origin].sort(),
+  });
   return revision;
 }
 
 /**
- * Removes the client URLs of the old servers, so that clients are not sent to them, and the key that signs
- * tokens. Each server is restored separately, so the new key must come through the log, at the first login.
+ * Strips the old servers' client URLs, so that clients are not sent there, and the signing key, so that old
+ * tokens are invalid. Each server is restored separately, so the new key must come through the log, at the
+ * first login.
  */
 function sourceOf({ skippedRevisions, rootPassword, ...file }: Restoration) {
   const found: { source?: SnapshotSource; revision?: number; version?: number } = {};
@@ -75,7 +76,7 @@ function sourceOf({ skippedRevisions, rootPassword, ...file }: Restoration) {
     if (rootPassword !== undefined && auth.isEnabled)
       auth.change({ action: 'changePassword', user: ROOT, password: rootPassword });
     found.revision = store.size().revision;
-    // Earlier programs would accept tokens that are signed with the empty key. The version excludes them.
+    // Older binaries would accept tokens signed with the empty key. This version locks them out.
     if (auth.secret.length > 0 || auth.isEnabled) found.version = WITH_KEY_ROTATION;
     else found.version = auth.isUsed ? WITH_USERS : 1;
     found.source = new KeyValueSnapshot({
@@ -95,12 +96,12 @@ function sourceOf({ skippedRevisions, rootPassword, ...file }: Restoration) {
 function refuseLargeRevision(saved: number, skipped: number): void {
   if (saved + skipped <= LARGEST_REVISION) return;
   throw new CommandRefusedError(
-    `Cannot use --bump-revision ${skipped}: the saved revision is ${saved}, and the highest one is ${LARGEST_REVISION}. ` +
-      'Give a smaller number.',
+    `Cannot use --bump-revision ${skipped}: the saved revision is ${saved}, and the highest one is ` +
+      `${LARGEST_REVISION}. Give a smaller number.`,
   );
 }
 
-/** `version` is that of the store. Servers that do not know it cannot join the new cluster. */
+/** `version` is the store version. Servers that do not support it cannot join the new cluster. */
 async function write(
   directory: string,
   source: SnapshotSource,
@@ -121,7 +122,7 @@ async function write(
       lastIncludedTerm: FIRST.term,
       configuration: { ...simple, addresses },
     });
-    for (let piece = source.next(); piece !== null; piece = source.next()) await writer.append(piece);
+    for (let chunk = source.next(); chunk !== null; chunk = source.next()) await writer.append(chunk);
     await writer.commit();
     if (version > 1) storage.raiseClusterVersion(WITH_MACHINE_VERSIONS);
     await storage.write({

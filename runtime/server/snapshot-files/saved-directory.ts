@@ -31,15 +31,15 @@ import { dataDirRefusal } from '../command-line/serve/start-failure.ts';
 const MALFORMED = Buffer.from(encodeAnswer({ kind: 'refused', refusal: 'malformed' }));
 
 /**
- * Applies the snapshot and the whole log in the directory, and writes the result to the file, which is
- * replaced as a whole. The directory does not say which of the last entries are committed, so all of them are
- * included. Writes nothing to the directory. Rejects with a RaftError.
+ * Replays the directory's snapshot and whole log, and atomically replaces `path` with the result. The commit
+ * index is not stored, so possibly uncommitted entries are included. Does not modify the directory. Rejects
+ * with a RaftError.
  */
 export async function saveDirectory(dataDir: string, path: string) {
   try {
     if (statSync(join(dataDir, VOTE_FILE), { throwIfNoEntry: false }) === undefined) {
       throw new CommandRefusedError(
-        `Cannot save the data in ${dataDir}: no server of raftchart was started there. Correct --data-dir.`,
+        `Cannot save the data in ${dataDir}: it is not a raftchart data directory. Correct --data-dir.`,
       );
     }
     const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
@@ -79,11 +79,11 @@ function endOf({ snapshot, log }: DiskImage): LogPosition {
   return { index, term };
 }
 
-/** The file has its name when it is complete and durable. */
+/** Writes to a temporary file and renames it after fsync, so that a crash cannot leave a truncated backup. */
 async function writeSnapshot(machine: KeyValueMachine, path: string): Promise<void> {
   const part = `${path}.part`;
   try {
-    // A leftover may be readable for others.
+    // Do not reuse a leftover file: it may be readable by other users.
     rmSync(part, { force: true });
     const file = createPrivateFile(part);
     try {
@@ -110,17 +110,19 @@ async function writeSnapshot(machine: KeyValueMachine, path: string): Promise<vo
   }
 }
 
-/** An empty file would look like a backup. */
+/** A snapshot without data could be mistaken for a backup. */
 function noData(dataDir: string, server: string): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot save the data in ${dataDir}: ${server} has never received any. Use the directory of another server.`,
+    `Cannot save the data in ${dataDir}: ${server} has never received any. Use the directory of another ` +
+      'server.',
   );
 }
 
 function foreignCommand({ index }: LogEntry): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot save this data: entry ${index} of the log is no command of the key-value store. Use the version of ` +
-      'raftchart that wrote it. The data of a program that uses the library can only be read by that program.',
+    `Cannot save this data: entry ${index} of the log is not a key-value command. Use the version of ` +
+      'raftchart that wrote it. The data of a program that uses the library can only be read by that ' +
+      'program.',
   );
 }
 
@@ -128,24 +130,25 @@ function refusalFor(thrown: unknown, dataDir: string): unknown {
   if (thrown instanceof StorageLockedError) {
     const holder = thrown.pid === 0 ? 'another process' : `process ${thrown.pid}`;
     return new CommandRefusedError(
-      `Cannot save the data in ${dataDir}: ${holder} is using it. Save the snapshot of a running server with ` +
-        'etcdctl snapshot save, or stop it first.',
+      `Cannot save the data in ${dataDir}: ${holder} is using it. Save the snapshot of a running server ` +
+        'with etcdctl snapshot save, or stop it first.',
       { cause: thrown },
     );
   }
   if (thrown instanceof DamagedSnapshotError) {
     return new CommandRefusedError(
-      `Cannot save the data in ${dataDir}: its snapshot is not one of the key-value store. The data of a program that uses ` +
-        'the library can only be read by that program.',
+      `Cannot save the data in ${dataDir}: its snapshot is not from the key-value store. The data of a ` +
+        'program that uses the library can only be read by that program.',
       { cause: thrown },
     );
   }
   if (codeOf(thrown) === 'EACCES') {
     return new CommandRefusedError(
-      `Cannot save the data in ${dataDir}: ${messageOf(thrown)}. Run this command as the user of the server, or as root.`,
+      `Cannot save the data in ${dataDir}: ${messageOf(thrown)}. Run this command as the user of the ` +
+        'server, or as root.',
       { cause: thrown },
     );
   }
-  const isOfSystem = thrown instanceof StorageFailedError || codeOf(thrown) !== '';
-  return isOfSystem ? dataDirRefusal(thrown as Error, dataDir) : thrown;
+  const isSystemError = thrown instanceof StorageFailedError || codeOf(thrown) !== '';
+  return isSystemError ? dataDirRefusal(thrown as Error, dataDir) : thrown;
 }

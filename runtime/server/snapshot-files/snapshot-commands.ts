@@ -6,14 +6,11 @@ import { readSetting, wholeNumber } from '../command-line/settings/setting-type.
 import { restoreCommand } from './restore-command.ts';
 import type { StatusForm } from './snapshot-status.ts';
 
-/**
- * Adds the command `snapshot` with its subcommands to the program. `entryPoint` is the file that is forked for
- * each server.
- */
+/** Adds `snapshot` and its subcommands. `entryPoint` is the file that is forked for each server. */
 export function addSnapshotCommands(program: Command, entryPoint: string): void {
   const snapshot = new Command('snapshot')
     .description(
-      'Save, check, restore or rehearse snapshots. etcdctl snapshot save saves those of a running server.',
+      'Save, check, restore or rehearse snapshots. To back up a running server, use etcdctl snapshot save.',
     )
     .exitOverride();
   snapshot.addCommand(statusCommand());
@@ -40,8 +37,8 @@ function saveCommand(): Command {
   return new Command('save')
     .argument('<file>')
     .description(
-      'Save everything that a stopped server has, also what it has not acknowledged. For a running server, use ' +
-        'etcdctl snapshot save.',
+      'Save the data of a stopped server, including possibly uncommitted entries. ' +
+        'For a running server, use etcdctl snapshot save.',
     )
     .requiredOption('--data-dir <path>', 'the directory of the stopped server')
     .exitOverride()
@@ -49,9 +46,10 @@ function saveCommand(): Command {
       const { saveDirectory } = await loadForCommand(() => import('./saved-directory.ts'));
       const { server, revision, last } = await saveDirectory(dataDir, path);
       process.stdout.write(
-        `Saved revision ${revision} of ${server} to ${path}. The last entry in its log has term ${last.term} and index ` +
-          `${last.index}.\nIf several servers are left, save each of them, and continue with the one whose term is highest; ` +
-          'if terms are equal, the one with the highest index.\n',
+        `Saved revision ${revision} of ${server} to ${path}. The last entry in its log has term ` +
+          `${last.term} and index ${last.index}.\n` +
+          'If several servers are left, save each of them, and continue with the one whose term is ' +
+          'highest; if terms are equal, the one with the highest index.\n',
       );
     });
 }
@@ -64,15 +62,15 @@ interface RehearsalFlags extends UserFlags {
 function rehearseCommand(entryPoint: string): Command {
   return withUserFlags(
     new Command('rehearse'),
-    'optional: a user in the file, with the role root, whose password is checked too',
+    'optional: a user in the snapshot with the root role, whose password is then checked too',
   )
     .argument('<file>')
     .description(
-      'Restore the file to a temporary cluster on this machine, and check that its servers have the same data. For ' +
-        'regular jobs: the exit code is 0 only if everything has succeeded.',
+      'Restore the file to a temporary local cluster, and check that its servers have the same data. ' +
+        'For scheduled jobs: the exit code is 0 only if every check passes.',
     )
     .option('--nodes <count>', 'number of servers', '3')
-    .option('--work-dir <path>', 'where to make the temporary directory (default: that of the system)')
+    .option('--work-dir <path>', 'parent of the temporary data (default: the system temporary directory)')
     .exitOverride()
     .action(async (path: string, { nodes, workDir, ...flags }: RehearsalFlags) => {
       const count = readSetting(wholeNumber('count', 1, 9), nodes, '--nodes');
@@ -81,8 +79,8 @@ function rehearseCommand(entryPoint: string): Command {
       const options = { path, entryPoint, nodes: count, user: userOf(flags), ...directory };
       const { revision, totalKey, hash } = await rehearse(options);
       process.stdout.write(
-        `Restored ${path} to a temporary cluster of ${count}. It has revision ${revision}, ${totalKey} keys and the hash ` +
-          `${hash} of the file, and accepts puts.\n`,
+        `Restored ${path} to a temporary cluster of ${count}. It has revision ${revision}, ${totalKey} ` +
+          `keys and the hash ${hash} of the file, and accepts puts.\n`,
       );
     });
 }

@@ -15,11 +15,10 @@ const DIGEST_BYTES = 32;
 const PREFACE_BYTES = 8;
 const PREFACE = 'RAFTKV';
 /**
- * A section has its length and the checksum of the previous section before its content, and its own checksum
- * after it.
+ * A section's overhead: its length and the previous checksum before the content, and its own checksum after.
  */
 const SECTION_BYTES = 12;
-const MOST_CONTENT_BYTES = 65_536;
+const MAX_CONTENT_BYTES = 65_536;
 /** etcd uses a bbolt database, whose first page contains this number. */
 const BOLT_MAGIC = 0xed0cdaed;
 const BOLT_MAGIC_AT = 16;
@@ -49,7 +48,7 @@ export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile, sink: S
       !skipsHashCheck &&
       digest !== new FileReader(file, fileBytes).peek(reader.end, DIGEST_BYTES).toString('hex')
     )
-      throw damaged(path, 'its SHA-256 is not the one at its end');
+      throw damaged(path, 'its SHA-256 does not match the one at its end');
     sink.finish();
     return { fileBytes, digest };
   } catch (thrown) {
@@ -67,7 +66,7 @@ function readSections(reader: FileReader, sink: SnapshotSink): void {
   while (reader.left >= SECTION_BYTES) {
     const length = reader.peek(reader.position, 4).readUInt32LE();
     if (length === 0) break;
-    sink.write(reader.take(Math.min(length, MOST_CONTENT_BYTES) + SECTION_BYTES));
+    sink.write(reader.take(Math.min(length, MAX_CONTENT_BYTES) + SECTION_BYTES));
   }
   while (reader.left > 0) reader.take(SECTOR_BYTES);
 }
@@ -125,21 +124,21 @@ function refuseOthers(path: string, start: Buffer): void {
   if (start.toString('latin1', 0, PREFACE.length) === PREFACE) return;
   if (start.length >= BOLT_MAGIC_AT + 4 && start.readUInt32LE(BOLT_MAGIC_AT) === BOLT_MAGIC) {
     throw new CommandRefusedError(
-      `Cannot read ${path}: it is a snapshot of etcd, a bbolt database, and this reads only those of raftchart.\n` +
-        'To move the data, restore the file with etcdctl, start etcd with it, and copy its keys to a running ' +
-        'raftchart server: etcdctl make-mirror --endpoints=ETCD RAFTCHART',
+      `Cannot read ${path}: it is a snapshot of etcd (a bbolt database), which raftchart cannot read.\n` +
+        'To move the data, restore the file with etcdctl, start etcd with it, and copy its keys to a ' +
+        'running raftchart server: etcdctl make-mirror --endpoints=ETCD RAFTCHART',
     );
   }
   throw new CommandRefusedError(
-    `Cannot read ${path}: it is not a snapshot of raftchart. Name a file that etcdctl snapshot save has made of a ` +
-      'raftchart server.',
+    `Cannot read ${path}: it is not a snapshot of raftchart. ` +
+      'Use a file that etcdctl snapshot save has taken from a raftchart server.',
   );
 }
 
 function incomplete(path: string, bytes: number): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot read ${path}: its ${bytes} bytes do not end with a checksum, so a part may be missing. Save the snapshot ` +
-      'again, or say --skip-hash-check if the checksum was removed on purpose.',
+    `Cannot read ${path}: its ${bytes} bytes do not end with a checksum, so it may be truncated. Save ` +
+      'the snapshot again, or pass --skip-hash-check if the checksum was removed on purpose.',
   );
 }
 
@@ -150,7 +149,7 @@ function damaged(path: string, reason: string, cause?: unknown): CommandRefusedE
   );
 }
 
-/** The rest of the message is for a server that restores its state. */
+/** Extracts the description of the damage. The rest of the message is advice for a running server. */
 function findingOf({ message }: DamagedSnapshotError): string {
   return /at byte \d+.*?(?=\. The state)/.exec(message)?.[0] ?? message;
 }

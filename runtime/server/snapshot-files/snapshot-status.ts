@@ -48,7 +48,7 @@ function hashOf(machine: KeyValueMachine): number {
 
 function ask<Kind extends KvAnswer['kind']>(machine: KeyValueMachine, kind: Kind, request: KvRequest) {
   const answer = decodeAnswer(machine.query(encodeRequest(request)));
-  if (answer?.kind !== kind) throw new Error(`The store answered ${answer?.kind} to ${request.kind}.`);
+  if (answer?.kind !== kind) throw new Error(`The store returned ${answer?.kind} for ${request.kind}.`);
   return answer as Extract<KvAnswer, { kind: Kind }>;
 }
 

@@ -1,4 +1,7 @@
-/** Fills a new data directory so that an interruption leaves nothing with which a server would start. */
+/**
+ * Creates a data directory through a staging directory, so that no server can start from an interrupted
+ * restore.
+ */
 import { existsSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeFileSystem as files, VOTE_FILE } from '../../node/storage/file-system.ts';
@@ -12,11 +15,11 @@ const STAGING = 'restore.unfinished';
 const volumeEntry = /^(lost\+found|System Volume Information|[.@#$].*)$/;
 
 /**
- * Lets `fill` write a staging directory, and moves its content to `path` when it is durable. Rejects with
- * CommandRefusedError if `path` may hold data, with the errors of `fill`, and with those of the system.
+ * Lets `fill` write a staging directory, then moves its durable content to `path`. Rejects with
+ * CommandRefusedError if `path` may hold data; errors of `fill` and system errors propagate.
  *
- * An existing directory is filled, not replaced: it may be a mount point, its parent may be read-only, and it
- * has the owner that the service needs.
+ * An existing directory is filled rather than replaced: it may be a mount point, its parent may be read-only,
+ * and it already has the right owner.
  */
 export async function stageDirectory<Result>(
   path: string,
@@ -27,7 +30,7 @@ export async function stageDirectory<Result>(
   refuseData(dataDir);
   const staging = exists ? join(dataDir, STAGING) : `${dataDir}.unfinished`;
   const removeStaging = () => {
-    // Without the question, newer versions of Node report a path that is too long as an unknown error.
+    // Without this check, newer versions of Node report an overlong path as an unknown error.
     if (existsSync(staging)) rmSync(staging, { recursive: true, force: true });
   };
   removeStaging();
@@ -40,6 +43,7 @@ export async function stageDirectory<Result>(
   try {
     const result = await fill(staging);
     refuseData(dataDir);
+    // The second check catches a server that was started on the directory during the restore.
     if (exists) moveFiles(staging, dataDir);
     else renameSync(staging, dataDir);
     files.flushDirectorySync(exists ? dataDir : dirname(dataDir));
@@ -51,8 +55,8 @@ export async function stageDirectory<Result>(
 }
 
 /**
- * A server refuses a snapshot without a vote file. So the snapshot goes first and the vote last, and no
- * server starts with what a crash leaves in between.
+ * A server refuses to start from a snapshot without a vote file. Moving the snapshot first and the vote file
+ * last thus ensures that no server starts from a directory that a crash left incomplete.
  */
 function moveFiles(staging: string, dataDir: string): void {
   const rank = (name: string) => (snapshotPositionOf(name) !== null ? 0 : name === VOTE_FILE ? 2 : 1);
@@ -69,7 +73,7 @@ function refuseData(dataDir: string): void {
     : dataDir;
   if (found === undefined) return;
   throw new CommandRefusedError(
-    `Cannot restore into ${dataDir}: it exists and is not empty (${found}), and may hold the data of a server. Name a ` +
-      'new directory with --data-dir, or move this one away.',
+    `Cannot restore into ${dataDir}: it exists and is not empty (${found}), and may hold the data of a ` +
+      'server. Name a new directory with --data-dir, or move this one away.',
   );
 }

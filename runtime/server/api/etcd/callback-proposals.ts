@@ -1,25 +1,22 @@
-/**
- * Proposals whose answers are passed to callbacks. A promise for each put would take longer than its log
- * entry.
- */
+/** Proposals that report to callbacks, because a promise per put costs more than its log entry. */
 import type { Cancellation } from '../../../raft/requests/client-request.ts';
 import type { EtcdBackend } from './etcd-backend.ts';
 
-/** One of the methods is called, once. */
+/** Exactly one of the methods is called, once. */
 export interface ProposalCallbacks {
   done(answer: Uint8Array): void;
   failed(error: unknown): void;
-  /** A command that still waits for a leader when this aborts is dropped. */
+  /** If this aborts while the command is waiting for a leader, the command is dropped. */
   readonly signal?: Cancellation | undefined;
 }
 
 /** Returns false, and does nothing, if `propose` must be called instead. */
 type CallbackForm = (command: Uint8Array, callbacks: ProposalCallbacks) => boolean;
 
-/** By the method `propose`. So a backend that has another one gets all proposals. */
+/** Keyed by the `propose` function, so a backend that overrides `propose` still sees every proposal. */
 const callbackForms = new WeakMap<EtcdBackend['propose'], CallbackForm>();
 
-/** Returns `propose`, which can also be called with callbacks from now on. */
+/** Registers a callback variant of `propose`, and returns `propose`. */
 export function withCallbackForm(
   propose: EtcdBackend['propose'],
   form: CallbackForm,
@@ -28,7 +25,7 @@ export function withCallbackForm(
   return propose;
 }
 
-/** Proposes the command to any backend. */
+/** Proposes a command, through the callback variant if the backend has one. */
 export function proposeFor(backend: EtcdBackend, command: Uint8Array, callbacks: ProposalCallbacks): void {
   try {
     if (callbackForms.get(backend.propose)?.(command, callbacks) === true) return;

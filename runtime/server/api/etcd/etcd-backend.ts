@@ -1,4 +1,4 @@
-/** The node behind the API server, as the server needs it. `raftBackend` implements it; the command line adds `space`. */
+/** What the API server needs from a node. `raftBackend` implements it; the command line adds `space`. */
 
 import type { VersionReport } from '../../../node/machine-versions.ts';
 import type { Cancellation } from '../../../raft/requests/client-request.ts';
@@ -11,16 +11,17 @@ import type { Watchers } from '../../../store/watch/watchers.ts';
 
 export interface EtcdBackend {
   /**
-   * Replicates a command of `runtime/store`. Resolves with the state machine's answer when the command is
+   * Replicates a command of `runtime/store`. Resolves with the state machine's response when the command is
    * applied. Rejects with a RaftError, whose `outcome` says whether the command may still take effect.
    */
   propose(command: Uint8Array): Promise<Uint8Array>;
-  /** Answers a linearizable query of `runtime/store`. Rejects with a RaftError, also if `signal` aborts. */
+  /**
+   * Runs a linearizable query of `runtime/store`. Rejects with a RaftError on failure or if `signal` aborts.
+   */
   read(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array>;
   /**
-   * Answers a query from the applied state of this server, for requests with `serializable`. That state may
-   * be outdated, but never older than in an earlier answer, not even after a restart. Rejects with a
-   * RaftError.
+   * Runs a serializable query on this server's applied state. The result may be stale, but is never older
+   * than an earlier result, even across restarts. Rejects with a RaftError.
    */
   readLocal(query: Uint8Array, signal?: Cancellation): Uint8Array | Promise<Uint8Array>;
   /** Returns a snapshot of the applied state of this server. The caller closes it. */
@@ -36,46 +37,45 @@ export interface EtcdBackend {
    */
   transferLeadership(memberId: bigint): Promise<void>;
   /**
-   * Sends a query to the peer port of the leader. Resolves with the answer of its PeerQueryHandler, or with
-   * undefined if no leader is known or reachable. Rejects with a RaftError of outcome 'unknown' if the leader
-   * did not answer, because it may have carried out the request.
+   * Sends a query to the leader's PeerQueryHandler. Returns undefined if no leader is known or reachable. If
+   * the leader does not respond, it may still have executed the request, so this rejects with a RaftError
+   * whose outcome is 'unknown'.
    */
   askLeader(query: Uint8Array): Promise<Uint8Array | undefined>;
   /**
-   * Optional: sends a query to the peer port of a member. Resolves with undefined if its address is unknown.
-   * Rejects if it does not answer.
+   * Optional: sends a query to a member's peer port. Returns undefined if its address is unknown, and rejects
+   * if it does not respond.
    */
   askMember?(memberId: bigint, query: Uint8Array): Promise<Uint8Array | undefined>;
   /**
-   * Optional: raises the version of the store, after which servers of earlier builds are refused. Resolves
-   * when this server has applied it. Rejects with a ConnectError of the code FailedPrecondition, which names
-   * the servers that must be replaced or started first, and with a RaftError if there is no leader.
+   * Optional: raises the store version, which locks out older binaries, and waits until the change is applied
+   * locally. Rejects with a FailedPrecondition ConnectError that names the servers to upgrade or start first,
+   * or with a RaftError if there is no leader.
    */
   requireVersion?(version: number): Promise<void>;
-  /** Optional: the version of the store, and those that the servers support. */
+  /** Optional: the current store version and the versions that the members support. */
   readonly versions?: ServedVersions | undefined;
   /** Optional: the traffic with a member since the start. */
   trafficWith?(memberId: bigint): ServedTraffic | undefined;
   status(): ServedNodeStatus;
-  /** Optional: the part of the status that each answer contains, without the work for the rest. */
+  /** Optional: the status fields for a response header. Cheaper than `status`. */
   identity?(): AnsweringMember;
-  /**
-   * Optional: the applied state of this server, for faster reads of single keys. Returns undefined while a
-   * command is half done.
-   */
+  /** Optional: the applied state, for fast single-key reads. Undefined while a command is partly applied. */
   store?(): ReadableStore | undefined;
   /** Optional: the users and roles that this server has applied. Default: clients need no user. */
   auth?(): ReadableAuth;
   /**
-   * Optional: false until a linearizable read has succeeded since the start. A server with an empty disk has
-   * recovered at once, but knows nothing.
+   * Optional: false until the first linearizable read succeeds. A server with an empty disk counts as
+   * recovered at once, although it has no data yet.
    */
   hasCaughtUp?(): boolean;
-  /** Optional: whether the applied alarm CORRUPT names this server. Default: as `comparison` last saw it. */
+  /**
+   * Optional: whether this server has a CORRUPT alarm in its applied state. Default: `comparison.isCorrupt`.
+   */
   isCorrupt?(): boolean;
-  /** Optional: the reason for refusing a call about a lease, by the applied state of this server. */
+  /** Optional: checks the caller's access to a lease against the applied state, and returns any rejection. */
   refusalOfLease?(caller: Caller, access: Access, lease: bigint): Refusal | undefined;
-  /** Optional: the directory of the data, for the space that is left there. */
+  /** Optional: the data directory. */
   readonly dataDir?: string;
   /** Optional: true if this server writes its name and client URLs to the store when it has started. */
   readonly announcesItself?: boolean;
@@ -83,41 +83,39 @@ export interface EtcdBackend {
   readonly watchers: Watchers;
   /** The space quota of the store on this server; absent if there is no quota. */
   readonly space?: ServedSpace;
-  /** The comparison of the data with other servers; absent if there is none. */
+  /** The periodic corruption check; absent if it is disabled. */
   readonly comparison?: ServedComparison;
-  /** The time of the leases. Without it, calls of the service Lease are refused. */
+  /** Lease expiry. Without it, calls to the Lease service are rejected. */
   readonly leases?: ServedLeases;
 }
 
-/**
- * Measures the time of the leases, which are in the store. Only the leader does that. Both methods reject
- * with a RaftError.
- */
+/** Tracks the deadlines of the store's leases, on the leader only. Both methods reject with a RaftError. */
 export interface ServedLeases {
-  /** Seconds. Shorter leases could expire during an election, so they get this TTL. */
+  /** Minimum TTL in seconds. A shorter lease could expire during an election, so it is extended to this. */
   readonly minTtl: number;
   /**
-   * Renews the leases. Resolves with the TTL of each one in seconds, which is 0 if there is no such lease, or
-   * with undefined if this server does not lead.
+   * Renews the leases and returns their TTLs in seconds (0 for an unknown lease). Returns undefined if this
+   * server is not the leader.
    */
   renew(ids: readonly bigint[]): Promise<readonly number[] | undefined>;
-  /** Resolves with the remaining time of the lease, or with undefined if this server does not lead. */
+  /** Returns the lease's remaining time, or undefined if this server is not the leader. */
   remainingMs(id: bigint): Promise<number | undefined>;
 }
 
 export interface ServedVersions {
   report(): Promise<VersionReport>;
-  /** The version then rises only if an operator asks for it, or for the first user. Throws a RaftError. */
+  /**
+   * Disables automatic upgrades: the version then rises only on an operator's request or when the first user
+   * is added. Throws a RaftError.
+   */
   hold(): void;
 }
 
 export interface ServedSpace {
-  /** The largest size of the store on this server. */
+  /** The store's size limit on this server. */
   readonly quotaBytes: number;
   hasSpaceFor(bytes: number): boolean;
-  /**
-   * Raises the alarm NOSPACE of this server if it is not raised. Resolves when this has succeeded or failed.
-   */
+  /** Raises this server's NOSPACE alarm unless it is active. Resolves whether or not that succeeds. */
   raise(): Promise<void>;
 }
 
@@ -127,9 +125,9 @@ export interface ServedTraffic {
 }
 
 export interface ServedComparison {
-  /** True if the alarm CORRUPT names this server. It then refuses to read keys for clients. */
+  /** True if this server has a CORRUPT alarm. It then rejects client reads. */
   readonly isCorrupt: boolean;
-  /** The last revision at which this leader has found no difference. 0 on other servers. */
+  /** The last revision at which this leader found no mismatch. 0 on other servers. */
   readonly comparedRevision: number;
 }
 
@@ -140,7 +138,7 @@ export interface ServedMemberChange {
   readonly peerUrl?: string;
 }
 
-/** The server that gives an answer. */
+/** The server that sends a response. */
 export interface AnsweringMember {
   /** The same on every server of a cluster; 64 bits, unsigned. */
   readonly clusterId: bigint;
@@ -157,8 +155,8 @@ export interface ServedNodeStatus extends AnsweringMember {
   readonly commitIndex: number;
   readonly lastApplied: number;
   /**
-   * Optional: false after a start until the applied state is at least as recent as before. Until then
-   * `readLocal` waits for a leader, and `snapshot` would return too little.
+   * Optional: false after a restart until the applied state is at least as recent as before it. Until then,
+   * `readLocal` waits for a leader and `snapshot` would be incomplete.
    */
   readonly hasRecovered?: boolean;
   /** The index of the first entry in the log; lastLogIndex + 1 if the log is empty. */
@@ -168,15 +166,15 @@ export interface ServedNodeStatus extends AnsweringMember {
   readonly durableIndex: number;
   /** The last index that the newest snapshot includes; 0 without a snapshot. */
   readonly snapshotIndex: number;
-  /** True if the disk lacks space, so that this server takes no commands and falls behind. Default: false. */
+  /** True if the disk is full, so this server accepts no commands and falls behind. Default: false. */
   readonly diskIsFull?: boolean;
   /** Progress of each follower, on a leader. Empty on other servers. */
   readonly followers: readonly ServedFollower[];
   /** Bytes of commands that a leader has accepted and not yet committed. 0 on other servers. */
   readonly uncommittedBytes: number;
-  /** Optional: the version of the store that is in force. */
+  /** Optional: the store version in effect. */
   readonly machineVersion?: number;
-  /** Unanswered requests of clients. */
+  /** The number of pending client requests. */
   readonly openRequests: number;
   /** The members of the committed configuration. */
   readonly members: readonly ServedMember[];
@@ -205,7 +203,7 @@ export interface ServedMember {
    * The name from the configuration, until the member announces one. Empty if it was added and has never run.
    */
   readonly name: string;
-  /** The addresses of the member for other servers; empty if unknown. */
+  /** The member's peer URLs; empty if unknown. */
   readonly peerUrls: readonly string[];
   readonly isLearner: boolean;
   /** True for a learner that is promoted automatically when it has caught up. */

@@ -1,5 +1,5 @@
 /**
- * etcd's errors, with the exact texts and codes of `api/v3rpc/rpctypes/error.go`, because clients compare
+ * etcd's errors, with the exact messages and codes of `api/v3rpc/rpctypes/error.go`, because clients compare
  * them.
  */
 import { Code, ConnectError } from '@connectrpc/connect';
@@ -16,8 +16,8 @@ const ETCD_ERRORS = {
   leaseNotFound: [Code.NotFound, 'etcdserver: requested lease not found'],
   leaseExists: [Code.FailedPrecondition, 'etcdserver: lease already exists'],
   leaseTtlTooLarge: [Code.OutOfRange, 'etcdserver: too large lease TTL'],
-  /** Clients never get this error: only servers revoke leases with a token. */
-  outdatedToken: [Code.FailedPrecondition, 'raftchart: another server measures the time of the leases now'],
+  /** Never sent to clients: only servers revoke leases with a fencing token. */
+  outdatedToken: [Code.FailedPrecondition, 'raftchart: another server now handles lease expiry'],
   futureRevision: [Code.OutOfRange, 'etcdserver: mvcc: required revision is a future revision'],
   compacted: [Code.OutOfRange, 'etcdserver: mvcc: required revision has been compacted'],
   tooManyOperations: [Code.InvalidArgument, 'etcdserver: too many operations in txn request'],
@@ -53,7 +53,7 @@ const ETCD_ERRORS = {
   roleMissing: [Code.FailedPrecondition, 'etcdserver: role name not found'],
   roleNotGranted: [Code.FailedPrecondition, 'etcdserver: role is not granted to the user'],
   permissionNotGranted: [Code.FailedPrecondition, 'etcdserver: permission is not granted to the role'],
-  /** etcd gives the errors of its services Lock and Election no code. */
+  /** etcd gives the errors of its Lock and Election services no code. */
   notElected: [Code.Unknown, 'election: not leader'],
   noneElected: [Code.Unknown, 'election: no leader'],
   leaderMissing: [Code.Unknown, '"leader" field must be provided'],
@@ -61,14 +61,15 @@ const ETCD_ERRORS = {
   tooManyRequests: [Code.Unknown, 'etcdserver: too many requests'],
   noLeader: [Code.Unavailable, 'etcdserver: no leader'],
   /**
-   * Not an error of etcd. For a backup while a server starts or has authentication enabled. After the
-   * code Unavailable, Go's client would repeat the call for ever, and never show this text.
+   * raftchart only. For a backup without a leader, while the server is starting or authentication is enabled.
+   * On Unavailable, the Go client would retry forever and never show this message.
    */
   noLeaderForBackup: [
     Code.FailedPrecondition,
-    'raftchart: this server has no leader, and only a leader knows whether its data is complete and its users are current; start a ' +
-      'majority of the servers; if they are lost for ever, stop this one and run "raftchart snapshot save ' +
-      'FILE --data-dir DIR", or start it with --force-new-cluster',
+    'raftchart: this server has no leader, and only a leader knows whether its data is complete ' +
+      'and its users are current; ' +
+      'start a majority of the servers; if they are permanently lost, stop this one and run ' +
+      '"raftchart snapshot save FILE --data-dir DIR", or start it with --force-new-cluster',
   ],
   stopped: [Code.Unavailable, 'etcdserver: server stopped'],
   timeout: [Code.Unavailable, 'etcdserver: request timed out'],
@@ -76,34 +77,34 @@ const ETCD_ERRORS = {
     Code.Unavailable,
     'etcdserver: request timed out, possibly due to previous leader failure',
   ],
-  /** Not an error of etcd: its servers answer from their own stores, whatever the size. */
+  /** raftchart only: etcd's servers compute results from their own stores, whatever the size. */
   answerTooLarge: [
     Code.ResourceExhausted,
-    'raftchart: the request took effect, but its answer is too large to pass on; do not repeat it: read, or ask ' +
-      'the leader',
+    'raftchart: the request took effect, but its response is too large to forward; ' +
+      'do not retry it: read the keys, or send such requests to the leader',
   ],
-  /** Not an error of etcd, which accepts any number and treats the comparison as true. */
+  /** raftchart only: etcd accepts any number and treats the comparison as true. */
   invalidComparison: [Code.InvalidArgument, 'raftchart: a comparison has an unknown result or target'],
-  /** Not an error of etcd, which answers with success and does nothing. */
+  /** raftchart only: etcd reports success and does nothing. */
   invalidAlarm: [Code.InvalidArgument, 'raftchart: the request has an unknown action or alarm type'],
-  /** Not an error of etcd, which raises an alarm without a kind. */
+  /** raftchart only: etcd raises an alarm without a type. */
   noAlarms: [Code.Unimplemented, 'raftchart: only the alarms NOSPACE and CORRUPT can be raised'],
-  /** Not an error of etcd, where the whole cluster refuses writes. Clients continue on another server. */
+  /** raftchart only: in etcd the whole cluster rejects writes. Here clients fail over to another server. */
   corrupt: [
     Code.Unavailable,
     'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one',
   ],
-  /** For a call that no other server can answer. Go's client would retry after Unavailable for ever. */
+  /** For a call that no other server can serve. On Unavailable, the Go client would retry forever. */
   corruptForGood: [
     Code.DataLoss,
     'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one, ' +
       'and replace this member',
   ],
-  /** Not an error of etcd: a program serves its own backend. */
-  noLeases: [Code.Unimplemented, 'raftchart: this server does not measure the time of leases'],
-  /** Not an error of etcd: a program serves its own backend. */
+  /** raftchart only: for a custom backend without leases. */
+  noLeases: [Code.Unimplemented, 'raftchart: this server does not support leases'],
+  /** raftchart only: for a custom backend without users. */
   noUsers: [Code.Unimplemented, 'raftchart: this server does not manage users'],
-  /** Not an error of etcd: it indicates a defect, or servers of different versions. */
+  /** raftchart only: indicates a bug, or servers of different versions. */
   malformed: [
     Code.Internal,
     'the state machine does not understand the request; do all servers run the same version?',
@@ -117,10 +118,10 @@ export function etcdError(name: EtcdErrorName, cause?: unknown): ConnectError {
   return new ConnectError(text, code, undefined, undefined, cause);
 }
 
-/** The codes that clients need to decide about the next attempt. */
+/** The codes that clients need in order to decide whether to retry. */
 const KEPT_CODES = new Set([Code.Unavailable, Code.Canceled, Code.DeadlineExceeded, Code.Internal]);
 
-/** As in etcd, clients of the services Lock and Election get the errors of the store without a code. */
+/** As in etcd, clients of the Lock and Election services get the errors of the store without a code. */
 export function rethrowWithoutCode(thrown: unknown): never {
   const error = connectErrorOf(thrown);
   throw KEPT_CODES.has(error.code) ? error : new ConnectError(error.rawMessage, Code.Unknown);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** A cache: computing a hash takes longer than the rest of a response header. A cluster has few names. */
+/** Cached, because hashing costs more than the rest of a response header. A cluster has few names. */
 const idOfName = new Map<string, bigint>();
 
 /** Returns the 64-bit id for a name in etcd's API: the first 8 bytes of its SHA-1, as in etcd. */

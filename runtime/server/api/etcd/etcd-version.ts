@@ -4,5 +4,5 @@
  */
 export const ETCD_VERSION = '3.5.13';
 
-/** What all servers of a cluster support. */
+/** The version reported as the cluster version. */
 export const ETCD_CLUSTER_VERSION = '3.5.0';

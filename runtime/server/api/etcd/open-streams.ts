@@ -1,4 +1,4 @@
-/** Ends streams that may not continue: for lack of permissions, because of an alarm, or without a leader. */
+/** Closes open streams when permissions are revoked, an alarm is raised, or a required leader is lost. */
 
 import type { Recheck } from './auth/gate.ts';
 import type { BackendClient, Call } from './backend-client.ts';
@@ -6,28 +6,28 @@ import { connectErrorOf, etcdError } from './etcd-errors.ts';
 
 const DEFAULT_ELECTION_TIMEOUT_MS = 400;
 /**
- * As in etcd, there is a check in each election timeout, and a stream ends when so many in succession found
- * no leader.
+ * As in etcd, streams are checked once per election timeout, and closed after this many consecutive checks
+ * without a leader.
  */
-const MOST_CHECKS_WITHOUT_LEADER = 3;
-/** A server that has just started may wait longer: for the other servers, and for its first leader. */
-const MOST_CHECKS_AT_START = 20;
+const MAX_CHECKS_WITHOUT_LEADER = 3;
+/** A server that has just started waits longer, for its peers and the first election. */
+const MAX_CHECKS_AT_START = 20;
 
 interface OpenStream {
-  /** Ends the stream, or a part of it, if the gate no longer admits it. */
+  /** Closes the stream, or some of its watches, if the gate no longer admits them. */
   review(): void;
   fail(error: unknown): void;
 }
 
 /**
- * A stream reviews itself before each answer. The regular check here also ends those that are idle, or whose
- * clients do not read.
+ * A stream rechecks itself before each response. The periodic check here also covers idle streams and clients
+ * that do not read.
  */
 export class OpenStreams {
   readonly #backend: BackendClient;
   readonly #electionTimeoutMs: number;
   readonly #streams = new Map<OpenStream, Call['client']>();
-  /** For streams with Go's `clientv3.WithRequireLeader`: how many checks in succession found no leader. */
+  /** Consecutive checks without a leader, for each stream with `clientv3.WithRequireLeader`. */
   readonly #checksWithoutLeader = new Map<OpenStream, number>();
   #basis: object | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -52,8 +52,8 @@ export class OpenStreams {
   }
 
   /**
-   * Passes the answers of a stream on until the call is cancelled, `recheck` returns an error, or a required
-   * leader is missing for some time.
+   * Forwards a stream's responses until the call is cancelled, `recheck` returns an error, or a required
+   * leader has been missing for too long.
    */
   async *guard<Answer>(answers: AsyncIterable<Answer>, call: Call, recheck: Recheck): AsyncGenerator<Answer> {
     const { signal } = call;
@@ -85,16 +85,16 @@ export class OpenStreams {
   }
 
   /**
-   * Go's client gives up a watch after the error `no leader`. After `request timed out` it tries again, maybe
-   * on another server. So a stream that never had a leader ends with the second one.
+   * The Go client abandons a watch on `no leader`, but retries on `request timed out`, possibly on another
+   * server. So a server that is still starting returns the latter.
    */
   #checkLeader(): void {
     const { leaderId, hasRecovered } = this.#backend.status();
     const isStarting = hasRecovered === false;
-    const most = isStarting ? MOST_CHECKS_AT_START : MOST_CHECKS_WITHOUT_LEADER;
+    const maxChecks = isStarting ? MAX_CHECKS_AT_START : MAX_CHECKS_WITHOUT_LEADER;
     for (const [stream, checks] of this.#checksWithoutLeader) {
       this.#checksWithoutLeader.set(stream, leaderId === null ? checks + 1 : 0);
-      if (leaderId === null && checks + 1 >= most)
+      if (leaderId === null && checks + 1 >= maxChecks)
         stream.fail(etcdError(isStarting ? 'timeout' : 'noLeader'));
     }
   }
@@ -127,7 +127,7 @@ class GuardedStream<Answer> implements OpenStream {
     if (refusal !== undefined) this.fail(refusal);
   }
 
-  /** Releases at once, because a client that does not read never asks for the error. */
+  /** Releases resources immediately, because a client that does not read would never see the error. */
   fail(error: unknown): void {
     this.#failure ??= { error };
     this.#reject(error);
@@ -136,7 +136,7 @@ class GuardedStream<Answer> implements OpenStream {
 
   /** Frees what the method holds, such as a snapshot. */
   release(): void {
-    // It settles when the client has ended the stream.
+    // Not awaited: it may settle only when the client ends the stream.
     this.#answers.return?.().catch(() => undefined);
   }
 }

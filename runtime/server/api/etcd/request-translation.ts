@@ -1,4 +1,4 @@
-/** Translates messages of the API into requests of the store. */
+/** Translates API messages into store requests. */
 
 import type { Refusal } from '../../../store/answers.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
@@ -55,16 +55,13 @@ export function deleteRangeRequestOf(message: rpc.DeleteRangeRequest): DeleteRan
   return { kind: 'deleteRange', key: keyOf(key), rangeEnd: keyOf(rangeEnd), prevKv };
 }
 
-/**
- * Returns the nearest integer that a number can hold. No revision and no count reaches 2^53, so it compares
- * the same.
- */
+/** Clamps to the safe integer range. No revision or count reaches 2^53, so comparisons are unaffected. */
 export function safeInteger(value: bigint): number {
   const number = Number(value);
   return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, number));
 }
 
-/** Returns the same key as `byteString`, in constant time. */
+/** A faster equivalent of `byteString`. */
 export function keyOf(bytes: Uint8Array): ByteString {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1') as ByteString;
 }
@@ -72,17 +69,18 @@ export function keyOf(bytes: Uint8Array): ByteString {
 const RESULTS: readonly ComparisonResult[] = ['equal', 'greater', 'less', 'notEqual'];
 
 /**
- * Throws etcd's error if the store has no such request. A client with several mistakes gets the error that
- * etcd finds first. `most` limits the operations.
+ * Throws etcd's error for an invalid transaction; with several problems, the one that etcd finds first.
+ * `maxOperations` is the remaining limit at this nesting level.
  */
-export function txnRequestOf(message: rpc.TxnRequest, most = MAX_OPERATIONS): TxnRequest {
+export function txnRequestOf(message: rpc.TxnRequest, maxOperations = MAX_OPERATIONS): TxnRequest {
   const outline = { comparisons: message.compare, success: message.success, failure: message.failure };
-  refuse(refusalOfOutline(outline, most));
+  refuse(refusalOfOutline(outline, maxOperations));
   const operationOf = ({ request }: rpc.RequestOp): Operation => {
     if (request.case === 'requestRange') return rangeRequestOf(request.value);
     if (request.case === 'requestPut') return valid(putRequestOf(request.value));
     if (request.case === 'requestDeleteRange') return valid(deleteRangeRequestOf(request.value));
-    if (request.case === 'requestTxn') return txnRequestOf(request.value, most - longestList(outline));
+    if (request.case === 'requestTxn')
+      return txnRequestOf(request.value, maxOperations - longestList(outline));
     throw etcdError('keyNotFound');
   };
   const success = message.success.map(operationOf);
@@ -99,7 +97,7 @@ function refuse(refusal: Refusal | undefined): void {
   if (refusal !== undefined) throw errorOfRefusal(refusal);
 }
 
-/** If the value does not match the target, it counts as 0 or as no bytes. */
+/** A value of the wrong type for the target counts as 0 or empty. */
 function comparisonOf(message: rpc.Compare): Comparison {
   const { targetUnion: union } = message;
   const result = RESULTS[message.result];

@@ -7,8 +7,8 @@ export type CallRequest = IncomingMessage | Http2Request;
 export type CallResponse = ServerResponse | Http2Response;
 
 /**
- * Counts memory that the call needs until it ends. Returns false, and cancels the call, if its connection
- * holds too much. With HTTP/1.1 a connection has one call at a time.
+ * Charges memory to the call until it ends. Returns false and cancels the call if its connection is over the
+ * limit. HTTP/1.1 needs no accounting, because it has one call at a time.
  */
 export function hold(call: CallRequest | CallResponse, bytes: number): boolean {
   return !('stream' in call) || call.stream.hold(bytes);

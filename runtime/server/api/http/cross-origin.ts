@@ -1,10 +1,12 @@
-/** Sets the headers that let web pages read answers, as etcd's `--cors` does. Any page can send a request. */
+/**
+ * Sets CORS headers, like etcd's `--cors`. They restrict who may read a response, not who may send a request.
+ */
 import type { CallRequest, CallResponse } from './call.ts';
 
 /** As in etcd. */
 export const ANY_ORIGIN: readonly string[] = ['*'];
 
-/** Allows the requesting page to read the answer if its origin is listed. */
+/** Allows the requesting page to read the response if its origin is listed. */
 export function allowOrigin(
   origins: readonly string[],
   { headers }: CallRequest,

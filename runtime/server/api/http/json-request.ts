@@ -9,16 +9,16 @@ import {
 } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { isBytes, messageOf } from '../../../raft/value-kinds.ts';
-import { BASE64, decodeBase64, isComplete, placeOf, takeLongStrings } from './long-strings.ts';
+import { BASE64, decodeBase64, isComplete, placeholderIndex, takeLongStrings } from './long-strings.ts';
 
 /** Matches the errors of the protobuf library about base64. */
 const ABOUT_BYTES = /invalid base64 string$|expected Uint8Array/;
 const BASE64_HINT = 'Keys and values are written in base64: "aGVsbG8=" is hello.';
 
-/** Smaller bodies are parsed at once. */
+/** Smaller bodies are parsed synchronously. */
 const SMALL_CHARACTERS = 64 * 1024;
 
-/** Like {@link requestOf}, for a body of any size. The event loop can do other work meanwhile. */
+/** Like {@link requestOf}, but yields to the event loop while it parses a large body. */
 export async function readRequest<Request extends DescMessage>(
   schema: Request,
   body: string,
@@ -28,7 +28,7 @@ export async function readRequest<Request extends DescMessage>(
   const message = requestOf(schema, text);
   const values: (Uint8Array | undefined)[] = [];
   for (const each of taken) values.push(await inTurns(decodeBase64(each)));
-  if (values.length > 0) putBack(message, schema.typeName, values);
+  if (values.length > 0) restoreStrings(message, schema.typeName, values);
   return message;
 }
 
@@ -41,19 +41,19 @@ async function inTurns<Result>(steps: Generator<void, Result>): Promise<Result> 
 }
 
 /** Replaces the placeholders in a message, and in nested messages, by their values. */
-function putBack(holder: object, typeName: string, values: readonly (Uint8Array | undefined)[]): void {
+function restoreStrings(holder: object, typeName: string, values: readonly (Uint8Array | undefined)[]): void {
   for (const [name, field] of Object.entries(holder)) {
     if (isBytes(field)) {
-      const place = placeOf(field);
-      if (place !== undefined)
-        Object.assign(holder, { [name]: values[place] ?? fail(holder, name, typeName) });
+      const index = placeholderIndex(field);
+      if (index !== undefined)
+        Object.assign(holder, { [name]: values[index] ?? fail(holder, name, typeName) });
     } else if (typeof field === 'object' && field !== null) {
-      putBack(field, '$typeName' in field ? `${field.$typeName}` : typeName, values);
+      restoreStrings(field, '$typeName' in field ? `${field.$typeName}` : typeName, values);
     }
   }
 }
 
-/** A field of a union is in an object of its own, whose `case` names it. */
+/** A oneof field is wrapped in an object whose `case` holds its name. */
 function fail(holder: object, localName: string, typeName: string): never {
   throw notBase64(typeName, 'case' in holder ? `${holder.case}` : localName);
 }
@@ -96,8 +96,8 @@ function invalidArgument(cause: unknown): ConnectError {
 }
 
 /**
- * The protobuf library ignores unknown names of an enumeration and characters that are not base64. The
- * request would then have another comparison or another key.
+ * The protobuf library ignores unknown enum names and invalid base64 characters, which would silently change
+ * a comparison or a key.
  */
 function refuseMisspelt(schema: DescMessage, json: Readonly<Record<string, unknown>>): void {
   for (const field of schema.fields) {
@@ -123,7 +123,7 @@ function refuseMisspeltValue(field: DescField, value: unknown): void {
 const misspelt = ({ parent, name }: DescField, reason: string) =>
   new Error(`cannot decode field ${parent?.typeName}.${name} from JSON: ${reason}`);
 
-/** Accepts both alphabets. Go's decoder skips line breaks. */
+/** Accepts standard and URL-safe base64, and skips line breaks as Go's decoder does. */
 function isBase64(text: string): boolean {
   const digits = text.replace(/[\r\n]/g, '');
   return BASE64.test(digits) && isComplete(digits);

@@ -1,17 +1,17 @@
 /**
- * Removes long strings from a JSON text before it is parsed. Parsing a value of megabytes and decoding its
- * base64 would block the event loop for too long.
+ * Extracts long strings from JSON before it is parsed. Parsing and base64-decoding megabytes at once would
+ * block the event loop for too long.
  */
 import { randomBytes } from 'node:crypto';
 import { etcdError } from '../etcd/etcd-errors.ts';
 
 /** Strings of at least this length are removed. */
 const LONG_CHARACTERS = 4096;
-/** How many characters are read or decoded before the event loop can do other work. A multiple of four. */
+/** Characters to scan or decode before yielding to the event loop. A multiple of four. */
 const CHARACTERS_AT_A_TIME = 512 * 1024;
-/** No valid request has more. Each costs nearly a microsecond. */
-const MOST_OBJECTS = 16_384;
-const MOST_PARTS = 131_072;
+/** No valid request has more. Each takes nearly a microsecond to parse. */
+const MAX_OBJECTS = 16_384;
+const MAX_PARTS = 131_072;
 const PLACEHOLDER_BYTES = 24;
 
 /** Random, so that no value of a client looks like a placeholder. */
@@ -19,14 +19,14 @@ const prefix = randomBytes(PLACEHOLDER_BYTES - 4);
 
 const [comma, brace, bracket, backslash] = [...',{[\\'].map((each) => each.charCodeAt(0));
 
-export interface LightText {
+export interface StrippedJson {
   readonly text: string;
   /** The removed strings, escaped as in the JSON text. */
   readonly taken: readonly string[];
 }
 
-/** Replaces each long string by the base64 of a placeholder. Yields after each part. */
-export function* takeLongStrings(json: string): Generator<void, LightText> {
+/** Replaces each long string with a base64 placeholder. Yields between slices of work. */
+export function* takeLongStrings(json: string): Generator<void, StrippedJson> {
   const taken: string[] = [];
   const kept: string[] = [];
   const parts = new PartCount();
@@ -53,13 +53,13 @@ export function* takeLongStrings(json: string): Generator<void, LightText> {
 /**
  * Returns the index of the string that a placeholder stands for; undefined if the value is not a placeholder.
  */
-export function placeOf(value: Uint8Array): number | undefined {
+export function placeholderIndex(value: Uint8Array): number | undefined {
   if (value.length !== PLACEHOLDER_BYTES) return undefined;
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);
   return bytes.subarray(0, prefix.length).equals(prefix) ? bytes.readUInt32BE(prefix.length) : undefined;
 }
 
-/** Decodes base64 of either alphabet; returns undefined if the text is not base64. */
+/** Decodes standard or URL-safe base64. Returns undefined for invalid input. */
 export function* decodeBase64(escaped: string): Generator<void, Uint8Array | undefined> {
   const decoded = Buffer.allocUnsafe(Math.ceil((escaped.length * 3) / 4));
   let byteLength = 0;
@@ -78,10 +78,10 @@ export function* decodeBase64(escaped: string): Generator<void, Uint8Array | und
   return decoded.subarray(0, byteLength);
 }
 
-/** Base64 of either alphabet, which must also be complete. */
+/** Standard or URL-safe base64. Check the length with {@link isComplete}. */
 export const BASE64 = /^[\w+/-]*={0,2}$/;
 
-/** True for whole groups of four, and for no padding. */
+/** Whether the length is valid for padded or unpadded base64. */
 export function isComplete(digits: string): boolean {
   return digits.endsWith('=') ? digits.length % 4 === 0 : digits.length % 4 !== 1;
 }
@@ -98,13 +98,13 @@ class PartCount {
       else if (unit === comma || unit === bracket) this.#parts += 1;
     }
     this.#parts += 1;
-    if (this.#objects > MOST_OBJECTS || this.#parts > MOST_PARTS) throw etcdError('tooManyOperations');
+    if (this.#objects > MAX_OBJECTS || this.#parts > MAX_PARTS) throw etcdError('tooManyOperations');
   }
 }
 
-function placeholder(place: number): Buffer {
+function placeholder(index: number): Buffer {
   const number = Buffer.alloc(4);
-  number.writeUInt32BE(place);
+  number.writeUInt32BE(index);
   return Buffer.concat([prefix, number]);
 }
 

@@ -25,6 +25,8 @@ function wholeBody(request: CallRequest, maxBytes: number): Promise<Buffer | und
     });
     request.once('end', () => resolve(Buffer.concat(chunks)));
     request.once('error', reject);
-    request.once('aborted', () => reject(new Error('The client went away before its request was complete.')));
+    request.once('aborted', () =>
+      reject(new Error('The client disconnected before its request was complete.')),
+    );
   });
 }

@@ -3,7 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 /** Copying more bytes takes a millisecond, and the next step copies them again. */
 const LARGE_BYTES = 256 * 1024;
 
-/** Gives other work a turn of the event loop after so many bytes were copied, if that took long. */
+/** Yields to the event loop if a copy of `byteLength` bytes was large enough to block it. */
 export async function turnAfterCopy(byteLength: number): Promise<void> {
   if (byteLength > LARGE_BYTES) await turn();
 }

@@ -1,4 +1,4 @@
-/** Answers calls of etcd's API that raftchart does not implement. */
+/** Responds to etcd methods that raftchart does not implement. */
 import { Code } from '@connectrpc/connect';
 import type { CallRequest, CallResponse } from './call.ts';
 
@@ -6,7 +6,7 @@ const SERVED_SERVICES =
   'It implements KV, Watch, Lease, Lock, Election, Cluster, Auth, and Maintenance except Downgrade.';
 
 /** The path of etcd's gateway that raftchart does not implement. Other unknown paths are not found. */
-const ONLY_ETCDS = 'maintenance/downgrade';
+const DOWNGRADE_PATH = 'maintenance/downgrade';
 
 /** `method` is the gRPC name or the path of the gateway. */
 export function notImplementedText(method: string): string {
@@ -14,8 +14,8 @@ export function notImplementedText(method: string): string {
 }
 
 /** `method` is the part of the path after `/v3/`. */
-export function isOnlyEtcds(method: string): boolean {
-  return method === ONLY_ETCDS;
+export function isUnimplemented(method: string): boolean {
+  return method === DOWNGRADE_PATH;
 }
 
 export function isGrpc(request: CallRequest): boolean {

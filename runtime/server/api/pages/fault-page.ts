@@ -1,7 +1,4 @@
-/**
- * `/faults` injects faults into this server, for demonstrations and tests. The README of the API lists the
- * requests.
- */
+/** The `/faults` endpoint injects faults into this server, for demos and tests. */
 
 import { Code } from '@connectrpc/connect';
 import { z } from 'zod';
@@ -15,8 +12,9 @@ import { isLocalRequest } from './local-request.ts';
 const NOT_ALLOWED =
   'cannot inject a fault: this server was started without --allow-faults. Start it with that flag.';
 const NOT_LOCAL =
-  'cannot inject a fault: the request comes from another machine or a foreign web page. Use http://127.0.0.1.';
-const NOT_POSTED = 'cannot inject a fault: send the request by POST, as JSON like {"order":"elect"}.';
+  'cannot inject a fault: the request comes from another machine or a foreign web page. Use ' +
+  'http://127.0.0.1.';
+const NOT_POSTED = 'cannot inject a fault: POST a JSON body such as {"order":"elect"}.';
 const MAX_BODY_BYTES = 65_536;
 
 const names = z.array(z.string());

@@ -1,4 +1,4 @@
-/** Who may read `/trace`, and for how long. */
+/** Access control for `/trace`. */
 
 import { Writable } from 'node:stream';
 import type { StreamSink } from '../../../node/trace/trace-stream.ts';
@@ -8,13 +8,16 @@ import type { Call } from '../etcd/backend-client.ts';
 import type { Services } from '../etcd/services/services.ts';
 import type { ServedTrace } from './trace-page.ts';
 
-/** A trace has the commands of all clients, and is needed most while there is no leader. */
+/**
+ * A trace contains all clients' commands, so it requires root. It must work without a leader, when it is
+ * needed most.
+ */
 const TRACE: Rule = { needs: root, freshness: 'diagnostic', data: 'own' };
 const CONFIRMED_TRACE: Rule = { ...TRACE, freshness: 'confirmed' };
 /** The first bytes of each command in the lines of a trace. */
 const COMMAND_START = /"base64":"([^"]{4})/g;
 
-/** After a restart, a server knows its users only when there is a leader. So it looks into its log, too. */
+/** A restarted server does not know its users until there is a leader, so check its log for auth commands. */
 export function ruleOfTrace(trace: ServedTrace, hasRecovered: boolean): Rule {
   return hasRecovered || trace.commands?.().some(concernsUsers) === false ? TRACE : CONFIRMED_TRACE;
 }
@@ -22,8 +25,8 @@ export function ruleOfTrace(trace: ServedTrace, hasRecovered: boolean): Rule {
 /** Returns a trace that ends as soon as the gate no longer admits its client. */
 export function gatedTrace(trace: ServedTrace, { gate, streams }: Services, call: Call): ServedTrace {
   /**
-   * A server traces a command when it receives it, before it has applied the changes of users that precede
-   * it. So lines with commands wait until it has. The steps of ReadIndex have no commands themselves.
+   * A command is traced on receipt, before earlier auth changes are applied. So lines with commands are held
+   * back until ReadIndex completes. ReadIndex itself traces no commands, so this cannot loop.
    */
   const admit = async (lines: Buffer): Promise<void> => {
     const starts = [...lines.toString('latin1').matchAll(COMMAND_START)];

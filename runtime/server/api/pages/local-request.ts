@@ -1,8 +1,8 @@
-/** Recognizes requests from this machine that do not come from a foreign web page. */
+/** Recognizes local requests that do not come from a cross-origin web page. */
 
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** Protects a port that listens only on this machine from web pages of other origins, under any host name. */
+/** Checks Host and Origin, to protect a loopback port from cross-origin requests and DNS rebinding. */
 export function isLocalRequest({ headers }: { readonly headers: IncomingHttpHeaders }): boolean {
   return isLocalUrl(`http://${headers.host}`) && (headers.origin === undefined || isLocalUrl(headers.origin));
 }

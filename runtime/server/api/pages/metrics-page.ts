@@ -1,5 +1,5 @@
 /**
- * `/metrics`, the page for Prometheus. Metrics that etcd also has use etcd's names, so that its dashboards
+ * The Prometheus endpoint `/metrics`. Metrics that etcd also has keep etcd's names, so that its dashboards
  * and alerts work. The others begin with `raftchart_`.
  */
 
@@ -54,14 +54,18 @@ function measured({ members, memberId, leaderId, followers, ...status }: ServedN
   };
 }
 
-/** With the names that all exporters for Prometheus use. */
+/** The standard process metrics of Prometheus exporters. */
 function processMetrics(): readonly Metric[] {
   const { user, system } = process.cpuUsage();
   const startedMs = Date.now() - process.uptime() * 1000;
   return [
-    metric('process_resident_memory_bytes', 'Of this process.', process.memoryUsage.rss()),
-    counter('process_cpu_seconds_total', 'Processor time of this process.', (user + system) / 1e6),
-    metric('process_start_time_seconds', 'When this process began, since 1970.', startedMs / 1000),
+    metric(
+      'process_resident_memory_bytes',
+      'Resident memory of this process in bytes.',
+      process.memoryUsage.rss(),
+    ),
+    counter('process_cpu_seconds_total', 'CPU time of this process in seconds.', (user + system) / 1e6),
+    metric('process_start_time_seconds', 'Process start time as Unix time.', startedMs / 1000),
   ];
 }
 
@@ -73,18 +77,18 @@ function versionMetrics({ memberId, machineVersion = 1 }: ServedNodeStatus): rea
     samples: [[labels, 1]],
   });
   return [
-    one('etcd_server_version', 'The version of etcd whose API this is.', {
+    one('etcd_server_version', 'The etcd version that this API follows.', {
       server_version: ETCD_VERSION,
     }),
-    one('etcd_cluster_version', 'What all members support of it.', {
+    one('etcd_cluster_version', 'The etcd API version that all members support.', {
       cluster_version: `${major}.${minor}`,
     }),
     one('etcd_server_id', 'The id of this member.', { server_id: memberId.toString(16) }),
-    one('raftchart_build_info', 'The version of this program.', { version: packageVersion() }),
-    metric('raftchart_cluster_version', 'The version of the store that is in use.', machineVersion),
+    one('raftchart_build_info', 'The raftchart version.', { version: packageVersion() }),
+    metric('raftchart_cluster_version', 'The store version in effect.', machineVersion),
     {
       name: 'raftchart_supported_version',
-      help: 'The first and the last version of the store that this program supports.',
+      help: 'The lowest and highest store version that this binary supports.',
       samples: [
         [{ bound: 'first' }, 1],
         [{ bound: 'last' }, STORE_VERSION],

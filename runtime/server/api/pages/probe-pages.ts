@@ -1,4 +1,4 @@
-/** `/livez` and `/readyz`, the probes for Kubernetes. Each check also has a page of its own below them. */
+/** The Kubernetes probes `/livez` and `/readyz`. Each check also has its own subpath. */
 
 import { messageOf } from '../../../raft/value-kinds.ts';
 import { isSuspect } from '../etcd/corruption/corrupt-members.ts';
@@ -9,7 +9,7 @@ import type { CallResponse } from '../http/call.ts';
 /** Rejects with the reason if the check fails. */
 type Check = (node: EtcdBackend) => Promise<void>;
 
-/** In etcd, this fails on all servers if the data of one differs. Here the others continue. */
+/** In etcd, one corrupt member fails this check on all servers. Here the others stay ready. */
 const dataCorruption: Check = async (node) => {
   if (await isSuspect(node)) throw new Error('alarm activated: CORRUPT');
 };
@@ -23,15 +23,15 @@ const nonLearner: Check = async (node) => {
     throw new Error('not supported for learner');
 };
 
-/** etcd has no such check, so it is listed only if it fails, or if it is asked for by its name. */
+/** etcd has no such check, so it is listed only if it fails or is requested by name. */
 const DISK_SPACE = 'disk_space';
 
 const diskSpace: Check = async (node) => {
   if (node.status().diskIsFull === true)
-    throw new Error('the disk of this server is full, so it takes no puts. Make room');
+    throw new Error('the disk of this server is full, so it rejects puts. Free some space');
 };
 
-/** By etcd's names. */
+/** The checks have etcd's names. */
 const checksOf: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
   '/livez': { serializable_read: serializableRead },
   '/readyz': {
@@ -43,7 +43,7 @@ const checksOf: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
   },
 };
 
-/** Returns undefined if there is no such page. */
+/** Returns the checks for a path, or undefined if it is not a probe. */
 export function probeAt(path: string): Readonly<Record<string, Check>> | undefined {
   const [, page = '', name] = /^(\/[a-z]+)(?:\/(\w+))?$/.exec(path) ?? [];
   const checks = Object.hasOwn(checksOf, page) ? checksOf[page] : undefined;

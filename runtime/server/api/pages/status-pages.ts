@@ -18,19 +18,19 @@ export function answerVersion(response: CallResponse): void {
 }
 
 /**
- * A server is healthy if a linearizable read succeeds within 7 seconds. With `?serializable=true` it only has
- * to answer. The alarm NOSPACE makes every server unhealthy, unless `?exclude=NOSPACE` is given; CORRUPT only
- * the server that it names.
+ * A server is healthy if a linearizable read succeeds within 7 seconds; `?serializable=true` skips that read.
+ * A NOSPACE alarm makes every server unhealthy, unless `?exclude=NOSPACE` is given. A CORRUPT alarm affects
+ * only the server that it names.
  */
 export async function answerHealth(node: EtcdBackend, url: string, response: CallResponse): Promise<void> {
-  const reason = await reasonOfIllness(node, new URLSearchParams(url.split('?')[1]));
+  const reason = await unhealthyReason(node, new URLSearchParams(url.split('?')[1]));
   const isHealthy = reason === '';
   if (isHealthy) countersOf(node).healthSuccesses += 1;
   else countersOf(node).healthFailures += 1;
   sendJson(response, isHealthy ? 200 : 503, { health: String(isHealthy), reason });
 }
 
-async function reasonOfIllness(node: EtcdBackend, query: URLSearchParams): Promise<string> {
+async function unhealthyReason(node: EtcdBackend, query: URLSearchParams): Promise<string> {
   try {
     const excluded = query.getAll('exclude');
     if (!excluded.includes('NOSPACE') && (await hasNoSpace(node))) return 'ALARM NOSPACE';

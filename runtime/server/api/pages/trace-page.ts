@@ -7,11 +7,11 @@ import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
 
 export interface ServedTrace {
   /**
-   * Writes lines until the sink is closed: a life line, the last `entries` entries of the log, a gap line
-   * with the whole state, and then each step. A new client replaces the previous one.
+   * Streams trace lines until the sink closes: a `life` line, the last `entries` log entries, a `gap` line
+   * with the full state, and then one line per step. A new client replaces the previous one.
    */
   watch(sink: StreamSink, entries: number): void;
-  /** The commands in the log of this server, also those that are not applied yet. */
+  /** The commands in this server's log, including unapplied ones. */
   commands?(): readonly Uint8Array[];
 }
 

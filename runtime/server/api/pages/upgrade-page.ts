@@ -1,6 +1,6 @@
 /**
- * `/upgrade`, for `raftchart upgrade`: the version of the store, and those that the servers support. A POST
- * decides when the next version begins.
+ * The `/upgrade` endpoint behind `raftchart upgrade`. Reports the store version and the versions that the
+ * members support. A POST raises or holds the version.
  */
 
 import { Code, ConnectError } from '@connectrpc/connect';
@@ -14,7 +14,7 @@ import { readBody } from '../http/request-body.ts';
 
 const MAX_BODY_BYTES = 1024;
 
-/** `raise`: now. `hold`: not by itself. */
+/** `raise`: upgrade now. `hold`: do not upgrade automatically. */
 const upgradeOrder = z.strictObject({ order: z.enum(['raise', 'hold']) });
 
 export async function answerUpgrade(
@@ -25,7 +25,7 @@ export async function answerUpgrade(
   const { versions } = node;
   try {
     if (versions === undefined)
-      throw new ConnectError('raftchart: this server has no versions', Code.Unimplemented);
+      throw new ConnectError('raftchart: this server does not support store upgrades', Code.Unimplemented);
     if (request.method !== 'POST') request.resume();
     else if ((await orderIn(request)) === 'hold') versions.hold();
     else await node.requireVersion?.((await versions.report()).supported);
@@ -41,7 +41,7 @@ async function orderIn(request: CallRequest) {
   const { data } = upgradeOrder.safeParse(parsed((await readBody(request, MAX_BODY_BYTES)) ?? ''));
   if (data !== undefined) return data.order;
   throw new ConnectError(
-    'raftchart: the order must be {"order":"raise"} or {"order":"hold"}',
+    'raftchart: the body must be {"order":"raise"} or {"order":"hold"}',
     Code.InvalidArgument,
   );
 }

@@ -1,4 +1,4 @@
-/** Changes the members on the leader, for a request of a client. */
+/** Executes clients' membership changes on the leader. */
 import { randomBytes } from 'node:crypto';
 import type { Refusal } from '../../../../generated/vocabulary.ts';
 import { NotLeaderError, ReconfigurationRefusedError } from '../../../raft/errors.ts';
@@ -18,13 +18,13 @@ export class MemberChanges {
     this.#rules = rules;
   }
 
-  /** Lists all members, as far as this server has applied them. */
+  /** Lists all members, according to this server's applied state. */
   async list(sending?: Sending): Promise<readonly ListedMember[]> {
     const announced = await this.#backend.ask('members', { kind: 'members' }, sending);
     return listedMembers(this.#backend.status(), announced);
   }
 
-  /** Never rejects. A change that has begun continues when `signal` aborts. */
+  /** Never rejects. Aborting `signal` does not undo a change that has started. */
   async changeMember(request: MemberChangeRequest, sending?: Sending): Promise<MemberChangeOutcome> {
     try {
       const { leaderId, memberId } = this.#backend.status();
@@ -51,7 +51,7 @@ function changeOf(request: MemberChangeRequest): ServedMemberChange {
   return { kind, memberId: newMemberId(), peerUrl: request.peerUrl };
 }
 
-/** Refusals that a retry does not change. After all others the request is tried again. */
+/** Rejections that are final. All others are retried. */
 const finalRefusals: Readonly<Partial<Record<Refusal, 'learnerNotReady' | 'noSpace'>>> = {
   learnerLags: 'learnerNotReady',
   diskFull: 'noSpace',
@@ -66,10 +66,10 @@ function outcomeOf(thrown: unknown): MemberChangeOutcome {
   return { kind: 'refused', error: connectErrorOf(thrown) };
 }
 
-/** Smaller numbers have fewer than 16 hexadecimal digits, and the digits are the name of the member. */
+/** Ids must have 16 hexadecimal digits, because those digits are the member's name. */
 const SMALLEST_MEMBER_ID = 1n << 60n;
 
-/** Returns a number that no member has had, so that servers never confuse it with a removed member. */
+/** Returns a random id, so that a new member is never confused with a removed one. */
 function newMemberId(): bigint {
   return randomBytes(8).readBigUInt64BE() | SMALLEST_MEMBER_ID;
 }

@@ -1,4 +1,4 @@
-/** The checks of member changes that etcd makes with `--strict-reconfig-check`, its default. */
+/** The membership checks of etcd's `--strict-reconfig-check`, which is on by default. */
 import type { ConnectError } from '@connectrpc/connect';
 import { sameUrl } from '../../../node/endpoint.ts';
 import { etcdError } from '../etcd/etcd-errors.ts';
@@ -6,11 +6,11 @@ import type { ListedMember } from './member-list.ts';
 import type { MemberChangeRequest } from './peer-queries.ts';
 
 export interface MemberRules {
-  /** The largest number of learners. */
+  /** Maximum number of learners. */
   readonly maxLearners: number;
 }
 
-/** `members` is the list of the leader. Returns undefined if the change is allowed. */
+/** Returns undefined if the change is allowed. `members` is the leader's member list. */
 export function refusalOfChange(
   request: MemberChangeRequest,
   members: readonly ListedMember[],
@@ -62,7 +62,7 @@ function refusalOfUrl(peerUrl: string, others: readonly ListedMember[]): Connect
   return isTaken ? etcdError('peerUrlExists') : undefined;
 }
 
-/** Returns an error unless a majority of the voters, including the additional ones, has been started. */
+/** Returns an error unless a majority of the voters, counting those in `more`, has been started. */
 function startedMajority(
   voters: readonly ListedMember[],
   more: { readonly members: number; readonly started: number },

@@ -1,6 +1,6 @@
 /**
- * The queries that servers, and processes that want to join, send to the peer port, and their encodings. Each
- * decoder returns undefined if the bytes are not valid.
+ * Queries that members and joining servers send to the peer port, and their encodings. Each decoder returns
+ * undefined for invalid input.
  */
 
 import { Code, ConnectError } from '@connectrpc/connect';
@@ -11,7 +11,7 @@ const membersSchema = z.array(
   z.object({
     nodeId: z.string(),
     peerUrls: z.array(z.string()),
-    /** True if the member has been running before. */
+    /** True if the member has run before. */
     hasRun: z.boolean(),
   }),
 );
@@ -36,7 +36,7 @@ export type MemberChangeRequest = z.infer<typeof requestSchema>;
 const outcomeSchema = z.discriminatedUnion('kind', [
   /** The change is committed. `id` is the member that it changed. */
   z.object({ kind: z.literal('done'), id: memberId }),
-  /** The change is not possible yet, or this server does not lead. Nothing was changed: try again. */
+  /** The change is not possible yet, or this server is not the leader. Nothing was changed; safe to retry. */
   z.object({ kind: z.literal('retry') }),
   z
     .object({ kind: z.literal('refused'), code: z.enum(Code), text: z.string() })
@@ -96,7 +96,7 @@ export function decodeOutcome(bytes: Uint8Array): MemberChangeOutcome | undefine
   return outcomeSchema.safeParse(jsonOf(bytes)).data;
 }
 
-/** `times` is undefined if the asked server does not lead. */
+/** `times` is undefined if the responding server is not the leader. */
 export function encodeLeaseTimes(times: readonly number[] | undefined): Uint8Array {
   return bytesOf(times ?? null);
 }
@@ -107,7 +107,7 @@ export function decodeLeaseTimes(bytes: Uint8Array): readonly number[] | undefin
 
 const hashSchema = z.object({ revision: z.number(), compactRevision: z.number(), hash: z.number() });
 
-/** `hash` is undefined if the asked server does not know it yet. */
+/** `hash` is undefined if the responding server has not computed it yet. */
 export function encodeHash(hash: DataHash | undefined): Uint8Array {
   return bytesOf(hash ?? null);
 }

@@ -1,4 +1,4 @@
-/** Answers queries at the peer port, from members and from servers that join. */
+/** Handles queries on the peer port, from members and joining servers. */
 
 import { backgroundClock } from '../../../node/system-clock.ts';
 import { BackendClient } from '../etcd/backend-client.ts';
@@ -17,7 +17,7 @@ import {
   encodeOutcome,
 } from './peer-queries.ts';
 
-/** How long to wait for the leader. The asking server then tries the others. */
+/** How long to wait for the leader. The sender then tries other members. */
 const LEADER_MS = 1000;
 
 export class PeerQueryHandler {
@@ -25,7 +25,7 @@ export class PeerQueryHandler {
   #changes: MemberChanges | undefined;
   #hash: BackgroundHash | undefined;
 
-  /** Starts to answer queries. */
+  /** Starts serving queries. */
   open(node: EtcdBackend, rules: MemberRules): void {
     const backend = new BackendClient({ node, maxRequestBytes: 0, onFailure: () => undefined });
     this.#node = node;
@@ -40,10 +40,10 @@ export class PeerQueryHandler {
   async answer(bytes: Uint8Array): Promise<Uint8Array> {
     const [node, changes, query] = [this.#node, this.#changes, decodePeerQuery(bytes)];
     if (node === undefined || changes === undefined)
-      throw new Error('Cannot answer the peer query: this server is still starting.');
+      throw new Error('Cannot handle the peer query: this server is still starting.');
     if (query === undefined) {
       throw new Error(
-        'Cannot answer the peer query: unknown type. Check that all servers run the same version.',
+        'Cannot handle the peer query: unknown type. Check that all servers run the same version.',
       );
     }
     if (query.ask === 'changeMembers') return encodeOutcome(await changes.changeMember(query.request));

@@ -1,4 +1,4 @@
-/** The flags and variables with which every command reaches a cluster. They are those of etcdctl. */
+/** The flags and environment variables for connecting to a cluster. They are the same as etcdctl's. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { endpointOf, urlOf, urlProblem } from '../../../node/endpoint.ts';
@@ -36,7 +36,7 @@ export interface ClientSettings {
   /** For addresses without a scheme. */
   readonly scheme: 'http' | 'https';
   readonly user: User | null;
-  /** Null: servers with TLS need a public authority, and clients no certificate. */
+  /** Null: verify servers against the public CAs, and present no client certificate. */
   readonly tls: ClientTls | null;
 }
 
@@ -52,7 +52,9 @@ export function withUserFlags(command: Command, who: string): Command {
 
 /** @param who Describes the user that the command needs. */
 export function withClientFlags(command: Command, who: string): Command {
-  const text = `client URLs of servers, separated by commas (variable: ETCDCTL_ENDPOINTS; default: "${DEFAULT_ENDPOINTS}")`;
+  const text =
+    'client URLs of servers, separated by commas ' +
+    `(variable: ETCDCTL_ENDPOINTS; default: "${DEFAULT_ENDPOINTS}")`;
   const skip = new Option(
     '--insecure-skip-tls-verify [true|false]',
     'accept any certificate of a server (variable: ETCDCTL_INSECURE_SKIP_TLS_VERIFY)',
@@ -97,7 +99,7 @@ function tlsOf(flags: ClientFlags, environment: Environment): ClientTls | null {
       `Cannot use "${skip}" for --insecure-skip-tls-verify. Write true or false.`,
     );
   if ((certFile === undefined) !== (keyFile === undefined))
-    throw new CommandRefusedError('--cert and --key belong together. Name both.');
+    throw new CommandRefusedError('--cert and --key belong together. Give both.');
   const own = certFile === undefined || keyFile === undefined ? null : { certFile, keyFile };
   const skipsVerification = /^[t1]/i.test(skip);
   const isUsed = trustedCaFile !== undefined || own !== null || skipsVerification;

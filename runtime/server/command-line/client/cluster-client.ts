@@ -16,7 +16,7 @@ export interface Call {
   readonly signal: AbortSignal;
 }
 
-/** A server has answered with an error. */
+/** An error response from a server. */
 export class ServerRefusalError extends CommandRefusedError {
   readonly status: number;
 
@@ -32,7 +32,9 @@ const needsToken = /invalid auth token|user name is empty|revision of auth store
 export class ClusterClient {
   readonly #user: User | null;
   readonly #tls: () => RequestOptions;
-  /** By endpoint, so that a silent server delays no other one. Null: authentication was disabled there. */
+  /**
+   * Per endpoint, so that an unresponsive server delays no other. Null: authentication was disabled there.
+   */
   readonly #tokens = new Map<string, string | null>();
 
   /** Throws InvalidOptionsError if a certificate file cannot be used. */
@@ -47,8 +49,8 @@ export class ClusterClient {
   }
 
   /**
-   * Sends a request in the name of the user, and authenticates again if the token is no longer valid. Rejects
-   * with ServerRefusalError unless the response is a success, or with an error for {@link reasonOf}.
+   * Sends an authenticated request, and reauthenticates if the token is no longer valid. Rejects with
+   * ServerRefusalError on an error response; describe other errors with {@link reasonOf}.
    */
   async request(endpoint: string, path: string, call: Call): Promise<Response> {
     const known = this.#tokens.get(endpoint);
@@ -63,7 +65,7 @@ export class ClusterClient {
     return await this.#checked(endpoint, path, call, await this.#authenticate(endpoint, call.signal));
   }
 
-  /** Like `fetch`, with the certificates. For pages that need no user. */
+  /** Like `fetch`, with the TLS settings. For endpoints that need no authentication. */
   send(url: string, { body, signal }: Call, token: string | null = null): Promise<Response> {
     const headers: Record<string, string> = token === null ? {} : { authorization: token };
     if (this.#user === null) headers[CERTIFICATE_USER_HEADER] = 'true';
@@ -83,7 +85,7 @@ export class ClusterClient {
     });
   }
 
-  /** Resolves with null if there is no user, or the cluster needs none. */
+  /** Returns null if no user is configured or authentication is disabled. */
   async #authenticate(endpoint: string, signal: AbortSignal): Promise<string | null> {
     if (this.#user === null) return null;
     const call = { body: this.#user, signal };
@@ -111,7 +113,8 @@ export class ClusterClient {
     if (reason.includes('user name is empty')) return '; the cluster has users: give --user or ETCDCTL_USER';
     if (reason.includes('permission denied')) return `; grant ${name} the role root, or give another --user`;
     if (!reason.includes('authentication failed')) return '';
-    return `; ${this.#user?.password === '' ? 'give' : 'check'} the password of ${name} (--password or ETCDCTL_PASSWORD)`;
+    const verb = this.#user?.password === '' ? 'give' : 'check';
+    return `; ${verb} the password of ${name} (--password or ETCDCTL_PASSWORD)`;
   }
 }
 
@@ -135,7 +138,7 @@ function errorIn(text: string): string | undefined {
   }
 }
 
-/** By the code of Node's error. */
+/** Descriptions of Node's error codes. */
 const reasons: readonly (readonly [code: RegExp, reason: string])[] = [
   [/ECONNREFUSED/, 'connection refused'],
   [/ECONNRESET|UND_ERR_SOCKET/, 'connection lost'],
@@ -160,9 +163,9 @@ export function reasonOf(thrown: unknown, timeoutMs?: number): string {
 }
 
 /**
- * Resolves with the result of `ask` for the first endpoint that answers. Rejects with CommandRefusedError.
+ * Returns the result of `ask` for the first endpoint that responds. Rejects with CommandRefusedError.
  *
- * @param action Completes "Cannot …".
+ * @param action Completes the message "Cannot …".
  */
 export async function askFirst<Result>(
   action: string,
@@ -178,13 +181,15 @@ export async function askFirst<Result>(
         failures.push(`${endpoint} (${reasonOf(cause, timeoutMs)})`);
         continue;
       }
-      const earlier = `the server at ${endpoint} runs an earlier raftchart. Replace it, or ask another one with --endpoints`;
+      const earlier =
+        `the server at ${endpoint} runs an earlier raftchart. ` +
+        'Replace it, or ask another one with --endpoints';
       const reason = cause.status === 404 ? earlier : cause.message.replace(/\.$/, '');
       throw new CommandRefusedError(`Cannot ${action}: ${reason}.`, { cause });
     }
   }
   throw new CommandRefusedError(
-    `Cannot ${action}: no server answers at ${visibleText(failures.join(', '))}. Start the servers, or correct ` +
-      '--endpoints: it needs their addresses for clients.',
+    `Cannot ${action}: no server answers at ${visibleText(failures.join(', '))}. Start the servers, or ` +
+      'correct --endpoints: it needs their addresses for clients.',
   );
 }

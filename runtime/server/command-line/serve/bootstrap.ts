@@ -1,6 +1,6 @@
 /**
- * Decides whether an initial voter may start with an empty disk. If it has been running before, it has
- * forgotten its votes and the entries that it acknowledged, and committed entries could be lost.
+ * Decides whether an initial voter may start with an empty disk. If it has run before, it has forgotten its
+ * votes and the entries that it acknowledged, so committed entries could be lost.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -20,7 +20,7 @@ import {
 import type { ServeSettings } from '../settings/serve-settings.ts';
 import { logQueryFailures } from './query-failures.ts';
 
-/** How to ask the other servers before this one has joined its cluster. */
+/** Settings for peer queries before this server has joined its cluster. */
 export interface QueryingSettings {
   readonly token: string;
   /** The certificates for the queries. Default: the servers use no TLS. */
@@ -31,10 +31,10 @@ const ASK_AGAIN_MS = 100;
 const ANSWER_MS = 500;
 
 /**
- * Resolves with true if another server says that the cluster has had a leader, and with false if a majority
- * of the initial voters, this server included, has never known one. Waits until one of the two holds; until
- * then no leader can be elected either. Meanwhile this server answers the same query of the others. Rejects
- * with TransportFailedError if the peer port cannot be opened.
+ * Returns true if a peer reports that the cluster has had a leader, and false if a majority of the initial
+ * voters, including this one, has never seen one. Waits until either holds; no leader could be elected before
+ * that anyway. Meanwhile it serves the same query for its peers. Rejects with TransportFailedError if the
+ * peer port cannot be opened.
  */
 export async function clusterHasBegun(
   settings: QueryingSettings & ServeSettings,
@@ -67,14 +67,15 @@ export async function clusterHasBegun(
 }
 
 const waitingText = (others: readonly (readonly [string, Endpoint])[]) =>
-  `Waiting for a majority of the initial voters: ${others.map(([name, at]) => `${name} (${urlOf(at)})`).join(', ')}`;
+  'Waiting for a majority of the initial voters: ' +
+  others.map(([name, at]) => `${name} (${urlOf(at)})`).join(', ');
 
 async function answerNotBegun(query: Uint8Array): Promise<Uint8Array> {
   if (decodePeerQuery(query)?.ask !== 'hasBegun') throw new Error('This server is still starting.');
   return encodeHasBegun(false);
 }
 
-/** Null if the server at the address does not answer. */
+/** Null if the server does not respond. */
 async function hasBegunAt(
   address: Endpoint,
   { token, queryTls = null }: QueryingSettings,

@@ -1,4 +1,4 @@
-/** Recognizes data of etcd. Starting an empty store in its place would look like a loss of all data. */
+/** Detects etcd data directories. Starting an empty store instead would look like total data loss. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,8 +12,8 @@ export function refuseEtcdData(dataDir: string): void {
 }
 
 /**
- * Without --data-dir, etcd and raftchart use different directories side by side. Throws CommandRefusedError
- * if the server would start with an empty directory beside that of etcd.
+ * etcd and raftchart have different default data directories. Throws CommandRefusedError if the server would
+ * create an empty one next to etcd's.
  */
 export function refuseToReplaceEtcd(name: string, dataDir: string): void {
   const ofEtcd = `${name}.etcd`;
@@ -27,8 +27,9 @@ function isOfEtcd(path: string): boolean {
 
 function refusal(path: string, choice: string): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot serve the data in ${path}: etcd has written it (${join(path, 'member')}), in a format of its own.\n` +
-      `Let etcd run, start raftchart beside it with ${choice} and other ports, and copy the keys:\n` +
+    `Cannot serve the data in ${path}: etcd has written it (${join(path, 'member')}), in an incompatible ` +
+      'format.\n' +
+      `Keep etcd running, start raftchart next to it with ${choice} and other ports, and copy the keys:\n` +
       'etcdctl --endpoints=http://ETCD:2379 make-mirror http://RAFTCHART:PORT',
   );
 }

@@ -1,6 +1,4 @@
-/**
- * Writes the log of a server to stderr. A log that is not read or cannot be written never stops the server.
- */
+/** Writes the server log to stderr. A blocked or broken stderr never stops the server. */
 
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { type Logger, pino } from 'pino';
@@ -10,7 +8,8 @@ import type { ServeSettings } from '../settings/serve-settings.ts';
 export function serverLog({ name, logLevel }: Pick<ServeSettings, 'name' | 'logLevel'>): Logger {
   const reportOf = (lines: number) => {
     const report = { level: 'warn', time: new Date().toISOString(), server: name, pid: process.pid };
-    const text = `${lines} ${lines === 1 ? 'line' : 'lines'} of this log could not be written and were dropped`;
+    const noun = lines === 1 ? 'line' : 'lines';
+    const text = `${lines} ${noun} of this log could not be written and were dropped`;
     return `${JSON.stringify({ ...report, event: 'logDropped', lines, msg: text })}\n`;
   };
   const output = new LogOutput({ fd: stderrWithoutBlocking(), reportOf });
@@ -34,7 +33,7 @@ function logWarnings(log: Logger): void {
 
 /** The delay before a failed write is tried again. */
 const RETRY_MS = 250;
-/** How long a slow reader may take for the last line when the process ends. */
+/** How long to wait for a slow reader at exit. */
 const END_MS = 200;
 const PAUSE_MS = 5;
 
@@ -46,14 +45,14 @@ export interface LogOutputOptions {
 }
 
 /**
- * Writes each line at once, because the last line before an end is the most important one. If that fails,
- * only the newest line is kept and the others are counted. When writing works again, the count is written
- * first, then the kept line.
+ * Writes each line synchronously, because the last line before a crash matters most. If a write fails, only
+ * the newest line is kept and the others are counted. Once writing works again, the count is reported,
+ * followed by the kept line.
  */
 export class LogOutput {
   readonly #fd: number;
   readonly #reportOf: (droppedLines: number) => string;
-  /** The rest of a line that was written in part. */
+  /** The remainder of a partly written line. */
   #rest: Buffer | null = null;
   #kept: Buffer | null = null;
   #droppedLines = 0;
@@ -71,7 +70,7 @@ export class LogOutput {
     this.#writeWaiting();
   }
 
-  /** Blocks for a moment if the reader is slow. Only for the end of the process. */
+  /** Blocks briefly if the reader is slow. Use it only at exit. */
   flushSync(): void {
     const pause = new Int32Array(new SharedArrayBuffer(4));
     for (let waitedMs = 0; !this.#writeWaiting() && waitedMs < END_MS; waitedMs += PAUSE_MS)
@@ -82,16 +81,16 @@ export class LogOutput {
   #writeWaiting(): boolean {
     for (;;) {
       const isReport = this.#rest === null && this.#droppedLines > 0;
-      const piece = isReport ? Buffer.from(this.#reportOf(this.#droppedLines)) : (this.#rest ?? this.#kept);
-      if (piece === null) return true;
-      const bytes = this.#writtenBytes(piece);
+      const chunk = isReport ? Buffer.from(this.#reportOf(this.#droppedLines)) : (this.#rest ?? this.#kept);
+      if (chunk === null) return true;
+      const bytes = this.#writtenBytes(chunk);
       if (bytes === 0) {
         this.#retryLater();
         return false;
       }
       if (isReport) this.#droppedLines = 0;
       else if (this.#rest === null) this.#kept = null;
-      this.#rest = bytes < piece.length ? piece.subarray(bytes) : null;
+      this.#rest = bytes < chunk.length ? chunk.subarray(bytes) : null;
     }
   }
 
@@ -99,9 +98,9 @@ export class LogOutput {
    * Returns 0 for every error, because each may be temporary: a full or closed pipe, a full disk, a closed
    * terminal.
    */
-  #writtenBytes(piece: Buffer): number {
+  #writtenBytes(chunk: Buffer): number {
     try {
-      return writeSync(this.#fd, piece);
+      return writeSync(this.#fd, chunk);
     } catch {
       return 0;
     }

@@ -1,7 +1,7 @@
 /**
- * Finds the name of this server in the configuration, and the addresses of its peers. From the second start
- * on `identity.json` has the name. At the first start of a new cluster the settings have it. A server that
- * was added to a cluster asks the members, which list it by its address.
+ * Determines this server's node id and its peers' addresses. After the first start, the id is in
+ * `identity.json`. An initial voter takes it from the settings. An added server asks the members, which know
+ * it by its peer address.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -17,13 +17,13 @@ import { clusterHasBegun, type QueryingSettings } from './bootstrap.ts';
 import { logQueryFailures, refusalIn } from './query-failures.ts';
 
 export interface Membership {
-  /** The name of this server in the configuration. */
+  /** This server's node id. */
   readonly id: string;
   /** True if it was added to an existing cluster. */
   readonly joinExisting: boolean;
-  /** The addresses of servers, this one included, by their names in the configuration. */
+  /** Peer addresses by node id, including this server's. */
   readonly peers: Readonly<Record<string, string>>;
-  /** The addresses of servers whose names in the configuration are not known. */
+  /** Addresses of servers whose node ids are unknown. */
   readonly seeds: readonly string[];
 }
 
@@ -54,12 +54,12 @@ export async function membershipOf(
 }
 
 /**
- * The leader chooses the name of an added server, so --initial-cluster does not have it. Each server at these
- * addresses is asked for its name.
+ * The leader assigns the ids of added servers, so --initial-cluster lacks them. The server at each of these
+ * addresses is asked for its id.
  */
 const seedsIn = (settings: ServeSettings) => othersIn(settings).map(hostAndPort);
 
-/** Only the initial voters have the same names in the settings and in the configuration. */
+/** Only for initial voters is the name in the settings also the node id. */
 function addressesFor(
   { cluster, ownAddress }: ServeSettings,
   id: string,
@@ -105,7 +105,7 @@ function waitingText({ ownAddress }: ServeSettings, { members }: MemberAnswers):
 }
 
 interface MemberAnswers {
-  /** Null if no server has answered, or none of them has a leader. */
+  /** Null if no server has responded, or none of them has a leader. */
   readonly members: PeerMembers | null;
   /** The servers that belong to another cluster. */
   readonly foreignServers: readonly Endpoint[];
@@ -130,7 +130,7 @@ async function askForMembers(
 const othersIn = ({ cluster, name }: ServeSettings): readonly Endpoint[] =>
   [...cluster].filter(([other]) => other !== name).map(([, address]) => address);
 
-/** Rejects with TransportFailedError if the server does not answer, or has no leader. */
+/** Rejects with TransportFailedError if the server does not respond or has no leader. */
 export async function membersAt(
   address: Endpoint,
   { token, queryTls = null }: QueryingSettings,
@@ -141,13 +141,13 @@ export async function membersAt(
 
 /**
  * A server that has lost its disk has forgotten its vote, and could vote twice in a term. If the cluster has
- * had a leader, the present leader knows whether this server has been running.
+ * had a leader, the current leader knows whether this server has run before.
  */
 async function refuseLostDisk(settings: QueryingSettings & ServeSettings, log: Logger): Promise<void> {
   if (!(await clusterHasBegun(settings, log))) return;
   log.info(
     { event: 'looking' },
-    `The cluster exists already; asking its leader whether ${settings.name} has been running in it`,
+    `The cluster exists already; asking its leader whether ${settings.name} has run in it before`,
   );
   const logFailure = logQueryFailures(log, 'info');
   for (const deadlineMs = Date.now() + WAIT_MS; Date.now() < deadlineMs; await delay(RETRY_MS)) {
@@ -159,33 +159,35 @@ async function refuseLostDisk(settings: QueryingSettings & ServeSettings, log: L
     return;
   }
   throw new CommandRefusedError(
-    `Cannot start ${settings.name} with the empty directory ${settings.dataDir}: its cluster has been running before, ` +
-      `and has no leader that knows whether ${settings.name} was in it.\nStart the other servers first, or name the ` +
-      'previous directory of this server.',
+    `Cannot start ${settings.name} with the empty directory ${settings.dataDir}: ` +
+      `its cluster already exists, and has no leader to confirm that ${settings.name} is new.\n` +
+      'Start the other servers first, or set --data-dir to the previous directory of this server.',
   );
 }
 
 function lostDisk({ dataDir }: ServeSettings, nodeId: string): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot start ${nodeId} with the empty directory ${dataDir}: it has been running before, and the others rely on ` +
-      'the data that it had.\nName its previous directory; or remove it (etcdctl member remove), add it again ' +
+    `Cannot start ${nodeId} with the empty directory ${dataDir}: it has been running before, ` +
+      'and the others rely on the data that it had.\nSet --data-dir to its previous directory; ' +
+      'or remove it (etcdctl member remove), add it again ' +
       '(etcdctl member add), and start it with --initial-cluster-state existing.',
   );
 }
 
-/** Together with others that were removed, too, it could begin a second cluster. */
+/** Together with other removed servers, it could bootstrap a second cluster. */
 function notMember({ name, dataDir, ownAddress }: ServeSettings): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot start ${name} with the empty directory ${dataDir}: its cluster exists already, and ${name} is not a member ` +
-      `any more.\nStart it with --initial-cluster-state existing. First add it, unless etcdctl member list has its ` +
+    `Cannot start ${name} with the empty directory ${dataDir}: its cluster exists already, and ${name} ` +
+      'is not a member any more.\n' +
+      'Start it with --initial-cluster-state existing. First add it, unless etcdctl member list has its ' +
       `address already: etcdctl member add ${name} --peer-urls=${urlOf(ownAddress)}`,
   );
 }
 
 function nothingToForce({ name, dataDir }: ServeSettings): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot force a new cluster of ${name}: ${dataDir} has no data of a server. Name its directory with --data-dir, or ` +
-      'leave out --force-new-cluster to start a cluster without data.',
+    `Cannot force a new cluster of ${name}: ${dataDir} contains no server data. ` +
+      'Correct --data-dir, or omit --force-new-cluster to start a cluster without data.',
   );
 }
 
@@ -197,19 +199,21 @@ function cannotJoin(
   if (members !== null) {
     const known = members.flatMap(({ peerUrls }) => peerUrls).join(', ');
     return new CommandRefusedError(
-      `Cannot join the cluster: its members are at ${known}, and none is at ${urlOf(ownAddress)}.\nAdd this server ` +
-        `first (etcdctl member add ${name} --peer-urls=${urlOf(ownAddress)}), then start it.`,
+      `Cannot join the cluster: its members are at ${known}, and none is at ${urlOf(ownAddress)}.\n` +
+        `Add this server first (etcdctl member add ${name} --peer-urls=${urlOf(ownAddress)}), then start ` +
+        'it.',
     );
   }
   if (foreignServers.length > 0) {
     return new CommandRefusedError(
-      `Cannot join the cluster "${token}": the servers at ${foreignServers.map(urlOf).join(', ')} belong to another ` +
-        'cluster. Give --initial-cluster-token the value that they have, or correct --initial-cluster.',
+      `Cannot join the cluster "${token}": the servers at ${foreignServers.map(urlOf).join(', ')} belong ` +
+        'to another cluster. Give --initial-cluster-token the value that they have, or correct ' +
+        '--initial-cluster.',
     );
   }
   return new CommandRefusedError(
-    `Cannot join the cluster: none of its servers answers, or they have no leader (${othersIn(settings).map(urlOf).join(', ')}). ` +
-      'Start more of them, or correct --initial-cluster.',
+    'Cannot join the cluster: none of its servers answers, or they have no leader ' +
+      `(${othersIn(settings).map(urlOf).join(', ')}). Start more of them, or correct --initial-cluster.`,
   );
 }
 

@@ -11,11 +11,11 @@ import { answerMetrics } from '../../api/pages/metrics-page.ts';
 import { answerProbe, probeAt } from '../../api/pages/probe-pages.ts';
 import { answerHealth } from '../../api/pages/status-pages.ts';
 
-/** Enough for all programs that watch a server. */
+/** Enough for all monitoring clients. */
 const MAX_CONNECTIONS = 100;
 
 export interface MetricsPortOptions {
-  /** The same object as for the client ports, because their calls are counted for it. */
+  /** Must be the object that the client ports use, because the counters are keyed by it. */
   readonly node: EtcdBackend;
   /** The certificate for an https:// URL. */
   readonly tls: TlsOptions | null;
@@ -60,5 +60,5 @@ async function answerPage(
     if (path === '/metrics') return answerMetrics(node, url, response);
     if (path === '/health') return answerHealth(node, url, response);
   }
-  response.writeHead(404).end('Not here. This port has /metrics, /health, /livez and /readyz.\n');
+  response.writeHead(404).end('Not found. This port serves /metrics, /health, /livez and /readyz.\n');
 }

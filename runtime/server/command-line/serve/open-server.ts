@@ -1,4 +1,4 @@
-/** Opens the parts of a server: node, ports, trace, and background tasks. */
+/** Starts the components of a server: node, ports, trace and background tasks. */
 
 import type { Logger } from 'pino';
 import { type Endpoint, hostAndPort } from '../../../node/endpoint.ts';
@@ -46,7 +46,7 @@ export interface OpenServerOptions {
   readonly settings: ServeSettings;
   readonly membership: Membership;
   readonly log: Logger;
-  /** Called each time that this server learns who leads. */
+  /** Called whenever this server learns of a leader. */
   readonly onLeader: () => void;
 }
 
@@ -61,16 +61,15 @@ class ServedStore extends KeyValueMachine {
 
   override onVersion(version: number): void {
     super.onVersion(version);
-    const text = `The cluster uses version ${version} of the store. Earlier programs are refused from now on`;
+    const text = `The cluster uses version ${version} of the store. Older binaries can no longer join`;
     this.#log.info({ event: 'version', version }, text);
   }
 }
 
 /**
- * How long the servers of a cluster can still be replaced by those of an earlier build, unless a client needs
- * the next version of the store: a day.
+ * How long an upgraded cluster can still be rolled back, unless a client needs the new store version: a day.
  */
-const WAY_BACK_MS = 24 * 60 * 60 * 1000;
+const ROLLBACK_WINDOW_MS = 24 * 60 * 60 * 1000;
 
 /** Rejects with a RaftError that names the setting to change. */
 export async function openServer(options: OpenServerOptions) {
@@ -129,8 +128,8 @@ export async function openServer(options: OpenServerOptions) {
 
 function withSpaceAlarm(node: EtcdBackend, machine: KeyValueMachine, log: Logger): EtcdBackend {
   const text =
-    'The store of this server is full, and all servers refuse puts (NOSPACE). Delete keys, compact the history, ' +
-    'then allow puts again with etcdctl alarm disarm';
+    'The store of this server is full, and all servers refuse puts (NOSPACE). Delete keys, compact the ' +
+    'history, then allow puts again with etcdctl alarm disarm';
   const onAlarm = () => log.warn({ event: 'noSpace' }, text);
   return { ...node, space: new SpaceAlarm({ node, machine, onAlarm }) };
 }
@@ -141,9 +140,11 @@ function comparisonOf(node: EtcdBackend, log: Logger): DataComparison {
     const ids = members.map((member) => member.toString(16));
     const names = members.map((member, at) => known.find(({ id }) => id === member)?.name || ids[at]);
     const text = members.includes(UNKNOWN_MEMBER)
-      ? 'The data of the servers differs, and no majority agrees (alarm CORRUPT). Compare etcdctl endpoint hashkv'
-      : `The data of ${names.join(', ')} differs from that of the majority (alarm CORRUPT). Remove it from the cluster, ` +
-        'add it again with an empty directory, then run etcdctl alarm disarm';
+      ? 'The data of the servers differs, and no majority agrees (alarm CORRUPT). ' +
+        'Compare etcdctl endpoint hashkv'
+      : `The data of ${names.join(', ')} differs from that of the majority (alarm CORRUPT). ` +
+        'Remove it from the cluster, add it again with an empty directory, ' +
+        'then run etcdctl alarm disarm';
     log.error({ event: 'corrupt', members: ids }, text);
   };
   return new DataComparison({ node, clock: backgroundClock, onCorrupt });
@@ -163,12 +164,14 @@ function compactRegularly(
   ending.addEventListener('abort', () => compactor.stop());
 }
 
-/** The addresses that clients get from the list of members. */
+/** The client URLs to publish in the member list. */
 function advertisedUrls(settings: ServeSettings, bound: readonly string[], log: Logger): readonly string[] {
   const urls = settings.advertisedUrls ?? bound;
   const reachable = reachableUrls(urls, settings.ownAddress);
   if (reachable.join() !== urls.join()) {
-    const text = `Clients are told to connect to ${reachable.join(', ')}, because they cannot connect to ${urls.join(', ')}`;
+    const text =
+      `Clients are told to connect to ${reachable.join(', ')}, ` +
+      `because they cannot connect to ${urls.join(', ')}`;
     log.warn({ event: 'advertised' }, `${text}. Choose another address with --advertise-client-urls`);
   }
   return reachable;
@@ -188,10 +191,7 @@ async function openMetricsPorts(
   return await Promise.all(servers);
 }
 
-/**
- * If the trace can no longer be written, the server continues. If it cannot be opened, the server does not
- * start.
- */
+/** Failing to open the trace prevents startup. After a later write error, the server continues without it. */
 async function openServerTrace(path: string, log: Logger): Promise<NodeTrace> {
   const onProblem = (error: unknown) =>
     log.error(
@@ -203,7 +203,8 @@ async function openServerTrace(path: string, log: Logger): Promise<NodeTrace> {
   } catch (cause) {
     const reason = messageOf(cause);
     throw new CommandRefusedError(
-      `Cannot write the trace ${path}: ${reason}. Let this user write there, or choose another with --trace.`,
+      `Cannot write the trace ${path}: ${reason}. Grant this user write access, or choose another with ` +
+        '--trace.',
       { cause },
     );
   }
@@ -234,7 +235,7 @@ async function openServedNode(
       forceNewCluster: settings.forcesNewCluster,
       stateMachine: machine,
       machineVersion: STORE_VERSION,
-      machineVersionDelayMs: WAY_BACK_MS,
+      machineVersionDelayMs: ROLLBACK_WINDOW_MS,
       ...(core === undefined ? {} : { core }),
       ...(settings.peerTls === null ? {} : { tls: settings.peerTls }),
       ...(cuts === null ? {} : { wrapTransport: (transport) => cuts.wrap(transport) }),
@@ -278,13 +279,13 @@ function logForcedCluster(
   const wasComplete = before !== null && before.phase !== 'begun';
   if (after === null || (wasComplete && before.name === after.name)) {
     const text =
-      '--force-new-cluster has no effect, because the last start had it, too. Leave it out. To give up other ' +
-      'servers again, start this one without it first';
+      '--force-new-cluster has no effect, because the previous start also used it. Remove the flag. ' +
+      'To force a new cluster again, first start this server once without it';
     return log.warn({ event }, text);
   }
   const { formerMembers } = after;
   const text =
-    'This server is now the only member of its cluster. Leave out --force-new-cluster from now on. The former ' +
+    'This server is now the only member of its cluster. Omit --force-new-cluster from now on. The former ' +
     `members must never start again with their data: ${formerMembers.join(', ') || 'none'}`;
   log.warn({ event, formerMembers }, text);
 }
@@ -316,7 +317,7 @@ async function openPort(
   }
 }
 
-/** The callbacks of a port. */
+/** Logging callbacks for a port. */
 const reportsTo = (log: Logger) => ({
   onFailure: (error: unknown) => log.error({ event: 'callFailed', err: error }, 'A call failed'),
   onWarning: (warning: string) => log.warn({ event: 'clients' }, warning),

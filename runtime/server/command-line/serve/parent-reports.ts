@@ -3,10 +3,10 @@
 export type ServerReport =
   /** Clients can connect. Sent once. */
   | { readonly kind: 'listening'; readonly clientEndpoints: readonly string[] }
-  /** This server has learned who leads; null if it no longer knows a leader. */
+  /** The leader has changed; null if none is known. */
   | { readonly kind: 'leader'; readonly leaderId: string | null };
 
-/** Does nothing without a parent. If the parent has ended, `parentIsGone` resolves instead. */
+/** Does nothing without a parent. If the parent has exited, `parentIsGone` resolves instead. */
 export function reportToParent(report: ServerReport): void {
   if (process.send === undefined || !process.connected) return;
   process.send(report, undefined, {}, () => {});

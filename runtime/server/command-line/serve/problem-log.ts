@@ -18,8 +18,8 @@ const levels: Partial<Readonly<Record<Kind, 'debug' | 'info'>>> = {
 };
 
 /**
- * A slow state machine is logged only at level debug. The built-in store works in slices, so a slow slice
- * means that the machine is busy, and the advice in the message is for authors of state machines.
+ * A slow state machine is logged only at debug level. The built-in store works in time slices, so a slow
+ * slice means that the host is overloaded, and the message's advice for state machine authors does not apply.
  */
 export function logProblem(
   { kind, peer, detail }: TransportProblem,

@@ -1,4 +1,4 @@
-/** The reasons why other servers have not answered a query, for the log of a starting server. */
+/** Logs why the peer queries of a starting server fail. */
 
 import type { Logger } from 'pino';
 import { isTlsFailure } from '../../../node/tls/tls-failure.ts';
@@ -6,10 +6,15 @@ import { LookupFailedError } from '../../../node/transport/host-lookup.ts';
 import { QueryRefusedError } from '../../../node/transport/peer-query.ts';
 import { isError } from '../../../raft/value-kinds.ts';
 
-/** Waiting does not help against these. */
-const mistakes: readonly unknown[] = ['wrongCluster', 'wrongVersion', 'tlsRequired', 'untrustedCertificate'];
+/** Configuration errors, which waiting does not fix. */
+const configurationErrors: readonly unknown[] = [
+  'wrongCluster',
+  'wrongVersion',
+  'tlsRequired',
+  'untrustedCertificate',
+];
 
-/** Returns how the other server has refused the query; undefined if it has not answered at all. */
+/** Returns the peer's reason for rejecting the query, or undefined if it did not respond. */
 export function refusalIn(thrown: unknown): QueryRefusedError['refusal'] | undefined {
   const cause = isError(thrown) ? thrown.cause : undefined;
   return cause instanceof QueryRefusedError ? cause.refusal : undefined;
@@ -34,7 +39,7 @@ export function logQueryFailures(log: Logger, levelOfOthers: 'debug' | 'info'): 
     }
     const refusal = refusalIn(thrown);
     const isTls = isError(cause) && isTlsFailure(cause);
-    const isMistake = isTls || mistakes.includes(refusal);
-    log[isMistake ? 'warn' : levelOfOthers]({ event: 'queryFailed', reason: refusal }, message);
+    const isMisconfigured = isTls || configurationErrors.includes(refusal);
+    log[isMisconfigured ? 'warn' : levelOfOthers]({ event: 'queryFailed', reason: refusal }, message);
   };
 }

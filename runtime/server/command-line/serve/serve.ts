@@ -22,19 +22,19 @@ import { type OpenServer, openServer } from './open-server.ts';
 import { parentIsGone } from './parent-reports.ts';
 import { startFailure } from './start-failure.ts';
 
-/** The timeout for stopping. After it, the process ends even if something is still open. */
+/** Shutdown timeout, after which the process exits even if something is still open. */
 const STOP_MS = 5000;
-/** The part of it for open calls. */
+/** How much of that time open calls get to finish. */
 const FINISH_CALLS_MS = 2000;
 
 /**
- * Resolves when the server has been stopped. Rejects with a RaftError if it cannot start. If the node stops
- * itself, the process ends with code 1.
+ * Resolves when the server has shut down. Rejects with a RaftError if it cannot start. If the node fails, the
+ * process exits with code 1.
  */
 export async function serve(settings: ServeSettings): Promise<void> {
   refuseEtcdData(settings.dataDir);
   refuseToReplaceEtcd(settings.name, settings.dataDir);
-  // As in Go, http://localhost:2379 means 127.0.0.1 if [::1] is also possible.
+  // Prefer 127.0.0.1 to [::1] for http://localhost:2379, as Go does.
   setDefaultResultOrder('ipv4first');
   const queryTls = credentialsOf(settings);
   const log = serverLog(settings);
@@ -77,7 +77,7 @@ export async function serve(settings: ServeSettings): Promise<void> {
   if (!isMember) throw removedError(settings.name, settings.dataDir);
 }
 
-/** Returns the certificates for queries to other servers. Throws InvalidOptionsError if one is unusable. */
+/** Validates all certificates and returns those for peer queries. Throws InvalidOptionsError. */
 function credentialsOf({ clientTls, peerTls }: ServeSettings): TlsCredentials | null {
   // The node and the ports report later problems.
   const ignore = () => {};
@@ -134,8 +134,8 @@ const CHECK_MS = 1000;
 
 /**
  * Resolves when this server is no longer a member; never if `signal` aborts first. A removed server gets no
- * more messages, perhaps not even the entry that removes it. So it asks the other members: at once, before
- * servers that were all given up could elect a leader of their own.
+ * more messages, perhaps not even the entry that removes it, so it polls the other members. The first poll is
+ * immediate, before a group of removed servers could elect its own leader.
  */
 async function untilRemoved(node: RaftNode, token: string, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
@@ -157,7 +157,7 @@ async function isRemoved({ id, configuration }: NodeStatus, node: RaftNode, toke
     const members = await membersAt(address, settings);
     if (members === null || members.some(({ nodeId }) => nodeId === id)) throw new Error('It is a member.');
   });
-  // The first answer decides, because others may take long to fail.
+  // The first confirmation is enough; the other queries may take long to fail.
   return await Promise.any(refusals).then(
     () => true,
     () => false,
@@ -166,7 +166,7 @@ async function isRemoved({ id, configuration }: NodeStatus, node: RaftNode, toke
 
 function removedError(name: string, dataDir: string): ServerRemovedError {
   return new ServerRemovedError(
-    `${name} has been removed from the cluster and stops. Delete ${dataDir}. To use the server again, add it ` +
-      '(etcdctl member add) and start it with --initial-cluster-state existing.',
+    `${name} has been removed from the cluster and stops. Delete ${dataDir}. To use the server again, ` +
+      'add it (etcdctl member add) and start it with --initial-cluster-state existing.',
   );
 }

@@ -16,35 +16,35 @@ const listenReasons: Readonly<Record<string, string>> = {
   EADDRINUSE: 'another process listens there',
   EACCES: 'this user may not listen there',
   EADDRNOTAVAIL: 'this machine has no such address',
-  ENOTFOUND: 'no machine of this name is known',
+  ENOTFOUND: 'the host name cannot be resolved',
 };
 
 /** The next step, followed by the name of the setting. */
 const listenSteps: Readonly<Record<string, string>> = {
   EADDRINUSE: 'Stop that process, or change',
-  EACCES: 'Take a port from 1024 on, which needs no right: change',
-  EADDRNOTAVAIL: 'Take an address of this machine, or 0.0.0.0 for all of them: change',
-  ENOTFOUND: 'Correct the name, or write an address of this machine: change',
+  EACCES: 'Use an unprivileged port (1024 or higher): change',
+  EADDRNOTAVAIL: 'Use an address of this machine, or 0.0.0.0 for all of them: change',
+  ENOTFOUND: 'Correct the name, or use an address of this machine: change',
 };
 
-const ALLOW_WRITING = 'Let this user write there, or change --data-dir.';
+const ALLOW_WRITING = 'Grant this user write access, or change --data-dir.';
 /**
- * If the disk may contain a vote, no other directory is suggested: with an empty one the server could vote
- * twice.
+ * If the disk may contain a vote, never suggest another directory: with an empty one, the server could vote
+ * twice in a term.
  */
 const storageSteps: Readonly<Record<string, string>> = {
   EACCES: ALLOW_WRITING,
   EPERM: ALLOW_WRITING,
-  EROFS: 'Mount this file system for writing, or change --data-dir.',
-  ENOTDIR: 'A part of this path is a file: change --data-dir.',
+  EROFS: 'Mount the file system read-write, or change --data-dir.',
+  ENOTDIR: 'A component of this path is a file: change --data-dir.',
   ENAMETOOLONG: 'The path is too long: change --data-dir.',
-  ENOSPC: 'The disk is full: make room there, then try again.',
-  EDQUOT: 'Give this user more space there, then start again.',
+  ENOSPC: 'The disk is full: free some space, then try again.',
+  EDQUOT: 'Raise the disk quota of this user, then start again.',
   EIO:
-    'The disk fails: look into the log of the system. Do not start this server with an empty directory under ' +
-    'the same name, because it could vote twice in one term; the others serve while they are a majority.',
+    'The disk is failing: check the system log. Do not start this server with an empty directory under ' +
+    'the same name, because it could vote twice in one term; the others continue while they have a quorum.',
   EMFILE: 'Let this process open more files (ulimit -n), then start again.',
-  ENFILE: 'This machine has too many open files: end what is not needed, then start again.',
+  ENFILE: 'This machine has too many open files: stop unneeded processes, then start again.',
 };
 
 export function listenReason(cause: unknown): string {
@@ -69,7 +69,7 @@ export function clientPortRefusal(
   );
 }
 
-/** Adds the setting to errors of the storage and of the peer port. Returns other errors unchanged. */
+/** Rewords storage and peer port errors to name the flag to change. Returns other errors unchanged. */
 export function startFailure(thrown: unknown, settings: ServeSettings): unknown {
   if (thrown instanceof TransportFailedError) return peerPortRefusal(thrown, settings);
   if (thrown instanceof ForeignStorageError) return foreignDataRefusal(thrown, settings);
@@ -83,30 +83,33 @@ function peerPortRefusal(thrown: TransportFailedError, { name, listenPeers }: Se
   return new CommandRefusedError(
     `Cannot listen for the other servers on ${hostAndPort(listenPeers)}: ${listenReason(thrown.cause)}. ` +
       `${listenStep(thrown.cause)} --listen-peer-urls, ` +
-      `and what --initial-cluster says of ${name} on every server.`,
+      `and the --initial-cluster entry for ${name} on every server.`,
     { cause: thrown },
   );
 }
 
 function foreignDataRefusal(thrown: ForeignStorageError, { dataDir }: ServeSettings): RaftError {
   return new CommandRefusedError(
-    `Cannot use ${thrown.path} for ${thrown.expected}: it belongs to ${thrown.actual}. A cluster is called by its ` +
-      `token: make --initial-cluster-token what it was when this data was written, or name another --data-dir than ` +
-      `${dataDir} for a new server.`,
+    `Cannot use ${thrown.path} for ${thrown.expected}: it belongs to ${thrown.actual}. ` +
+      'Set --initial-cluster-token to the value with which this data was written, ' +
+      `or use a --data-dir other than ${dataDir} for a new server.`,
     { cause: thrown },
   );
 }
 
-/** The text for a server that has stopped itself, with the commands for the next step if there are some. */
+/** The message for a node that has stopped itself, with recovery commands if there are any. */
 export function stopText({ message, cause }: NodeStoppedError): string {
   if (!(cause instanceof LostDataError)) return message;
   return (
-    `${message}\nThe commands are etcdctl member remove and etcdctl member add; then start this server with ` +
+    `${message}\n` +
+    'The commands are etcdctl member remove and etcdctl member add; then start this server with ' +
     '--initial-cluster-state existing.'
   );
 }
 
-/** The system refused to read or write there: `thrown` is its error, or has it as its cause. */
+/**
+ * The error for a failed access to the data directory. `thrown` is the system error or has it as its cause.
+ */
 export function dataDirRefusal(thrown: Error, dataDir: string): RaftError {
   const cause = isError(thrown.cause) ? thrown.cause : thrown;
   const step = storageSteps[codeOf(cause)] ?? 'Correct that, then start again.';

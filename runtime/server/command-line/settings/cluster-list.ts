@@ -1,27 +1,27 @@
 /** Parses --initial-cluster: n1=http://a:2380,n2=http://b:2380 */
 
 import { canonicalHost, type Endpoint, endpointOf, hostAndPort, urlProblem } from '../../../node/endpoint.ts';
-import { InvalidTextError } from './setting-value.ts';
+import { InvalidValueError } from './setting-value.ts';
 
 export type ClusterList = ReadonlyMap<string, Endpoint>;
 
 const member = /^([^=]*)=(.*)$/;
 
-/** Throws InvalidTextError. */
+/** Throws InvalidValueError. */
 export function clusterListOf(list: string): ClusterList {
   const cluster = new Map<string, Endpoint>();
   const nameOfAddress = new Map<string, string>();
   for (const part of list.split(',')) {
     const [, given = '', url = ''] = member.exec(part.trim()) ?? [];
-    if (given === '') throw new InvalidTextError(`"${part}" is not of the form name=http://host:port`);
+    if (given === '') throw new InvalidValueError(`"${part}" is not of the form name=http://host:port`);
     const name = nameOf(given);
     const endpoint = peerUrlOf(url);
     if (cluster.has(name))
-      throw new InvalidTextError(`it lists ${name} twice. Give every server its own name`);
+      throw new InvalidValueError(`it lists ${name} twice. Give every server its own name`);
     const address = hostAndPort({ host: canonicalHost(endpoint.host), port: endpoint.port });
     const other = nameOfAddress.get(address);
     if (other !== undefined)
-      throw new InvalidTextError(
+      throw new InvalidValueError(
         `it gives ${address} to both ${other} and ${name}. Give every server its own address`,
       );
     cluster.set(name, endpoint);
@@ -30,29 +30,29 @@ export function clusterListOf(list: string): ClusterList {
   return cluster;
 }
 
-/** Throws InvalidTextError. */
+/** Throws InvalidValueError. */
 export function urlOfText(url: string): Endpoint {
   const problem = urlProblem(url);
-  if (problem !== null) throw new InvalidTextError(problem);
+  if (problem !== null) throw new InvalidValueError(problem);
   return endpointOf(url);
 }
 
-/** Port 0 is invalid, because the other servers must know the port in advance. Throws InvalidTextError. */
+/** Port 0 is invalid, because the other servers must know the port in advance. Throws InvalidValueError. */
 export function peerUrlOf(url: string): Endpoint {
   const endpoint = urlOfText(url);
   if (endpoint.port !== 0) return endpoint;
-  throw new InvalidTextError(`"${url}" has port 0, and the others must know it. Choose one`);
+  throw new InvalidValueError(`"${url}" has port 0, but peers need a fixed port. Choose one`);
 }
 
-/** Checks the name of a server or a token. Both are in the header of every file. Throws InvalidTextError. */
+/** Checks the name of a server or a token. Both are in the header of every file. Throws InvalidValueError. */
 export function nameOf(text: string): string {
   if (/^[^\s,=]+$/.test(text) && Buffer.byteLength(text) <= 64) return text;
-  throw new InvalidTextError(
+  throw new InvalidValueError(
     `"${text}" is not a valid name: use 1 to 64 bytes without spaces, commas and equals signs`,
   );
 }
 
-/** A cluster of even size tolerates no more failures than one with a server less. */
+/** An even-sized cluster tolerates no more failures than one with one server fewer. */
 export function evenSizeWarning(size: number): string | null {
   if (size % 2 === 1) return null;
   const survived = size / 2 - 1;

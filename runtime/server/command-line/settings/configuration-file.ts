@@ -1,4 +1,4 @@
-/** Reads the YAML file that --config-file names. Values are the written text, as on a command line. */
+/** Reads the YAML file of --config-file. Values stay strings, as on a command line. */
 
 import { Document, isScalar, parseAllDocuments } from 'yaml';
 import { readTextFile } from '../../../node/read-text-file.ts';
@@ -27,9 +27,8 @@ const sections: readonly string[] = [
 ];
 
 /**
- * Returns each key with its text. A key without a value, or with an empty one, is left out, because it means
- * the default. The values of a list are joined by commas. A key in a section becomes `section.key`. Throws
- * CommandRefusedError.
+ * Returns each key with its value as a string. Empty values are omitted, because they mean the default. Lists
+ * are joined with commas, and a key in a section becomes `section.key`. Throws CommandRefusedError.
  */
 export function textsInFile(path: string, text: string): readonly (readonly [string, string])[] {
   return textsIn(parsedFile(path, text), path, '');
@@ -42,7 +41,7 @@ function textsIn(content: object, path: string, prefix: string): readonly (reado
     const written = textOf(value);
     if (written !== undefined) return written === '' ? [] : [[key, written] as const];
     throw new CommandRefusedError(
-      `Cannot use "${key}" in ${path}: its value is neither a text nor a list of texts. ` +
+      `Cannot use "${key}" in ${path}: its value is neither a string nor a list of strings. ` +
         'Write it as on the command line.',
     );
   });
@@ -74,7 +73,7 @@ function parsedFile(path: string, text: string): object {
   try {
     return settingsIn(text);
   } catch (cause) {
-    const reason = spaceOfWebPage(text) ?? (cause as Error).message.split('\n', 1)[0];
+    const reason = nonBreakingSpaceHint(text) ?? (cause as Error).message.split('\n', 1)[0];
     throw new CommandRefusedError(
       `Cannot use the configuration file ${path}: ${reason}. Write one setting per line, like "name: n1".`,
       { cause },
@@ -92,8 +91,11 @@ function settingsIn(text: string): object {
   throw new Error('it does not hold settings');
 }
 
-/** YAML does not take it for a space, and its message does not name it. Null if that is not the mistake. */
-function spaceOfWebPage(text: string): string | null {
+/**
+ * Reports a non-breaking space, which YAML does not treat as whitespace and its errors do not mention.
+ * Returns null if that is not the cause.
+ */
+function nonBreakingSpaceHint(text: string): string | null {
   const at = text.indexOf('\u00a0');
   if (at < 0) return null;
   try {

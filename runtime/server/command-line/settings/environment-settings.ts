@@ -13,7 +13,7 @@ export interface EnvironmentSettings {
   readonly notes: readonly SettingNote[];
 }
 
-/** A server that ignored a misspelt variable like these would start an empty cluster of its own. */
+/** Ignoring a misspelling of these variables would bootstrap a separate, empty cluster. */
 const CLUSTER_VARIABLE = `${ENVIRONMENT_PREFIX}INITIAL_CLUSTER`;
 
 /**
@@ -45,6 +45,6 @@ function notesOn(unknown: readonly string[], prefix: string): readonly SettingNo
     return { level: 'warn', text: `${variable} has no effect: no setting has this name.${next}` };
   });
   if (ofServices.length === 0) return notes;
-  const text = `${ofServices.join(', ')}: no effect. Kubernetes describes a Service with such variables.`;
+  const text = `${ofServices.join(', ')}: no effect. Kubernetes sets these variables for a Service.`;
   return [...notes, { level: 'warn', text }];
 }

@@ -1,24 +1,24 @@
 /**
- * Flags of etcd 3.4 to 3.6 that raftchart does not have. Units and files for etcd contain many of them,
- * mostly with their defaults. docs/server/configuration.md lists them for users.
+ * Flags of etcd 3.4 to 3.6 that raftchart does not implement. Existing unit and configuration files contain
+ * many of them, mostly with default values. docs/server/configuration.md lists them.
  */
 
 /** How raftchart treats a group of flags that it does not have. */
 export interface EtcdFlagGroup {
   /**
-   * noEffect: nothing changes for the user. missing: the user is warned that a feature is absent. refused:
-   * the user would be less safe than configured.
+   * `noEffect`: ignored. `missing`: ignored with a warning. `refused`: fatal, because the server would be
+   * less safe than configured.
    */
   readonly fate: 'noEffect' | 'missing' | 'refused';
   readonly reason: string;
   /** What to do instead, for a refused flag. */
   readonly next?: string;
-  /** Values that request nothing. With `noEffect` all values are harmless. */
+  /** Values that leave the feature off. With `noEffect`, all values are harmless. */
   readonly harmless?: readonly string[];
   readonly flags: readonly string[];
 }
 
-/** The names in a text. */
+/** Splits a whitespace-separated list. */
 const names = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 const off = ['', 'false', 'f', '0', 'no', 'off'] as const;
@@ -26,7 +26,7 @@ const off = ['', 'false', 'f', '0', 'no', 'off'] as const;
 export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   {
     fate: 'noEffect',
-    reason: 'the store and its files are built in another way',
+    reason: 'raftchart has a different storage engine',
     flags: names(`
       backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
       bootstrap-defrag-threshold-megabytes compaction-batch-limit compaction-sleep-interval max-snapshots
@@ -43,7 +43,7 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   },
   {
     fate: 'noEffect',
-    reason: 'these limits of connections are fixed',
+    reason: 'these limits and socket options are fixed',
     flags: names(`
       grpc-keepalive-min-time max-concurrent-streams max-txn-ops raft-read-timeout raft-write-timeout
       socket-reuse-address socket-reuse-port
@@ -64,7 +64,7 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   },
   {
     fate: 'noEffect',
-    reason: 'it refines a part of etcd that raftchart does not have',
+    reason: 'it configures an etcd feature that raftchart does not have',
     flags: names(`
       discovery-dial-timeout discovery-fallback
       discovery-insecure-skip-tls-verify discovery-insecure-transport discovery-keepalive-time
@@ -89,20 +89,20 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   },
   {
     fate: 'missing',
-    reason: 'raftchart does not have this part of etcd',
+    reason: 'raftchart does not have this etcd feature',
     harmless: off,
     flags: ['enable-distributed-tracing', 'enable-v2', 'enable-v2v3'],
   },
   {
     fate: 'missing',
-    reason: 'raftchart accepts TLS 1.2 and 1.3, with the ciphers of Node',
+    reason: 'raftchart accepts TLS 1.2 and 1.3, with the default ciphers of Node.js',
     harmless: ['', 'tls1.3'],
     flags: ['cipher-suites', 'tls-max-version'],
   },
   {
     fate: 'refused',
-    reason: 'raftchart accepts every certificate of the trusted authority, and TLS from version 1.2 on',
-    next: 'Use an authority that issues certificates for this cluster alone, and leave this setting out',
+    reason: 'raftchart accepts any certificate from the trusted CA, and TLS 1.2 or later',
+    next: 'Use a CA dedicated to this cluster, and remove this setting',
     harmless: ['', 'tls1.2'],
     flags: names(`
       client-cert-allowed-cn client-cert-allowed-hostname client-crl-file peer-cert-allowed-cn
@@ -111,22 +111,22 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   },
   {
     fate: 'refused',
-    reason: 'a server of raftchart has one certificate, also when it connects to others',
-    next: 'Allow it for servers and clients, and leave this setting out',
+    reason: 'raftchart uses the same certificate for incoming and outgoing connections',
+    next: 'Issue it for both server and client authentication, and remove this setting',
     harmless: [''],
     flags: ['client-cert-file', 'client-key-file', 'peer-client-cert-file', 'peer-client-key-file'],
   },
   {
     fate: 'refused',
-    reason: 'raftchart does not check the host name in requests, which protects from pages in a browser',
-    next: 'Listen where no browser can connect, and leave this setting out',
+    reason: 'raftchart does not check the Host header, so it cannot block DNS rebinding',
+    next: 'Listen where no browser can connect, and remove this setting',
     harmless: ['', '*'],
     flags: ['host-whitelist'],
   },
   {
     fate: 'refused',
-    reason: 'raftchart does not look up its cluster, and would begin one of its own',
-    next: 'List the first servers with --initial-cluster',
+    reason: 'raftchart has no discovery, and would bootstrap a separate cluster',
+    next: 'List the initial voters with --initial-cluster',
     harmless: [''],
     flags: names(`
       discovery discovery-cacert discovery-cert discovery-endpoints discovery-key discovery-password
@@ -143,7 +143,7 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   {
     fate: 'refused',
     reason: 'acknowledged writes would be lost in a power failure',
-    next: 'Leave this setting out',
+    next: 'Remove this setting',
     harmless: off,
     flags: ['unsafe-no-fsync'],
   },

@@ -63,11 +63,16 @@ function notesOnDifferences(
   return [...etcd].flatMap(([name, { text, source }]): SettingNote[] => {
     const used = chosen.get(name);
     if (used === undefined || used.text === text) return [];
-    return [{ level: 'warn', text: `${source}=${text} has no effect: ${used.source} says ${used.text}.` }];
+    return [
+      {
+        level: 'warn',
+        text: `${source}=${text} has no effect: ${used.source} overrides it with ${used.text}.`,
+      },
+    ];
   });
 }
 
-/** Returns the settings in the text of a YAML file. Throws CommandRefusedError. */
+/** Parses the settings in a YAML file's content. Throws CommandRefusedError. */
 export function settingsInFile(path: string, text: string): readonly [string, SettingValue][] {
   return textsInFile(path, text).map(([key, written]) => {
     const name = settingNamed(nameOfKey(key));

@@ -1,4 +1,4 @@
-/** Parses durations of Go, which etcd uses: 300ms, 1h30m, 0.5s. */
+/** Parses Go durations, as etcd's flags take them: 300ms, 1h30m, 0.5s. */
 
 const msOf: Readonly<Record<string, number>> = {
   ns: 1e-6,
@@ -14,7 +14,7 @@ const msOf: Readonly<Record<string, number>> = {
 const whole = /^(?:\d+(?:\.\d*)?(?:ns|us|µs|μs|ms|s|m|h))+$/;
 const part = /(\d+(?:\.\d*)?)(ns|us|µs|μs|ms|s|m|h)/g;
 
-/** Returns undefined if the text is not a duration. */
+/** Returns undefined if the string is not a duration. */
 export function msOfDuration(text: string): number | undefined {
   if (!whole.test(text)) return undefined;
   const parts = [...text.matchAll(part)];

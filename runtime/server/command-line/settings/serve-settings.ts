@@ -9,7 +9,7 @@ import { msOfDuration } from './go-duration.ts';
 import { addressesOf, isEveryAddress } from './server-addresses.ts';
 import { type ParsedSettings, type Setting, settingNames, settingTable } from './setting-table.ts';
 import { readSetting } from './setting-type.ts';
-import { InvalidTextError, type SettingNote } from './setting-value.ts';
+import { InvalidValueError, type SettingNote } from './setting-value.ts';
 import { electionTimeoutFor, refuseTimers } from './timer-settings.ts';
 import { tlsSettings } from './tls-settings.ts';
 
@@ -28,7 +28,7 @@ export function serveSettings(gathered: GatheredSettings) {
     ...tlsSettings(gathered, parsed, addresses),
     ...timersOf(gathered, parsed),
     ...othersOf(gathered, parsed),
-    /** For the log. */
+    /** Messages to log at startup. */
     notes: [...gathered.notes, ...notesOnOwnAddress(addresses.ownAddress)],
   };
 }
@@ -42,13 +42,13 @@ function parsedSettings(gathered: GatheredSettings): ParsedSettings {
   return Object.fromEntries(values) as ParsedSettings;
 }
 
-/** Refuses ports that other machines can reach, because any client could stop the cluster. */
+/** Fault injection requires loopback ports, because any client could stop the cluster. */
 function refuseRemoteClients(clients: readonly Endpoint[]): void {
   const open = clients.find(({ host }) => !isThisMachine(host));
   if (open === undefined) return;
   throw new CommandRefusedError(
-    `Cannot allow faults at ${urlOf(open)}: others than this machine may reach it, and could stop the cluster. ` +
-      'Listen on http://127.0.0.1:port with --listen-client-urls, or leave out --allow-faults.',
+    `Cannot allow faults at ${urlOf(open)}: other machines may reach it, and could stop the cluster. ` +
+      'Listen on http://127.0.0.1:port with --listen-client-urls, or omit --allow-faults.',
   );
 }
 
@@ -94,7 +94,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
     watchProgressMs: Math.max(MIN_WATCH_PROGRESS_MS, parsed['watch-progress-notify-interval']),
     maxLearners: parsed['max-learners'],
     tokenLife: parsed['auth-token'] ?? { lifeMs: 1000 * parsed['auth-token-ttl'], isRenewedByUse: true },
-    /** Whether the certificate of a client can name its user. */
+    /** Whether a client certificate's common name identifies a user. */
     trustsCommonNames: parsed['client-cert-auth'],
     corsOrigins: parsed.cors,
     compactionLimits: {
@@ -102,7 +102,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
       maxBytes: parsed['snapshot-log-bytes'],
       keptEntries: parsed['snapshot-catchup-entries'],
     },
-    /** The largest size of the store. Null: no quota. */
+    /** The store's size limit. Null: limited only by memory. */
     quotaBytes: parsed['quota-backend-bytes'],
     /** Null: the history is compacted only on request. */
     autoCompaction: readSetting(retentionIn(mode), retention, source),
@@ -120,14 +120,13 @@ const retentionIn = (mode: string) => ({
     const number = /^\d{1,15}$/.test(text) ? Number(text) : undefined;
     if (mode === 'revision') {
       if (number !== undefined) return number === 0 ? null : { mode, retainedRevisions: number };
-      throw new InvalidTextError(
-        `"${text}" is not a number of revisions. Write it like 10000, or choose --auto-compaction-mode periodic`,
+      throw new InvalidValueError(
+        `"${text}" is not a number of revisions. Write it like 10000, or choose --auto-compaction-mode ` +
+          'periodic',
       );
     }
     const retentionMs = number === undefined ? msOfDuration(text) : number * 3_600_000;
     if (retentionMs !== undefined) return retentionMs === 0 ? null : { mode: 'periodic', retentionMs };
-    throw new InvalidTextError(
-      `"${text}" is not a duration. Write it like 30m, 1h30m or 12, which are hours`,
-    );
+    throw new InvalidValueError(`"${text}" is not a duration. Use a value like 30m, 1h30m or 12 (hours)`);
   },
 });

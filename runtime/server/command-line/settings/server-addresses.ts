@@ -18,7 +18,7 @@ import type { ParsedSettings } from './setting-table.ts';
 
 export type ServerAddresses = ReturnType<typeof addressesOf>;
 
-/** True for an address that means all addresses of the machine. */
+/** True for a wildcard address. */
 export function isEveryAddress(host: string): boolean {
   return ['0.0.0.0', '::'].includes(canonicalHost(host));
 }
@@ -91,8 +91,8 @@ function refuseSameAddress(endpoints: readonly Endpoint[]): void {
 }
 
 /**
- * Replaces 0.0.0.0 and [::], which a client would take for its own machine, by the address that peers use, or
- * by an address of this machine.
+ * Replaces the wildcards 0.0.0.0 and [::], which would point a client to its own machine, with the peer
+ * address or another address of this machine.
  */
 export function reachableUrls(urls: readonly string[], ownAddress: Endpoint): readonly string[] {
   const reachable = urls.map((url) => {

@@ -25,9 +25,9 @@ import {
 
 export interface Setting {
   readonly type: SettingType;
-  /** The default value; absent if it depends on other settings. */
+  /** The default value; absent if there is none or it depends on other settings. */
   readonly initial?: string;
-  /** The text of the help. */
+  /** The description in --help. */
   readonly text: string;
 }
 
@@ -46,24 +46,24 @@ export const settingTable = {
   },
   'data-dir': {
     type: path('directory'),
-    text: 'the directory for the log, used by this server alone (default: "<name>.raftchart")',
+    text: 'the data directory, not shared with other servers (default: "<name>.raftchart")',
   },
   'listen-client-urls': {
     type: urls,
     initial: 'http://127.0.0.1:2379',
-    text: 'addresses for clients, separated by commas; port 0 takes a free port',
+    text: 'addresses for clients, separated by commas; port 0 picks a free port',
   },
   'listen-client-http-urls': {
     type: optionalUrls,
-    text: 'more addresses for clients; each of them accepts gRPC and HTTP',
+    text: 'additional addresses for clients; each of them accepts gRPC and HTTP',
   },
   'listen-metrics-urls': {
     type: optionalUrls,
-    text: 'more addresses for /metrics, /health, /livez and /readyz only',
+    text: 'additional addresses for /metrics, /health, /livez and /readyz only',
   },
   'advertise-client-urls': {
     type: urls,
-    text: 'the addresses that clients are told to use (default: --listen-client-urls)',
+    text: 'the client URLs to publish in the member list (default: --listen-client-urls)',
   },
   'listen-peer-urls': {
     type: peerUrl,
@@ -80,57 +80,57 @@ export const settingTable = {
   'initial-cluster-token': {
     type: name('token'),
     initial: 'raftchart',
-    text: 'identifies the cluster: the same on its servers, on no others; 1 to 64 characters',
+    text: 'a unique name for the cluster, the same on all its servers; 1 to 64 characters',
   },
   'initial-cluster-state': {
     type: oneOf('state', ['new', 'existing']),
     initial: 'new',
-    text: 'new: start a new cluster; existing: this server was added to one. Only the first start uses it',
+    text: 'new: bootstrap a cluster; existing: join one after member add. Used only at the first start',
   },
   'force-new-cluster': {
     type: anySwitch,
     initial: 'no',
-    text: 'after the majority was lost for ever: make this server the only member, with its data; for one start',
+    text: 'after a permanent loss of quorum: keep the data and become the only member; use it once',
   },
-  'cert-file': { type: optionalPath, text: 'the certificate for clients, which connect to https:// then' },
+  'cert-file': { type: optionalPath, text: 'the TLS certificate for https:// client URLs' },
   'key-file': { type: optionalPath, text: 'the private key of --cert-file' },
   'trusted-ca-file': {
     type: optionalPath,
-    text: 'the authority of the certificates of clients; clients without one are refused',
+    text: 'the CA for client certificates; clients without one are refused',
   },
   'client-cert-auth': {
     type: yesOrNo,
     initial: 'no',
-    text: 'clients need a certificate, whose common name is their user; requires --trusted-ca-file',
+    text: 'authenticate clients by the common name of their certificate; requires --trusted-ca-file',
   },
   'auto-tls': {
     type: yesOrNo,
     initial: 'no',
-    text: 'without --cert-file: make a certificate, which clients cannot check',
+    text: 'without --cert-file: generate a self-signed certificate, which clients cannot verify',
   },
   'peer-cert-file': {
     type: optionalPath,
-    text: 'the certificate for other servers, also when this one connects to them',
+    text: 'the TLS certificate for incoming and outgoing peer connections',
   },
   'peer-key-file': { type: optionalPath, text: 'the private key of --peer-cert-file' },
   'peer-trusted-ca-file': {
     type: optionalPath,
-    text: 'the authority of the certificates of the other servers; others are refused',
+    text: 'the CA for peer certificates; peers without one are refused',
   },
   'peer-client-cert-auth': {
     type: yesOrNo,
     initial: 'no',
-    text: 'the same as --client-cert-auth, for other servers',
+    text: 'require certificates from peers; requires --peer-trusted-ca-file',
   },
   'peer-auto-tls': {
     type: yesOrNo,
     initial: 'no',
-    text: 'without --peer-cert-file: make a certificate, which the others cannot check',
+    text: 'without --peer-cert-file: generate a self-signed certificate, which peers cannot verify',
   },
   'election-timeout': {
     type: wholeNumber('ms', 1, DAY_MS),
     initial: '400',
-    text: 'an election starts after 1 to 2 times this without a heartbeat; at least 8 heartbeats if not given',
+    text: 'an election starts after 1 to 2 times this without a heartbeat; if unset, at least 8 heartbeats',
   },
   'heartbeat-interval': {
     type: wholeNumber('ms', 1, DAY_MS),
@@ -144,17 +144,17 @@ export const settingTable = {
   'read-mode': {
     type: oneOf('mode', ['read-index', 'lease']),
     initial: 'read-index',
-    text: 'read-index: each read asks a majority; lease: reads rely on clocks. The same on every server',
+    text: 'read-index: a quorum confirms each read; lease: reads rely on clocks. Same on all servers',
   },
   'clock-drift': {
     type: wholeNumber('percent', 0, 50),
     initial: '5',
-    text: 'with --read-mode lease: the largest error of any clock; 0 to 50',
+    text: 'with --read-mode lease: the maximum drift of any clock; 0 to 50',
   },
   'max-request-bytes': {
     type: wholeNumber('bytes', 1, MAX_REQUEST_BYTES),
     initial: '1572864',
-    text: 'larger requests are refused; at most 4194304',
+    text: 'maximum size of a request; at most 4194304',
   },
   'grpc-keepalive-interval': {
     type: duration,
@@ -164,42 +164,42 @@ export const settingTable = {
   'grpc-keepalive-timeout': {
     type: duration,
     initial: '20s',
-    text: 'how long a gRPC client may take to answer the PING before it is disconnected',
+    text: 'how long a gRPC client may take to acknowledge the PING before it is disconnected',
   },
   'watch-progress-notify-interval': {
     type: duration,
     initial: '10m',
-    text: 'how often a watcher without events hears about progress, if it asks for that; at least 100ms',
+    text: 'interval of progress notifications for idle watchers that request them; at least 100ms',
   },
   'max-learners': {
     type: wholeNumber('count', 1, 64),
     initial: '1',
-    text: 'the largest number of members that do not vote',
+    text: 'maximum number of learners (non-voting members)',
   },
   'auth-token': {
     type: authToken,
     initial: 'simple',
-    text: 'simple: a login ends when it was unused for --auth-token-ttl; jwt,ttl=5m: after a fixed time',
+    text: 'simple: a token expires when unused for --auth-token-ttl; jwt,ttl=5m: after a fixed time',
   },
   'auth-token-ttl': {
     type: wholeNumber('seconds', 1, MAX_TTL_SECONDS),
     initial: '300',
-    text: 'how long a login stays valid without a call',
+    text: 'how long an unused auth token stays valid',
   },
   cors: {
     type: origins,
     initial: '*',
-    text: 'origins whose pages may read answers in a browser, separated by commas; * means all',
+    text: 'allowed CORS origins, separated by commas; * means all',
   },
   'snapshot-count': {
     type: wholeNumber('entries', 1, MAX_ENTRIES),
     initial: '1000000',
-    text: 'number of entries after which a snapshot replaces the beginning of the log',
+    text: 'take a snapshot and compact the log after at most this many entries',
   },
   'snapshot-log-bytes': {
     type: wholeNumber('bytes', 1, MAX_LOG_BYTES),
     initial: '268435456',
-    text: 'the same, as a number of bytes',
+    text: 'take a snapshot and compact the log after at most this many bytes',
   },
   'snapshot-catchup-entries': {
     type: wholeNumber('entries', 0, MAX_ENTRIES),
@@ -209,7 +209,7 @@ export const settingTable = {
   'quota-backend-bytes': {
     type: quota,
     initial: '0',
-    text: 'puts are refused when the store is larger; 0: 2 GiB, or less if memory is small; negative: no quota',
+    text: 'store size at which puts fail, always capped by memory; 0: 2 GiB; negative: only that cap',
   },
   'auto-compaction-mode': {
     type: oneOf('mode', ['periodic', 'revision']),
@@ -228,12 +228,12 @@ export const settingTable = {
   watchable: {
     type: yesOrNo,
     initial: 'no',
-    text: 'clients may watch every step of the protocol at /trace, as the inspector does',
+    text: 'stream every step of the protocol at /trace, for the inspector',
   },
   'allow-faults': {
     type: yesOrNo,
     initial: 'no',
-    text: 'programs on this machine may cut its links and let it time out, at /faults: to see what happens',
+    text: 'let local clients inject partitions and timeouts at /faults, for demos and tests',
   },
   'log-level': {
     type: oneOf('level', ['debug', 'info', 'warn', 'error', 'fatal'], { panic: 'fatal' }),

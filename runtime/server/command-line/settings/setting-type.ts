@@ -1,4 +1,4 @@
-/** The types of settings: each one reads the value of a text, or explains why it is invalid. */
+/** Setting types. Each parses a string or explains why it is invalid. */
 
 import type { Endpoint } from '../../../node/endpoint.ts';
 import { MAX_PRIORITY } from '../../../raft/option-ranges.ts';
@@ -6,18 +6,18 @@ import { DEFAULT_TOKEN_LIFE, type TokenLife } from '../../api/etcd/auth/tokens.t
 import { CommandRefusedError } from '../command-errors.ts';
 import { type ClusterList, clusterListOf, nameOf, peerUrlOf, urlOfText } from './cluster-list.ts';
 import { msOfDuration } from './go-duration.ts';
-import { InvalidTextError } from './setting-value.ts';
+import { InvalidValueError } from './setting-value.ts';
 
 export interface SettingType<Value = unknown> {
-  /** Stands for the value in the help. */
+  /** The value's name in --help. */
   readonly placeholder: string;
-  /** The value of a flag without one; absent if the flag needs a value. */
+  /** The value implied by the flag alone; absent if a value is required. */
   readonly bare?: string;
-  /** Throws InvalidTextError. */
+  /** Throws InvalidValueError. */
   readonly read: (text: string) => Value;
 }
 
-/** Throws CommandRefusedError. `source` is the flag, variable or key from which the text comes. */
+/** Throws CommandRefusedError. `source` is the flag, variable or key that supplied the value. */
 export function readSetting<Value>(
   { read }: Pick<SettingType<Value>, 'read'>,
   text: string,
@@ -26,19 +26,19 @@ export function readSetting<Value>(
   try {
     return read(text);
   } catch (thrown) {
-    if (!(thrown instanceof InvalidTextError)) throw thrown;
+    if (!(thrown instanceof InvalidValueError)) throw thrown;
     throw new CommandRefusedError(`Cannot use ${source}: ${thrown.message}.`);
   }
 }
 
-/** Any text. */
+/** Any string. */
 export const text = (placeholder: string): SettingType<string> => ({ placeholder, read: (given) => given });
 
 export const path = (what: 'directory' | 'file'): SettingType<string> => ({
   placeholder: 'path',
   read(given) {
     if (given !== '') return given;
-    throw new InvalidTextError(`it is empty. Name a ${what}`);
+    throw new InvalidValueError(`it is empty. Name a ${what}`);
   },
 });
 
@@ -50,15 +50,15 @@ export const optionalPath: SettingType<string | undefined> = {
 
 export const name = (placeholder: string): SettingType<string> => ({ placeholder, read: nameOf });
 
-export const wholeNumber = (placeholder: string, least: number, most: number): SettingType<number> => ({
+export const wholeNumber = (placeholder: string, min: number, max: number): SettingType<number> => ({
   placeholder,
   read(given) {
-    if (/^\d{1,15}$/.test(given) && Number(given) >= least && Number(given) <= most) return Number(given);
-    throw new InvalidTextError(`"${given}" is not a whole number from ${least} to ${most}`);
+    if (/^\d{1,15}$/.test(given) && Number(given) >= min && Number(given) <= max) return Number(given);
+    throw new InvalidValueError(`"${given}" is not a whole number from ${min} to ${max}`);
   },
 });
 
-/** `others` maps values of etcd to values of raftchart. */
+/** `others` maps etcd's values to their raftchart equivalents. */
 export const oneOf = (
   placeholder: string,
   values: readonly string[],
@@ -68,7 +68,7 @@ export const oneOf = (
   read(given) {
     const value = Object.hasOwn(others, given) ? others[given] : given;
     if (value !== undefined && values.includes(value)) return value;
-    throw new InvalidTextError(`"${given}" is not one of ${values.join(', ')}`);
+    throw new InvalidValueError(`"${given}" is not one of ${values.join(', ')}`);
   },
 });
 
@@ -77,25 +77,25 @@ const switchOf = (bare: string, yes: RegExp, no: RegExp): SettingType<boolean> =
   bare,
   read(given) {
     if (yes.test(given) || no.test(given)) return yes.test(given);
-    throw new InvalidTextError(`"${given}" is not one of yes, no`);
+    throw new InvalidValueError(`"${given}" is not one of yes, no`);
   },
 });
 
 /** Accepts yes and no, and etcd's true and false. */
 export const yesOrNo = switchOf('yes', /^(yes|true)$/i, /^(no|false)$/i);
-/** With all values that earlier versions accepted for a flag that they did not have. */
+/** Also accepts the spellings that earlier versions allowed for unimplemented etcd flags. */
 export const anySwitch = switchOf('true', /^(yes|true|on|t|1)$/i, /^(no|false|off|f|0|)$/i);
 
 /** The longest delay of a Node timer. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** In milliseconds. Go writes a duration into a file as a number of nanoseconds. 0 means never. */
+/** Returns milliseconds. A bare number is nanoseconds, as Go serializes durations. 0 means never. */
 export const duration: SettingType<number> = {
   placeholder: 'duration',
   read(given) {
     const ms = msOfDuration(given) ?? (/^\d{1,18}$/.test(given) ? Number(given) / 1e6 : undefined);
     if (ms !== undefined) return Math.min(Math.ceil(ms) || MAX_TIMER_MS, MAX_TIMER_MS);
-    throw new InvalidTextError(`"${given}" is not a duration like 30s, 5m or 2h`);
+    throw new InvalidValueError(`"${given}" is not a duration like 30s, 5m or 2h`);
   },
 };
 
@@ -116,8 +116,8 @@ export const peerUrl: SettingType<Endpoint> = {
   placeholder: 'url',
   read(given) {
     if (!given.includes(',')) return peerUrlOf(given);
-    throw new InvalidTextError(
-      `"${given}" are several URLs, and the other servers use one. Keep one of them`,
+    throw new InvalidValueError(
+      `"${given}" lists several URLs, but only one peer URL is supported. Keep one of them`,
     );
   },
 };
@@ -127,35 +127,35 @@ export const origins = listOf({
   read(given) {
     if (given === '*' || given === '') return '*';
     if (/^https?:/.test(given) && URL.canParse(given) && new URL(given).origin === given) return given;
-    throw new InvalidTextError(`"${given}" is neither * nor an origin like http://host:port`);
+    throw new InvalidValueError(`"${given}" is neither * nor an origin like http://host:port`);
   },
 });
 
 /** The default of etcd. */
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 
-/** Null: no quota. */
+/** Null: the store is limited only by memory. */
 export const quota: SettingType<number | null> = {
   placeholder: 'bytes',
   read(given) {
     if (/^-?\d{1,15}$/.test(given)) return Number(given) < 0 ? null : Number(given) || DEFAULT_QUOTA_BYTES;
-    throw new InvalidTextError(`"${given}" is not a whole number of bytes`);
+    throw new InvalidValueError(`"${given}" is not a whole number of bytes`);
   },
 };
 
 /**
- * How long a login is valid. Undefined: as long as --auth-token-ttl says. With `jwt`, only `ttl` has an effect:
- * the cluster makes its own key.
+ * The token lifetime; undefined to use --auth-token-ttl. With `jwt`, only `ttl` has an effect, because the
+ * cluster generates its own key.
  */
 export const authToken: SettingType<TokenLife | undefined> = {
   placeholder: 'simple|jwt,…',
   read(given) {
     const [kind, ...options] = given.split(',').map((part) => part.trim());
     if (kind === 'simple' || given === '') return undefined;
-    if (kind !== 'jwt') throw new InvalidTextError(`"${kind}" is neither simple nor jwt`);
+    if (kind !== 'jwt') throw new InvalidValueError(`"${kind}" is neither simple nor jwt`);
     const ttl = options.find((option) => option.startsWith('ttl='))?.slice(4);
     const lifeMs = ttl === undefined ? DEFAULT_TOKEN_LIFE.lifeMs : msOfDuration(ttl);
-    if (lifeMs === undefined) throw new InvalidTextError(`"${ttl}" is not a duration like 5m`);
+    if (lifeMs === undefined) throw new InvalidValueError(`"${ttl}" is not a duration like 5m`);
     return { lifeMs, isRenewedByUse: false };
   },
 };
@@ -170,11 +170,11 @@ export const priorityList: SettingType<Readonly<Record<string, number>>> = {
     for (const part of given.split(',')) {
       const [, written = '', number = ''] = /^([^=]*)=(\d{1,7})$/.exec(part.trim()) ?? [];
       if (number === '' || Number(number) > MAX_PRIORITY)
-        throw new InvalidTextError(
+        throw new InvalidValueError(
           `"${part}" is not of the form name=number, with a whole number from 0 to ${MAX_PRIORITY}`,
         );
       const name = nameOf(written);
-      if (priorities.has(name)) throw new InvalidTextError(`it lists ${name} twice. Delete one of them`);
+      if (priorities.has(name)) throw new InvalidValueError(`it lists ${name} twice. Delete one of them`);
       priorities.set(name, Number(number));
     }
     return Object.fromEntries(priorities);

@@ -1,6 +1,6 @@
-/** The text of a setting, and notes about settings. */
+/** Raw setting values, and log notes about settings. */
 
-/** `source` is the flag, variable or key from which the text comes. */
+/** `source` is the flag, variable or key that supplied the value. */
 export interface SettingValue {
   readonly text: string;
   readonly source: string;
@@ -12,5 +12,5 @@ export interface SettingNote {
   readonly text: string;
 }
 
-/** The message says why a text is invalid, and how to correct it. */
-export class InvalidTextError extends Error {}
+/** The message says why a value is invalid, and how to correct it. */
+export class InvalidValueError extends Error {}

@@ -3,21 +3,21 @@
 import { CommandRefusedError } from '../command-errors.ts';
 
 /** The default number of heartbeats per election timeout. */
-const USUAL_RATIO = 8;
-const LEAST_RATIO = 5;
+const DEFAULT_RATIO = 8;
+const MIN_RATIO = 5;
 
-/** Returns the usual election timeout, or a longer one if heartbeats are slow. */
-export function electionTimeoutFor(heartbeatIntervalMs: number, usualMs: number): number {
-  return Math.max(usualMs, USUAL_RATIO * heartbeatIntervalMs);
+/** Returns the default election timeout, or a longer one if the heartbeat interval requires it. */
+export function electionTimeoutFor(heartbeatIntervalMs: number, defaultMs: number): number {
+  return Math.max(defaultMs, DEFAULT_RATIO * heartbeatIntervalMs);
 }
 
 /** One or two late heartbeats should not cause an election. @paper §5.6 */
 export function refuseTimers(electionTimeoutMs: number, heartbeatIntervalMs: number): void {
-  if (electionTimeoutMs >= LEAST_RATIO * heartbeatIntervalMs) return;
+  if (electionTimeoutMs >= MIN_RATIO * heartbeatIntervalMs) return;
   throw new CommandRefusedError(
     `Cannot use an election timeout of ${electionTimeoutMs} ms with a heartbeat every ` +
-      `${heartbeatIntervalMs} ms: a few late heartbeats would end a leadership.\n` +
-      `Make --election-timeout at least ${LEAST_RATIO * heartbeatIntervalMs}, five times --heartbeat-interval, ` +
-      'or the latter smaller.',
+      `${heartbeatIntervalMs} ms: a few late heartbeats would trigger an election.\n` +
+      `Make --election-timeout at least ${MIN_RATIO * heartbeatIntervalMs}, five times ` +
+      '--heartbeat-interval, or reduce the heartbeat interval.',
   );
 }

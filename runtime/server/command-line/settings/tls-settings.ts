@@ -13,7 +13,7 @@ type Side = '' | 'peer-';
 
 const urlSettings = { '': 'listen-client-urls', 'peer-': 'listen-peer-urls' } as const;
 
-/** Throws CommandRefusedError if URLs and certificates do not fit together. */
+/** Throws CommandRefusedError if the URL schemes and certificates are inconsistent. */
 export function tlsSettings(
   gathered: GatheredSettings,
   parsed: ParsedSettings,
@@ -58,24 +58,24 @@ function tlsOf(
   }
   if (needsCertificates && trustedCaFile === undefined)
     throw new CommandRefusedError(
-      `Cannot check certificates, as --${side}client-cert-auth asks: no authority is trusted. ` +
-        `Name the file with its certificate in --${side}trusted-ca-file.`,
+      `Cannot check certificates, as --${side}client-cert-auth asks: no CA is configured. ` +
+        `Give the CA certificate with --${side}trusted-ca-file.`,
     );
   if (certFile !== undefined && keyFile !== undefined) return { certFile, keyFile, trustedCaFile };
   if (certFile !== undefined || keyFile !== undefined)
     throw new CommandRefusedError(
-      `Cannot use --${side}${certFile === undefined ? 'key' : 'cert'}-file alone: a certificate and its private key ` +
-        `belong together. Add --${side}${certFile === undefined ? 'cert' : 'key'}-file.`,
+      `Cannot use --${side}${certFile === undefined ? 'key' : 'cert'}-file alone: a certificate and its ` +
+        `private key belong together. Add --${side}${certFile === undefined ? 'cert' : 'key'}-file.`,
     );
   if (!selfSigned)
     throw new CommandRefusedError(
-      `Cannot listen on ${urlOf(secure)}: https:// needs a certificate. Name its files with --${side}cert-file and ` +
-        `--${side}key-file, or let the server make one with --${side}auto-tls.`,
+      `Cannot listen on ${urlOf(secure)}: https:// needs a certificate. Give its files with ` +
+        `--${side}cert-file and --${side}key-file, or generate one with --${side}auto-tls.`,
     );
   if (trustedCaFile === undefined) return { selfSigned };
   throw new CommandRefusedError(
-    `Cannot use --${side}trusted-ca-file with --${side}auto-tls: a certificate that a server has made itself comes from ` +
-      `no authority. Name the files of another one with --${side}cert-file and --${side}key-file.`,
+    `Cannot use --${side}trusted-ca-file with --${side}auto-tls: a self-signed certificate has no CA. ` +
+      `Give a CA-issued one with --${side}cert-file and --${side}key-file.`,
   );
 }
 
@@ -85,8 +85,9 @@ function refuseUnusedTls(side: Side, gathered: GatheredSettings, parsed: ParsedS
   const given = names.map((name) => `${side}${name}` as const).find((name) => parsed[name]);
   if (given === undefined) return;
   throw new CommandRefusedError(
-    `Cannot use ${gathered.get(given)?.source ?? `--${given}`}: no URL in --${urlSettings[side]} begins with https://, ` +
-      `so connections would not be protected. Write https:// there, or leave this setting out.`,
+    `Cannot use ${gathered.get(given)?.source ?? `--${given}`}: ` +
+      `no URL in --${urlSettings[side]} begins with https://, ` +
+      `so connections would not be protected. Write https:// there, or remove this setting.`,
   );
 }
 
@@ -96,8 +97,8 @@ function refuseMixedPeers(listenPeers: Endpoint, cluster: ReadonlyMap<string, En
   if (other === undefined) return;
   const [name, endpoint] = other;
   throw new CommandRefusedError(
-    `Cannot listen for other servers on ${urlOf(listenPeers)}, because ${name} is at ${urlOf(endpoint)}: all servers of a ` +
-      'cluster use TLS, or none does. Write https:// in --listen-peer-urls, --initial-advertise-peer-urls and ' +
-      '--initial-cluster, or http:// in all of them.',
+    `Cannot listen for other servers on ${urlOf(listenPeers)}, because ${name} is at ${urlOf(endpoint)}: ` +
+      'all servers of a cluster use TLS, or none does. Write https:// in --listen-peer-urls, ' +
+      '--initial-advertise-peer-urls and --initial-cluster, or http:// in all of them.',
   );
 }

@@ -1,4 +1,4 @@
-/** The events of a local cluster, as text for people and as JSON for programs. */
+/** The events of a local cluster, as human-readable text and as JSON. */
 
 import type { Member } from './members.ts';
 
@@ -9,7 +9,7 @@ export type ClusterEvent =
   /** A server accepts clients. */
   | { readonly event: 'node'; readonly name: string; readonly pid: number; readonly endpoint: string }
   | { readonly event: 'leader'; readonly leaderId: string; readonly isFirst: boolean }
-  /** Every server accepts clients, and one leads. Emitted once. */
+  /** All servers accept clients, and there is a leader. Emitted once. */
   | { readonly event: 'ready'; readonly members: readonly Member[]; readonly dataDir: string }
   | {
       readonly event: 'exit';
@@ -23,7 +23,7 @@ export type ClusterEvent =
   | { readonly event: 'stopping' }
   | { readonly event: 'stopped'; readonly dataDir: string };
 
-/** Returns one JSON line, or null if the event is only for people. */
+/** Returns one JSON line, or null if the event has no JSON form. */
 export function jsonLine(clusterEvent: ClusterEvent): string | null {
   switch (clusterEvent.event) {
     case 'inspector':
@@ -40,7 +40,7 @@ export function jsonLine(clusterEvent: ClusterEvent): string | null {
   }
 }
 
-/** Returns the text for people, without the last line break. */
+/** Returns the human-readable text, without a trailing newline. */
 export function humanText(clusterEvent: ClusterEvent): string {
   switch (clusterEvent.event) {
     case 'starting':

@@ -8,10 +8,10 @@ import { listenReason } from '../serve/start-failure.ts';
 import type { StartSettings } from './start-settings.ts';
 
 /**
- * Lower ports are often assigned. Linux, macOS and Windows use higher ones for outgoing connections, which
- * could get the port of a killed server before its restart. Listening on port 0 would give such a port, too.
+ * Lower ports are often in use. Higher ones, including those that port 0 yields, are ephemeral: an outgoing
+ * connection could take a killed server's port before it restarts.
  */
-const PORT_RANGE = { least: 10_240, most: 32_000 };
+const PORT_RANGE = { min: 10_240, max: 32_000 };
 const MAX_GUESSES = 50;
 /** Suggestions that are easy to remember, if the requested ports are in use. */
 const SUGGESTED_BASES = [23_790, 12_379, 32_379] as const;
@@ -39,7 +39,7 @@ interface TakenPort {
 /** Returns the first of `count` consecutive free ports, one of the `preferred` if possible. */
 export async function freePortRun(count: number, preferred: readonly number[] = []): Promise<number> {
   const guesses = Array.from({ length: MAX_GUESSES }, () =>
-    randomInt(PORT_RANGE.least, PORT_RANGE.most - count),
+    randomInt(PORT_RANGE.min, PORT_RANGE.max - count),
   );
   let taken: TakenPort | null = null;
   for (const first of [...preferred, ...guesses]) {

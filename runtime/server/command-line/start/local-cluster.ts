@@ -1,4 +1,4 @@
-/** Starts and watches the servers of a local cluster, and restarts those that end. */
+/** Supervises the servers of a local cluster, and restarts those that exit. */
 
 import { join } from 'node:path';
 import { urlOf } from '../../../node/endpoint.ts';
@@ -23,7 +23,7 @@ export interface ProcessFaults {
   /** Sends SIGKILL. The server is not restarted automatically. */
   kill(name: string): void;
   start(name: string): void;
-  /** Sends SIGSTOP. The process does not notice it. */
+  /** Sends SIGSTOP. */
   pause(name: string): void;
   resume(name: string): void;
 }
@@ -35,7 +35,7 @@ export interface LocalClusterOptions {
   readonly onEvent: (event: ClusterEvent) => void;
   /** Called with the server's output if it will not be restarted. */
   readonly onServerFailed: (name: string, reason: string) => void;
-  /** Called when no server is left to watch. */
+  /** Called when the cluster cannot continue. */
   readonly onEnd: () => void;
 }
 
@@ -43,9 +43,9 @@ export class LocalCluster {
   readonly #options: LocalClusterOptions;
   readonly #servers: ReadonlyMap<string, LocalServer>;
   readonly #haveListened = new Set<string>();
-  /** Servers that would end again after a restart. */
+  /** Servers that would fail again if restarted. */
   readonly #failed = new Set<string>();
-  /** The last server that reported its own leadership, unless it has ended since. */
+  /** The last server that reported itself as leader, unless it has exited since. */
   #leaderId: string | null = null;
   #hasHadLeader = false;
   #isReady = false;
@@ -60,7 +60,7 @@ export class LocalCluster {
     for (const server of this.#servers.values()) server.start();
   }
 
-  /** Resolves when every server has ended. */
+  /** Waits until every server has exited. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     const servers = [...this.#servers.values()];

@@ -1,4 +1,4 @@
-/** A server on this machine. When its process has ended, it can be started again. */
+/** A local server whose process can be restarted. */
 
 import type { ServerExit, ServerProcess } from './server-process.ts';
 
@@ -11,8 +11,7 @@ export abstract class LocalServer {
   protected abstract launch(): ServerProcess;
 
   /**
-   * Called after each end of the process. Returns the milliseconds until the next start. Null: the server
-   * stays down until `start`, as after `kill` and `stop`.
+   * Called after each exit. Returns the restart delay in milliseconds, or null to stay down until `start`.
    */
   protected abstract noticeExit(exit: ServerExit): number | null;
 
@@ -21,7 +20,7 @@ export abstract class LocalServer {
     return this.#process;
   }
 
-  /** True from `start` until `kill` or `stop`, also while the process is down. */
+  /** True from `start` until `kill` or `stop`, even while the process is down. */
   get shouldRun(): boolean {
     return this.#shouldRun;
   }
@@ -38,17 +37,17 @@ export abstract class LocalServer {
     void this.#process.ended.then((exit) => this.#restartAfter(exit));
   }
 
-  /** Simulates a crash. Resolves when the process has ended. */
+  /** Simulates a crash, and waits for the process to exit. */
   kill(): Promise<void> {
     return this.#end('SIGKILL');
   }
 
-  /** Stops the server as an operator does. Resolves when the process has ended. */
+  /** Shuts down gracefully, and waits for the process to exit. */
   stop(): Promise<void> {
     return this.#end('SIGTERM');
   }
 
-  /** The process does not notice it. */
+  /** Suspends the process with SIGSTOP. */
   pause(): void {
     this.#isPaused = true;
     this.#process?.signal('SIGSTOP');

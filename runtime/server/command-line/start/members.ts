@@ -23,7 +23,10 @@ export function membersFrom(firstPort: number, names: readonly string[]): readon
   }));
 }
 
-/** Returns flags for `raftchart serve` and for etcd. The data is in a folder of `directory`. */
+/**
+ * Returns flags that work for both `raftchart serve` and etcd. The data goes into a subdirectory of
+ * `directory`.
+ */
 export function memberFlags({ name, client, peer }: Member, members: readonly Member[], directory: string) {
   return {
     name,
@@ -36,6 +39,6 @@ export function memberFlags({ name, client, peer }: Member, members: readonly Me
   };
 }
 
-/** Returns the flags as words of a command line. */
+/** Converts flags to command-line arguments. */
 export const wordsOf = (flags: Readonly<Record<string, string>>): readonly string[] =>
   Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);

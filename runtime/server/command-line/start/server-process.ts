@@ -1,4 +1,4 @@
-/** One process of `raftchart serve`, from its start to its end. It logs to a file. */
+/** A child process running `raftchart serve`, with its output in a log file. */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { closeSync, constants, fstatSync, readFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ export interface ServerExit {
   readonly pid: number;
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  /** The output for people after the start, at most twelve lines; empty if there was none. */
+  /** The first twelve lines of output that are not JSON log lines; may be empty. */
   readonly startupOutput: string;
   /** True if clients could connect to it. */
   readonly hadListened: boolean;
@@ -22,16 +22,16 @@ export interface ServerProcessOptions {
   readonly flags: readonly string[];
   /** Output is appended to this file. */
   readonly logPath: string;
-  /** Additional variables. */
+  /** Additional environment variables. */
   readonly env?: Environment;
   /** Options of Node.js; by default those of this process. */
   readonly execArgv?: string[];
-  /** Not called after the end of the process. */
+  /** Not called after the process has exited. */
   readonly onReport?: (report: ServerReport) => void;
 }
 
 export class ServerProcess {
-  /** Resolves when the process has ended. */
+  /** Resolves when the process exits. */
   readonly ended: Promise<ServerExit>;
   readonly #child: ChildProcess;
   readonly #logPath: string;
@@ -84,12 +84,12 @@ export class ServerProcess {
     return this.#leaderId;
   }
 
-  /** The log, and all that it has said to people. */
+  /** Everything that the process has written to stdout and stderr. */
   get output(): string {
     return readFileSync(this.#logPath).subarray(this.#logStart).toString('utf8');
   }
 
-  /** Lines that are not JSON are for people. */
+  /** The first twelve lines of output that are not JSON log lines. */
   get startupOutput(): string {
     const lines = this.output.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('{'));
     return lines.slice(0, 12).join('\n');

@@ -1,4 +1,4 @@
-/** Runs a local cluster, for a person at a terminal or a program that reads JSON lines. */
+/** Runs a local cluster, and reports its events as text or as JSON lines. */
 
 import { join } from 'node:path';
 import { type Identity, readIdentity } from '../../../node/identity-file.ts';
@@ -34,7 +34,7 @@ export type StartInspector = (
 export interface InspectorOptions {
   /** If it is 0 or in use, a free port is taken. */
   readonly port: number;
-  /** Needs the role root. Null: the inspector does not log in. */
+  /** Needs the root role. Null: the inspector does not log in. */
   readonly user: User | null;
   /** Null: the inspector cannot inject faults. */
   readonly processes: ProcessFaults | null;
@@ -45,7 +45,7 @@ interface Inspector {
   close(): Promise<void>;
 }
 
-/** How long the reader of stdout may take for the last lines. */
+/** How long to wait at exit for stdout to drain. */
 const UNREAD_MS = 1000;
 
 /**
@@ -65,13 +65,13 @@ export async function startCluster(
   if (settings.trace !== undefined) prepareDirectory(settings.trace, '--trace');
   const members = membersFrom(await firstPort(settings), serverNames(nodes));
   checkServerSettings(settings, members);
-  const tell = (clusterEvent: ClusterEvent) => {
+  const report = (clusterEvent: ClusterEvent) => {
     const text = settings.json ? jsonLine(clusterEvent) : humanText(clusterEvent);
     if (text !== null) process.stdout.write(`${text}\n`);
   };
   // The servers keep running if stdout is closed.
   process.stdout.on('error', () => {});
-  tell({ event: 'starting', nodes, dataDir });
+  report({ event: 'starting', nodes, dataDir });
   let inspector: Promise<Inspector | null> = Promise.resolve(null);
   let isEnding = false;
   const showInspector = async (processes: ProcessFaults) => {
@@ -81,7 +81,7 @@ export async function startCluster(
       processes: settings.allowFaults ? processes : null,
     };
     const shown = (await inspect?.(members, options).catch(reportNoInspector)) ?? null;
-    if (shown !== null && !isEnding) tell({ event: 'inspector', url: shown.url });
+    if (shown !== null && !isEnding) report({ event: 'inspector', url: shown.url });
     return shown;
   };
   const exitCode = await new Promise<number>((resolve) => {
@@ -90,7 +90,7 @@ export async function startCluster(
       members,
       entryPoint,
       onEvent: (clusterEvent) => {
-        tell(clusterEvent);
+        report(clusterEvent);
         // Not earlier, because the inspector could take the port of a server.
         if (clusterEvent.event !== 'ready') return;
         inspector = showInspector(cluster.faults);
@@ -102,7 +102,7 @@ export async function startCluster(
     const end = (code: number) => {
       if (isEnding) return;
       isEnding = true;
-      tell({ event: 'stopping' });
+      report({ event: 'stopping' });
       void cluster.stop().then(() => resolve(code));
     };
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => end(0));
@@ -110,8 +110,8 @@ export async function startCluster(
     cluster.start();
   });
   await (await inspector)?.close();
-  tell({ event: 'stopped', dataDir });
-  // The program ends when its output has been read, or after this delay.
+  report({ event: 'stopped', dataDir });
+  // The process exits when stdout has drained, or after this delay.
   setTimeout(() => process.exit(exitCode), UNREAD_MS).unref();
   return exitCode;
 }
@@ -119,7 +119,7 @@ export async function startCluster(
 /** Throws CommandRefusedError if the data belongs to a cluster of another size. */
 function refuseOtherSize({ dataDir, nodes }: Pick<StartSettings, 'dataDir' | 'nodes'>): void {
   const initialVoters = identityIn(join(dataDir, 'n1'))?.initialVoters ?? [];
-  // A restored server has an additional entry, for its snapshot.
+  // A restored server's list has an extra entry that identifies the snapshot.
   const known = serverNames(initialVoters.length).filter((name) => initialVoters.includes(name)).length;
   if (known === 0 || known === nodes) return;
   throw new CommandRefusedError(
@@ -166,7 +166,7 @@ function prepareDirectory(path: string, flag: '--data-dir' | '--trace'): void {
     const reason = messageOf(cause);
     throw new CommandRefusedError(
       `Cannot use the directory ${path}: ${reason}. ` +
-        `Let this user write there, or choose another with ${flag}.`,
+        `Grant this user write access, or choose another with ${flag}.`,
       { cause },
     );
   }

@@ -1,4 +1,4 @@
-/** The static and the dynamic table of HPACK, with common indexes (RFC 7541 §2.3). */
+/** HPACK's static and dynamic tables, which share one index space (RFC 7541 §2.3). */
 import type { HeaderField } from './header-field.ts';
 import { STATIC_FIELDS } from './static-table.ts';
 
@@ -25,8 +25,8 @@ export class FieldTable {
   /** Returns undefined if there is no field with this index. */
   at(index: number): HeaderField | undefined {
     if (index <= STATIC_FIELDS.length) return STATIC_FIELDS[index - 1];
-    const place = this.#fields.length + STATIC_FIELDS.length - index;
-    return place < this.#first ? undefined : this.#fields[place];
+    const position = this.#fields.length + STATIC_FIELDS.length - index;
+    return position < this.#first ? undefined : this.#fields[position];
   }
 
   /** Evicts the oldest fields to make room. A field that is larger than the table empties it (§4.4). */

@@ -26,7 +26,7 @@ export class HeaderDecoder {
   }
 
   /**
-   * Returns undefined if the fields exceed the limit. The tables are up to date then, too. Throws a
+   * Returns undefined if the fields exceed the limit; the dynamic table is still updated. Throws a
    * ConnectionError if the block is invalid.
    */
   decode(block: Buffer): HeaderField[] | undefined {
@@ -90,9 +90,9 @@ export class HeaderDecoder {
 
   /** RFC 7541 §5.1. */
   #readInteger(prefixBits: number): number {
-    const most = (1 << prefixBits) - 1;
-    let value = this.#readByte() & most;
-    if (value < most) return value;
+    const max = (1 << prefixBits) - 1;
+    let value = this.#readByte() & max;
+    if (value < max) return value;
     for (let shift = 0; shift < 7 * INTEGER_BYTES; shift += 7) {
       const byte = this.#readByte();
       value += (byte & 0x7f) << shift;

@@ -1,6 +1,6 @@
 /**
- * Encodes header blocks without the dynamic table and without Huffman's code (RFC 7541 §6). Such a block does
- * not depend on the connection, so it can be encoded once and sent many times.
+ * Encodes header blocks without the dynamic table or Huffman coding (RFC 7541 §6). Such a block does not
+ * depend on the connection, so it can be encoded once and reused.
  */
 import { STATIC_FIELDS } from './static-table.ts';
 
@@ -46,10 +46,10 @@ function encodeText(text: string): Buffer {
 
 /** RFC 7541 §5.1. `pattern` has the bits before the prefix. */
 function encodeInteger(pattern: number, prefixBits: number, value: number): Buffer {
-  const most = (1 << prefixBits) - 1;
-  if (value < most) return Buffer.of(pattern | value);
-  const bytes = [pattern | most];
-  let rest = value - most;
+  const max = (1 << prefixBits) - 1;
+  if (value < max) return Buffer.of(pattern | value);
+  const bytes = [pattern | max];
+  let rest = value - max;
   for (; rest >= 0x80; rest >>>= 7) bytes.push((rest & 0x7f) | 0x80);
   return Buffer.from([...bytes, rest]);
 }

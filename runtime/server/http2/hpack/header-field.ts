@@ -1,4 +1,4 @@
-/** A header field, with the facts about it that are needed for each request that refers to it. */
+/** A header field, with its size and validity precomputed for every request that refers to it. */
 
 /** RFC 7541 §4.1. */
 const FIELD_OVERHEAD_BYTES = 32;

@@ -34,7 +34,7 @@ function codeRows(): Row[] {
   return rows;
 }
 
-/** Returns the text, with one character for each byte. Returns undefined if the code is invalid. */
+/** Returns a Latin-1 string, or undefined if the code is invalid. */
 export function huffmanText(encoded: Uint8Array): string | undefined {
   // The shortest code has five bits.
   const text = Buffer.allocUnsafe(Math.ceil((encoded.length * 8) / 5));

@@ -1,17 +1,17 @@
 /**
- * Remembers what the last header block of a kind means. Clients and servers repeat their headers, and
- * decoding and checking one again would take longer than the rest of its frame.
+ * Caches the decoded form of the last header block. Peers repeat their headers, and decoding and validating
+ * them would cost more than the rest of the frame.
  */
 import type { HeaderDecoder } from './header-decoder.ts';
 
 /** Comparing a longer block takes too long. */
-const MOST_BYTES = 128;
+const MAX_BYTES = 128;
 
-export class RepeatedBlock<Meaning> {
+export class RepeatedBlock<Value> {
   readonly #decoder: HeaderDecoder;
   #block: Buffer | undefined;
-  #meaning: Meaning | undefined;
-  /** The block has the same meaning as long as the dynamic table does not change. */
+  #value: Value | undefined;
+  /** The cached value is valid only while the dynamic table is unchanged. */
   #tableChanges = 0;
 
   constructor(decoder: HeaderDecoder) {
@@ -19,18 +19,18 @@ export class RepeatedBlock<Meaning> {
   }
 
   /** Returns undefined if the block must be decoded. */
-  find(block: Buffer): Meaning | undefined {
+  find(block: Buffer): Value | undefined {
     const known = this.#block;
     if (known?.length !== block.length || this.#tableChanges !== this.#decoder.tableChanges) return undefined;
     for (let at = 0; at < block.length; at += 1) if (block[at] !== known[at]) return undefined;
-    return this.#meaning;
+    return this.#value;
   }
 
-  /** @param tableChanges Those of the decoder before it has decoded the block. */
-  remember(block: Buffer, tableChanges: number, meaning: Meaning): void {
-    const isRepeatable = block.length <= MOST_BYTES && tableChanges === this.#decoder.tableChanges;
+  /** @param tableChanges The decoder's `tableChanges` before it decoded the block. */
+  remember(block: Buffer, tableChanges: number, value: Value): void {
+    const isRepeatable = block.length <= MAX_BYTES && tableChanges === this.#decoder.tableChanges;
     this.#block = isRepeatable ? Buffer.from(block) : undefined;
-    this.#meaning = meaning;
+    this.#value = value;
     this.#tableChanges = tableChanges;
   }
 }

@@ -1,4 +1,4 @@
-/** Finds out in whose name a client calls: by its token, or by the name in its certificate. */
+/** Identifies the user behind a call, from its auth token or its client certificate. */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type PeerCertificate, TLSSocket } from 'node:tls';
@@ -8,28 +8,28 @@ import { byteString } from '../../../../store/byte-string.ts';
 import { etcdError } from '../etcd-errors.ts';
 import type { Tokens } from './tokens.ts';
 
-/** What a call says about its client. */
+/** The credentials that came with a call. */
 export interface Credentials {
   readonly headers: IncomingHttpHeaders;
-  /** The connection, if the name in the certificate of the client counts. */
+  /** The connection, if its client certificate may be used for authentication. */
   readonly socket?: Duplex;
 }
 
 export interface Identities {
-  /** The users that this server has applied. */
+  /** The applied users and roles. */
   readonly auth: ReadableAuth;
   readonly tokens: Tokens;
-  /** Whether a client without a token has the common name in its certificate as its user. */
+  /** Whether a client without a token is identified by its certificate's common name. */
   readonly trustsCommonNames: boolean;
 }
 
 const BEARER = /^bearer +/i;
 
-/** In whose name requests are sent. */
+/** The identity under which requests are sent. */
 export interface Identity {
   /** Undefined while authentication is disabled. */
   readonly caller: Caller | undefined;
-  /** True if a new login is likely to help after the token was refused. */
+  /** True if authenticating again is likely to help after the token was rejected. */
   readonly mayRenewToken?: boolean;
   /** Called regularly while the client has an open stream. */
   keepTokenForRestart?(): void;
@@ -46,8 +46,8 @@ export class Client implements Identity {
   }
 
   /**
-   * The caller for the requests of this call; undefined while authentication is disabled. It stays the same
-   * until the call ends, so that a stream outlives its token. Throws a ConnectError if the token is invalid.
+   * The user of this call, or undefined while authentication is disabled. It is cached for the whole call, so
+   * a stream outlives its token. Throws a ConnectError if the token is invalid.
    */
   get caller(): Caller | undefined {
     const { auth } = this.#identities;
@@ -56,7 +56,7 @@ export class Client implements Identity {
     return this.#caller;
   }
 
-  /** A token that could not be verified names no user, but may have been signed with the previous key. */
+  /** An unverifiable token identifies no user, but may have been signed with the previous key. */
   get mayRenewToken(): boolean {
     const { auth, tokens } = this.#identities;
     return this.#caller === undefined ? tokens.isKeyNew : auth.users.has(this.#caller.name);
@@ -80,14 +80,14 @@ export class Client implements Identity {
   }
 }
 
-/** As in etcd, `token` is metadata of gRPC, and `authorization` also a header of the gateway. */
+/** As in etcd, `token` is gRPC metadata; `authorization` also works as a gateway header. */
 function tokenIn({ token, authorization }: IncomingHttpHeaders): string | undefined {
   return typeof token === 'string' ? token : authorization?.replace(BEARER, '');
 }
 
 const certifiedCallers = new WeakMap<TLSSocket, Caller>();
 
-/** Reading a certificate takes longer than a short call. */
+/** Cached per socket, because parsing a certificate costs more than a fast-path call. */
 function certifiedCaller(socket: TLSSocket): Caller {
   const known = certifiedCallers.get(socket);
   if (known !== undefined) return known;

@@ -1,6 +1,6 @@
 /**
- * Decides whether a call may run on this server: who calls, whether this server knows the current users and
- * roles, and whether its data can be trusted. Fast paths, streams, pages and all services ask here.
+ * Admission control: checks the caller's permissions, that this server's users and roles are current, and
+ * that its data is not marked corrupt. All services, streams, endpoints and the fast path go through it.
  */
 import { Code, type ConnectError } from '@connectrpc/connect';
 import type { Refusal } from '../../../../store/answers.ts';
@@ -11,15 +11,14 @@ import { connectErrorOf, errorOfRefusal, etcdError } from '../etcd-errors.ts';
 import type { Identity } from './client.ts';
 
 /**
- * When this server makes sure, by ReadIndex, that it has applied all acknowledged changes of users and roles.
- *
- * - `ordered`: only before a refusal. The request goes through the log or is a linearizable read, and the
- *   state machine checks it in that order.
- * - `confirmed`: always. Without a quorum the call fails.
- * - `local`: the answer comes from the applied state. As `confirmed` while authentication is enabled, else as
- *   `diagnostic`.
- * - `patient`: as `local`, but it also tries when there are no users. For rare calls.
- * - `diagnostic`: it tries if there are users. Without a quorum, it admits whom the applied users admit.
+ * When the gate runs ReadIndex to make sure that all acknowledged auth changes are applied locally.
+ * - `ordered`: only before rejecting. The request is a command or a linearizable read, so the state machine
+ *   checks it in log order.
+ * - `confirmed`: always. The call fails without a quorum.
+ * - `local`: for responses from the applied state. Like `confirmed` while authentication is enabled,
+ *   otherwise like `diagnostic`.
+ * - `patient`: like `local`, but attempts ReadIndex even if there are no users. For rare calls.
+ * - `diagnostic`: best effort, if users exist. Without a quorum, the applied auth state decides.
  */
 export type Freshness = 'ordered' | 'confirmed' | 'local' | 'patient' | 'diagnostic';
 
@@ -28,13 +27,13 @@ export interface Rule<Subject = unknown> {
   readonly needs: (auth: ReadableAuth, caller: Caller, subject: Subject) => Refusal | undefined;
   readonly freshness: Freshness;
   /**
-   * Set if the answer has keys or values, which a server with the alarm CORRUPT must not serve. `shared`: any
-   * server can answer. `own`: the client wants those of this server.
+   * Set if the response contains keys or values, which a server must not serve under a CORRUPT alarm.
+   * `shared`: any server could respond. `own`: the client wants this server's data.
    */
   readonly data?: 'shared' | 'own';
 }
 
-/** Returns the error for a call that may not continue. */
+/** Returns an error if the call may not continue. */
 export type Recheck = () => ConnectError | undefined;
 
 export const anyUser: Rule['needs'] = (auth, caller) => auth.refusalOfUser(caller);
@@ -42,16 +41,16 @@ export const root: Rule['needs'] = (auth, caller) => auth.refusalOfRoot(caller);
 
 /** How long a call that must work without a quorum waits for ReadIndex. */
 const ATTEMPT_MS = 1000;
-/** Refusals that a newer state may lift. A client would drop a valid token, or give up. */
+/** Rejections that may be due to stale auth state. They would make a client drop a valid token or give up. */
 const MAY_BE_OUTDATED: ReadonlySet<Code> = new Set([Code.Unauthenticated, Code.PermissionDenied]);
 /** For a backend without users. */
 const NO_USERS: ReadableAuth = new AuthState();
 
 export interface GateDependencies {
   readonly node: EtcdBackend;
-  /** Resolves when this server has applied its log again after a restart. Rejects with a ConnectError. */
+  /** Waits until the log has been replayed after a restart. Rejects with a ConnectError. */
   readonly recover: (signal: AbortSignal | undefined) => Promise<unknown>;
-  /** Resolves when this server has applied all commands that were acknowledged before. Rejects likewise. */
+  /** ReadIndex: waits until all acknowledged commands are applied locally. Rejects with a ConnectError. */
   readonly confirm: (signal: AbortSignal | undefined) => Promise<unknown>;
 }
 
@@ -59,7 +58,7 @@ export class Gate {
   readonly #node: EtcdBackend;
   readonly #dependencies: GateDependencies;
   #hasStarted = false;
-  /** What all checks depend on, when it was last looked at. */
+  /** The inputs of all checks, as last seen. */
   #basis: readonly unknown[] = [];
 
   constructor(dependencies: GateDependencies) {
@@ -72,7 +71,7 @@ export class Gate {
     return this.#node.auth?.() ?? NO_USERS;
   }
 
-  /** The same object as long as {@link refusalOf} gives the same results, so that streams can skip it. */
+  /** Keeps its identity until a result of {@link refusalOf} may change, so streams can skip rechecks. */
   get basis(): object {
     const { auth } = this;
     const basis = [auth, auth.revision, auth.isEnabled, this.#isCorrupt()];
@@ -80,14 +79,16 @@ export class Gate {
     return this.#basis;
   }
 
-  /** Resolves if the call may begin. Rejects with a ConnectError, also as soon as `signal` aborts. */
+  /**
+   * Resolves if the call may proceed. Rejects with a ConnectError otherwise, or as soon as `signal` aborts.
+   */
   async admit<Subject>(
     { client, signal }: { readonly client: Identity; readonly signal?: AbortSignal | undefined },
     rule: Rule<Subject>,
     subject: Subject,
   ): Promise<void> {
     const { freshness } = rule;
-    // This server may not know a new token or grant yet, so it never refuses by an unconfirmed state.
+    // A lagging server may not know a new token or grant yet, so only success can skip ReadIndex.
     if (freshness === 'ordered' && this.refusalOf(client, rule, subject) === undefined) return;
     const mustConfirm = this.#mustConfirm(rule);
     if (mustConfirm) await this.#confirm(signal);
@@ -99,8 +100,8 @@ export class Gate {
   }
 
   /**
-   * Judges by the applied state. That suffices after ReadIndex, and for data that was read from that state:
-   * a revocation is applied before any later write.
+   * Checks against the applied state. This is sufficient after ReadIndex, and for data read from that same
+   * state, because a revocation is applied before any later write.
    */
   refusalOf<Subject>(client: Identity, rule: Rule<Subject>, subject: Subject): ConnectError | undefined {
     try {
@@ -114,8 +115,8 @@ export class Gate {
   }
 
   /**
-   * True while the applied state may be arbitrarily old: after a restart, and while a server with an empty
-   * disk receives the log. It would show data from before authentication was enabled or an alarm was raised.
+   * True while the applied state may be arbitrarily stale: after a restart, or while a server with an empty
+   * disk catches up. That state could predate an alarm or the enabling of authentication.
    */
   get isStarting(): boolean {
     if (this.#hasStarted) return false;
@@ -152,7 +153,7 @@ export class Gate {
       if (this.isStarting) await this.#dependencies.recover(signal);
       await this.#dependencies.confirm(signal);
     } catch (thrown) {
-      // The call has not begun. After `request timed out`, its client would not know that.
+      // The call was not executed, but `request timed out` would tell the client that it may have been.
       const isTimeout = connectErrorOf(thrown).rawMessage === etcdError('timeout').rawMessage;
       throw isTimeout ? etcdError('noLeader', thrown) : thrown;
     }
@@ -162,7 +163,7 @@ export class Gate {
     return this.#node.isCorrupt?.() ?? this.#node.comparison?.isCorrupt === true;
   }
 
-  /** Clients retry after the code Unavailable, which only helps if another server can answer. */
+  /** Clients retry on Unavailable, which helps only if another server can respond. */
   #corruptError(data: Rule['data']): ConnectError {
     const { members, memberId } = this.#node.status();
     const hasOthers = members.some(({ id, isReachable }) => id !== memberId && isReachable);

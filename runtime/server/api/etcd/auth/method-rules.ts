@@ -1,4 +1,4 @@
-/** What each method of each service, and each request of the store, needs to pass the gate. */
+/** The access rule for each RPC method and each store request. */
 import type { DescService } from '@bufbuild/protobuf';
 import { byteString } from '../../../../store/byte-string.ts';
 import type { KeyRange, KvRequest } from '../../../../store/requests.ts';
@@ -6,8 +6,8 @@ import { AlarmRequest_AlarmAction as Action, type AlarmRequest } from '../../pro
 import { anyUser, type Rule, root } from './gate.ts';
 
 /**
- * `eachRequest`: the method takes its requests to the gate itself, by {@link ruleOfRequest} or as watches.
- * `anyone`: it needs no user.
+ * `eachRequest`: the method checks each of its requests itself, with {@link ruleOfRequest} or as a watch.
+ * `anyone`: no authentication is required.
  */
 export type MethodRule = Rule<never> | 'eachRequest' | 'anyone';
 
@@ -15,9 +15,12 @@ export const USER: Rule = { needs: anyUser, freshness: 'ordered' };
 const USER_WITH_DATA: Rule = { ...USER, data: 'shared' };
 const SERIALIZABLE_READ: Rule = { ...USER_WITH_DATA, freshness: 'local' };
 const DIAGNOSIS: Rule = { needs: anyUser, freshness: 'diagnostic' };
-/** No state machine checks a change of the members or the leader, so a lagging server must not decide. */
+/**
+ * The state machine does not check membership changes or leader transfers, so these need ReadIndex: a lagging
+ * server would accept a revoked role.
+ */
 export const ADMINISTRATION: Rule = { needs: root, freshness: 'confirmed' };
-/** Also on a server with the alarm CORRUPT: operators compare its hash. */
+/** Allowed under a CORRUPT alarm, so that operators can compare hashes. */
 const LOCAL_MAINTENANCE: Rule = { needs: root, freshness: 'patient' };
 
 export const READ_LOCALLY: Rule<KeyRange> = {
@@ -106,7 +109,7 @@ const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
   },
 };
 
-/** Throws if there is no rule, so that a server with a forgotten method does not start. */
+/** Throws if a method has no rule, so that the omission fails at startup. */
 export function ruleOfMethod({ name }: DescService, method: string): MethodRule {
   const rule = RULES[name]?.[method];
   if (rule === undefined)

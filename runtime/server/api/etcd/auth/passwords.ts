@@ -10,30 +10,28 @@ import { Code, ConnectError } from '@connectrpc/connect';
 import { moduleFile } from '../../../../node/module-file.ts';
 import { connectErrorOf, etcdError } from '../etcd-errors.ts';
 
-/** About 80 ms of processor time, as much as etcd's default. */
+/** About 80 ms of CPU time, comparable to etcd's default. */
 const COST = { N: 2 ** 14, r: 8, p: 1 } as const;
-/** The first byte of a hash tells how it was made. That of bcrypt is `$`. */
+/** The first byte of a hash identifies the algorithm. For bcrypt it is `$`. */
 const SCRYPT_14 = 1;
 const SALT_BYTES = 16;
 const KEY_BYTES = 32;
 const HASH_BYTES = 1 + SALT_BYTES + KEY_BYTES;
 /** About eight seconds of work. Clients usually give up by then. */
-const MOST_WAITING = 100;
-const MOST_WAITING_BYTES = 8 * 1024 * 1024;
+const MAX_WAITING = 100;
+const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 
-/** Is compared if a user has no hash, so that the answer takes the same time. */
+/** Compared against if the user has no hash, so that timing does not reveal which users exist. */
 const NO_HASH = Buffer.alloc(HASH_BYTES);
-/** No password matches this hash. Unlike a user with an empty hash, its user can get a password later. */
+/** Matches no password. Unlike a user with an empty hash, a locked user can be given a password later. */
 export const LOCKED = Uint8Array.of(0);
 
-/**
- * The costs 4 to 14. Anyone can make a server verify a hash, and cost 14 already takes more than a second.
- */
+/** Accepts costs 4 to 14. Any client can trigger a verification, and cost 14 already takes over a second. */
 const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|1[0-4])\$[./A-Za-z0-9]{53}$/;
 /** bcrypt ignores the rest of a password. */
 const BCRYPT_BYTES = 72;
 
-/** Both functions pad a password with zeros, so zeros alone match the hash of the empty password. */
+/** scrypt and bcrypt pad with zeros, so a password of only NULs matches the hash of the empty password. */
 export const isBlank = (password: string): boolean => !/[^\0]/.test(password);
 
 /** Decodes etcd's field `hashedPassword`. Throws a ConnectError, which does not quote the hash. */
@@ -43,43 +41,43 @@ export function bcryptHashIn(hashedPassword: string): Uint8Array {
   bcryptLibrary();
   if (isBcrypt(hash)) return hash;
   throw new ConnectError(
-    'raftchart: hashedPassword must be the base64 of a bcrypt hash ($2a$, $2b$ or $2y$) with a cost of 4 to 14; ' +
-      'hash the password again, or send the password itself',
+    'raftchart: hashedPassword must be the base64 of a bcrypt hash ($2a$, $2b$ or $2y$) with a cost of 4 ' +
+      'to 14; hash the password again, or send the password itself',
     Code.InvalidArgument,
   );
 }
 
 /**
- * Hashes one password at a time: Node.js does it in the threads that also write the log, and many logins at
- * once would delay every write. The methods reject with a ConnectError if too many passwords wait already,
- * and when `signal` aborts.
+ * Hashes one password at a time. Hashing shares the libuv thread pool with log writes, so a burst of logins
+ * would otherwise delay every write. The methods reject with a ConnectError if the queue is full or `signal`
+ * aborts.
  */
 export class Passwords {
-  /** The function that starts each hash, and the size of its password. The first one is running. */
+  /** Maps each job's start function to the size of its password. The first job is running. */
   readonly #queue = new Map<() => void, number>();
-  readonly #mostWaiting: number;
+  readonly #maxWaiting: number;
 
-  constructor(mostWaiting = MOST_WAITING) {
-    this.#mostWaiting = mostWaiting;
+  constructor(maxWaiting = MAX_WAITING) {
+    this.#maxWaiting = maxWaiting;
   }
 
   async hash(password: string, signal?: AbortSignal): Promise<Uint8Array> {
     const salt = randomBytes(SALT_BYTES);
-    const key = await this.#inTurn(password, signal, () => deriveKey(password, salt));
+    const key = await this.#enqueue(password, signal, () => deriveKey(password, salt));
     return Buffer.concat([Uint8Array.of(SCRYPT_14), salt, key]);
   }
 
-  /** Whether `hash` was made from the password. Without a hash it takes as long as with one of scrypt. */
+  /** Verifies a password. A missing hash takes as long as a scrypt hash. */
   async matches(password: string, hash: Uint8Array = NO_HASH, signal?: AbortSignal): Promise<boolean> {
-    // Earlier programs have stored the hash of the empty password if a request omitted the password.
+    // Older versions stored the hash of the empty password if a request omitted the password.
     if (isBlank(password)) return false;
     const compare = isBcrypt(hash) ? matchesBcrypt : matchesScrypt;
-    return await this.#inTurn(password, signal, () => compare(password, hash, signal));
+    return await this.#enqueue(password, signal, () => compare(password, hash, signal));
   }
 
-  async #inTurn<Result>(password: string, signal: AbortSignal | undefined, work: () => Promise<Result>) {
+  async #enqueue<Result>(password: string, signal: AbortSignal | undefined, work: () => Promise<Result>) {
     const waitingBytes = [...this.#queue.values()].reduce((sum, bytes) => sum + bytes, 0);
-    if (this.#queue.size >= this.#mostWaiting || waitingBytes >= MOST_WAITING_BYTES)
+    if (this.#queue.size >= this.#maxWaiting || waitingBytes >= MAX_WAITING_BYTES)
       throw etcdError('tooManyRequests');
     let wake = () => {};
     const turn = new Promise<void>((resolve) => {
@@ -130,14 +128,14 @@ function bcryptLibrary(): string {
   }
 }
 
-/** Works as a script and as a module: a thread inherits the flag `--input-type`. */
+/** Valid as both script and module, because a worker inherits `--input-type`. */
 const BCRYPT_THREAD = `
   import('node:worker_threads').then(async ({ parentPort, workerData: { library, password, hash } }) => {
     const { createRequire } = await import('node:module');
     parentPort.postMessage(createRequire(library)(library).compareSync(password, hash));
   });`;
 
-/** In a thread, because even the asynchronous functions of bcryptjs block for 100 ms at a time. */
+/** Runs in a worker, because even the async functions of bcryptjs block for 100 ms at a time. */
 async function matchesBcrypt(password: string, hash: Uint8Array, signal?: AbortSignal): Promise<boolean> {
   if (isBlank(password.slice(0, BCRYPT_BYTES))) return false;
   const workerData = {

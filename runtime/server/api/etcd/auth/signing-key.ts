@@ -1,6 +1,6 @@
 /**
- * Creates and replaces the key that signs tokens. It consists of random bytes and, in a cluster that was
- * forced, the name of the forced cluster.
+ * Creates and rotates the key that signs auth tokens. The key consists of random bytes, followed by the
+ * cluster's name if it was started with --force-new-cluster.
  */
 import { randomBytes } from 'node:crypto';
 import { NoLeaderError, RequestTimeoutError } from '../../../../raft/errors.ts';
@@ -21,18 +21,19 @@ export function replacementOf(previous: Uint8Array, owner = previous.subarray(RA
 }
 
 /**
- * A forced cluster must not share its key with the former one, which may still run elsewhere. Call this at
- * each start, before clients are accepted. The name in the key shows whether it was replaced, so a crash in
- * between is harmless. Rejects if the server cannot write its log.
+ * Rotates the key after --force-new-cluster, because the original cluster may still run and must not share
+ * it. Call this at every start, before accepting clients. The name in the key records the rotation, so after
+ * a crash the next start completes it. Rejects if the log cannot be written.
  *
- * @param forcedName From `forced-cluster.json`; undefined if there is none.
+ * @param forcedName From `forced-cluster.json`; undefined if that file does not exist.
  */
 export async function replaceKeyOfFormerCluster(
   node: RaftNode,
   backend: EtcdBackend,
   forcedName: string | undefined,
 ): Promise<void> {
-  // Members are added through the client port, so after the key was replaced. They may be down now.
+  // Members are added through the client port, so if there are any, the key was already rotated. Do not wait
+  // for a quorum: they may be down.
   if (forcedName === undefined || node.status().configuration.addresses.length > 1) return;
   const owner = Buffer.from(forcedName);
   try {
@@ -42,7 +43,7 @@ export async function replaceKeyOfFormerCluster(
     await backend.requireVersion?.(WITH_KEY_ROTATION);
     await backend.propose(encodeRequest({ kind: 'auth', change: replacementOf(secret, owner) }));
   } catch (thrown) {
-    // The server has not elected itself yet, or still applies a long log.
+    // The server has not elected itself yet, or is still replaying a long log.
     if (!(thrown instanceof NoLeaderError || thrown instanceof RequestTimeoutError)) throw thrown;
     await replaceKeyOfFormerCluster(node, backend, forcedName);
   }

@@ -1,6 +1,6 @@
 /**
- * Saves when each token was last used, so that a restart neither ends tokens that are in use nor revives
- * expired ones. A token has an empty file, named by its digest, whose modification time is that of the use.
+ * Persists each token's last use, so that a restart neither expires active tokens nor revives expired ones.
+ * Each token has an empty file, named after its digest, whose mtime is the time of use.
  */
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
@@ -9,15 +9,15 @@ import { join } from 'node:path';
 
 const SAVES_PER_LIFE = 10;
 
-/** Errors of the disk are ignored: at worst, a client must authenticate again after a restart. */
+/** Disk errors are ignored: at worst, a client must authenticate again after a restart. */
 export class TokenUses {
-  /** A use within this time after the saved one is not saved. */
+  /** Minimum time between two saves for the same token. */
   readonly intervalMs: number;
   readonly #directory: string;
   readonly #lifeMs: number;
   readonly #startMs: number;
   #sweptMs = 0;
-  /** One operation at a time, because the log is written by the same threads. */
+  /** Serializes file operations, because they share the thread pool with log writes. */
   #last: Promise<void> = Promise.resolve();
 
   constructor(dataDir: string, lifeMs: number, startMs = Date.now()) {
@@ -36,7 +36,7 @@ export class TokenUses {
     }
   }
 
-  /** The latest time at which the previous process may have seen a token without saving that. */
+  /** Upper bound for a use that the previous process saw but did not save. */
   latestUseMs(savedUseMs: number): number {
     return Math.max(savedUseMs, Math.min(savedUseMs + this.intervalMs, this.#startMs));
   }

@@ -1,6 +1,6 @@
 /**
- * The tokens that clients get after a login. A token names the user and is signed with the secret of the
- * cluster, so every server accepts it, also after a restart, and a login writes nothing to the log.
+ * Auth tokens. A token names its user and is signed with the cluster's key, so every server accepts it, even
+ * after a restart, and authenticating writes nothing to the log.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { Caller } from '../../../../store/auth/caller.ts';
@@ -10,23 +10,23 @@ import { TokenUses } from './token-uses.ts';
 
 export interface TokenLife {
   readonly lifeMs: number;
-  /** Whether the life begins again with each use on this server. Otherwise it begins with the login. */
+  /** Whether each use on this server extends the lifetime. Otherwise it counts from the time of issue. */
   readonly isRenewedByUse: boolean;
 }
 
 /** As in etcd. */
 export const DEFAULT_TOKEN_LIFE: TokenLife = { lifeMs: 300_000, isRenewedByUse: true };
 
-/** The user, the auth revision of its password (never 0), and the time of the login in milliseconds. */
+/** User, auth revision of the password (never 0), time of issue in milliseconds, and signature. */
 const TOKEN = /^(([\w-]*)\.([1-9]\d{0,15})\.(\d{1,16}))\.([\w-]{43})$/;
-/** Expired tokens are forgotten when there are so many, or twice as many as the last time. */
+/** Expired tokens are evicted when the cache reaches this size, or twice its size after the last sweep. */
 const FEW_TOKENS = 1000;
 const NEW_KEY_MS = 60_000;
 
 interface KnownToken {
   readonly caller: Caller;
   endMs: number;
-  /** The last use that a restart would not forget. */
+  /** The last use that was persisted. */
   savedUseMs: number;
 }
 
@@ -44,15 +44,15 @@ export function tokensOf(node: EtcdBackend, life: TokenLife): Tokens {
 export class Tokens {
   readonly #life: TokenLife;
   readonly #nowMs: () => number;
-  /** The tokens whose signatures were checked. */
+  /** Cache of verified tokens. */
   readonly #known = new Map<string, KnownToken>();
-  /** The key that has signed them. */
+  /** The key with which the cached tokens were verified. */
   #secret: Uint8Array = new Uint8Array(0);
   #replacedMs = Number.NEGATIVE_INFINITY;
-  #mostKnown = FEW_TOKENS;
+  #maxKnown = FEW_TOKENS;
   readonly #uses: TokenUses | undefined;
 
-  /** @param nowMs The time of day, because all servers compare it with the time of the login. */
+  /** @param nowMs Wall-clock time, because all servers compare it with the time of issue. */
   constructor(life: TokenLife, nowMs: () => number = Date.now, uses?: TokenUses) {
     this.#life = life;
     this.#nowMs = nowMs;
@@ -69,9 +69,9 @@ export class Tokens {
     return `${content}.${signature(content, secret).toString('base64url')}`;
   }
 
-  /** Returns undefined if the token has ended, or was not signed with `secret`. */
+  /** Returns undefined if the token has expired or was not signed with `secret`. */
   callerOf(token: string, secret: Uint8Array): Caller | undefined {
-    // A restored cluster has no key until the first login, and anyone can sign with an empty one.
+    // A restored cluster has no key until the first login, and anyone could forge a token with an empty key.
     if (secret.length === 0) return undefined;
     const nowMs = this.#nowMs();
     if (secret !== this.#secret && Buffer.compare(secret, this.#secret) !== 0) {
@@ -86,7 +86,7 @@ export class Tokens {
     return known.caller;
   }
 
-  /** For the verified token of an open stream: after a restart, its client opens the stream again with it. */
+  /** Persists a use of an open stream's token, so that the client can reconnect with it after a restart. */
   keepForRestart(token: string): void {
     if (this.#uses === undefined) return;
     const known = this.#known.get(token) ?? this.#read(token, this.#secret);
@@ -115,10 +115,10 @@ export class Tokens {
   }
 
   #remember(token: string, known: KnownToken): void {
-    if (this.#known.size >= this.#mostKnown) {
+    if (this.#known.size >= this.#maxKnown) {
       const nowMs = this.#nowMs();
       for (const [other, { endMs }] of this.#known) if (endMs <= nowMs) this.#known.delete(other);
-      this.#mostKnown = Math.max(FEW_TOKENS, 2 * this.#known.size);
+      this.#maxKnown = Math.max(FEW_TOKENS, 2 * this.#known.size);
     }
     if (known.endMs > this.#nowMs()) this.#known.set(token, known);
   }

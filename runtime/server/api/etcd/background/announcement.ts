@@ -1,6 +1,6 @@
 /**
- * Writes the name and the client URLs of this server to the store, as etcd does, so that each server can list
- * all members.
+ * Publishes this server's name and client URLs in the store, as etcd does, so that any server can list all
+ * members.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { decodeAnswer } from '../../../../store/answer-encoding.ts';
@@ -18,10 +18,7 @@ export interface Announcement {
   readonly clientUrls: readonly string[];
 }
 
-/**
- * Resolves when the store has the announcement, or when `signal` aborts. Retries until then. Writes nothing
- * if the store has it already.
- */
+/** Retries until the announcement is stored or `signal` aborts. Writes nothing if it is unchanged. */
 export async function announce(
   node: EtcdBackend,
   announcement: Announcement,

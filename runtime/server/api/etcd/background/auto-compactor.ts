@@ -23,7 +23,7 @@ export interface AutoCompactorOptions {
 const HOUR_MS = 3_600_000;
 const REVISION_MODE_INTERVAL_MS = 300_000;
 /** How often the current revision is recorded per interval. */
-const NOTES_PER_INTERVAL = 10;
+const SAMPLES_PER_INTERVAL = 10;
 
 export class AutoCompactor {
   readonly #options: AutoCompactorOptions;
@@ -61,7 +61,7 @@ export class AutoCompactor {
     if (size?.kind !== 'size') return;
     const { leaderId, memberId } = node.status();
     const revision = this.#plan.dueRevision(clock.nowMs(), size.revision);
-    this.#plan.note(size.revision);
+    this.#plan.sample(size.revision);
     if (leaderId === memberId && revision !== undefined) await this.#compact(revision);
   }
 
@@ -80,16 +80,14 @@ interface Plan {
   readonly intervalMs: number;
   /** Returns the revision to compact to now, or undefined. */
   dueRevision(nowMs: number, currentRevision: number): number | undefined;
-  note(currentRevision: number): void;
+  sample(currentRevision: number): void;
   succeed(revision: number, nowMs: number): void;
 }
 
-/**
- * Compacts first after the whole retention period, then after each period or each hour, whichever is shorter.
- */
+/** First compacts after a full retention period, then once per period or per hour, whichever is shorter. */
 class PeriodicPlan implements Plan {
   readonly intervalMs: number;
-  readonly #mostNotes: number;
+  readonly #maxSamples: number;
   readonly #shortestMs: number;
   #waitMs: number;
   #lastSuccessMs: number;
@@ -98,15 +96,15 @@ class PeriodicPlan implements Plan {
 
   constructor(retentionMs: number, nowMs: number) {
     this.#shortestMs = Math.min(retentionMs, HOUR_MS);
-    this.intervalMs = this.#shortestMs / NOTES_PER_INTERVAL;
-    this.#mostNotes = Math.floor(retentionMs / this.intervalMs) + 1;
+    this.intervalMs = this.#shortestMs / SAMPLES_PER_INTERVAL;
+    this.#maxSamples = Math.floor(retentionMs / this.intervalMs) + 1;
     this.#waitMs = retentionMs;
     this.#lastSuccessMs = nowMs;
   }
 
-  note(revision: number): void {
+  sample(revision: number): void {
     this.#revisions.push(revision);
-    if (this.#revisions.length > this.#mostNotes) this.#revisions.shift();
+    if (this.#revisions.length > this.#maxSamples) this.#revisions.shift();
   }
 
   dueRevision(nowMs: number): number | undefined {
@@ -128,7 +126,7 @@ class RevisionPlan implements Plan {
     this.#retained = retainedRevisions;
   }
 
-  note(): void {}
+  sample(): void {}
 
   dueRevision(_: number, currentRevision: number): number | undefined {
     const revision = currentRevision - this.#retained;

@@ -1,6 +1,6 @@
 /**
- * Takes a snapshot when the log needs more memory than the store. So a server with few keys keeps a short
- * log, and a server with many keys does not write them too often.
+ * Takes a snapshot when the log outgrows the store. A small store thus keeps a short log, and a large one is
+ * not written too often.
  */
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 import type { NodeStatus } from '../../../../raft/node-status.ts';
@@ -18,10 +18,10 @@ export interface LogCompactorOptions {
 
 const CHECK_MS = 250;
 /** A shorter log is not worth a snapshot. */
-const LEAST_BYTES = 24 * 1024 * 1024;
+const MIN_BYTES = 24 * 1024 * 1024;
 /**
- * All servers apply the same commands at the same time. To avoid that all write a large snapshot at the same
- * time, each takes it at another share of the limits. These are the shares of the first and the last voter.
+ * All servers apply the same commands at about the same time. To stagger their snapshots, each uses a
+ * different fraction of the limits, ranging from the first voter's to the last voter's.
  */
 const [FIRST_SHARE, LAST_SHARE] = [0.6, 0.9];
 
@@ -52,7 +52,7 @@ export class LogCompactor {
     const { node } = this.#options;
     const status = statusOf(node);
     if (status === undefined) return this.stop();
-    // The node took or received this snapshot without being asked.
+    // The node took or received this snapshot on its own.
     if (status.snapshotIndex > this.#snapshotIndex) this.#noteSnapshot(status.snapshotIndex);
     if (!this.#isDue(status) || sendsSnapshot(status)) return;
     this.#noteSnapshot(status.lastApplied);
@@ -69,7 +69,7 @@ export class LogCompactor {
     const bytes = machine.appliedBytes - this.#compactedBytes;
     const share = shareOf(status);
     return (
-      bytes >= Math.min(Math.max(LEAST_BYTES, machine.storeBytes), share * limits.maxBytes) ||
+      bytes >= Math.min(Math.max(MIN_BYTES, machine.storeBytes), share * limits.maxBytes) ||
       status.lastApplied - this.#snapshotIndex >= share * limits.maxEntries
     );
   }
@@ -89,7 +89,7 @@ function shareOf({ id, configuration: { voters } }: NodeStatus): number {
   return FIRST_SHARE + ((LAST_SHARE - FIRST_SHARE) * Math.max(0, position)) / Math.max(1, voters.length - 1);
 }
 
-/** A follower that receives a snapshot would have to begin again with the next one. */
+/** A new snapshot would restart any snapshot transfer in progress. */
 function sendsSnapshot({ followers }: NodeStatus): boolean {
   return Object.values(followers).some(({ progress }) => progress.startsWith('snapshot'));
 }

@@ -1,13 +1,10 @@
-/** Raises the alarm NOSPACE of this server when its store reaches the quota. */
+/** Raises this server's NOSPACE alarm when its store reaches the quota. */
 import { decodeAnswer } from '../../../../store/answer-encoding.ts';
 import type { KeyValueMachine } from '../../../../store/key-value-machine.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
 import type { EtcdBackend, ServedSpace } from '../etcd-backend.ts';
 
-/**
- * True while the alarm is raised for any member. Unknown alarms do not count: a server that has restarted
- * knows them when it has recovered.
- */
+/** True while any member has a NOSPACE alarm. False after a restart, until the log has been replayed. */
 export async function hasNoSpace(node: EtcdBackend): Promise<boolean> {
   if (node.status().hasRecovered === false) return false;
   const raised = decodeAnswer(await node.readLocal(encodeRequest({ kind: 'alarms' })));
@@ -16,7 +13,7 @@ export async function hasNoSpace(node: EtcdBackend): Promise<boolean> {
 
 export interface SpaceAlarmOptions {
   readonly node: EtcdBackend;
-  /** The state machine of the node. It has been created with `space`. */
+  /** The node's state machine, created with the `space` option. */
   readonly machine: KeyValueMachine;
   /** Called when this server has raised its alarm. */
   readonly onAlarm?: () => void;
@@ -29,7 +26,7 @@ export class SpaceAlarm implements ServedSpace {
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
-    // No command can be proposed while another one is being applied.
+    // Deferred, because nothing may be proposed while a command is being applied.
     options.machine.whenFull(() => setImmediate(() => void this.raise()));
   }
 
@@ -41,7 +38,7 @@ export class SpaceAlarm implements ServedSpace {
     return this.#options.machine.hasSpaceFor(bytes);
   }
 
-  /** Concurrent calls write one entry. If it fails, the next put without space tries again. */
+  /** Concurrent calls share one proposal. If it fails, the next put over the quota tries again. */
   raise(): Promise<void> {
     this.#raising ??= this.#propose()
       .catch(() => undefined)

@@ -1,4 +1,4 @@
-/** The queues of the services Lock and Election: each caller waits until its key is the first one. */
+/** The wait queue behind the Lock and Election services: each caller waits until its key is the oldest. */
 import { create } from '@bufbuild/protobuf';
 import type { KeyValue, TxnAnswer } from '../../../../store/answers.ts';
 import { deletion, onlyKey, range } from '../../../../store/build-requests.ts';
@@ -12,7 +12,7 @@ import type { LeaseService } from '../services/lease-service.ts';
 import type { WatchService } from '../watch/watch-service.ts';
 import { ifCreatedAt, lastInQueueBefore, putWithLease, queueKey } from './queue-requests.ts';
 
-/** The time limit of the lease that a call without one gets, as in etcd. */
+/** TTL of the lease granted to a call that brings none, as in etcd. */
 const OWN_LEASE_SECONDS = 60n;
 /** How long to wait before the next attempt to remove a key. */
 const RETRY_MS = 500;
@@ -21,7 +21,7 @@ const NEVER_CANCELLED = new AbortController().signal;
 
 export interface QueueCaller {
   readonly name: ByteString;
-  /** 0 if the caller has none: the call gets a lease of its own. */
+  /** If 0, a lease is granted for this call. */
   readonly lease: bigint;
   readonly value: Uint8Array;
 }
@@ -32,7 +32,7 @@ export interface FirstKey {
   readonly createRevision: number;
   /** The revision of the store after the key was put. */
   readonly joinRevision: number;
-  /** The revision at which the key was the first one. */
+  /** The revision at which the key was found at the head of the queue. */
   readonly firstRevision: number;
 }
 
@@ -40,7 +40,7 @@ interface QueuedKey {
   readonly key: ByteString;
   readonly createRevision: number;
   readonly joinRevision: number;
-  /** Whether the key was put by this call. Otherwise an earlier call may hold the lock by the same key. */
+  /** Whether this call created the key. If not, an earlier call may hold the lock with the same key. */
   readonly isNew: boolean;
 }
 
@@ -56,12 +56,11 @@ export class KeyQueue {
   }
 
   /**
-   * Puts a key for the caller, and resolves when it is the first one. Calls with the same lease share a
-   * key. Rejects with a ConnectError, also as soon as `signal` aborts. The key is then removed, unless an
-   * earlier call holds the lock by it.
+   * Enqueues a key for the caller and waits until it is at the head. Calls with the same lease share a key.
+   * On failure, or as soon as `signal` aborts, rejects with a ConnectError and removes the key, unless an
+   * earlier call holds the lock with it.
    *
-   * If the key is deleted meanwhile, it is put again. So if the lease is lost, the error of that put ends the
-   * call.
+   * A key that is deleted while waiting is put again. If the lease has expired, that put fails the call.
    */
   untilFirst(caller: QueueCaller, call: Call): Promise<FirstKey> {
     const queued = caller.lease === 0n ? this.#withOwnLease(caller, call) : this.#untilFirst(caller, call);
@@ -70,12 +69,12 @@ export class KeyQueue {
 
   async #withOwnLease(caller: QueueCaller, call: Call): Promise<FirstKey> {
     const request = create(LeaseGrantRequestSchema, { TTL: OWN_LEASE_SECONDS });
-    // Without the id, the lease of a cancelled call could not be revoked.
+    // Not cancellable: a cancelled grant could succeed without our learning the id, and could not be revoked.
     const { ID } = await this.#leases.leaseGrant(request, { client: call.client, signal: NEVER_CANCELLED });
     try {
       return await this.#untilFirst({ ...caller, lease: ID }, call);
     } catch (thrown) {
-      // If this fails, the lease ends by itself.
+      // If this fails, the lease expires anyway.
       const revocation = this.#leases.leaseRevoke(create(LeaseRevokeRequestSchema, { ID }), {
         client: this.#backend.itself,
         signal: NEVER_CANCELLED,
@@ -96,8 +95,8 @@ export class KeyQueue {
   }
 
   /**
-   * Does not end when the client cancels its call, because the key may then exist and must be removed.
-   * Returns undefined if the key of an earlier call was deleted meanwhile.
+   * Ignores cancellation: the put could still commit and leave an orphaned key. Returns undefined
+   * if the key of an earlier call was deleted meanwhile.
    */
   async #join({ name, lease, value }: QueueCaller, { client }: Call): Promise<QueuedKey | undefined> {
     const key = queueKey(name, lease);
@@ -115,7 +114,7 @@ export class KeyQueue {
     return (await this.#txn(ifCreatedAt(queued, put), { client })).succeeded ? queued : undefined;
   }
 
-  /** Resolves with the revision at which the key was the first one, or with undefined if it was deleted. */
+  /** Returns the revision at which the key reached the head, or undefined if it was deleted. */
   async #untilTurn({ name }: QueueCaller, queued: QueuedKey, call: Call): Promise<number | undefined> {
     const { key, createRevision } = queued;
     const { signal } = call;
@@ -123,12 +122,15 @@ export class KeyQueue {
     let mustRemove = queued.isNew;
     try {
       for (;;) {
+        // Read our key and its predecessor atomically. If our lease expired while we waited, an empty queue
+        // ahead of us must not be mistaken for holding the lock.
         const answer = await this.#txn({ kind: 'txn', comparisons: [], success, failure: [] }, call);
         if (pairIn(answer, 0)?.createRevision !== createRevision) return undefined;
         if (signal.aborted) throw connectErrorOf(signal.reason);
         const previous = pairIn(answer, 1);
         if (previous === undefined) return answer.revision;
         mustRemove = true;
+        // Watch from the revision of that read, so that a deletion in between is not missed.
         await this.#untilDeleted([key, previous.key], answer.revision, call);
       }
     } catch (thrown) {
@@ -137,19 +139,21 @@ export class KeyQueue {
     }
   }
 
-  /** Resolves when one of the keys was deleted after the revision, or its history is compacted. */
+  /** Waits until one of the keys is deleted after `revision`, or that history is compacted. */
   async #untilDeleted(keys: readonly ByteString[], revision: number, call: Call): Promise<void> {
     const ranges = keys.map((key) => ({
       ...onlyKey(key),
-      ...{ prevKv: false, withoutPuts: true, withoutDeletions: false },
+      prevKv: false,
+      withoutPuts: true,
+      withoutDeletions: false,
     }));
     for await (const { events, isCanceled } of this.#watch.follow(ranges, revision + 1, call))
       if (isCanceled || events.length > 0) return;
   }
 
   /**
-   * Tries until it succeeds or this server stops: a client that keeps its lease would otherwise block the
-   * queue. This server does it in its own name, because the token or the permissions may have ended.
+   * Retries until it succeeds or this server stops, because a leftover key blocks the queue for as long as
+   * the client renews its lease. Uses the server's identity: the client's token or permissions may be gone.
    */
   async #remove(queued: QueuedKey): Promise<void> {
     for (;;) {
@@ -168,7 +172,7 @@ export class KeyQueue {
   }
 }
 
-/** The only pair in the answer to the range at a position of a transaction. */
+/** The key-value pair returned by the range at `position` of a transaction, if any. */
 function pairIn({ answers }: TxnAnswer, position: number): KeyValue | undefined {
   const answer = answers[position];
   return answer?.kind === 'range' ? answer.kvs[0] : undefined;

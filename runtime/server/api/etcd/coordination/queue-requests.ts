@@ -1,6 +1,6 @@
 /**
- * The requests of the store for a queue: all keys with one prefix, in the order of their creation. The owner
- * of the first key has the lock or leads.
+ * Store requests for a queue: the keys under one prefix, ordered by create revision. The owner of the first
+ * key holds the lock or is the leader.
  */
 import { onlyIf, onlyKey, put, range } from '../../../../store/build-requests.ts';
 import type { ByteString } from '../../../../store/byte-string.ts';
@@ -32,7 +32,7 @@ export function lastInQueueBefore(name: ByteString, createRevision: number): Ran
   return range(queueRange(name), { ...order, maxCreateRevision: createRevision - 1 });
 }
 
-/** Sets a key. Without a lease it stays attached to its present one. */
+/** Puts a key. With lease 0, the key keeps its current lease. */
 export function putWithLease(key: ByteString, value: Uint8Array, lease: bigint): PutRequest {
   return { ...put(key, value), lease, ignoreLease: lease === 0n };
 }

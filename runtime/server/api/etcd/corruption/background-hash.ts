@@ -3,7 +3,7 @@
 import type { Clock } from '../../../../raft/clock/clock.ts';
 import type { HashRequest } from '../../../../store/requests.ts';
 import type { BackendClient } from '../backend-client.ts';
-import { hashInParts } from './hash-in-parts.ts';
+import { hashInChunks } from './hash-in-chunks.ts';
 
 /** Equal on two servers with the same history. */
 export interface DataHash {
@@ -12,10 +12,10 @@ export interface DataHash {
   readonly hash: number;
 }
 
-/** After each part, the hash pauses for so many times its duration. */
-const PAUSES = 19;
-/** How long an asking server waits. It asks again. */
-const ANSWER_MS = 1000;
+/** After each chunk, hashing pauses for this multiple of the chunk's duration. */
+const PAUSE_FACTOR = 19;
+/** How long a peer's request waits for the hash. The peer then asks again. */
+const RESPONSE_WAIT_MS = 1000;
 
 export class BackgroundHash {
   readonly #backend: BackendClient;
@@ -34,8 +34,8 @@ export class BackgroundHash {
   }
 
   /**
-   * Resolves with undefined if the hash is not known yet, because it takes longer, or because this server has
-   * not applied the revision. It is then computed for the next call.
+   * Returns undefined if the hash is still being computed or the revision is not applied yet. A later call
+   * picks up the result.
    */
   at(revision: number): Promise<DataHash | undefined> {
     if (revision !== this.#revision) {
@@ -45,7 +45,7 @@ export class BackgroundHash {
         return hash;
       });
     }
-    return Promise.race([this.#hash, this.#pause(ANSWER_MS)]);
+    return Promise.race([this.#hash, this.#pause(RESPONSE_WAIT_MS)]);
   }
 
   async #compute(revision: number): Promise<DataHash | undefined> {
@@ -57,7 +57,7 @@ export class BackgroundHash {
       return answer;
     };
     try {
-      const answer = await hashInParts(revision, ask, () => this.#pause(PAUSES * partMs));
+      const answer = await hashInChunks(revision, ask, () => this.#pause(PAUSE_FACTOR * partMs));
       const { hashRevision, compactRevision, hash } = answer;
       return { revision: hashRevision, compactRevision, hash };
     } catch {

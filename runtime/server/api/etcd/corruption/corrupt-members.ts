@@ -1,7 +1,6 @@
 /**
- * The alarm CORRUPT, which names the servers whose data differs. Every version of the store replicates the
- * announcements of servers, but the first ones know no alarm except NOSPACE. So this alarm is an
- * announcement.
+ * The CORRUPT alarm, which names the servers whose data has diverged. It is stored as a member announcement,
+ * because all store versions replicate those, while early versions know only the NOSPACE alarm.
  */
 import { decodeAnswer } from '../../../../store/answer-encoding.ts';
 import type { MembersAnswer } from '../../../../store/answers.ts';
@@ -11,16 +10,16 @@ import { encodeRequest } from '../../../../store/request-encoding.ts';
 import type { AnnounceRequest } from '../../../../store/requests.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
 
-/** No server has a name with this character. */
+/** Server names cannot contain `=`, so this cannot collide with a real announcement. */
 const PREFIX = 'CORRUPT=';
 const RAISED = byteString(Buffer.from('raised'));
 const ENDED = byteString(Buffer.from(''));
 const MEMBERS_QUERY = encodeRequest({ kind: 'members' });
 
-/** The id of a member, if it is not known which data is right. As in etcd. */
+/** The member id used when there is no majority to tell which data is correct, as in etcd. */
 export const UNKNOWN_MEMBER = 0n;
 
-/** Returns the command that raises or ends the alarm of a member. */
+/** Returns the command that raises or clears a member's alarm. */
 export function corruptAlarm(member: bigint, isRaised: boolean): AnnounceRequest {
   const record = byteString(Buffer.from(`${PREFIX}${member.toString(16)}`));
   return { kind: 'announce', member: record, name: isRaised ? RAISED : ENDED, clientUrls: [] };
@@ -33,7 +32,7 @@ export function corruptMembersIn({ members }: Pick<MembersAnswer, 'members'>): r
     .map(({ member }) => BigInt(`0x${member.slice(PREFIX.length)}`));
 }
 
-/** Reads them from the applied state of this server. None are known until it has recovered from a restart. */
+/** Reads the alarms from the applied state. Empty after a restart, until the log has been replayed. */
 export async function corruptMembers(node: EtcdBackend): Promise<readonly bigint[]> {
   if (node.status().hasRecovered === false) return [];
   return corruptMembersOf(await node.readLocal(MEMBERS_QUERY));
@@ -44,11 +43,11 @@ function corruptMembersOf(bytes: Uint8Array): readonly bigint[] {
   return answer?.kind === 'members' ? corruptMembersIn(answer) : [];
 }
 
-/** Returns a check whether the applied alarm names the member. Each read makes it, so it is cached. */
+/** Returns a function that checks whether the member has an alarm. Cached, because every read calls it. */
 export function corruptionCheck(machine: KeyValueMachine, member: bigint): () => boolean {
   let known = { appliedBytes: -1, auth: machine.auth, isCorrupt: false };
   return () => {
-    // A command changes the first one; a restored snapshot replaces the second one.
+    // Applying a command changes `appliedBytes`; restoring a snapshot replaces `auth`.
     const { appliedBytes, auth } = machine;
     if (appliedBytes !== known.appliedBytes || auth !== known.auth)
       known = {
@@ -60,7 +59,7 @@ export function corruptionCheck(machine: KeyValueMachine, member: bigint): () =>
   };
 }
 
-/** Whether the alarm concerns this server: it is named, or it is unknown which data is right. */
+/** Whether the alarm names this server or {@link UNKNOWN_MEMBER}. */
 export async function isSuspect(node: EtcdBackend): Promise<boolean> {
   const raised = await corruptMembers(node);
   return raised.includes(node.status().memberId) || raised.includes(UNKNOWN_MEMBER);

@@ -1,6 +1,6 @@
 /**
- * Compares the data of all servers. The leader asks each member for the hash of its store at the same
- * revision, and raises the alarm CORRUPT if they differ twice in succession.
+ * Detects diverged replicas. The leader asks each member for the hash of its store at one revision, and
+ * raises the CORRUPT alarm after two consecutive mismatches.
  */
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
@@ -18,13 +18,13 @@ export interface DataComparisonOptions {
 }
 
 const CHECK_MS = 1000;
-/** The time until the first comparison by a new leader, and until a member that has come back is compared. */
+/** Delay before a new leader's first comparison, and before a reconnected member is compared. */
 const FIRST_MS = 5000;
-const LEAST_INTERVAL_MS = 60_000;
-/** A hash works for 5 % of its duration. So it takes at most a thousandth of the processor time. */
+const MIN_INTERVAL_MS = 60_000;
+/** Hashing is busy for 5 % of its duration, so this limits it to 0.1 % of the CPU time. */
 const DURATIONS_PER_INTERVAL = 50;
-/** A member may take so many times longer than this server. */
-const PATIENCE = 10;
+/** How many times longer than this server a member may take to hash. */
+const SLOWDOWN_FACTOR = 10;
 
 export class DataComparison implements ServedComparison {
   readonly #options: DataComparisonOptions;
@@ -32,7 +32,7 @@ export class DataComparison implements ServedComparison {
   isCorrupt = false;
   comparedRevision = 0;
   #corrupt: readonly bigint[] = [];
-  /** The members that this leader was connected to at the last check. Undefined if it did not lead. */
+  /** The members that were reachable at the last check. Undefined if this server was not the leader. */
   #reachable: ReadonlySet<bigint> | undefined;
   #dueMs = 0;
   /** The duration of the last hash. */
@@ -75,7 +75,7 @@ export class DataComparison implements ServedComparison {
     this.#noticeMembers(status);
     if (status.members.length === 1 || clock.nowMs() < this.#dueMs) return;
     await this.#compareTwice();
-    this.#dueMs = clock.nowMs() + Math.max(LEAST_INTERVAL_MS, DURATIONS_PER_INTERVAL * this.#hashMs);
+    this.#dueMs = clock.nowMs() + Math.max(MIN_INTERVAL_MS, DURATIONS_PER_INTERVAL * this.#hashMs);
   }
 
   async #noticeAlarms(): Promise<void> {
@@ -86,7 +86,7 @@ export class DataComparison implements ServedComparison {
     if (added.length > 0) this.#options.onCorrupt?.(added);
   }
 
-  /** A leader computes the answers to transactions, so its data must be right. */
+  /** The leader computes the results of forwarded transactions, so a corrupt server must not lead. */
   async #giveUpLeadership({ members, memberId }: ServedNodeStatus): Promise<void> {
     const next = members.find(
       ({ id, isLearner, isReachable }) =>
@@ -95,7 +95,7 @@ export class DataComparison implements ServedComparison {
     if (next !== undefined) await this.#options.node.transferLeadership(next.id);
   }
 
-  /** After a restart, a member is compared soon. */
+  /** Schedules an early comparison when a member reconnects, because it may have restarted. */
   #noticeMembers({ members }: ServedNodeStatus): void {
     const before = this.#reachable;
     const reachable = new Set(members.filter(({ isReachable }) => isReachable).map(({ id }) => id));
@@ -105,7 +105,7 @@ export class DataComparison implements ServedComparison {
     this.#reachable = reachable;
   }
 
-  /** The second comparison excludes that something else, such as a restart, has disturbed the first one. */
+  /** The second comparison rules out a transient cause, such as a restart. */
   async #compareTwice(): Promise<void> {
     const first = await this.#differingMembers();
     if (first.length === 0) return;
@@ -114,7 +114,7 @@ export class DataComparison implements ServedComparison {
       await this.#options.node.propose(encodeRequest(corruptAlarm(member, true)));
   }
 
-  /** Returns those whose data is not that of the majority. */
+  /** Returns the members whose hash differs from the majority's. */
   async #differingMembers(): Promise<readonly bigint[]> {
     const { node, clock } = this.#options;
     const beganAtMs = clock.nowMs();
@@ -122,7 +122,7 @@ export class DataComparison implements ServedComparison {
     this.#hashMs = clock.nowMs() - beganAtMs;
     if (own === undefined) return [];
     const { members, memberId } = node.status();
-    const untilMs = clock.nowMs() + FIRST_MS + PATIENCE * this.#hashMs;
+    const untilMs = clock.nowMs() + FIRST_MS + SLOWDOWN_FACTOR * this.#hashMs;
     const others = members.filter(({ id, isReachable }) => id !== memberId && isReachable);
     const hashes = new Map([[memberId, own.hash]]);
     const asking = others.map(async ({ id }) => {
@@ -136,7 +136,7 @@ export class DataComparison implements ServedComparison {
     return differing;
   }
 
-  /** Resolves with undefined if the member does not answer in time. */
+  /** Returns undefined if the member does not respond in time. */
   async #hashOf(member: bigint, revision: number, untilMs: number): Promise<DataHash | undefined> {
     const { node, clock } = this.#options;
     const query = encodePeerQuery({ ask: 'hash', revision });
@@ -152,12 +152,12 @@ export class DataComparison implements ServedComparison {
   }
 }
 
-/** Returns the members with other hashes than the majority of all members. */
+/** Returns the members whose hash differs from that of a majority of the whole cluster. */
 function minorityIn(hashes: ReadonlyMap<bigint, number>, memberCount: number): readonly bigint[] {
   const counts = new Map<number, number>();
   for (const hash of hashes.values()) counts.set(hash, (counts.get(hash) ?? 0) + 1);
   if (counts.size <= 1) return [];
-  const [right] = [...counts].find(([, count]) => count > memberCount / 2) ?? [];
-  if (right === undefined) return [UNKNOWN_MEMBER];
-  return [...hashes].filter(([, hash]) => hash !== right).map(([member]) => member);
+  const [majorityHash] = [...counts].find(([, count]) => count > memberCount / 2) ?? [];
+  if (majorityHash === undefined) return [UNKNOWN_MEMBER];
+  return [...hashes].filter(([, hash]) => hash !== majorityHash).map(([member]) => member);
 }

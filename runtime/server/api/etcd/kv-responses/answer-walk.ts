@@ -1,7 +1,7 @@
-/** Reads an encoded answer of the store pair by pair, without creating an object for each. */
+/** Walks an encoded store response pair by pair, without allocating an object per pair. */
 import { ANSWER } from '../../../../store/answer-encoding.ts';
 
-/** The beginning of an answer, or of the answer to one operation in a transaction. */
+/** The fixed fields of a response, or of a nested response in a transaction. */
 export interface AnswerHead {
   readonly kind: 'range' | 'put' | 'deleteRange' | 'txn';
   readonly revision: number;
@@ -9,17 +9,17 @@ export interface AnswerHead {
   readonly flag: boolean;
   /** The number of keys in the range, or of deleted keys. */
   readonly count: number;
-  /** The number of pairs that follow, or of answers within a transaction. */
+  /** The number of pairs that follow, or of nested responses in a transaction. */
   readonly parts: number;
-  /** The nesting depth; 0 for the whole answer. */
+  /** The nesting depth; 0 for the whole response. */
   readonly depth: number;
 }
 
 /**
- * A pair, whose key and value are given by their offsets in the answer. The same object is reused for all
+ * A pair, whose key and value are given by their offsets in the response. The same object is reused for all
  * pairs.
  */
-export interface PairPlace {
+export interface PairView {
   keyStart: number;
   keyEnd: number;
   createRevision: number;
@@ -32,14 +32,14 @@ export interface PairPlace {
 
 export interface AnswerSink {
   begin(head: AnswerHead): void;
-  pair(pair: PairPlace): void;
-  /** Called when all parts of the answer have been passed on. */
+  pair(pair: PairView): void;
+  /** Called after the last pair or nested response. */
   end(head: AnswerHead): void;
   /** True if the walk should pause. */
   readonly isFull: boolean;
 }
 
-/** Yields whenever the sink is full. Throws a RangeError if `bytes` are not the answer to an operation. */
+/** Yields whenever the sink is full. Throws a RangeError if `bytes` are not the response to an operation. */
 export function* walkAnswer(bytes: Uint8Array, sink: AnswerSink): Generator<void, void> {
   const walk = new AnswerWalk(bytes, sink);
   yield* walk.walk(0);
@@ -50,8 +50,8 @@ class AnswerWalk {
   readonly #view: DataView;
   readonly #sink: AnswerSink;
   #at = 0;
-  // Without spreads, which would take longer than the rest of a short walk.
-  readonly #pair: PairPlace = {
+  // A plain literal: spreads would cost more than the rest of a short walk.
+  readonly #pair: PairView = {
     keyStart: 0,
     keyEnd: 0,
     createRevision: 0,
@@ -102,7 +102,7 @@ class AnswerWalk {
     return { kind: 'txn', revision, flag, count: 0, parts: this.#length(), depth };
   }
 
-  #nextPair(): PairPlace {
+  #nextPair(): PairView {
     const pair = this.#pair;
     const keyBytes = this.#length();
     pair.keyStart = this.#at;
@@ -134,7 +134,7 @@ class AnswerWalk {
     return this.#view.getFloat64(this.#at - 8, true);
   }
 
-  /** Most values are 0, for which no big integer is created. */
+  /** Avoids allocating a BigInt for the common value 0. */
   #int64(): bigint {
     this.#at += 8;
     const [low, high] = [this.#view.getUint32(this.#at - 8, true), this.#view.getUint32(this.#at - 4, true)];

@@ -1,11 +1,11 @@
-/** Writes answers of KV as JSON directly from the bytes of the store. The output is ASCII. */
+/** Writes KV responses as ASCII JSON, directly from the store's encoding. */
 
 import type { ResponseHeader } from '../../protocol/rpc_pb.ts';
-import type { AnswerHead, AnswerSink, PairPlace } from './answer-walk.ts';
-import type { PieceBuffer } from './piece-buffer.ts';
+import type { AnswerHead, AnswerSink, PairView } from './answer-walk.ts';
+import type { ChunkBuffer } from './chunk-buffer.ts';
 import { innerRevision } from './protobuf-sizes.ts';
 
-/** The JSON gateway uses the field names of protobuf, Connect those of JavaScript. */
+/** The JSON gateway uses protobuf field names; Connect uses camelCase. */
 export type JsonNames = 'protobuf' | 'camelCase';
 
 const PARTS = { range: 'kvs', put: 'prev_kv', deleteRange: 'prev_kvs', txn: 'responses' } as const;
@@ -20,11 +20,11 @@ export class JsonWriter implements AnswerSink {
   readonly #answer: Buffer;
   readonly #header: ResponseHeader;
   readonly #nameOf: (name: string) => string;
-  readonly #output: PieceBuffer;
-  /** The number of parts written in each open answer. */
+  readonly #output: ChunkBuffer;
+  /** The number of elements written so far in each open response. */
   readonly #written: number[] = [];
 
-  constructor(answer: Uint8Array, header: ResponseHeader, names: JsonNames, output: PieceBuffer) {
+  constructor(answer: Uint8Array, header: ResponseHeader, names: JsonNames, output: ChunkBuffer) {
     this.#answer = Buffer.from(answer.buffer, answer.byteOffset, answer.length);
     this.#header = header;
     this.#nameOf = names === 'protobuf' ? (name) => name : camelCase;
@@ -46,7 +46,7 @@ export class JsonWriter implements AnswerSink {
     this.#written.push(0);
   }
 
-  pair(pair: PairPlace): void {
+  pair(pair: PairView): void {
     const fields =
       this.#base64('key', pair.keyStart, pair.keyEnd) +
       this.#integer('create_revision', pair.createRevision) +

@@ -1,10 +1,10 @@
 /**
- * Computes the lengths of the messages in an answer, because protobuf writes the length before the message.
+ * Computes the lengths of the messages in a response, because protobuf writes the length before the message.
  */
-import type { AnswerHead, AnswerSink, PairPlace } from './answer-walk.ts';
+import type { AnswerHead, AnswerSink, PairView } from './answer-walk.ts';
 
 const TAG = 1;
-/** How many pairs are measured before the event loop can do other work. */
+/** How many pairs to measure before yielding to the event loop. */
 const PAIRS_AT_A_TIME = 1000;
 
 /** Collects the sizes in the order in which the messages begin. */
@@ -15,7 +15,7 @@ export class ProtobufSizes implements AnswerSink {
   readonly #open: number[] = [];
   #pairs = 0;
 
-  /** @param headerBytes The size of the header of the whole answer. */
+  /** @param headerBytes The size of the header of the whole response. */
   constructor(headerBytes: number) {
     this.#headerBytes = headerBytes;
   }
@@ -36,7 +36,7 @@ export class ProtobufSizes implements AnswerSink {
     this.sizes.push(fieldBytes(head.depth === 0 ? this.#headerBytes : integerBytes(innerRevision(head))));
   }
 
-  pair(pair: PairPlace): void {
+  pair(pair: PairView): void {
     this.#pairs += 1;
     this.#add(fieldBytes(pairBytes(pair)));
   }
@@ -54,7 +54,7 @@ export class ProtobufSizes implements AnswerSink {
   }
 }
 
-export function pairBytes(pair: PairPlace): number {
+export function pairBytes(pair: PairView): number {
   const keyBytes = pair.keyEnd - pair.keyStart;
   const valueBytes = pair.valueEnd - pair.valueStart;
   return (
@@ -67,12 +67,14 @@ export function pairBytes(pair: PairPlace): number {
   );
 }
 
-/** The size of a tag, a length and so many bytes. */
+/** The size of a length-delimited field, including its tag and length. */
 function fieldBytes(length: number): number {
   return TAG + varintBytes(length) + length;
 }
 
-/** As in etcd, headers within a transaction have only the revision, and those of nested ones nothing. */
+/**
+ * As in etcd, a header inside a transaction has only the revision, and that of a nested transaction is empty.
+ */
 export const innerRevision = ({ kind, revision }: AnswerHead) => (kind === 'txn' ? 0 : revision);
 
 /** The size of an integer field, which is omitted if it is 0. */

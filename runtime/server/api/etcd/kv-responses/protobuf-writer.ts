@@ -1,6 +1,6 @@
-/** Writes answers of KV as protobuf directly from the bytes of the store. */
-import type { AnswerHead, AnswerSink, PairPlace } from './answer-walk.ts';
-import type { PieceBuffer } from './piece-buffer.ts';
+/** Writes KV responses as protobuf, directly from the store's encoding. */
+import type { AnswerHead, AnswerSink, PairView } from './answer-walk.ts';
+import type { ChunkBuffer } from './chunk-buffer.ts';
 import { innerRevision, integerBytes, type ProtobufSizes, pairBytes, varintBytes } from './protobuf-sizes.ts';
 
 /** The tags of a length-delimited field and of an integer field. */
@@ -20,13 +20,13 @@ const FIELDS = {
 export class ProtobufWriter implements AnswerSink {
   readonly #answer: Uint8Array;
   readonly #header: Uint8Array;
-  readonly #output: PieceBuffer;
+  readonly #output: ChunkBuffer;
   readonly #sizes: readonly number[];
   #next = 0;
   readonly #kinds: AnswerHead['kind'][] = [];
 
-  /** `header` is that of the whole answer, encoded. `sizes` has walked through the answer. */
-  constructor(answer: Uint8Array, header: Uint8Array, { sizes }: ProtobufSizes, output: PieceBuffer) {
+  /** `header` is the encoded top-level header. `sizes` must already have walked the response. */
+  constructor(answer: Uint8Array, header: Uint8Array, { sizes }: ProtobufSizes, output: ChunkBuffer) {
     this.#answer = answer;
     this.#header = header;
     this.#sizes = sizes;
@@ -58,7 +58,7 @@ export class ProtobufWriter implements AnswerSink {
     if (head.kind !== 'range') this.#figures(head);
   }
 
-  pair(pair: PairPlace): void {
+  pair(pair: PairView): void {
     const output = this.#output;
     const kind = this.#kinds.at(-1) as AnswerHead['kind'];
     output.byte(long(FIELDS[kind].parts));

@@ -1,10 +1,9 @@
-/** The number of requests of one stream that are answered at the same time. */
-const MOST_OPEN = 1000;
+/** Maximum number of concurrent requests per stream. */
+const MAX_OPEN = 1000;
 
 /**
- * Answers the requests of a stream at the same time, and returns the answers in the order of the requests.
- * Rejects with the first error. Stops to read while too many answers are missing, or while the client does
- * not read them.
+ * Handles the requests of a stream concurrently and yields the responses in request order. Rejects with the
+ * first error. Stops reading while too many responses are pending or the client is not reading them.
  */
 export async function* answerInOrder<Request, Response>(
   requests: AsyncIterable<Request>,
@@ -16,8 +15,8 @@ export async function* answerInOrder<Request, Response>(
   try {
     while (next !== undefined || open.length > 0) {
       const [first] = open;
-      const isFull = open.length >= MOST_OPEN;
-      // Either the first answer, or the next request, whichever comes first.
+      const isFull = open.length >= MAX_OPEN;
+      // Wait for the oldest response or the next request, whichever comes first.
       const event: IteratorResult<Request> | 'answered' =
         next === undefined || (first !== undefined && isFull)
           ? 'answered'

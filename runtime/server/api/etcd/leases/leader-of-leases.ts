@@ -1,15 +1,15 @@
-/** Asks the leader about the time of leases: this server, or another one at its peer port. */
+/** Sends lease queries to the leader, which is either this server or a peer. */
 import { decodeLeaseTimes, encodePeerQuery, type LeaseQuery } from '../../peers/peer-queries.ts';
 import type { BackendClient } from '../backend-client.ts';
 import type { ServedLeases } from '../etcd-backend.ts';
 import { etcdError } from '../etcd-errors.ts';
 import { pause } from '../pause.ts';
 
-/** How often to look for a leader, and for how long. The timeout is etcd's. */
+/** Retry interval and timeout while waiting for a leader. The timeout is etcd's. */
 const RETRY_MS = 50;
 const WAIT_MS = 7000;
 
-/** Resolves with one number for each lease, as {@link ServedLeases}. Rejects with a ConnectError. */
+/** Returns one number per lease; see {@link ServedLeases}. Rejects with a ConnectError. */
 export async function askLeaderAboutLeases(
   backend: BackendClient,
   query: LeaseQuery,
@@ -30,7 +30,7 @@ async function askOnce(backend: BackendClient, query: LeaseQuery): Promise<reado
   return answer === undefined ? undefined : decodeLeaseTimes(answer);
 }
 
-/** Answers on the leader. Resolves with undefined if this server does not lead, or cannot confirm it. */
+/** Runs the query on the leader. Returns undefined if this server is not the leader or ReadIndex fails. */
 export async function leaseTimes(
   leases: ServedLeases | undefined,
   query: LeaseQuery,
@@ -40,7 +40,7 @@ export async function leaseTimes(
     const remainingMs = await leases?.remainingMs(query.id);
     return remainingMs === undefined ? undefined : [remainingMs];
   } catch {
-    // The leader has no majority at the moment. A repeated query does no harm.
+    // The leader has no quorum at the moment. The query is safe to retry.
     return undefined;
   }
 }

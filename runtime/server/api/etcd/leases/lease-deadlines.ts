@@ -1,4 +1,4 @@
-/** The deadlines of leases on the clock of the leader. */
+/** Lease deadlines on the leader's clock, in a timing wheel. */
 import type { ByteString } from '../../../../store/byte-string.ts';
 import { KeyTable } from '../../../../store/key-table.ts';
 
@@ -11,10 +11,7 @@ interface Deadline {
   period: number;
 }
 
-/**
- * A renewal changes one number. Only when the period of the old deadline ends, the lease moves to the period
- * of its new one.
- */
+/** A renewal only updates a number. The lease moves to its new period when its old period ends. */
 export class LeaseDeadlines {
   readonly #deadlines = new KeyTable<Deadline>();
   readonly #periods = new Map<number, ByteString[]>();
@@ -42,14 +39,14 @@ export class LeaseDeadlines {
   }
 
   /**
-   * Looks at up to `most` leases whose periods have ended. Returns those whose deadline has passed, and
-   * forgets their deadlines. Undefined if no lease is left to look at.
+   * Examines up to `limit` leases from ended periods, and removes and returns the expired ones. Returns
+   * undefined if there are none left to examine.
    */
-  takeExpired(nowMs: number, most: number): ByteString[] | undefined {
+  takeExpired(nowMs: number, limit: number): ByteString[] | undefined {
     const names = this.#endedPeriod(nowMs);
     if (names === undefined) return undefined;
     const expired: ByteString[] = [];
-    for (const name of names.splice(-most)) {
+    for (const name of names.splice(-limit)) {
       const deadline = this.#deadlines.get(name);
       // The lease was revoked, and perhaps granted again.
       if (deadline?.period !== this.#next) continue;

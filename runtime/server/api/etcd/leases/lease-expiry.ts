@@ -1,14 +1,10 @@
 /**
- * Renews leases on the leader, and revokes those that have expired.
- *
- * A lease lasts at least its TTL from the moment when a client asked for its last renewal, also if the leader
- * changes meanwhile:
- *
- * - A renewal is only confirmed by a server that has led after the client asked for it. So a later leader was
- *   elected after that moment.
- * - A new leader gives each lease its full TTL again.
- * - It takes a token through the log before it renews a lease. From that entry on, every server ignores
- *   revocations that an earlier leader has proposed for expired leases.
+ * Renews leases and revokes expired ones, on the leader. A lease lasts at least its TTL from the moment the
+ * client sent its last renewal, even across leader changes:
+ * - A renewal is acknowledged only after ReadIndex, so any later leader was elected after it was sent.
+ * - A new leader restarts every lease with its full TTL.
+ * - It commits a fencing token before it renews a lease. From that entry on, every server ignores expiry
+ *   revocations that an earlier leader proposed.
  */
 import type { Clock } from '../../../../raft/clock/clock.ts';
 import { decodeAnswer } from '../../../../store/answer-encoding.ts';
@@ -22,11 +18,11 @@ import { healthQuery } from '../health-read.ts';
 import { LeaseDeadlines } from './lease-deadlines.ts';
 
 const TICK_MS = 250;
-/** After a longer time between two ticks, this process was paused, and renewals may wait to be read. */
+/** A longer gap between ticks means that the process was paused, and renewals may be waiting unread. */
 const PAUSED_MS = 1000;
-/** Clocks may be wrong by 5 %. A leader with a fast clock waits longer, so that no lease ends early. */
+/** Allows for 5 % of clock drift, so that a leader with a fast clock does not expire a lease early. */
 const DRIFT_MS_PER_SECOND = 50;
-/** The number of leases to look at in one turn of the event loop: about a millisecond. */
+/** Leases examined per event loop iteration: about a millisecond of work. */
 const LEASES_AT_A_TIME = 500;
 
 const ANY_READ = encodeRequest(healthQuery);
@@ -39,16 +35,16 @@ export interface LeaseExpiryOptions {
   /** The state machine of the node. */
   readonly machine: KeyValueMachine;
   readonly clock: Clock;
-  /** As in ServedLeases. */
+  /** See {@link ServedLeases.minTtl}. */
   readonly minTtl: number;
 }
 
-/** A term in which this server leads and measures the time. */
+/** A term in which this server is the leader and tracks deadlines. */
 interface TimedTerm {
   readonly term: number;
   readonly token: number;
   readonly deadlines: LeaseDeadlines;
-  /** Revocations without an outcome yet, by the name of the lease. */
+  /** Revocations in flight, by lease name. */
   readonly revocations: Map<ByteString, Promise<void>>;
 }
 
@@ -59,10 +55,10 @@ export class LeaseExpiry implements ServedLeases {
   #beginning: Promise<void> | undefined;
   #isRevoking = false;
   #tickedAtMs: number;
-  /** True after the node has been running. Without a status it has then been stopped. */
+  /** True once the node has run. A missing status then means that it has stopped. */
   #hasRun: boolean;
 
-  /** Works until the node is stopped. */
+  /** Runs until the node stops. */
   constructor(options: LeaseExpiryOptions) {
     const { machine, clock, minTtl } = options;
     this.#options = options;
@@ -97,13 +93,15 @@ export class LeaseExpiry implements ServedLeases {
   }
 
   /**
-   * Resolves when this server has led after the call and has applied all earlier commands. If one of the
-   * leases exists, it then has a token, and none of them is being revoked.
+   * Confirms leadership with ReadIndex. If any of the leases exists, also waits until this server holds a
+   * fencing token and none of them is being revoked.
    */
   async #confirmedTerm(ids: readonly bigint[]): Promise<TimedTerm | 'noLeases' | 'notLeading'> {
     const { node, machine } = this.#options;
     const term = this.#termAsLeader();
     if (term === undefined) return 'notLeading';
+    // A deposed leader must not acknowledge a renewal: its successor would expire the lease on an older
+    // deadline.
     await node.read(ANY_READ);
     const names = ids.map(leaseName);
     while (this.#termAsLeader() === term) {
@@ -113,6 +111,7 @@ export class LeaseExpiry implements ServedLeases {
         await this.#begin(term);
         continue;
       }
+      // A renewal acknowledged now could be followed by a revocation that is already in the log.
       const revocations = names.flatMap((name) => timed.revocations.get(name) ?? []);
       if (revocations.length === 0) return timed;
       await Promise.all(revocations);
@@ -132,6 +131,7 @@ export class LeaseExpiry implements ServedLeases {
     const wasPaused = nowMs - this.#tickedAtMs > PAUSED_MS;
     this.#tickedAtMs = nowMs;
     const term = this.#termAsLeader();
+    // After a pause, restart all TTLs instead of expiring leases whose renewals are still unread.
     if (wasPaused || this.#timed?.term !== term) this.#timed = undefined;
     if (this.#timed !== undefined) void this.#revokeExpired(this.#timed);
     else if (term !== undefined && this.#options.machine.leases.count > 0)
@@ -139,7 +139,7 @@ export class LeaseExpiry implements ServedLeases {
     this.#tickLater();
   }
 
-  /** Takes a token, and gives each lease its full TTL. Rejects with a RaftError. */
+  /** Commits a fencing token and restarts every lease with its full TTL. Rejects with a RaftError. */
   #begin(term: number): Promise<void> {
     this.#beginning ??= this.#takeToken(term).finally(() => {
       this.#beginning = undefined;
@@ -182,9 +182,9 @@ export class LeaseExpiry implements ServedLeases {
   }
 
   /**
-   * If the outcome is not known, the revocation may still take effect. So a new token is taken, which
-   * prevents it, and the leases get their full TTL again. The same is done if a token that an earlier leader
-   * asked for has replaced the present one.
+   * A revocation with an unknown outcome may still commit after a later renewal was acknowledged. A new
+   * fencing token prevents that, and restarts all TTLs. A new token is also needed if a delayed proposal of
+   * an earlier leader has superseded the current one.
    */
   #revoke(timed: TimedTerm, name: ByteString): Promise<void> {
     const { node, machine } = this.#options;
@@ -206,13 +206,13 @@ export class LeaseExpiry implements ServedLeases {
     return this.#options.clock.nowMs() + ttl * (1000 + DRIFT_MS_PER_SECOND);
   }
 
-  /** The present term if this server leads. */
+  /** The current term, if this server is the leader. */
   #termAsLeader(): number | undefined {
     const status = this.#status();
     return status !== undefined && status.leaderId === status.memberId ? status.term : undefined;
   }
 
-  /** Undefined before the start of the node, and after its end. */
+  /** Undefined before the node starts and after it stops. */
   #status(): Leadership | undefined {
     try {
       return this.#options.node.status();

@@ -1,22 +1,22 @@
-/** Sends renewals of leases to the leader, in groups. */
+/** Batches lease renewals for the leader. */
 import type { BackendClient } from '../backend-client.ts';
 import { askLeaderAboutLeases } from './leader-of-leases.ts';
 
-/** A query to another server has at most 16 KiB. */
-const MOST_IDS = 500;
+/** A peer query is limited to 16 KiB. */
+const MAX_IDS = 500;
 
-interface Group {
+interface Batch {
   readonly ids: bigint[];
   readonly ttls: Promise<readonly number[]>;
 }
 
 /**
- * The renewals that arrive while an earlier group is on its way become the next group. So the cost for the
- * leader depends little on their number.
+ * Renewals that arrive while a batch is in flight form the next batch, so the leader's cost barely depends on
+ * their number.
  */
 export class LeaseRenewals {
   readonly #backend: BackendClient;
-  #next: Group | undefined;
+  #next: Batch | undefined;
   #previous: Promise<unknown> = Promise.resolve();
 
   constructor(backend: BackendClient) {
@@ -25,13 +25,13 @@ export class LeaseRenewals {
 
   /** Resolves with the TTL in seconds; 0 if there is no such lease. Rejects with a ConnectError. */
   async renew(id: bigint): Promise<number> {
-    if (this.#next === undefined || this.#next.ids.length >= MOST_IDS) this.#next = this.#begin();
+    if (this.#next === undefined || this.#next.ids.length >= MAX_IDS) this.#next = this.#begin();
     const { ids, ttls } = this.#next;
     const position = ids.push(id) - 1;
     return (await ttls)[position] ?? 0;
   }
 
-  #begin(): Group {
+  #begin(): Batch {
     const ids: bigint[] = [];
     const ttls = this.#previous.then(() => {
       if (this.#next?.ids === ids) this.#next = undefined;

@@ -1,4 +1,4 @@
-/** The alarms of etcd's service Maintenance. Servers raise them, and operators disarm them. */
+/** Alarms of etcd's Maintenance service. Servers raise them, and operators disarm them. */
 import { type AlarmRequest, AlarmRequest_AlarmAction, AlarmType } from '../../protocol/rpc_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { corruptAlarm, corruptMembersIn } from '../corruption/corrupt-members.ts';
@@ -9,7 +9,7 @@ export interface RaisedAlarm {
   readonly alarm: AlarmType;
 }
 
-/** Returns the alarms that the request lists, raises or ends. Rejects with a ConnectError. */
+/** Returns the alarms that the request lists, raises or clears. Rejects with a ConnectError. */
 export async function answerAlarm(
   backend: BackendClient,
   { action, memberID: member, alarm }: AlarmRequest,
@@ -28,7 +28,7 @@ export async function answerAlarm(
     return { revision, alarms: alarmsOf(alarm, members) };
   }
   const { revision, members } = await backend.ask('alarms', { kind: 'alarms' }, call);
-  // The first answer was linearizable, so the local state is recent enough for the second one.
+  // The previous read was linearizable, so the local state is recent enough for this one.
   const corrupt = corruptMembersIn(await backend.ask('members', { kind: 'members' }, call));
   const raised = [...alarmsOf(AlarmType.NOSPACE, members), ...alarmsOf(AlarmType.CORRUPT, corrupt)];
   if (!isChange)
@@ -45,5 +45,6 @@ export function alarmsOf(alarm: AlarmType, members: readonly bigint[]): readonly
 
 /** Formats an `AlarmMember` as Go does: a space follows each field, and 0 is omitted. */
 export function alarmText({ memberID, alarm }: RaisedAlarm): string {
-  return `${memberID === 0n ? '' : `memberID:${memberID} `}alarm:${alarm === AlarmType.CORRUPT ? 'CORRUPT' : 'NOSPACE'} `;
+  const member = memberID === 0n ? '' : `memberID:${memberID} `;
+  return `${member}alarm:${alarm === AlarmType.CORRUPT ? 'CORRUPT' : 'NOSPACE'} `;
 }

@@ -1,4 +1,4 @@
-/** etcd's service Auth: logins, users, and roles with their permissions. */
+/** etcd's Auth service: authentication, users, roles and permissions. */
 import { create } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import type { AuthChange, Permission, PermissionType } from '../../../../store/auth/auth-requests.ts';
@@ -15,12 +15,12 @@ import { errorOfRefusal, etcdError } from '../etcd-errors.ts';
 import { keyOf } from '../request-translation.ts';
 
 const NO_PASSWORD = new Uint8Array(0);
-/** By the numbers of the protocol. */
+/** Indexed by the protobuf enum value. */
 const PERMISSION_TYPES: readonly PermissionType[] = ['read', 'write', 'readwrite'];
 
 /**
- * Before each method except `authenticate`, the gate has confirmed that the users are current, and has
- * checked the caller. Rejects as {@link KvService} does.
+ * For every method except `authenticate`, the gate has already run ReadIndex and checked the caller. Errors
+ * are as in {@link KvService}.
  */
 export class AuthService {
   readonly #backend: BackendClient;
@@ -62,7 +62,7 @@ export class AuthService {
     return create(rpc.AuthStatusResponseSchema, { header, enabled: auth.isEnabled, authRevision });
   }
 
-  /** Needs no user. An unknown name takes as long as a wrong password. */
+  /** Open to anonymous callers. An unknown name takes as long as a wrong password. */
   async authenticate(
     { name, password }: rpc.AuthenticateRequest,
     { signal }: Pick<Call, 'signal'>,
@@ -77,7 +77,10 @@ export class AuthService {
     return create(rpc.AuthenticateResponseSchema, { header, token });
   }
 
-  /** A user whose password is omitted cannot log in until it gets one. Only root could give it to root. */
+  /**
+   * A user added without a password cannot log in until one is set. That is rejected for root, because only
+   * root could set it.
+   */
   async userAdd(message: rpc.AuthUserAddRequest, call: Call): Promise<rpc.AuthUserAddResponse> {
     const user = nameOf(message.name);
     const hash = message.options?.noPassword === true ? NO_PASSWORD : await this.#hashIn(message, call);
@@ -103,7 +106,7 @@ export class AuthService {
     return create(rpc.AuthUserDeleteResponseSchema, await this.#change(change, call));
   }
 
-  /** As in etcd, a user that was added without a password does not get one. */
+  /** As in etcd, a user that was added with `noPassword` does not get one. */
   async userChangePassword(
     message: rpc.AuthUserChangePasswordRequest,
     call: Call,
@@ -189,7 +192,7 @@ export class AuthService {
     return this.#backend.auth.secret;
   }
 
-  /** False during an upgrade, which must not keep an operator from enabling authentication. */
+  /** False during a rolling upgrade, which must not prevent enabling authentication. */
   async #supportsRotation(): Promise<boolean> {
     if (this.#versions === undefined) return false;
     const { version, members } = await this.#versions.report();
@@ -197,7 +200,7 @@ export class AuthService {
     return version >= WITH_KEY_ROTATION || isReady;
   }
 
-  /** Tries the change on a copy, so that a refused call does not raise the version: that cannot be undone. */
+  /** Dry-runs the change on a copy, so that a rejected call does not irreversibly raise the store version. */
   #refuseIfInvalid(change: AuthChange): void {
     const refusal = new AuthState(this.#backend.auth).change(change);
     if (refusal !== undefined) throw errorOfRefusal(refusal);
@@ -208,8 +211,8 @@ export class AuthService {
     if (report === undefined || report.version >= version || !report.members.some(({ isHeld }) => isHeld))
       return;
     throw new ConnectError(
-      `raftchart: this call needs version ${version} of the store, which \`raftchart upgrade --hold\` holds back; ` +
-        'run `raftchart upgrade --now` first',
+      `raftchart: this call needs version ${version} of the store, ` +
+        'which `raftchart upgrade --hold` holds back; run `raftchart upgrade --now` first',
       Code.FailedPrecondition,
     );
   }
@@ -218,7 +221,7 @@ export class AuthService {
     const version = versionFor(change);
     if ((this.#backend.status().machineVersion ?? version) < version) {
       this.#refuseIfInvalid(change);
-      // The first user begins version 2 in spite of a hold: scripts that set up a cluster rely on that.
+      // The first user raises the store to version 2 despite a hold: cluster setup scripts rely on that.
       if (version > WITH_USERS) await this.#refuseIfHeld(version);
     }
     await this.#backend.requireVersion(version, call.signal);
@@ -226,7 +229,7 @@ export class AuthService {
     return { header: this.#backend.header(revision) };
   }
 
-  /** Resolves with users and roles that have every change acknowledged before the call, by any server. */
+  /** Returns the users and roles, including every change acknowledged by any server before this call. */
   async #current({ signal }: Pick<Call, 'signal'>) {
     // The cheapest linearizable query.
     const { revision } = await this.#backend.ask('alarms', { kind: 'alarms' }, { signal });
@@ -236,7 +239,7 @@ export class AuthService {
 
 type NewPassword = Pick<rpc.AuthUserAddRequest, 'password' | 'hashedPassword'>;
 
-/** An earlier program would refuse the password of a user with a bcrypt hash. */
+/** bcrypt hashes need the newer version, because an older binary would reject those users' passwords. */
 function versionFor(change: AuthChange): number {
   const hasBcrypt = 'password' in change && isBcrypt(change.password);
   return hasBcrypt || change.action === 'replaceSecret' ? WITH_KEY_ROTATION : WITH_USERS;

@@ -1,4 +1,4 @@
-/** etcd's service Cluster: lists and changes the members. */
+/** etcd's Cluster service: lists and changes the members. */
 import { create } from '@bufbuild/protobuf';
 import { endpointOf, sameUrl, urlOf, urlProblem } from '../../../../node/endpoint.ts';
 import type { MemberChanges } from '../../peers/member-changes.ts';
@@ -15,13 +15,13 @@ import { etcdError } from '../etcd-errors.ts';
 import { healthQuery } from '../health-read.ts';
 import { pause } from '../pause.ts';
 
-/** How often a change that is not possible yet is tried again, and for how long. The timeout is etcd's. */
+/** Retry interval and timeout for a change that is not possible yet. The timeout is etcd's. */
 const RETRY_MS = 50;
 const WAIT_MS = 7000;
-/** The longest address that fits into a hello between servers. */
+/** The longest address that fits into the peer handshake. */
 const LONGEST_URL = 255;
 
-/** Rejects as {@link KvService} does. */
+/** Errors are as in {@link KvService}. */
 export class ClusterService {
   readonly #backend: BackendClient;
   readonly #changes: MemberChanges;
@@ -32,10 +32,9 @@ export class ClusterService {
   }
 
   /**
-   * Names and client URLs are those that the members have announced, as far as this server has applied them.
-   * Clients that synchronize their endpoints replace them by the client URLs of a linearizable list. So it
-   * waits until this server has announced its own, as in etcd. An ApiServer in another program announces
-   * none.
+   * Lists the names and client URLs that members have announced, as applied locally. Clients that auto-sync
+   * replace their endpoints with a linearizable list, so as in etcd that waits for this server's own
+   * announcement. An embedded ApiServer announces nothing.
    */
   async memberList(message: rpc.MemberListRequest, call: Call): Promise<rpc.MemberListResponse> {
     const { signal } = call;
@@ -93,7 +92,7 @@ export class ClusterService {
         await this.#until(deadlineMs, signal, (members) => isDone(request, outcome.id, members));
         return outcome.id;
       }
-      // Nothing was changed, which a client could not tell from `request timed out`.
+      // Nothing was changed. `request timed out` would suggest that the outcome is unknown.
       if (Date.now() >= deadlineMs)
         throw etcdError(this.#backend.status().leaderId === null ? 'noLeader' : 'unhealthy');
       await pause(RETRY_MS, signal);
@@ -119,7 +118,7 @@ export class ClusterService {
   }
 }
 
-/** True if the list of members of one server includes the change. */
+/** Whether `members` reflects the change. */
 function isDone(request: MemberChangeRequest, id: bigint, members: readonly ListedMember[]): boolean {
   const member = members.find((each) => each.id === id);
   if (request.kind === 'remove') return member === undefined;

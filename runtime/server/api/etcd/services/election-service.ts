@@ -1,4 +1,4 @@
-/** etcd's service Election. */
+/** etcd's Election service. */
 import { create } from '@bufbuild/protobuf';
 import type { KeyValue, RangeAnswer } from '../../../../store/answers.ts';
 import { deletion, onlyKey } from '../../../../store/build-requests.ts';
@@ -19,7 +19,7 @@ interface Leader {
   readonly revision: number;
 }
 
-/** Rejects as {@link KvService} does. */
+/** Errors are as in {@link KvService}. */
 export class ElectionService {
   readonly #backend: BackendClient;
   readonly #queue: KeyQueue;
@@ -31,7 +31,7 @@ export class ElectionService {
     this.#watch = watch;
   }
 
-  /** Resolves when the caller leads. If it rejects, the caller has no key in the queue. */
+  /** Waits until the caller is the leader. On failure, the caller's key is removed from the queue. */
   async campaign(message: rpc.CampaignRequest, call: Call): Promise<rpc.CampaignResponse> {
     const { name, value } = message;
     const caller = { name: keyOf(name), lease: message.lease, value };
@@ -52,7 +52,7 @@ export class ElectionService {
     return create(rpc.ProclaimResponseSchema, { header: this.#backend.header(revision) });
   }
 
-  /** Also resolves if the caller does not lead. */
+  /** Succeeds even if the caller is not the leader. */
   async resign(message: rpc.ResignRequest, call: Call): Promise<rpc.ResignResponse> {
     const leader = leaderKeyOf(message);
     const request = ifCreatedAt(leader, deletion(leader.key));
@@ -67,7 +67,7 @@ export class ElectionService {
     return this.#response({ pair, revision: answer.revision });
   }
 
-  /** Yields each leader and its values. A value may be left out if a later one is there already. */
+  /** Yields each leader and its values. A value may be skipped if it has already been superseded. */
   async *observe({ name }: rpc.LeaderRequest, call: Call): AsyncGenerator<rpc.LeaderResponse> {
     await unlessAborted(this.#watch.untilCaughtUp(), call.signal);
     let lastSeen = 0;

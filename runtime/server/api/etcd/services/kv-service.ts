@@ -1,4 +1,4 @@
-/** etcd's service KV. The gRPC router and the JSON gateway both call it. */
+/** etcd's KV service. The gRPC router and the JSON gateway both call it. */
 import { create } from '@bufbuild/protobuf';
 import * as rpc from '../../protocol/rpc_pb.ts';
 import type { BackendClient, ClientRequest } from '../backend-client.ts';
@@ -15,9 +15,8 @@ import {
 const SWEEP_CHECK_MS = 5;
 
 /**
- * All methods reject with a ConnectError, also as soon as `signal` aborts because the client has cancelled
- * the call or its deadline has passed. A caller that handles both itself omits the signal, because creating
- * one takes as long as the rest of a short call.
+ * All methods reject with a ConnectError, including when `signal` aborts on cancellation or at the deadline.
+ * A caller that handles both itself omits the signal, which costs as much as the rest of a small call.
  */
 export class KvService {
   readonly #backend: BackendClient;

@@ -1,4 +1,4 @@
-/** etcd's service Lease. */
+/** etcd's Lease service. */
 import { randomInt } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
 import type { LeaseAnswer } from '../../../../store/answers.ts';
@@ -12,17 +12,17 @@ import { LeaseRenewals } from '../leases/lease-renewals.ts';
 
 /** Seconds, as in etcd. */
 const MAX_TTL = 9_000_000_000n;
-/** The TTL in the answer if there is no such lease. */
+/** The TTL reported for an unknown lease. */
 const NO_LEASE = -1n;
 const fromTheStart = '' as ByteString;
 
-/** Rejects as {@link KvService} does. */
+/** Errors are as in {@link KvService}. */
 export class LeaseService {
   readonly #backend: BackendClient;
   readonly #renewals: LeaseRenewals;
-  /** The latest unanswered keepalive of each lease. */
+  /** The latest pending keepalive of each lease. */
   readonly #keepAlives = new Map<bigint, Promise<unknown>>();
-  /** 23 random bits, which differ from those of other servers, and 40 zeros. */
+  /** 23 random bits, to avoid collisions with other servers, followed by a 40-bit counter. */
   #lastId = BigInt(randomInt(1, 2 ** 23)) << 40n;
 
   constructor(backend: BackendClient) {
@@ -44,10 +44,7 @@ export class LeaseService {
     return create(rpc.LeaseGrantResponseSchema, { header, ID: id, TTL: BigInt(ttl) });
   }
 
-  /**
-   * Waits until earlier keepalives of the lease are answered. Their answers would otherwise say that there is
-   * no such lease.
-   */
+  /** Waits for earlier keepalives of the lease, which the revocation could otherwise overtake and fail. */
   async leaseRevoke({ ID: id }: rpc.LeaseRevokeRequest, call: Call): Promise<rpc.LeaseRevokeResponse> {
     await this.#keepAlives.get(id)?.catch(() => undefined);
     const request = { kind: 'revokeLease', id, expiryToken: 0 } as const;
@@ -55,7 +52,7 @@ export class LeaseService {
     return create(rpc.LeaseRevokeResponseSchema, { header: this.#backend.header(revision) });
   }
 
-  /** Answers each request in order. Later requests do not wait for earlier ones. */
+  /** Handles requests concurrently and responds in order. */
   leaseKeepAlive(
     requests: AsyncIterable<rpc.LeaseKeepAliveRequest>,
     call: Call,
@@ -112,8 +109,8 @@ export class LeaseService {
   }
 
   /**
-   * As in etcd, the header has a revision from before the renewal: a lease that was revoked later can then
-   * not appear to have been renewed after that.
+   * As in etcd, the header's revision is read before the renewal. Otherwise a lease that is revoked
+   * concurrently could appear to have been renewed after its revocation.
    */
   async #renew(id: bigint, call: Call): Promise<rpc.LeaseKeepAliveResponse> {
     this.#backend.requireLeases();

@@ -1,4 +1,4 @@
-/** etcd's service Lock. */
+/** etcd's Lock service. */
 import { create } from '@bufbuild/protobuf';
 import { deletion } from '../../../../store/build-requests.ts';
 import { bytesOf } from '../../../../store/byte-string.ts';
@@ -10,7 +10,7 @@ import { keyOf } from '../request-translation.ts';
 
 const NOTHING = new Uint8Array(0);
 
-/** Rejects as {@link KvService} does. */
+/** Errors are as in {@link KvService}. */
 export class LockService {
   readonly #backend: BackendClient;
   readonly #queue: KeyQueue;
@@ -20,14 +20,14 @@ export class LockService {
     this.#queue = queue;
   }
 
-  /** Resolves when the caller has the lock. If it rejects, the caller has no key in the queue. */
+  /** Waits until the caller holds the lock. On failure, the caller's key is removed from the queue. */
   async lock({ name, lease }: rpc.LockRequest, call: Call): Promise<rpc.LockResponse> {
     const caller = { name: keyOf(name), lease, value: NOTHING };
     const { key, firstRevision } = await this.#queue.untilFirst(caller, call).catch(rethrowWithoutCode);
     return create(rpc.LockResponseSchema, { header: this.#backend.header(firstRevision), key: bytesOf(key) });
   }
 
-  /** Also resolves if there is no such key. */
+  /** Succeeds even if the key does not exist. */
   async unlock({ key }: rpc.UnlockRequest, call: Call): Promise<rpc.UnlockResponse> {
     const request = deletion(keyOf(key));
     const { revision } = await this.#backend.ask('deleteRange', request, call).catch(rethrowWithoutCode);

@@ -1,4 +1,4 @@
-/** etcd's service Maintenance, except Downgrade. */
+/** etcd's Maintenance service, except Downgrade. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
 import type { ConnectError } from '@connectrpc/connect';
@@ -7,7 +7,7 @@ import type { HashAnswer, SizeAnswer } from '../../../../store/answers.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { corruptMembersIn } from '../corruption/corrupt-members.ts';
-import { hashInParts } from '../corruption/hash-in-parts.ts';
+import { hashInChunks } from '../corruption/hash-in-chunks.ts';
 import { connectErrorOf, etcdError } from '../etcd-errors.ts';
 import { ETCD_VERSION } from '../etcd-version.ts';
 import { pause } from '../pause.ts';
@@ -15,7 +15,7 @@ import { safeInteger } from '../request-translation.ts';
 import { alarmsOf, alarmText, answerAlarm, type RaisedAlarm } from './alarm-requests.ts';
 import { snapshotBlobs } from './snapshot-blobs.ts';
 
-/** How long to wait until this server learns that the new leader leads. */
+/** How long to wait for this server to learn of the new leader. */
 const TRANSFER_MS = 5000;
 const TRANSFER_CHECK_MS = 10;
 const DEFRAGMENT_CHECK_MS = 5;
@@ -32,7 +32,7 @@ const unknownStore: StoreStatus = {
   notes: ['raftchart: this server has restarted and not applied its log yet; its revision is unknown'],
 };
 
-/** Rejects as {@link KvService} does. */
+/** Errors are as in {@link KvService}. */
 export class MaintenanceService {
   readonly #backend: BackendClient;
 
@@ -40,7 +40,7 @@ export class MaintenanceService {
     this.#backend = backend;
   }
 
-  /** Answers at once, also without a leader. The store is left out until this server has recovered. */
+  /** Responds immediately, even without a leader. Omits the store's figures until the log is replayed. */
   async status(_: rpc.StatusRequest, call: Call): Promise<rpc.StatusResponse> {
     const { size, alarms, notes } =
       this.#backend.status().hasRecovered === false ? unknownStore : await this.#store(call);
@@ -73,7 +73,7 @@ export class MaintenanceService {
     return { size, alarms, notes: [] };
   }
 
-  /** Resolves when this server knows that the target leads. */
+  /** Waits until this server sees the target as leader. */
   async moveLeader(message: rpc.MoveLeaderRequest, call: Call): Promise<rpc.MoveLeaderResponse> {
     const { targetID } = message;
     const { leaderId, memberId, members } = this.#backend.status();
@@ -85,8 +85,8 @@ export class MaintenanceService {
   }
 
   /**
-   * Sends the snapshot in pieces, so that the event loop can do other work between them. It contains
-   * everything that this server has ever acknowledged. After a restart that takes a leader.
+   * Streams the snapshot in chunks, yielding to the event loop in between. It contains every write that this
+   * server has acknowledged; after a restart, that requires a leader.
    */
   async *snapshot(_: rpc.SnapshotRequest, call: Call): AsyncGenerator<rpc.SnapshotResponse> {
     const { revision } = await this.#backend.ask('size', { kind: 'size' }, call);
@@ -118,7 +118,7 @@ export class MaintenanceService {
     return create(rpc.AlarmResponseSchema, { header: this.#backend.header(revision), alarms: [...alarms] });
   }
 
-  /** Compacts the memory of the values. Resolves when the compacted history is freed, too. */
+  /** Compacts the memory that holds values, and waits until compacted history is freed. */
   async defragment(_: rpc.DefragmentRequest, call: Call): Promise<rpc.DefragmentResponse> {
     await this.#backend.ask('size', { kind: 'defragment' }, call);
     while (!(await this.#backend.ask('size', { kind: 'size' }, call)).isSwept)
@@ -141,9 +141,9 @@ export class MaintenanceService {
     });
   }
 
-  /** The hash is never 0, because that means to clients of etcd that there is none. */
+  /** Never returns hash 0, which etcd's clients read as "no hash". */
   async #hashAt(revision: number, call: Call): Promise<HashAnswer> {
-    const answer = await hashInParts(revision, (part) => this.#backend.ask('hash', part, call), turn);
+    const answer = await hashInChunks(revision, (part) => this.#backend.ask('hash', part, call), turn);
     return answer.hash === 0 ? { ...answer, hash: 1 } : answer;
   }
 }

@@ -13,9 +13,9 @@ import { DEFAULT_TOKEN_LIFE, type TokenLife, tokensOf } from '../auth/tokens.ts'
 import { BackendClient, type BackendClientOptions, type Call } from '../backend-client.ts';
 import { KeyQueue } from '../coordination/key-queue.ts';
 import { etcdError, isTemporary } from '../etcd-errors.ts';
+import { FastPuts } from '../fast-path/fast-puts.ts';
+import { FastReads } from '../fast-path/fast-reads.ts';
 import { OpenStreams } from '../open-streams.ts';
-import { ShortPuts } from '../short-calls/short-puts.ts';
-import { ShortReads } from '../short-calls/short-reads.ts';
 import { WatchService, type WatchServiceOptions } from '../watch/watch-service.ts';
 import { AuthService } from './auth-service.ts';
 import { ClusterService } from './cluster-service.ts';
@@ -28,12 +28,9 @@ import { MaintenanceService } from './maintenance-service.ts';
 export type Services = ReturnType<typeof servicesOn>;
 
 export interface AuthOptions {
-  /** How long a login is valid. Default: until it was unused for 5 minutes. */
+  /** Lifetime of auth tokens. Default: 5 minutes since the last use. */
   readonly tokenLife?: TokenLife;
-  /**
-   * Whether the common name in the certificate of a client names its user, if the client has no token.
-   * Default: no.
-   */
+  /** Authenticate clients without a token by their certificate's common name. Default: false. */
   readonly trustsCommonNames?: boolean;
 }
 
@@ -59,14 +56,14 @@ export function servicesOn(
   const queue = new KeyQueue(backend, lease, watch);
   const gated = behindGate(backend, streams);
   return {
-    /** The client of a call, for each method of the services. */
+    /** Creates the client identity that every service method takes. */
     clientOf: (credentials: Credentials) => new Client(identities, credentials),
     gate: backend.gate,
     streams,
     kv: gated(KV, new KvService(backend)),
-    /** They handle the simplest calls of KV. */
-    shortReads: new ShortReads(backend),
-    shortPuts: new ShortPuts(backend),
+    /** The fast path for single-key reads and plain puts. */
+    fastReads: new FastReads(backend),
+    fastPuts: new FastPuts(backend),
     lease: gated(Lease, lease),
     cluster: gated(Cluster, new ClusterService(backend, new MemberChanges(backend, options))),
     maintenance: gated(Maintenance, new MaintenanceService(backend)),
@@ -75,8 +72,8 @@ export function servicesOn(
     lock: gated(Lock, new LockService(backend, queue)),
     election: gated(Election, new ElectionService(backend, queue, watch)),
     /**
-     * Whether a call of a client that requires a leader must be refused. After its start, a server has no
-     * leader yet: the call then waits for one, like all others.
+     * Whether to reject calls that require a leader. False at startup, when such calls wait for the first
+     * leader like any other.
      */
     hasLostLeader: () => {
       const { leaderId, hasRecovered } = backend.status();
@@ -87,7 +84,7 @@ export function servicesOn(
 
 type Method = (message: never, call: Call) => unknown;
 
-/** Returns a function that puts the gate in front of each method of a service, whatever protocol calls it. */
+/** Returns a function that wraps each method of a service in the gate, for all protocols. */
 function behindGate({ gate }: BackendClient, streams: OpenStreams) {
   const gated = ({ parent, localName, methodKind }: DescMethod, method: Method): Method => {
     const rule = ruleOfMethod(parent, localName);
@@ -101,7 +98,7 @@ function behindGate({ gate }: BackendClient, streams: OpenStreams) {
       return (message, call) => gate.admit(call, rule, message).then(() => method(message, call));
     return async function* (message, call) {
       await gate.admit(call, rule, message).catch((thrown: unknown) => {
-        // Go's client would retry a backup for ever.
+        // On Unavailable, the Go client would retry the backup forever.
         throw rule.data === 'own' && isTemporary(thrown) ? etcdError('noLeaderForBackup', thrown) : thrown;
       });
       const recheck = () => gate.refusalOf(call.client, rule, message);

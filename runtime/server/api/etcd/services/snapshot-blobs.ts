@@ -13,9 +13,7 @@ export interface SnapshotBlob {
   readonly isLast: boolean;
 }
 
-/**
- * Closes the source, even if it is not read to the end. The event loop can do other work between two blobs.
- */
+/** Yields to the event loop between blobs. Closes the source even if it is not read to the end. */
 export async function* snapshotBlobs(source: SnapshotSource): AsyncGenerator<SnapshotBlob> {
   const hash = createHash('sha256');
   let length = 0;

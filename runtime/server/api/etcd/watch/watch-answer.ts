@@ -1,22 +1,22 @@
-/** What a stream of watchers sends to its client, in whatever encoding. */
+/** A watch response, independent of its encoding. */
 import { Code, type ConnectError } from '@connectrpc/connect';
 import type { KeyEvent } from '../../../../store/watch/change-reader.ts';
 
 export interface WatchAnswer {
   readonly watchId: bigint;
-  /** For the header. Answers with events or about progress contain every event up to it. */
+  /** The header's revision. A response with events or progress covers all events up to it. */
   readonly revision: number;
   readonly isCreated: boolean;
   readonly isCanceled: boolean;
   /** The first revision that can be watched, if the watcher was canceled because of a compaction; else 0. */
   readonly compactRevision: number;
   readonly cancelReason: string;
-  /** True if more events of the same revision follow in the next answer. */
+  /** True if more events of the same revision follow in the next response. */
   readonly isFragment: boolean;
   readonly events: readonly KeyEvent[];
 }
 
-/** The id in answers that are not about a single watcher. */
+/** The watch id of responses that concern no single watcher. */
 export const NO_WATCHER = -1n;
 
 export function watchAnswer(
@@ -25,17 +25,23 @@ export function watchAnswer(
   more: Partial<Omit<WatchAnswer, 'watchId' | 'revision'>> = {},
 ): WatchAnswer {
   return {
-    ...{ watchId, revision, isCreated: false, isCanceled: false, isFragment: false },
-    ...{ compactRevision: 0, cancelReason: '', events: [] },
+    watchId,
+    revision,
+    isCreated: false,
+    isCanceled: false,
+    isFragment: false,
+    compactRevision: 0,
+    cancelReason: '',
+    events: [],
     ...more,
   };
 }
 
-/** As Go prints an error of gRPC. Clients compare the text. */
+/** Formats an error as gRPC-Go does, because clients compare the string. */
 export const cancelReasonOf = ({ code, rawMessage }: ConnectError): string =>
   `rpc error: code = ${Code[code]} desc = ${rawMessage}`;
 
-/** Splits the events over several answers of at most about `maxBytes`, with at least one event each. */
+/** Splits the events over several responses of at most about `maxBytes`, with at least one event each. */
 export function inFragments(answer: WatchAnswer, maxBytes: number): WatchAnswer[] {
   const fragments: WatchAnswer[] = [];
   let events: KeyEvent[] = [];
@@ -52,7 +58,7 @@ export function inFragments(answer: WatchAnswer, maxBytes: number): WatchAnswer[
   return [...fragments, { ...answer, events }];
 }
 
-/** Includes the numbers of both pairs. */
+/** Overhead per event, including the integers of both pairs. */
 const EVENT_HEAD_BYTES = 64;
 
 function eventBytes({ pair, previous }: KeyEvent): number {

@@ -1,4 +1,4 @@
-/** etcd's service Watch, for whatever transport: requests come in, and answers are taken one by one. */
+/** etcd's Watch service, independent of the transport. The transport pulls responses one at a time. */
 
 import { Code, ConnectError } from '@connectrpc/connect';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
@@ -16,18 +16,18 @@ import { WorkTurns } from './work-turns.ts';
 
 /** As in etcd. */
 const DEFAULT_WATCH_PROGRESS_MS = 10 * 60 * 1000;
-/** Reports of several streams are spread over this part of the interval. */
+/** Spreads the progress notifications of different streams over this fraction of the interval. */
 const PROGRESS_JITTER = 0.1;
 /** The longest delay of a Node timer. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
-/** Before the next attempt to reach a leader, which itself waits for one. */
+/** Delay between attempts to reach a leader. Each attempt also waits for one. */
 const RETRY_MS = 50;
-/** Some clients resume at once and with the same token. This pause keeps them from spinning. */
+/** Some clients resume immediately with the same token. This delay keeps them from spinning. */
 const RESUME_MS = 500;
 
 export interface WatchServiceOptions {
   readonly maxRequestBytes: number;
-  /** How often clients that want it hear about progress when there are no events. */
+  /** Interval of progress notifications for idle watchers that request them. */
   readonly watchProgressMs?: number | undefined;
 }
 
@@ -50,8 +50,8 @@ export class WatchService {
   }
 
   /**
-   * Yields until the client disconnects, also after the last request. Rejects with a ConnectError. Requests
-   * are read only as fast as the client takes the answers to them.
+   * Yields until the client disconnects, even after its last request. Requests are read only as fast as the
+   * client consumes responses. Rejects with a ConnectError.
    */
   async *watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<HeadedAnswer> {
     const stream = this.#open(call);
@@ -61,7 +61,8 @@ export class WatchService {
       for await (const answer of this.#answers(stream, call.signal))
         yield { answer, header: this.#headerAt(answer.revision) };
     } catch (thrown) {
-      // Go's client gives up its watches after Unauthenticated. After Unavailable, it logs in and resumes.
+      // The Go client abandons its watches on Unauthenticated. On Unavailable, it reauthenticates and
+      // resumes.
       throw needsNewToken(thrown, call)
         ? new ConnectError(connectErrorOf(thrown).rawMessage, Code.Unavailable)
         : thrown;
@@ -71,8 +72,8 @@ export class WatchService {
   }
 
   /**
-   * Watches ranges from a revision on, for a call of another service. A watcher is canceled when the client
-   * may no longer read its range. Rejects as {@link watch} does.
+   * Watches ranges from a revision on, on behalf of another service. A watcher is canceled when the client
+   * loses read permission for its range. Fails like {@link watch}.
    */
   async *follow(
     ranges: readonly WatchedRange[],
@@ -98,7 +99,7 @@ export class WatchService {
     }
   }
 
-  /** Ends all streams, so that their clients continue on another server. */
+  /** Ends all streams, so that their clients fail over to another server. */
   close(): void {
     this.#ending.abort(etcdError('stopped'));
     for (const stream of this.#streams) stream.fail(etcdError('stopped'));
@@ -132,7 +133,8 @@ export class WatchService {
     } catch (thrown) {
       if (isTemporary(thrown) || connectErrorOf(thrown).code === Code.DataLoss) throw thrown;
       if (options.startRevision > 0 && needsNewToken(thrown, call)) {
-        // npm's etcd3 resumes with its old token until another call has renewed it. A refusal would be final.
+        // npm's etcd3 resumes with its old token until another call renews it. Canceling the watch would be
+        // final, so fail the stream instead.
         await pause(RESUME_MS, call.signal);
         throw thrown;
       }
@@ -141,9 +143,9 @@ export class WatchService {
   }
 
   /**
-   * A server that has just started applies its log again. A watcher for new changes would get the old ones.
-   * So the first one waits for a linearizable read, however long it takes until there is a leader. Rejects if
-   * this server stops.
+   * A restarted server replays its log, and a watcher for new changes would receive those old events. So the
+   * first watcher waits for a linearizable read, however long it takes to elect a leader. Rejects if this
+   * server stops.
    */
   untilCaughtUp(): Promise<void> {
     this.#caughtUp ??= this.#catchUp().catch((thrown: unknown) => {
@@ -195,7 +197,7 @@ export class WatchService {
     return setInterval(() => stream.reportProgress(), intervalMs).unref();
   }
 
-  /** Asks for the status of the node once in a turn of the event loop. */
+  /** Reads the node's status at most once per event loop iteration. */
   #headerAt(revision: number): ResponseHeader {
     if (this.#header === undefined) {
       this.#header = this.#backend.header(revision);

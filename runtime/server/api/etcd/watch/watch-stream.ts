@@ -1,4 +1,4 @@
-/** The watchers of one client connection, as a sequence of answers that the client takes one by one. */
+/** The watchers of one gRPC stream, as a sequence of responses that the client pulls. */
 import { Code, type ConnectError } from '@connectrpc/connect';
 import type { EventBatch, WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watcher, Watchers } from '../../../../store/watch/watchers.ts';
@@ -6,27 +6,27 @@ import type { Steps } from '../../../../store/work-meter.ts';
 import { cancelReasonOf, inFragments, NO_WATCHER, type WatchAnswer, watchAnswer } from './watch-answer.ts';
 import type { WorkTurns } from './work-turns.ts';
 
-/** A client that sends requests and does not read the answers must wait when there are so many. */
-const MOST_WAITING_ANSWERS = 64;
-/** The work of encoding and sending an answer, or an event, in units of the meter. */
+/** Backpressure: no more requests are read while this many responses are queued. */
+const MAX_WAITING_ANSWERS = 64;
+/** The work of encoding and sending a response, or an event, in units of the meter. */
 const ANSWER_UNITS = 50;
 const EVENT_UNITS = 4;
-/** The memory of the watches of a stream: about 100,000 with short keys. */
-const MOST_WATCH_BYTES = 64 * 1024 * 1024;
-/** The approximate memory of a watch, beside its keys. */
+/** Memory limit for the watches of one stream: about 100,000 with short keys. */
+const MAX_WATCH_BYTES = 64 * 1024 * 1024;
+/** Approximate overhead per watch, excluding its keys. */
 const WATCH_BYTES = 600;
 
 export interface WatchStreamOptions {
   readonly watchers: Watchers;
   readonly turns: WorkTurns;
-  /** The size of an answer above which it is split, if the client has asked for that. */
+  /** The size of a response above which it is split, if the client has asked for that. */
   readonly fragmentBytes: number;
   /** Default: the client may read everything. */
   readonly access?: WatchAccess;
 }
 
 export interface WatchAccess {
-  /** The same object as long as `refusalOf` gives the same results. */
+  /** Keeps its identity until a result of `refusalOf` may change. */
   basis(): object;
   refusalOf(range: WatchedRange): ConnectError | undefined;
 }
@@ -38,7 +38,7 @@ export interface WatchOptions {
   /** 0: the stream chooses an id. */
   readonly watchId: bigint;
   readonly allowsFragments: boolean;
-  /** Whether the client wants to hear about progress when there are no events. */
+  /** Whether the client wants progress notifications while there are no events. */
   readonly wantsProgress: boolean;
 }
 
@@ -48,13 +48,13 @@ interface OpenWatch {
   readonly options: WatchOptions;
   /** The unfinished search for the next events. */
   reading: Steps<EventBatch | undefined> | undefined;
-  /** True if the client got events since the last report about progress. */
+  /** True if events were sent since the last progress notification. */
   hasSentEvents: boolean;
 }
 
 /**
- * Clients resume after the revision of the last answer. So no event after the goal is sent before the report:
- * a client that reconnects would get it again.
+ * A pending progress request. Clients resume after the revision of the last response, so no later event is
+ * sent before the notification: a reconnecting client would receive it twice.
  */
 interface ProgressGoal {
   readonly revision: number;
@@ -62,34 +62,34 @@ interface ProgressGoal {
   readonly behind: Set<OpenWatch>;
 }
 
-interface Taker {
+interface Consumer {
   readonly resolve: (answer: WatchAnswer) => void;
   readonly reject: (error: unknown) => void;
 }
 
 /**
- * Nothing is read from the store before the client can take it. So a client that reads slowly costs no
- * memory, however many events it has not received yet.
+ * Events are read from the store only when the client is ready for them, so a slow client costs no memory,
+ * however far it falls behind.
  */
 export class WatchStream {
   readonly #options: WatchStreamOptions;
   readonly #watches = new Map<bigint, OpenWatch>();
-  /** Watches that may have events to read, the one that has waited longest first. */
+  /** Watches that may have events to read, in FIFO order. */
   readonly #ready = new Set<OpenWatch>();
-  /** Answers to requests, and the rest of a fragmented answer. */
+  /** Queued responses to requests, and the remaining fragments of a split response. */
   #answers: WatchAnswer[] = [];
-  /** Watches whose client should hear about their progress. */
+  /** Watches that are due a progress notification. */
   readonly #progressDue = new Set<OpenWatch>();
   #progressRequests = 0;
-  /** The progress request that is answered next. */
+  /** The progress request to serve next. */
   #progressGoal: ProgressGoal | undefined;
-  /** Present while the client waits for an answer. */
-  #taker: Taker | undefined;
+  /** Present while the client waits for a response. */
+  #consumer: Consumer | undefined;
   #isScheduled = false;
   #failure: { readonly error: unknown } | undefined;
   #nextId = 0n;
   #watchBytes = 0;
-  /** The basis on which all watches were last admitted. */
+  /** The gate's `basis` when all watches were last checked. */
   #basis: object | undefined;
   #onRoom: (() => void) | undefined;
 
@@ -97,23 +97,23 @@ export class WatchStream {
     this.#options = options;
   }
 
-  /** Resolves with the next answer. Rejects after {@link fail}. Call it again only when it has settled. */
+  /** Resolves with the next response. Rejects after {@link fail}. Call it again only when it has settled. */
   next(): Promise<WatchAnswer> {
     return new Promise((resolve, reject) => {
-      this.#taker = { resolve, reject };
+      this.#consumer = { resolve, reject };
       this.#schedule();
     });
   }
 
-  /** Resolves when the client may send the next request. */
+  /** Waits until the queue has room for the response to another request. */
   async room(): Promise<void> {
-    if (this.#answers.length < MOST_WAITING_ANSWERS) return;
+    if (this.#answers.length < MAX_WAITING_ANSWERS) return;
     await new Promise<void>((resolve) => {
       this.#onRoom = resolve;
     });
   }
 
-  /** Without effect after {@link fail}. */
+  /** Opens a watch. Does nothing after {@link fail}. */
   watch(options: WatchOptions): void {
     if (this.#failure !== undefined) return;
     const { watchers } = this.#options;
@@ -131,17 +131,17 @@ export class WatchStream {
     this.#watchBytes += bytesOf(range);
     this.#answer(watchAnswer(id, revision, { isCreated: true }));
     this.#addReady(watch);
-    // The goal may be below the revision of that answer.
+    // Restart a pending progress request: its revision may be below that of the response just queued.
     this.#beginProgress();
   }
 
-  /** Answers a request for a watch that is not opened. */
+  /** Responds to a create request with a rejection. */
   refuse(cancelReason: string): void {
     const { through } = this.#options.watchers;
     this.#answer(watchAnswer(NO_WATCHER, through, { isCreated: true, isCanceled: true, cancelReason }));
   }
 
-  /** Without effect, and without an answer, if there is no such watch, as in etcd. */
+  /** As in etcd, an unknown id is ignored and gets no response. */
   cancel(id: bigint): void {
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
@@ -150,8 +150,8 @@ export class WatchStream {
   }
 
   /**
-   * Asks for an answer about the progress of all watches. It follows when every event up to its revision has
-   * been taken. As in etcd, there is none while a watch starts after that revision.
+   * Requests a progress notification for all watches. It is sent after every event up to its revision. As in
+   * etcd, none is sent if a watch starts after that revision.
    */
   requestProgress(): void {
     this.#progressRequests += 1;
@@ -159,7 +159,7 @@ export class WatchStream {
     this.#schedule();
   }
 
-  /** Reports the progress of each watch that wants it and had no events since the last call. */
+  /** Notifies each watch that asked for progress and has had no events since the last call. */
   reportProgress(): void {
     for (const watch of this.#watches.values()) {
       if (watch.options.wantsProgress && !watch.hasSentEvents) this.#progressDue.add(watch);
@@ -191,14 +191,17 @@ export class WatchStream {
     this.#answers = [];
     this.#onRoom?.();
     this.#progressGoal = undefined;
-    this.#taker?.reject(this.#failure.error);
-    this.#taker = undefined;
+    this.#consumer?.reject(this.#failure.error);
+    this.#consumer = undefined;
   }
 
   #refusalOf({ range, watchId }: WatchOptions): string | undefined {
     const { key, rangeEnd } = range;
-    if (this.#watchBytes + bytesOf(range) > MOST_WATCH_BYTES)
-      return 'raftchart: the watches of this stream have reached the limit of 64 MiB; cancel some, or open another stream';
+    if (this.#watchBytes + bytesOf(range) > MAX_WATCH_BYTES)
+      return (
+        'raftchart: the watches of this stream have reached the limit of 64 MiB; ' +
+        'cancel some, or open another stream'
+      );
     if (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key) return 'mvcc: watcher range is empty';
     const isTaken = watchId !== 0n && this.#watches.has(watchId);
     return isTaken ? 'mvcc: duplicate watch ID provided on the WatchStream' : undefined;
@@ -233,7 +236,7 @@ export class WatchStream {
   }
 
   #schedule(): void {
-    if (this.#taker === undefined || this.#isScheduled) return;
+    if (this.#consumer === undefined || this.#isScheduled) return;
     if (this.#failure !== undefined) return this.fail(this.#failure.error);
     const hasProgress = this.#progressGoal?.behind.size === 0 || this.#progressDue.size > 0;
     if (this.#answers.length === 0 && this.#ready.size === 0 && !hasProgress) return;
@@ -242,21 +245,21 @@ export class WatchStream {
   }
 
   #work(): void {
-    // Before any event is read: it may have been written after a revocation.
+    // Recheck permissions before reading events: an event may have been written after a revocation.
     this.review();
     this.#isScheduled = false;
-    if (this.#taker === undefined) return;
+    if (this.#consumer === undefined) return;
     const answer = this.#takeAnswer() ?? this.#progress() ?? this.#readEvents();
     if (answer === undefined) return this.#schedule();
     this.#options.turns.meter.countItems(ANSWER_UNITS + EVENT_UNITS * answer.events.length);
-    const { resolve } = this.#taker;
-    this.#taker = undefined;
+    const { resolve } = this.#consumer;
+    this.#consumer = undefined;
     resolve(answer);
   }
 
   #takeAnswer(): WatchAnswer | undefined {
     const answer = this.#answers.shift();
-    if (this.#answers.length < MOST_WAITING_ANSWERS) this.#onRoom?.();
+    if (this.#answers.length < MAX_WAITING_ANSWERS) this.#onRoom?.();
     return answer;
   }
 
@@ -300,7 +303,7 @@ export class WatchStream {
     const { through } = this.#options.watchers;
     const goal = this.#progressGoal;
     if (goal !== undefined) {
-      // Until `through` reaches the goal, more watches may turn out to be behind.
+      // Until `through` reaches the goal, more watches may fall behind it.
       if (goal.behind.size > 0 || through < goal.revision) return undefined;
       this.#progressRequests -= 1;
       this.#beginProgress();
@@ -309,7 +312,7 @@ export class WatchStream {
     }
     for (const watch of this.#progressDue) {
       this.#progressDue.delete(watch);
-      // The others are about to get events.
+      // Watchers that are not waiting are about to get events instead.
       if (watch.watcher.isWaiting && mayReport(watch, through)) return watchAnswer(watch.id, through);
     }
     return undefined;
@@ -322,7 +325,7 @@ export class WatchStream {
   }
 }
 
-/** A client would resume from a lower revision, and get events from before its start or a second time. */
+/** After a lower revision, a resuming client would get duplicates or events from before its start. */
 const mayReport = ({ options, watcher }: OpenWatch, revision: number): boolean =>
   revision >= options.startRevision && revision >= watcher.next - 1;
 

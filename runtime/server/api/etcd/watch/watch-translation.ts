@@ -1,4 +1,4 @@
-/** Translates the messages of the service Watch. */
+/** Translates the messages of the Watch service. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { WireType } from '@bufbuild/protobuf/wire';
@@ -42,7 +42,7 @@ export function watchOptionsOf(message: WatchCreateRequest): WatchOptions | unde
   };
 }
 
-/** An answer with the header of this server. */
+/** A response with the header of this server. */
 export interface HeadedAnswer {
   readonly answer: WatchAnswer;
   readonly header: ResponseHeader;
@@ -64,8 +64,8 @@ export function watchResponse({ answer, header }: HeadedAnswer): WatchResponse {
 }
 
 /**
- * Returns a message that is encoded already if it has many events. The event loop can do other work between
- * two parts of them. Only for protobuf: in JSON the events would be missing.
+ * Pre-encodes the events of a large response in batches, yielding to the event loop in between. For protobuf
+ * only: JSON would omit the events.
  */
 export async function encodedWatchResponse({ answer, header }: HeadedAnswer): Promise<WatchResponse> {
   if (answer.events.length <= EVENTS_AT_A_TIME) return watchResponse({ answer, header });
@@ -81,7 +81,7 @@ export async function encodedWatchResponse({ answer, header }: HeadedAnswer): Pr
   return { ...head, $unknown: [{ no, wireType: WireType.LengthDelimited, data }] };
 }
 
-/** Translates the events in parts, each of which takes about a millisecond. */
+/** Translates the events in batches of about a millisecond each. */
 export function* eventParts({ events }: WatchAnswer): Generator<Event[]> {
   for (let at = 0; at < events.length; at += EVENTS_AT_A_TIME)
     yield events.slice(at, at + EVENTS_AT_A_TIME).map(eventMessage);

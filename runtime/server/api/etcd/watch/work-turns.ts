@@ -1,6 +1,6 @@
 /**
- * Shares the event loop among the streams of watchers. One put can have events for thousands of them. So the
- * work is done in small groups, between which heartbeats are sent and other calls are answered.
+ * Shares the event loop among watch streams. One put can produce events for thousands of them, so the work
+ * runs in time slices, between which heartbeats and other calls are served.
  */
 import { WorkMeter } from '../../../../store/work-meter.ts';
 
@@ -10,12 +10,12 @@ const UNITS_PER_TURN = 5000;
 type Job = () => void;
 
 export class WorkTurns {
-  /** Jobs must count their work, and end when it is spent. */
+  /** Jobs must charge their work to this meter, and return when it is spent. */
   readonly meter = new WorkMeter(UNITS_PER_TURN);
   #waiting: Job[] = [];
   #isScheduled = false;
 
-  /** Runs the job in a later turn of the event loop, after those that wait already. */
+  /** Queues the job for a later event loop iteration. */
   add(job: Job): void {
     this.#waiting.push(job);
     this.#schedule();

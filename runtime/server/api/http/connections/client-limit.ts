@@ -10,7 +10,7 @@ export interface ClientLimitOptions {
   readonly maxConnections: number;
   readonly idle: IdleConnections;
   readonly onFull: (warning: string) => void;
-  /** Called for each new client that finds no room. It is refused, or replaces an idle one. */
+  /** Called for each client that connects at the limit. It is refused or replaces an idle one. */
   readonly onClientAtLimit?: () => void;
   /** Default: the open files of this process. */
   readonly files?: OpenFiles;
@@ -28,8 +28,8 @@ export class ClientLimit {
   }
 
   /**
-   * Returns whether a new client may stay connected. If there is no room, the connection that has been idle
-   * for the longest time is closed, because the new client is about to send a request.
+   * Returns whether a new client may stay connected. At the limit, the longest-idle connection is evicted in
+   * its favor, because the new client is about to send a request.
    */
   admits(socket: Socket): boolean {
     this.#connections += 1;
@@ -49,16 +49,19 @@ export class ClientLimit {
     this.#warnedAtMs = performance.now();
     const { limit, reserved } = this.#files;
     const connected = this.#connections - 1;
+    const hint = hasFiles
+      ? connectionLimitHint(this.#options.maxConnections)
+      : fileLimitHint(limit, reserved);
     this.#options.onFull(
-      `${connected} clients are connected, which is the limit. New clients replace idle HTTP/1.1 connections or are ` +
-        `refused. ${hasFiles ? fullWords(this.#options.maxConnections) : fileWords(limit, reserved)}`,
+      `${connected} clients are connected, which is the limit. ` +
+        `New clients replace idle HTTP/1.1 connections or are refused. ${hint}`,
     );
   }
 }
 
-const fullWords = (most: number) =>
-  `The server accepts ${most}. Close unused connections, or use other servers of the cluster.`;
+const connectionLimitHint = (limit: number) =>
+  `The server accepts ${limit}. Close unused connections, or use other servers of the cluster.`;
 
-const fileWords = (limit: number, reserved: number) =>
-  `This process may open ${limit} files, and ${reserved} are reserved for the log and the other servers. Start it ` +
-  'with a higher limit: ulimit -n, or LimitNOFILE= in a unit of systemd.';
+const fileLimitHint = (limit: number, reserved: number) =>
+  `This process may open ${limit} files, and ${reserved} are reserved for the log and the other servers. ` +
+  'Start it with a higher limit: ulimit -n, or LimitNOFILE= in the systemd unit.';

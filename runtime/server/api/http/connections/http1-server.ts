@@ -1,6 +1,6 @@
 /**
- * Serves HTTP/1.1 as etcd does: a connection stays open for the next request as long as the client wants.
- * Only a client that stops in the middle of a request or an answer is disconnected.
+ * Serves HTTP/1.1 as etcd does: idle connections stay open indefinitely. Only a client that stalls in the
+ * middle of a request or response is disconnected.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -8,7 +8,7 @@ import type { IdleConnections } from './idle-connections.ts';
 
 interface Connection {
   openCalls: number;
-  /** The latest request, and its answer. */
+  /** The latest request, and its response. */
   request: IncomingMessage;
   response: ServerResponse;
   /** `bytesRead` of the socket when it was last idle. A larger value means that a request has begun. */
@@ -17,7 +17,7 @@ interface Connection {
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** `silenceMs` is how long a client may pause in the middle of a request or an answer. */
+/** `silenceMs` is how long a client may pause in the middle of a request or a response. */
 export function createHttp1Server(handle: Handler, idle: IdleConnections, silenceMs: number): Server {
   const connections = new WeakMap<Socket, Connection>();
   const server = createServer((request, response) => {
@@ -44,8 +44,8 @@ export function createHttp1Server(handle: Handler, idle: IdleConnections, silenc
 }
 
 /**
- * True if the client has not sent the rest of a request, or does not read an answer. A stream is answered
- * before its request is complete, and may be silent.
+ * True if the client has stalled in a request or is not reading the response. A stream, whose response starts
+ * before its request ends, may be silent.
  */
 function isStuck(socket: Socket, connection: Connection | undefined): boolean {
   if (connection === undefined) return true;

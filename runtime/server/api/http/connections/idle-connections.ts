@@ -4,8 +4,8 @@
  */
 import type { Socket } from 'node:net';
 
-/** A client that has just connected or received an answer is likely to send a request soon. */
-const LEAST_IDLE_MS = 1000;
+/** A client that has just connected or received a response is likely to send a request soon. */
+const MIN_IDLE_MS = 1000;
 
 export class IdleConnections {
   /** The time since which each connection is idle. */
@@ -26,7 +26,7 @@ export class IdleConnections {
    */
   closeLongest(): boolean {
     const [socket, sinceMs] = this.#idleSinceMs.entries().next().value ?? [];
-    if (socket === undefined || performance.now() - (sinceMs ?? 0) < LEAST_IDLE_MS) return false;
+    if (socket === undefined || performance.now() - (sinceMs ?? 0) < MIN_IDLE_MS) return false;
     this.#idleSinceMs.delete(socket);
     socket.destroy();
     return true;

@@ -1,13 +1,13 @@
 /**
- * Counts the open files of this process. Each connection is a file, and a server that cannot open the next
- * segment of its log must stop.
+ * Counts this process's file descriptors. Each connection takes one, and a server that cannot open its next
+ * log segment must stop.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Enough for log, snapshots, other servers and name lookups. Of a smaller limit a quarter is reserved. */
-const MOST_RESERVED = 100;
+/** Enough for the log, snapshots, peers and DNS lookups. At most a quarter of the limit is reserved. */
+const MAX_RESERVED = 100;
 const RESERVED_SHARE = 1 / 4;
-/** Counting takes a system call for about every hundred files, and the other files change slowly. */
+/** Counting costs a system call per hundred or so files, and the number of other files changes slowly. */
 const COUNT_AGAIN_MS = 1000;
 
 export interface FileCounter {
@@ -27,7 +27,7 @@ export class OpenFiles {
   constructor(counter: FileCounter = systemCounter) {
     this.#counter = counter;
     this.limit = counter.limit() ?? Number.POSITIVE_INFINITY;
-    this.reserved = Math.min(MOST_RESERVED, Math.ceil(this.limit * RESERVED_SHARE));
+    this.reserved = Math.min(MAX_RESERVED, Math.ceil(this.limit * RESERVED_SHARE));
   }
 
   /** Undefined if the system does not provide it. */
@@ -35,10 +35,7 @@ export class OpenFiles {
     return this.#counter.count();
   }
 
-  /**
-   * Call it when a client has connected. Returns whether there is room for it. Call `closed` when it has
-   * disconnected, in both cases.
-   */
+  /** Records a new connection and returns whether it fits. Either way, call `closed` when it closes. */
   opened(): boolean {
     this.#count += 1;
     if (this.limit === Number.POSITIVE_INFINITY) return true;

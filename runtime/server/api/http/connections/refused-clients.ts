@@ -1,11 +1,11 @@
-/** Warns the operator of clients that cannot connect, because of TLS. */
+/** Warns the operator about clients whose TLS handshake fails. */
 
 import type { TlsFailure } from '../../../../node/tls/tls-failure.ts';
 
-/** One warning per hour is enough for each cause, because a client tries again and again. */
+/** At most one warning per cause and hour, because clients keep retrying. */
 const WARN_AGAIN_MS = 3_600_000;
-/** Warns of no further causes, so that a client cannot fill the log with ever new ones. */
-const MOST_CAUSES = 50;
+/** Limits the distinct causes, so that a client cannot flood the log by varying them. */
+const MAX_CAUSES = 50;
 
 export const WITHOUT_TLS: TlsFailure = {
   cause: 'withoutTls',
@@ -25,7 +25,7 @@ interface Warned {
   others: number;
 }
 
-/** Returns a function that takes each refusal, and calls `warn` at most once an hour for each cause. */
+/** Returns a handler for failed handshakes that calls `warn` at most once per cause and hour. */
 export function warnOfRefusals(
   warn: (warning: string) => void,
 ): (failure: TlsFailure, address: string | undefined) => void {
@@ -37,12 +37,12 @@ export function warnOfRefusals(
       last.others += 1;
       return;
     }
-    if (last === undefined && warned.size >= MOST_CAUSES) return;
+    if (last === undefined && warned.size >= MAX_CAUSES) return;
     warned.set(cause, { atMs: nowMs, others: 0 });
-    const place = address === undefined ? '' : ` It connected from ${address}.`;
+    const origin = address === undefined ? '' : ` It connected from ${address}.`;
     const others = last?.others ?? 0;
     const count =
       others === 0 ? '' : ` ${others} others were refused for this reason since the last warning.`;
-    warn(`A client was refused, because the TLS handshake has failed: ${reason}. ${next}.${place}${count}`);
+    warn(`A client was refused, because the TLS handshake has failed: ${reason}. ${next}.${origin}${count}`);
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Accepts HTTP/1.1 and HTTP/2 on one port, with or without TLS. The first bytes of a connection tell the
- * protocol.
+ * Accepts HTTP/1.1 and HTTP/2 on one port, with or without TLS. The protocol is detected from the first
+ * bytes.
  */
 
 import type { Server as Http1Server } from 'node:http';
@@ -21,18 +21,18 @@ import { IdleConnections } from './idle-connections.ts';
 import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAlive } from './keep-alive.ts';
 import { WITH_TLS, WITHOUT_TLS, warnOfRefusals } from './refused-clients.ts';
 
-/** How long a client may pause in the middle of a request or an answer. */
+/** How long a client may pause in the middle of a request or a response. */
 const SILENCE_MS = 60_000;
 
 type CallHandler = (request: CallRequest, response: CallResponse) => void;
 
 export interface SharedPortOptions {
   readonly handle: CallHandler;
-  /** Answers calls over HTTP/2 without a request and a response object, or leaves them to `handle`. */
+  /** Serves an HTTP/2 call without request and response objects, or passes it on to `handle`. */
   readonly handleStream: (stream: ServerStream, passOn: PassOn) => void;
   /** Counts the bytes of HTTP/2 connections. */
   readonly traffic?: SocketTraffic;
-  /** The largest number of connections. It is lower if the process may open fewer files. */
+  /** Maximum number of connections. A low limit on open files reduces it. */
   readonly maxConnections: number;
   readonly keepAlive: KeepAlive;
   /**
@@ -51,7 +51,7 @@ export interface SharedPortOptions {
   readonly tls: TlsCredentials | null;
 }
 
-/** Clients that speak HTTP/1.1 show the text. Others only notice the end, or that the answer is HTTP. */
+/** HTTP/1.1 clients show the message. Others only see a closed connection or an unexpected HTTP response. */
 const badRequest = (text: string) =>
   `HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-type: text/plain\r\n\r\n${text}\n`;
 const TLS_NEEDED = badRequest('This port requires TLS. Use https:// instead of http://.');
@@ -111,10 +111,7 @@ export class SharedPort {
     });
   }
 
-  /**
-   * Accepts no new connections. Resolves when open calls are answered, or after `graceMs`, when they are cut
-   * off.
-   */
+  /** Stops accepting connections and waits for open calls. Aborts those that remain after `graceMs`. */
   async close(graceMs: number): Promise<void> {
     this.#isClosing = true;
     const stopped = new Promise<void>((resolve) => this.#tcp.close(() => resolve()));
@@ -131,7 +128,7 @@ export class SharedPort {
     if (!this.#limit.admits(socket)) return void socket.destroy();
     this.#track(socket);
     socket.setNoDelay(true);
-    // TCP sends its own probes. The system refuses delays of more than some hours.
+    // Also enable TCP keepalive. The kernel rejects delays of more than a few hours.
     socket.setKeepAlive(true, Math.min(this.#keepAlive.intervalMs, DEFAULT_KEEP_ALIVE.intervalMs));
     if (this.#tls === null) this.#serve(socket);
     else this.#tls.accept(socket);
@@ -194,7 +191,7 @@ export class SharedPort {
     if (this.#openCalls.size === 0) this.#onIdle?.();
   }
 
-  /** Resolves when all calls are answered, or after `graceMs`. */
+  /** Waits for all calls to finish, for at most `graceMs`. */
   async #untilIdle(graceMs: number, http2Closed: readonly Promise<void>[]): Promise<void> {
     const http1Idle = new Promise<void>((resolve) => {
       this.#onIdle = resolve;
@@ -209,21 +206,18 @@ export class SharedPort {
   }
 }
 
-/**
- * A client may disconnect at any moment, which its calls notice. Without a listener the error would end the
- * process.
- */
+/** Calls notice a lost connection themselves. Without a listener, the error would crash the process. */
 function ignoreLostConnection(): void {}
 
 /**
- * An HTTP/2 connection begins with `PRI * HTTP/2.0`. No method of HTTP/1.1 begins with these letters, which are
- * as many as the bytes that tell TLS.
+ * The HTTP/2 preface begins with `PRI * HTTP/2.0`. No HTTP/1.1 method begins with these three letters, and
+ * three bytes are also enough to detect TLS.
  */
 const HTTP2_START = 'PRI';
 
 /**
- * Calls `found` when the first bytes tell the protocol. They stay readable in the socket. A client that does
- * not send them within `silenceMs` is disconnected.
+ * Peeks at the first bytes and calls `found` with the protocol. Disconnects a client that does not send them
+ * within `silenceMs`.
  */
 function detectProtocol(
   socket: Socket,
@@ -232,15 +226,15 @@ function detectProtocol(
 ): void {
   const silence = () => socket.destroy();
   socket.setTimeout(silenceMs, silence);
-  const look = () => {
+  const peek = () => {
     const start = socket.read(TLS_START_BYTES) as Buffer | null;
     if (start === null) return;
     socket.unshift(start);
-    socket.off('readable', look);
+    socket.off('readable', peek);
     socket.setTimeout(0);
     socket.off('timeout', silence);
     if (isTlsStart(start)) found('TLS');
     else found(start.toString('latin1') === HTTP2_START ? 'HTTP/2' : 'HTTP/1.1');
   };
-  socket.on('readable', look);
+  socket.on('readable', peek);
 }

@@ -1,4 +1,4 @@
-/** Maps the paths of the JSON gateway that return one answer to methods, as etcd 3.6 does. */
+/** Routes the unary paths of the JSON gateway to methods, as etcd 3.6 does. */
 
 import { type DescMessage, type DescMethodUnary, type MessageShape, toJson } from '@bufbuild/protobuf';
 import type { Call } from '../../etcd/backend-client.ts';
@@ -105,7 +105,7 @@ const countedCalls =
       return [path, (body, context) => counters.count(`/${typeName}/${rpcName}`, () => call(body, context))];
     });
 
-/** Serializes small answers. Characters outside of ASCII are escaped. */
+/** Serializes small responses. Characters outside of ASCII are escaped. */
 export function jsonWriter<Response extends DescMessage>(
   schema: Response,
 ): (message: MessageShape<Response>) => string {

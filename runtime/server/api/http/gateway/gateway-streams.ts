@@ -10,10 +10,12 @@ import { jsonWriter } from './gateway-calls.ts';
 import { requestsIn } from './json-sequence.ts';
 import { watchResponseJson } from './watch-json.ts';
 
-/** Takes the JSON objects of a body. Returns the lines of a JSON stream in ASCII, in one or more pieces. */
+/** Takes the JSON objects of a request body. Yields ASCII JSON lines, each in one or more chunks. */
 export type JsonStream = (objects: AsyncIterable<string>, call: Call) => AsyncIterable<string>;
 
-/** Shorter lines are sent in one piece: clients such as python3-etcd3gw parse each piece that arrives. */
+/**
+ * Shorter lines are sent as one chunk, because clients such as python3-etcd3gw parse each chunk on its own.
+ */
 const LARGE_LINE = 1024 * 1024;
 
 /** By the path after `/v3/`. */
@@ -65,13 +67,13 @@ async function firstOf<Request extends DescMessage>(
 
 async function* watchLines(answers: ReturnType<Services['watch']['watch']>): AsyncGenerator<string> {
   for await (const headed of answers) {
-    let piece = '{"result":';
+    let chunk = '{"result":';
     for await (const part of watchResponseJson(headed)) {
-      piece += part;
-      if (piece.length < LARGE_LINE) continue;
-      yield piece;
-      piece = '';
+      chunk += part;
+      if (chunk.length < LARGE_LINE) continue;
+      yield chunk;
+      chunk = '';
     }
-    yield `${piece}}\n`;
+    yield `${chunk}}\n`;
   }
 }

@@ -11,8 +11,8 @@ import { type CallRequest, type CallResponse, hold } from '../call.ts';
 import { certificateOf } from '../certificate-user.ts';
 import { readBody } from '../request-body.ts';
 import { abortedOnLoss, LONGEST_TIMER_MS, MS_PER_UNIT } from '../rpc/connect-adapter.ts';
-import { isOnlyEtcds, notImplementedText } from '../unimplemented.ts';
-import { writePiece } from '../write-piece.ts';
+import { isUnimplemented, notImplementedText } from '../unimplemented.ts';
+import { writeChunk } from '../write-chunk.ts';
 import { gatewayCalls, type JsonCall } from './gateway-calls.ts';
 import { gatewayStreams, type JsonStream } from './gateway-streams.ts';
 import { objectsIn } from './json-sequence.ts';
@@ -43,7 +43,7 @@ export class JsonGateway {
       const stream = this.#streams.get(method);
       const call = this.#calls.get(method);
       if (stream === undefined && call === undefined) {
-        if (!isOnlyEtcds(method)) throw new ConnectError('Not Found', Code.NotFound);
+        if (!isUnimplemented(method)) throw new ConnectError('Not Found', Code.NotFound);
         throw new ConnectError(notImplementedText(path), Code.Unimplemented);
       }
       if (request.method !== 'POST') {
@@ -51,7 +51,7 @@ export class JsonGateway {
         return refuseMethod(response, 'POST');
       }
       const requiresLeader = request.headers['grpc-metadata-hasleader'] === 'true';
-      // The service Watch waits for the next leader.
+      // The Watch service waits for the next leader.
       if (requiresLeader && method !== 'watch' && this.#services.hasLostLeader()) throw etcdError('noLeader');
       const { authorization, 'grpc-metadata-token': token } = request.headers;
       const client = this.#services.clientOf({
@@ -80,7 +80,7 @@ async function sendAnswer(response: CallResponse, answer: string | KvResponse): 
   if (!answer.isLarge) return sendText(response, 200, answer.json('protobuf'));
   if (response.destroyed || !hold(response, answer.bytes)) return;
   response.writeHead(200, { 'content-type': 'application/json' });
-  for await (const piece of answer.jsonPieces('protobuf')) if (!(await writePiece(response, piece))) return;
+  for await (const chunk of answer.jsonChunks('protobuf')) if (!(await writeChunk(response, chunk))) return;
   response.end();
 }
 
@@ -89,7 +89,7 @@ async function sendLines(response: CallResponse, lines: AsyncIterable<string>): 
   try {
     for await (const line of lines) {
       if (!response.headersSent) response.writeHead(200, { 'content-type': 'application/json' });
-      if (!(await writePiece(response, Buffer.from(line, 'latin1')))) return;
+      if (!(await writeChunk(response, Buffer.from(line, 'latin1')))) return;
     }
     response.end();
   } catch (thrown) {

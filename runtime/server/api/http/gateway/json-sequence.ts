@@ -1,6 +1,6 @@
 /**
- * Reads a stream of requests at the JSON gateway: JSON objects, one after the other. Each is passed on as
- * soon as it has arrived, so that a client can wait for an answer before it sends the next one.
+ * Reads a stream of concatenated JSON requests. Each is yielded as soon as it arrives, so a client can wait
+ * for a response before it sends the next request.
  */
 import { StringDecoder } from 'node:string_decoder';
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
@@ -16,11 +16,11 @@ export async function* requestsIn<Request extends DescMessage>(
   for await (const object of objects) yield await readRequest(schema, object);
 }
 
-/** Yields the text of each outermost object. What follows the last one is returned as it is. */
+/** Yields the source of each top-level object, then any trailing text. */
 export async function* objectsIn(request: CallRequest, maxBytes: number): AsyncGenerator<string> {
   const decoder = new StringDecoder('utf8');
   const splitter = new ObjectSplitter();
-  // The iterator would otherwise close the connection when the answer ends first.
+  // The iterator would otherwise close the connection when the response ends first.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     yield* splitter.add(decoder.write(chunk as Buffer));
     if (splitter.rest.length > maxBytes) throw etcdError('requestTooLarge');

@@ -1,6 +1,6 @@
 /**
- * Writes the responses of the service Watch as JSON in ASCII. protobuf-es would encode base64 byte by byte,
- * and block the server for seconds. The text is the same.
+ * Writes watch responses as ASCII JSON. The output equals that of protobuf-es, which encodes base64 byte by
+ * byte and would block the server for seconds.
  */
 
 import { setImmediate as turn } from 'node:timers/promises';
@@ -8,7 +8,7 @@ import { eventParts, type HeadedAnswer } from '../../etcd/watch/watch-translatio
 import { type Event, Event_EventType, type KeyValue } from '../../protocol/kv_pb.ts';
 import type { ResponseHeader } from '../../protocol/rpc_pb.ts';
 
-/** The event loop can do other work between two pieces. */
+/** Yields to the event loop between chunks. */
 export async function* watchResponseJson({ answer, header }: HeadedAnswer): AsyncGenerator<string> {
   const head = object(
     headerField(header),

@@ -1,19 +1,19 @@
 /**
- * Ends calls at the deadlines of their clients. One timer serves all calls, because a timer for each would
- * take longer than the rest of a short call.
+ * Enforces client deadlines. All calls share one timer, because a timer per call would cost more than the
+ * rest of a fast-path call.
  */
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 
 export interface LimitedCall {
-  /** By the clock of the deadlines. */
+  /** On the clock of {@link CallDeadlines}. */
   readonly deadlineMs: number;
   /** Called at the deadline, or directly after it. */
   endAtDeadline(): void;
 }
 
 /**
- * The timer looks at all open calls, a hundred thousand of them in about a millisecond. With this pause for
- * each of them, it takes at most a hundredth of the time.
+ * A sweep scans 100,000 open calls in about a millisecond. Pausing this long per call between sweeps limits
+ * them to 1 % of the CPU time.
  */
 const PAUSE_MS_PER_CALL = 0.001;
 
@@ -42,7 +42,7 @@ export class CallDeadlines {
     this.#open.delete(call);
   }
 
-  /** The timer continues when its call has ended, because most calls end long before their deadlines. */
+  /** The timer is not reset when a call ends, because most calls end long before their deadlines. */
   #wakeAt(deadlineMs: number): void {
     const timerMs = Math.max(deadlineMs, this.#pauseEndMs);
     if (timerMs >= this.#timerMs) return;

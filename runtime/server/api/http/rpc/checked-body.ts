@@ -1,6 +1,6 @@
 /**
- * Checks the message of a call before the Connect library parses it at once. A message with too many parts is
- * refused, and a large JSON message is parsed here in slices.
+ * Checks a request before the Connect library parses it synchronously. Messages with too many fields are
+ * rejected, and large JSON messages are parsed here in time slices.
  */
 
 import { gzipSync } from 'node:zlib';
@@ -10,9 +10,9 @@ import { etcdError } from '../../etcd/etcd-errors.ts';
 import { type CallRequest, hold } from '../call.ts';
 import { readRequest } from '../json-request.ts';
 import { turnAfterCopy } from '../turn-after-copy.ts';
+import { hasTooManyFields } from './field-limits.ts';
 import { isGrpcType } from './grpc-format.ts';
 import { gzipCompression } from './gzip-compression.ts';
-import { hasTooManyParts } from './message-parts.ts';
 
 /** Smaller messages are passed on unchecked. */
 const SMALL_BYTES = 16 * 1024;
@@ -35,7 +35,7 @@ export const useReadMessage: Interceptor = (next) => (request) => {
   return next(message === undefined || request.stream ? request : { ...request, message });
 };
 
-/** Returns `received` for the library. Throws etcd's error if the message has too many parts. */
+/** Passes `received` on to the library. Throws etcd's error if the message has too many fields. */
 export async function* checkedBody(
   request: CallRequest,
   received: AsyncIterable<Uint8Array>,
@@ -77,7 +77,7 @@ async function* checked(
   const isJson = request.headers['content-type']?.includes('json') ?? false;
   if (message === undefined || (isJson && message.length <= SMALL_BYTES)) return yield body;
   if (!isJson) {
-    if (hasTooManyParts(schema, message)) throw etcdError('tooManyOperations');
+    if (hasTooManyFields(schema, message)) throw etcdError('tooManyOperations');
     return yield body;
   }
   const text = Buffer.from(message.buffer, message.byteOffset, message.length).toString();

@@ -2,7 +2,7 @@
 import { Code, ConnectError, type ContextValues, createContextValues } from '@connectrpc/connect';
 import type { UniversalServerRequest, UniversalServerResponse } from '@connectrpc/connect/protocol';
 import type { CallRequest, CallResponse } from '../call.ts';
-import { writePiece } from '../write-piece.ts';
+import { writeChunk } from '../write-chunk.ts';
 import { checkedBody, type MessageOptions } from './checked-body.ts';
 import { inKnownFormats, isGrpcType, plainContentType } from './grpc-format.ts';
 
@@ -28,7 +28,7 @@ export const MS_PER_UNIT: Readonly<Record<string, number>> = {
   n: 0.000_001,
 };
 
-/** @param message How the library may parse the message; null for a stream of messages. */
+/** @param message Options for checking the request message; null for a stream of messages. */
 export function routerRequest(
   request: CallRequest,
   response: CallResponse,
@@ -37,7 +37,7 @@ export function routerRequest(
   const contextValues = createContextValues();
   const body = isGrpcType(request.headers['content-type']) ? inKnownFormats(request) : request;
   return {
-    // With HTTP/1.1 the router would refuse streams in both directions, which work if the client sends first.
+    // The router rejects bidirectional streams over HTTP/1.1, although they work if the client sends first.
     httpVersion: '2.0',
     method: request.method ?? '',
     url: ORIGIN + request.url,
@@ -55,17 +55,16 @@ export async function sendRouterResponse(
   answer: UniversalServerResponse,
   response: CallResponse,
 ): Promise<void> {
-  const pieces: Uint8Array[] = [];
-  for await (const piece of answer.body ?? []) pieces.push(piece);
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of answer.body ?? []) chunks.push(chunk);
   if (response.destroyed) return;
   response.writeHead(answer.status, Object.fromEntries(answer.header ?? []));
   if (answer.trailer !== undefined) response.addTrailers(Object.fromEntries(legibleTrailer(answer.trailer)));
-  response.end(Buffer.concat(pieces));
+  response.end(Buffer.concat(chunks));
 }
 
 /**
- * Sends each message of a stream at once, and takes the next one when the client has read enough. Resolves as
- * {@link sendRouterResponse} does.
+ * Sends each message of a stream immediately, with backpressure. Resolves like {@link sendRouterResponse}.
  */
 export async function sendRouterStream(
   answer: UniversalServerResponse,
@@ -75,13 +74,13 @@ export async function sendRouterStream(
     response.writeHead(answer.status, Object.fromEntries(answer.header ?? []));
     if ('flushHeaders' in response) response.flushHeaders();
   }
-  for await (const piece of answer.body ?? []) if (!(await writePiece(response, piece))) return;
+  for await (const chunk of answer.body ?? []) if (!(await writeChunk(response, chunk))) return;
   if (response.destroyed) return;
   if (answer.trailer !== undefined) response.addTrailers(Object.fromEntries(legibleTrailer(answer.trailer)));
   response.end();
 }
 
-/** Aborts if the client disconnects before it gets the answer. */
+/** Aborts if the client disconnects before it gets the response. */
 export function abortedOnLoss(response: CallResponse): AbortSignal {
   const controller = new AbortController();
   response.once('close', () => {

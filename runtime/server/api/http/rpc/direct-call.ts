@@ -1,4 +1,4 @@
-/** One gRPC call with one message, from its first frame to the trailers of its response. */
+/** A unary gRPC call, from its first frame to the response trailers. */
 import { Code, ConnectError } from '@connectrpc/connect';
 import { ErrorCode } from '../../../http2/frames.ts';
 import { encodeHeaders } from '../../../http2/hpack/header-encoder.ts';
@@ -8,14 +8,14 @@ import type { ServerStream, StreamReceiver } from '../../../http2/server-stream.
 import type { Client, Credentials } from '../../etcd/auth/client.ts';
 import type { ClientRequest } from '../../etcd/backend-client.ts';
 import { connectErrorOf } from '../../etcd/etcd-errors.ts';
+import type { FastCall, FastMethod } from '../../etcd/fast-path/fast-call.ts';
 import { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
-import type { ShortCall, ShortMethod } from '../../etcd/short-calls/short-call.ts';
 import type { CountedMethod } from '../../pages/metrics/call-counters.ts';
 import type { CallDeadlines, LimitedCall } from './call-deadlines.ts';
 import { LONGEST_TIMER_MS } from './connect-adapter.ts';
 import { sendLargeResponse } from './large-response.ts';
 
-/** The other handler copies and parses a larger message in different turns of the event loop. */
+/** Larger messages go to the Connect handler, which yields to the event loop between copying and parsing. */
 const MAX_DIRECT_BYTES = 256 * 1024;
 /** The flags and the length of a gRPC message. */
 const ENVELOPE_BYTES = 5;
@@ -23,35 +23,33 @@ const CONTENT_TYPE = 'application/grpc+proto';
 const OK = '0';
 const OK_TRAILERS = encodeHeaders({ 'grpc-status': OK });
 
-/**
- * Throws if the message is invalid. The returned function carries out the call, and rejects with its error.
- */
+/** Parses a message, or throws if it is invalid. The returned function executes the call. */
 export type DirectMethod = (message: Uint8Array) => (call: ClientRequest) => Promise<Uint8Array | KvResponse>;
 
-/** Leaves the call to another handler. `received` is the body up to now. */
+/** Passes the call to another handler, with the body chunks `received` so far. */
 export type PassOn = (stream: ServerStream, received: readonly Buffer[]) => void;
 
-/** All calls of a method share them. */
+/** Shared by all calls of one method. */
 export interface DirectCallOptions {
   readonly method: DirectMethod;
-  /** Gets the message first. */
-  readonly shortMethod?: ShortMethod;
+  /** The fast path, which is tried first. */
+  readonly fastMethod?: FastMethod;
   readonly deadlines: CallDeadlines;
   readonly counted: CountedMethod;
   readonly clientOf: (credentials: Credentials) => Client;
 }
 
-export class DirectCall implements StreamReceiver, ShortCall, LimitedCall {
+export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
   readonly #stream: ServerStream;
   readonly #options: DirectCallOptions;
   readonly #passOnTo: PassOn;
   readonly #beganAtMs = performance.now();
-  /** Most bodies arrive in one piece. */
+  /** Most bodies arrive in one chunk. */
   #first: Buffer | undefined;
   #others: Buffer[] | undefined;
   #receivedBytes = 0;
   #deadlineMs = Number.POSITIVE_INFINITY;
-  /** Set when the answer begins, if it is sent in pieces. */
+  /** Set when a chunked response begins. */
   #largeResponse: Http2Response | undefined;
   #status: string | undefined;
   #client: Client | undefined;
@@ -73,7 +71,7 @@ export class DirectCall implements StreamReceiver, ShortCall, LimitedCall {
     return this.#deadlineMs;
   }
 
-  /** Call it at once if the client has a deadline. */
+  /** Sets the client's deadline. Call it right after construction. */
   limitTime(timeoutMs: number): void {
     this.#deadlineMs = this.#options.deadlines.nowMs() + Math.min(timeoutMs, LONGEST_TIMER_MS);
     this.#options.deadlines.add(this);
@@ -91,7 +89,7 @@ export class DirectCall implements StreamReceiver, ShortCall, LimitedCall {
   onEnd(): void {
     const body = this.#body();
     if (body === undefined) this.#passOnAll();
-    else if (this.#options.shortMethod?.(body, ENVELOPE_BYTES, this) !== true) this.#callMethod(body);
+    else if (this.#options.fastMethod?.(body, ENVELOPE_BYTES, this) !== true) this.#callMethod(body);
   }
 
   onClose(): void {
@@ -104,16 +102,16 @@ export class DirectCall implements StreamReceiver, ShortCall, LimitedCall {
     this.#options.deadlines.remove(this);
     // The other handler counts the call again.
     this.#options.counted.started -= 1;
-    this.#passOnTo(this.#stream, this.#pieces());
+    this.#passOnTo(this.#stream, this.#chunks());
   }
 
-  #pieces(): readonly Buffer[] {
+  #chunks(): readonly Buffer[] {
     return this.#first === undefined ? [] : [this.#first, ...(this.#others ?? [])];
   }
 
   /** Returns undefined if the body is not one message without compression. */
   #body(): Buffer | undefined {
-    const body = this.#others === undefined ? this.#first : Buffer.concat(this.#pieces());
+    const body = this.#others === undefined ? this.#first : Buffer.concat(this.#chunks());
     if (body === undefined || body.length < ENVELOPE_BYTES || body[0] !== 0) return undefined;
     return body.readUInt32BE(1) === body.length - ENVELOPE_BYTES ? body : undefined;
   }

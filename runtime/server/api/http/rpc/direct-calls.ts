@@ -1,6 +1,6 @@
 /**
- * Answers most gRPC calls of the service KV without the Connect library, which would take most of their
- * time. The library handles calls with other formats or options, and reports the errors of invalid messages.
+ * Serves most gRPC calls of the KV service without the Connect library, whose overhead would dominate. The
+ * library still handles other formats and options, and reports invalid messages.
  */
 import {
   type DescMessage,
@@ -21,7 +21,7 @@ import * as rpc from '../../protocol/rpc_pb.ts';
 import { CallDeadlines } from './call-deadlines.ts';
 import { MS_PER_UNIT } from './connect-adapter.ts';
 import { DirectCall, type DirectCallOptions, type DirectMethod, type PassOn } from './direct-call.ts';
-import { hasTooManyParts } from './message-parts.ts';
+import { hasTooManyFields } from './field-limits.ts';
 
 const CONTENT_TYPES: ReadonlySet<unknown> = new Set(['application/grpc', 'application/grpc+proto']);
 const ENCODINGS: ReadonlySet<unknown> = new Set([undefined, 'identity']);
@@ -33,15 +33,15 @@ export class DirectCalls {
   /** By path. */
   readonly #methods = new Map<string, DirectCallOptions>();
 
-  constructor({ kv, shortReads, shortPuts, clientOf }: Services, counters: CallCounters) {
-    const methods: Readonly<Record<string, Pick<DirectCallOptions, 'method' | 'shortMethod'>>> = {
+  constructor({ kv, fastReads, fastPuts, clientOf }: Services, counters: CallCounters) {
+    const methods: Readonly<Record<string, Pick<DirectCallOptions, 'method' | 'fastMethod'>>> = {
       Range: {
         method: methodOf(rpc.KV.method.range, (...call) => kv.range(...call)),
-        shortMethod: (body, start, call) => shortReads.begin(body, start, call),
+        fastMethod: (body, start, call) => fastReads.begin(body, start, call),
       },
       Put: {
         method: methodOf(rpc.KV.method.put, (...call) => kv.put(...call)),
-        shortMethod: (body, start, call) => shortPuts.begin(body, start, call),
+        fastMethod: (body, start, call) => fastPuts.begin(body, start, call),
       },
       DeleteRange: { method: methodOf(rpc.KV.method.deleteRange, (...call) => kv.deleteRange(...call)) },
       Txn: { method: methodOf(rpc.KV.method.txn, (...call) => kv.txn(...call)) },
@@ -54,7 +54,7 @@ export class DirectCalls {
     }
   }
 
-  /** Answers the call, or calls `passOn`, perhaps when the message has arrived. */
+  /** Serves the call or passes it on, possibly after its message has arrived. */
   begin(stream: ServerStream, passOn: PassOn): void {
     const { common, timeout } = stream.head;
     const options = this.#methods.get(common.path);
@@ -83,7 +83,7 @@ function methodOf<Request extends DescMessage, Response extends DescMessage>(
   ) => Promise<MessageShape<Response> | KvResponse>,
 ): DirectMethod {
   return (bytes) => {
-    if (hasTooManyParts(input, bytes)) throw etcdError('tooManyOperations');
+    if (hasTooManyFields(input, bytes)) throw etcdError('tooManyOperations');
     const message = fromBinary(input, bytes);
     return async (call) => {
       const response = await answer(message, call);

@@ -21,10 +21,7 @@ export function isGrpcType(type: string | undefined): boolean {
   return type !== undefined && GRPC_TYPE.test(type);
 }
 
-/**
- * Passes the body on, up to a message that is neither plain nor compressed. Then it throws the error of Go's
- * library.
- */
+/** Passes the body through. Throws gRPC-Go's error at a message whose compression flag is neither 0 nor 1. */
 export async function* inKnownFormats(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let [prefixBytes, messageBytes] = [0, 0];
   for await (const chunk of body) {

@@ -1,6 +1,6 @@
 /**
- * Sends the large answer of a gRPC, gRPC-web or Connect call in pieces. The Connect library can only write
- * whole messages, so it gets an empty one. It still writes status, headers, trailers and, for gRPC-web, the
+ * Sends a large gRPC, gRPC-web or Connect response in chunks. The Connect library can only write whole
+ * messages, so it is given an empty one. It still writes the status, headers, trailers and, for gRPC-web, the
  * last frame.
  */
 import { constants } from 'node:http2';
@@ -13,7 +13,7 @@ import {
 } from '@bufbuild/protobuf';
 import { createContextKey, type HandlerContext } from '@connectrpc/connect';
 import type { UniversalServerResponse } from '@connectrpc/connect/protocol';
-import type { KvResponse, MessagePieces } from '../../etcd/kv-responses/kv-response.ts';
+import type { KvResponse, MessageChunks } from '../../etcd/kv-responses/kv-response.ts';
 import { type CallResponse, hold } from '../call.ts';
 import { sendRouterStream } from './connect-adapter.ts';
 
@@ -29,10 +29,10 @@ export interface PendingAnswer {
   readonly timeoutMs: number | undefined;
 }
 
-/** Set by the implementation of a method if the library must not write the answer. */
+/** Set by the implementation of a method if the library must not write the response. */
 export const pendingAnswer = createContextKey<PendingAnswer | undefined>(undefined);
 
-/** Returns the response for the library: an empty message if the answer is large. */
+/** Returns the response for the library: an empty message if the response is large. */
 export function libraryResponse<Response extends DescMessage>(
   { output }: DescMethodUnary<DescMessage, Response>,
   answer: KvResponse,
@@ -44,7 +44,7 @@ export function libraryResponse<Response extends DescMessage>(
 }
 
 /**
- * Resolves when the answer is passed to the connection, the client has disconnected, or the deadline has
+ * Resolves when the response is passed to the connection, the client has disconnected, or the deadline has
  * passed.
  */
 export async function sendLargeResponse(
@@ -62,7 +62,7 @@ export async function sendLargeResponse(
     header.delete('content-length');
     const body = async function* () {
       if (isEnveloped) yield envelopeHead(message.length);
-      yield* message.pieces;
+      yield* message.chunks;
       let isEmptyMessage = true;
       for await (const frame of router.body ?? []) {
         if (!isEmptyMessage) yield frame;
@@ -79,11 +79,11 @@ export async function sendLargeResponse(
  * gRPC needs the length before the message. JSON is generated twice to compute it, for the few clients that
  * use it.
  */
-async function messageOf(answer: KvResponse, isJson: boolean, isEnveloped: boolean): Promise<MessagePieces> {
-  if (!isJson) return answer.protobufPieces();
+async function messageOf(answer: KvResponse, isJson: boolean, isEnveloped: boolean): Promise<MessageChunks> {
+  if (!isJson) return answer.protobufChunks();
   let length = 0;
-  if (isEnveloped) for await (const piece of answer.jsonPieces('camelCase')) length += piece.length;
-  return { length, pieces: answer.jsonPieces('camelCase') };
+  if (isEnveloped) for await (const chunk of answer.jsonChunks('camelCase')) length += chunk.length;
+  return { length, chunks: answer.jsonChunks('camelCase') };
 }
 
 /** The header of an uncompressed gRPC message. */
@@ -93,7 +93,7 @@ function envelopeHead(length: number): Uint8Array {
   return head;
 }
 
-/** The client notices its deadline itself at the same time. */
+/** The client's own deadline expires at the same time, so no status is needed. */
 function cancel(response: CallResponse): void {
   if ('stream' in response) response.stream.close(constants.NGHTTP2_CANCEL);
   else response.destroy();

@@ -29,10 +29,10 @@ import { DEEPEST_MESSAGE, libraryResponse, pendingAnswer, sendLargeResponse } fr
 
 /** As in etcd, a message may be this much larger than the request in it. */
 const ENVELOPE_BYTES = 512 * 1024;
-/** Answers are not compressed: within one site that takes more time than it saves. */
+/** Responses are not compressed: within a data center, that costs more time than it saves. */
 const NEVER_COMPRESS_BYTES = 0xffffffff;
 
-/** Requests in streams are parsed at once, and have no values. */
+/** Streamed requests are parsed synchronously, and contain no values. */
 const LARGEST_STREAMED_REQUEST = 64 * 1024;
 
 export type RpcHandler = (request: CallRequest, response: CallResponse) => Promise<void>;
@@ -74,8 +74,8 @@ export function rpcHandlers(services: Services, maxRequestBytes: number): Readon
 }
 
 /**
- * Implements Go's `clientv3.WithRequireLeader`, also for serializable calls. The service Watch does it
- * itself, because its clients can wait for the next leader.
+ * Implements `clientv3.WithRequireLeader`, even for serializable calls. The Watch service handles it
+ * separately, because its clients can wait for the next leader.
  */
 function leaderIfRequired({ hasLostLeader }: Services): Interceptor {
   return (next) => async (request) => {

@@ -8,11 +8,11 @@ import type { ServerCounters } from './server-counters.ts';
 import { storeMetrics } from './store-metrics.ts';
 
 export async function alertMetrics(node: EtcdBackend, counters: ServerCounters): Promise<readonly Metric[]> {
-  counters.lookForLeader();
+  counters.observeLeader();
   return [
     counter(
       'etcd_server_leader_changes_seen_total',
-      'Leaders that this server has heard of, one after the other.',
+      'Leader changes seen by this server.',
       counters.leaderChanges,
     ),
     counter(
@@ -42,13 +42,13 @@ function callMetrics({ calls }: ServerCounters): readonly Metric[] {
   return [
     {
       name: 'grpc_server_started_total',
-      help: 'Calls of gRPC that have begun.',
+      help: 'Started gRPC calls.',
       type: 'counter',
       samples: methods.map(({ labels, started }) => [labels, started] as const),
     },
     {
       name: 'grpc_server_handled_total',
-      help: 'Calls of gRPC that have ended, by their status.',
+      help: 'Completed gRPC calls, by status code.',
       type: 'counter',
       samples: methods.flatMap(({ labels, handled }) =>
         [...handled].map(([code, count]) => [{ grpc_code: code, ...labels }, count] as const),
@@ -56,7 +56,7 @@ function callMetrics({ calls }: ServerCounters): readonly Metric[] {
     },
     {
       name: 'grpc_server_handling_seconds',
-      help: 'From the beginning of a call to its end.',
+      help: 'Latency of gRPC calls.',
       type: 'histogram',
       samples: methods.flatMap(({ labels, seconds }) => histogramSamples(seconds, labels)),
     },
@@ -68,20 +68,20 @@ function peerMetrics({ probes }: ServerCounters): readonly Metric[] {
   return [
     {
       name: 'etcd_network_peer_round_trip_time_seconds',
-      help: 'To each other member and back, every 4 seconds.',
+      help: 'Round-trip time to each peer, probed every 4 seconds.',
       type: 'histogram',
       samples: peers.flatMap(({ labels, seconds }) => histogramSamples(seconds, labels)),
     },
     {
       name: 'etcd_network_peer_sent_failures_total',
-      help: 'Of these measurements, those that did not reach the member.',
+      help: 'Round-trip probes that did not reach the peer.',
       type: 'counter',
       samples: peers.map(({ labels, failures }) => [labels, failures] as const),
     },
   ];
 }
 
-/** The bytes of whole connections, as TCP delivers them. */
+/** Counts all bytes of the connections, including protocol overhead. */
 function trafficMetrics(node: EtcdBackend, { clients }: ServerCounters): readonly Metric[] {
   const { memberId, members } = node.status();
   const peers = members.flatMap(({ id }) => {
@@ -89,17 +89,21 @@ function trafficMetrics(node: EtcdBackend, { clients }: ServerCounters): readonl
     return traffic === undefined ? [] : [{ id: id.toString(16), traffic }];
   });
   return [
-    counter('etcd_network_client_grpc_received_bytes_total', 'From gRPC clients.', clients.receivedBytes),
-    counter('etcd_network_client_grpc_sent_bytes_total', 'To gRPC clients.', clients.sentBytes),
+    counter(
+      'etcd_network_client_grpc_received_bytes_total',
+      'Bytes received from gRPC clients.',
+      clients.receivedBytes,
+    ),
+    counter('etcd_network_client_grpc_sent_bytes_total', 'Bytes sent to gRPC clients.', clients.sentBytes),
     {
       name: 'etcd_network_peer_received_bytes_total',
-      help: 'Bytes from each other member.',
+      help: 'Bytes received from each peer.',
       type: 'counter',
       samples: peers.map(({ id, traffic }) => [{ From: id }, traffic.receivedBytes] as const),
     },
     {
       name: 'etcd_network_peer_sent_bytes_total',
-      help: 'Bytes to each other member.',
+      help: 'Bytes sent to each peer.',
       type: 'counter',
       samples: peers.map(({ id, traffic }) => [{ To: id }, traffic.sentBytes] as const),
     },
@@ -109,7 +113,7 @@ function trafficMetrics(node: EtcdBackend, { clients }: ServerCounters): readonl
 function fileMetrics(): readonly Metric[] {
   const { open, limit } = openFiles();
   return [
-    ...(open === undefined ? [] : [metric('process_open_fds', 'Files that this process has open.', open)]),
-    ...(Number.isFinite(limit) ? [metric('process_max_fds', 'Files that it may have open.', limit)] : []),
+    ...(open === undefined ? [] : [metric('process_open_fds', 'Open file descriptors.', open)]),
+    ...(Number.isFinite(limit) ? [metric('process_max_fds', 'Limit on open file descriptors.', limit)] : []),
   ];
 }

@@ -28,7 +28,7 @@ export class CountedMethod {
     this.labels = { grpc_method: name, grpc_service: service, grpc_type: STREAMS.get(name) ?? 'unary' };
   }
 
-  /** `status` is undefined if the client has cancelled the call or disconnected before the answer. */
+  /** `status` is undefined if the client has cancelled the call or disconnected before the response. */
   end(status: unknown, beganAtMs: number): void {
     const name = status === undefined ? 'Canceled' : (STATUS_NAMES[Number(status)] ?? 'Unknown');
     this.handled.set(name, (this.handled.get(name) ?? 0) + 1);
@@ -43,7 +43,7 @@ export class CallCounters {
     return this.#methods.values();
   }
 
-  /** Returns the counters of the method with this path, from its first call or announcement on. */
+  /** Returns the counters for a method path, creating them on first use. */
   method(path: string): CountedMethod {
     const method = this.#methods.get(path) ?? new CountedMethod(path);
     this.#methods.set(path, method);

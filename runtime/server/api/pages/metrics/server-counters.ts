@@ -9,8 +9,8 @@ import type { EtcdBackend, ServedMember, ServedNodeStatus } from '../../etcd/etc
 import { CallCounters } from './call-counters.ts';
 import { ServerHistory } from './server-history.ts';
 
-/** No leadership is shorter, because servers wait longer before they vote for another leader. */
-const LOOK_EVERY_MS = 100;
+/** Frequent enough to see every leader, because servers wait longer than this before they elect another. */
+const POLL_MS = 100;
 
 export class ServerCounters {
   readonly calls = new CallCounters();
@@ -18,7 +18,7 @@ export class ServerCounters {
   readonly probes: PeerProbes;
   /** The traffic of gRPC clients. */
   readonly clients = new SocketTraffic();
-  /** New clients for which there was no room. */
+  /** Clients that connected while the connection limit was reached. */
   clientsAtLimit = 0;
   healthSuccesses = 0;
   healthFailures = 0;
@@ -38,8 +38,8 @@ export class ServerCounters {
     });
   }
 
-  /** Counts a new leader, also one that was lost and found again. */
-  lookForLeader(): void {
+  /** Counts a leader change, including the return of the same leader after a gap. */
+  observeLeader(): void {
     const leaderId = this.#status()?.leaderId ?? null;
     if (leaderId !== null && leaderId !== this.#leaderId) this.leaderChanges += 1;
     this.#leaderId = leaderId;
@@ -48,11 +48,11 @@ export class ServerCounters {
   /** Call it when a port of the server has been opened. */
   opened(): void {
     this.#ports += 1;
-    this.#timer ??= setInterval(() => this.#look(), LOOK_EVERY_MS).unref();
+    this.#timer ??= setInterval(() => this.#poll(), POLL_MS).unref();
   }
 
-  #look(): void {
-    this.lookForLeader();
+  #poll(): void {
+    this.observeLeader();
     const status = this.#status();
     if (status === undefined) return;
     const timeMs = Date.now();
@@ -97,7 +97,7 @@ export function countersOf(node: EtcdBackend): ServerCounters {
 
 /** As in etcd. */
 const PROBE_EVERY_MS = 4000;
-const ANSWER_MS = 4000;
+const PROBE_TIMEOUT_MS = 4000;
 const BOUNDS = doublingBounds(0.0001, 16);
 
 interface ProbedPeer {
@@ -144,7 +144,7 @@ class PeerProbes {
 
 function measure(address: { readonly host: string; readonly port: number }, peer: ProbedPeer): void {
   let beganAtMs = performance.now();
-  const socket = connect({ ...address, timeout: ANSWER_MS });
+  const socket = connect({ ...address, timeout: PROBE_TIMEOUT_MS });
   socket.unref();
   // The round trip does not include the name lookup.
   socket.once('lookup', () => {

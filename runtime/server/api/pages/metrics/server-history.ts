@@ -1,6 +1,6 @@
 /**
- * The last hour of a server, for pages that open later: its roles, and every 5 seconds a few values.
- * `/metrics?history` returns it.
+ * The last hour of role changes and 5-second samples, for dashboards that open later. Served at
+ * `/metrics?history`.
  */
 
 import { Histogram, type HistogramBuckets, ninetyNinthMs } from '../../../../node/histogram.ts';
@@ -10,8 +10,8 @@ import type { CallCounters } from './call-counters.ts';
 
 /** In milliseconds. */
 export const HISTORY_STEP_MS = 5000;
-const MOST_VALUES = (60 * 60_000) / HISTORY_STEP_MS;
-const MOST_ROLES = 1000;
+const MAX_VALUES = (60 * 60_000) / HISTORY_STEP_MS;
+const MAX_ROLES = 1000;
 
 export const WRITES = /^(Put|Txn|DeleteRange|LeaseGrant)$/;
 
@@ -20,24 +20,24 @@ export interface PastRole {
   /** 'leader', 'follower', 'preCandidate' or 'candidate'. */
   readonly role: string;
   readonly term: number;
-  /** Ids are hexadecimal, as etcdctl prints them. Null: this server knew no leader. */
+  /** Ids are hexadecimal, as etcdctl prints them. Null if no leader was known. */
   readonly leaderId: string | null;
   /** The members to which this server was not connected. */
   readonly unreachable: readonly string[];
 }
 
-/** The means of the 5 seconds before `timeMs`. */
+/** A sample covering the 5 seconds before `timeMs`. */
 export interface PastValues {
   readonly timeMs: number;
-  /** A second. */
+  /** Writes per second. */
   readonly doneWrites: number;
   readonly failedWrites: number;
-  /** 99 of 100 writes took less. Null: there were none. */
+  /** p99 latency of writes; null if there were none. */
   readonly answerMs: number | null;
   readonly diskMs: number | null;
-  /** The share of one core. */
+  /** CPU usage, as a fraction of one core. */
   readonly processor: number;
-  /** True while the alarm NOSPACE was raised. */
+  /** True while the NOSPACE alarm was raised. */
   readonly isStoreFull: boolean;
 }
 
@@ -46,8 +46,8 @@ interface Reading {
   readonly timeMs: number;
   readonly done: number;
   readonly failed: number;
-  readonly processorMs: number;
-  readonly answers: HistogramBuckets;
+  readonly cpuMs: number;
+  readonly latencies: HistogramBuckets;
   readonly syncs: HistogramBuckets;
 }
 
@@ -62,7 +62,7 @@ export class ServerHistory {
     this.#calls = calls;
   }
 
-  /** Keeps the role if it has changed. Call it often. */
+  /** Records the role if it has changed. Call it frequently. */
   noteRole({ role, term, leaderId, members }: ServedNodeStatus, timeMs: number): void {
     const now = {
       role: role.split('.')[0] as string,
@@ -70,15 +70,15 @@ export class ServerHistory {
       leaderId: leaderId?.toString(16) ?? null,
       unreachable: members.filter(({ isReachable }) => !isReachable).map(({ id }) => id.toString(16)),
     };
-    this.#notice(timeMs);
+    this.#checkClock(timeMs);
     const { timeMs: _, ...last } = this.roles.at(-1) ?? { timeMs };
     if (JSON.stringify(last) === JSON.stringify(now)) return;
     this.roles.push({ timeMs, ...now });
-    if (this.roles.length > MOST_ROLES) this.roles.shift();
+    if (this.roles.length > MAX_ROLES) this.roles.shift();
   }
 
-  /** If the clock was set back, the times of earlier roles and values mean nothing. */
-  #notice(timeMs: number): void {
+  /** Discards the history if the wall clock was set back, because its timestamps would be out of order. */
+  #checkClock(timeMs: number): void {
     if (timeMs < this.#nowMs - HISTORY_STEP_MS) {
       this.roles.length = 0;
       this.values.length = 0;
@@ -87,7 +87,7 @@ export class ServerHistory {
     this.#nowMs = timeMs;
   }
 
-  /** True if the next values are due. */
+  /** True if the next sample is due. */
   isDue(timeMs: number): boolean {
     return timeMs - (this.#last?.timeMs ?? 0) >= HISTORY_STEP_MS;
   }
@@ -102,12 +102,12 @@ export class ServerHistory {
       timeMs,
       doneWrites: (1000 * (now.done - before.done)) / ms,
       failedWrites: (1000 * (now.failed - before.failed)) / ms,
-      answerMs: ninetyNinthMs(increaseOf(before.answers, now.answers)),
+      answerMs: ninetyNinthMs(increaseOf(before.latencies, now.latencies)),
       diskMs: ninetyNinthMs(increaseOf(before.syncs, now.syncs)),
-      processor: (now.processorMs - before.processorMs) / ms,
+      processor: (now.cpuMs - before.cpuMs) / ms,
       isStoreFull,
     });
-    if (this.values.length > MOST_VALUES) this.values.shift();
+    if (this.values.length > MAX_VALUES) this.values.shift();
   }
 
   #reading(timeMs: number): Reading {
@@ -121,8 +121,8 @@ export class ServerHistory {
       timeMs,
       done: sum(true),
       failed: sum(false),
-      processorMs: (user + system) / 1000,
-      answers: Histogram.bucketsOf(writes.map(({ seconds }) => seconds)),
+      cpuMs: (user + system) / 1000,
+      latencies: Histogram.bucketsOf(writes.map(({ seconds }) => seconds)),
       syncs: Histogram.bucketsOf([diskSyncs]),
     };
   }

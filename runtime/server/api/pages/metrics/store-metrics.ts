@@ -1,4 +1,4 @@
-/** The metrics of the store and of its comparison with other servers. */
+/** Metrics of the store and the corruption check. */
 
 import { type Metric, metric } from '../../../../node/metrics/metric-text.ts';
 import { decodeAnswer } from '../../../../store/answer-encoding.ts';
@@ -11,14 +11,14 @@ import type { EtcdBackend } from '../../etcd/etcd-backend.ts';
 const first = byteString(Buffer.alloc(1));
 const COUNT_KEYS = encodeRequest(range({ key: first, rangeEnd: first }, { countOnly: true }));
 
-/** Without the content of the store until this server has recovered from a restart. */
+/** Omits size and key count until the log has been replayed after a restart. */
 export async function storeMetrics(node: EtcdBackend): Promise<readonly Metric[]> {
   const hasRecovered = node.status().hasRecovered !== false;
   return [
     ...(hasRecovered ? await contentMetrics(node) : []),
     ...(await comparisonMetrics(node)),
     ...quotaMetrics(node),
-    metric('etcd_debugging_mvcc_watcher_total', 'Ranges that clients watch here.', node.watchers.count),
+    metric('etcd_debugging_mvcc_watcher_total', 'Open watchers.', node.watchers.count),
   ];
 }
 
@@ -27,8 +27,8 @@ async function contentMetrics(node: EtcdBackend): Promise<readonly Metric[]> {
   const keys = decodeAnswer(await node.readLocal(COUNT_KEYS));
   if (size?.kind !== 'size' || keys?.kind !== 'range') return [];
   return [
-    metric('etcd_mvcc_db_total_size_in_bytes', 'Memory that the store takes.', size.bytes),
-    metric('etcd_mvcc_db_total_size_in_use_in_bytes', 'Of that, what it needs.', size.bytesInUse),
+    metric('etcd_mvcc_db_total_size_in_bytes', 'Memory allocated by the store.', size.bytes),
+    metric('etcd_mvcc_db_total_size_in_use_in_bytes', 'Store memory in use.', size.bytesInUse),
     metric('etcd_debugging_mvcc_keys_total', 'Existing keys.', keys.count),
   ];
 }
@@ -39,7 +39,7 @@ async function comparisonMetrics(node: EtcdBackend): Promise<readonly Metric[]> 
   return [
     {
       name: 'raftchart_corrupt_member',
-      help: 'Whether the alarm CORRUPT names the member; 0 is the id if the right data is unknown.',
+      help: 'Whether the member has a CORRUPT alarm. Member 0 means that no majority agrees.',
       samples: [...members].map((member) => [{ member: member.toString(16) }, raised.includes(member)]),
     },
     metric(
@@ -52,5 +52,5 @@ async function comparisonMetrics(node: EtcdBackend): Promise<readonly Metric[]> 
 
 function quotaMetrics({ space }: EtcdBackend): readonly Metric[] {
   if (space === undefined) return [];
-  return [metric('etcd_server_quota_backend_bytes', 'What it may take.', space.quotaBytes)];
+  return [metric('etcd_server_quota_backend_bytes', 'The size quota of the store.', space.quotaBytes)];
 }

@@ -4,8 +4,8 @@
 import type { DescMessage } from '@bufbuild/protobuf';
 
 /** No valid request has more. */
-const MOST_FIELDS = 65_536;
-const MOST_MESSAGES = 16_384;
+const MAX_FIELDS = 65_536;
+const MAX_MESSAGES = 16_384;
 /** The parser refuses deeper nesting. */
 const DEEPEST = 600;
 
@@ -14,9 +14,9 @@ const FIXED64 = 1;
 const LENGTH = 2;
 const FIXED32 = 5;
 
-/** True if a message has more parts than any valid request. Invalid messages are left to the parser. */
-export function hasTooManyParts(schema: DescMessage, bytes: Uint8Array): boolean {
-  if (bytes.length <= MOST_MESSAGES) return false;
+/** True if a message has more fields than any valid request. Malformed messages are left to the parser. */
+export function hasTooManyFields(schema: DescMessage, bytes: Uint8Array): boolean {
+  if (bytes.length <= MAX_MESSAGES) return false;
   return !new PartCounter(bytes).count(schema, bytes.length, 0);
 }
 
@@ -35,7 +35,7 @@ class PartCounter {
     this.#messages += 1;
     while (this.#at < end) {
       this.#fields += 1;
-      if (this.#fields > MOST_FIELDS || this.#messages > MOST_MESSAGES) return false;
+      if (this.#fields > MAX_FIELDS || this.#messages > MAX_MESSAGES) return false;
       const tag = this.#varint();
       const inner = (tag & 7) === LENGTH && depth < DEEPEST ? messageIn(schema, tag >>> 3) : undefined;
       if (inner === undefined) {

@@ -1,13 +1,13 @@
-/** Calls whose request and response are short: they need no objects for their messages. */
+/** A call on the fast path, which handles small requests and responses without protobuf message objects. */
 import type { ShortMessage } from '../../../http2/response-sender.ts';
 import type { Identity } from '../auth/client.ts';
 
-export interface ShortCall {
+export interface FastCall {
   readonly client: Identity;
   /** True if the client no longer waits for the response. */
   readonly aborted: boolean;
   respond(message: ShortMessage): void;
-  /** Leaves the call to the general method after all. */
+  /** Falls back to the general method. */
   handOver(): void;
   fail(thrown: unknown): void;
 }
@@ -16,4 +16,4 @@ export interface ShortCall {
  * Begins a call whose message starts at position `start` of `body`. Returns false if only the general method
  * can handle the message.
  */
-export type ShortMethod = (body: Buffer, start: number, call: ShortCall) => boolean;
+export type FastMethod = (body: Buffer, start: number, call: FastCall) => boolean;

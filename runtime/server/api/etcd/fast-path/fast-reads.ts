@@ -1,36 +1,35 @@
 /**
- * Linearizable reads of single keys. All reads that arrive in one turn of the event loop share one query to
- * the cluster. Its answer confirms that the applied state is recent enough, and the values are then read
- * directly.
+ * The fast path for linearizable single-key reads. All reads of one event loop iteration share one ReadIndex,
+ * after which the values are read directly from the store.
  */
 import { onlyKey } from '../../../../store/build-requests.ts';
 import type { ByteString } from '../../../../store/byte-string.ts';
 import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient } from '../backend-client.ts';
+import type { FastCall } from './fast-call.ts';
 import { onlyKeyIn } from './request-fields.ts';
 import { RangeMessage } from './response-messages.ts';
-import type { ShortCall } from './short-call.ts';
 
 /** Longer values are sent by the general method. */
-const MOST_VALUE_BYTES = 8192;
+const MAX_VALUE_BYTES = 8192;
 /** About two milliseconds of work. */
-const ANSWERED_PER_TURN = 500;
+const READS_PER_TURN = 500;
 
-interface ShortRead {
+interface FastRead {
   readonly key: ByteString;
-  readonly call: ShortCall;
+  readonly call: FastCall;
 }
 
-export class ShortReads {
+export class FastReads {
   readonly #backend: BackendClient;
-  #waiting: ShortRead[] = [];
+  #waiting: FastRead[] = [];
 
   constructor(backend: BackendClient) {
     this.#backend = backend;
   }
 
-  /** A {@link ShortMethod} for Range. */
-  begin(body: Buffer, start: number, call: ShortCall): boolean {
+  /** A {@link FastMethod} for Range. */
+  begin(body: Buffer, start: number, call: FastCall): boolean {
     const key = onlyKeyIn(body, start);
     if (key === undefined || this.#backend.store === undefined) return false;
     if (this.#waiting.length === 0) setImmediate(() => void this.#answer());
@@ -50,19 +49,19 @@ export class ShortReads {
     this.#answerFrom(reads, 0);
   }
 
-  #answerFrom(reads: readonly ShortRead[], start: number): void {
-    const end = Math.min(reads.length, start + ANSWERED_PER_TURN);
+  #answerFrom(reads: readonly FastRead[], start: number): void {
+    const end = Math.min(reads.length, start + READS_PER_TURN);
     if (end < reads.length) setImmediate(() => this.#answerFrom(reads, end));
     const store = this.#backend.store;
     const header = this.#backend.headerWriter();
     const { gate } = this.#backend;
     for (let at = start; at < end; at += 1) {
-      const { key, call } = reads[at] as ShortRead;
+      const { key, call } = reads[at] as FastRead;
       if (call.aborted) continue;
       const refusal = gate.refusalOf(call.client, READ_LOCALLY, onlyKey(key));
       const record = store?.latest(key);
       if (refusal !== undefined) call.fail(refusal);
-      // Without a store, a command that runs in slices has changed a part of it.
+      // The store is unavailable while a long command is partly applied.
       else if (store === undefined || (record !== undefined && !isShort(record))) call.handOver();
       else {
         const pair = record && { record, value: store.valueOf(record) };
@@ -73,4 +72,4 @@ export class ShortReads {
 }
 
 const isShort = ({ length, lease }: { readonly length: number; readonly lease: bigint }): boolean =>
-  length <= MOST_VALUE_BYTES && lease === 0n;
+  length <= MAX_VALUE_BYTES && lease === 0n;

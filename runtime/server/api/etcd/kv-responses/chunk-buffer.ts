@@ -1,24 +1,24 @@
-/** Writing a piece of this size takes less than a millisecond. */
-const PIECE_BYTES = 64 * 1024;
-/** A piece ends after the pair that fills it, so it can be slightly larger. */
-const PIECE_CAPACITY = PIECE_BYTES + 8 * 1024;
+/** Writing a chunk of this size takes less than a millisecond. */
+const CHUNK_BYTES = 64 * 1024;
+/** A chunk ends after the pair that fills it, so it can be slightly larger. */
+const CHUNK_CAPACITY = CHUNK_BYTES + 8 * 1024;
 
 const NOTHING = Buffer.alloc(0);
 
-/** The buffer for a piece of an answer. It grows for a longer value. */
-export class PieceBuffer {
+/** The buffer for one chunk of a response. It grows to fit a large value. */
+export class ChunkBuffer {
   readonly #capacity: number;
   #bytes = NOTHING;
   #length = 0;
 
   /** @param capacity The expected size of the output until it is taken. */
-  constructor(capacity = PIECE_CAPACITY) {
+  constructor(capacity = CHUNK_CAPACITY) {
     this.#capacity = capacity;
   }
 
-  /** True if there are enough bytes for a piece. */
+  /** True if a full chunk is buffered. */
   get isFull(): boolean {
-    return this.#length >= PIECE_BYTES;
+    return this.#length >= CHUNK_BYTES;
   }
 
   byte(value: number): void {
@@ -51,10 +51,10 @@ export class PieceBuffer {
 
   /** Returns the bytes written since the last call. The caller owns them. */
   take(): Uint8Array {
-    const piece = this.#bytes.subarray(0, this.#length);
+    const chunk = this.#bytes.subarray(0, this.#length);
     this.#bytes = NOTHING;
     this.#length = 0;
-    return piece;
+    return chunk;
   }
 
   #reserve(count: number): void {

@@ -8,7 +8,7 @@ import {
   HeaderWriter,
   PutMessage,
   RangeMessage,
-} from '../../runtime/server/api/etcd/short-calls/response-messages.ts';
+} from '../../runtime/server/api/etcd/fast-path/response-messages.ts';
 import {
   PutRequestSchema,
   PutResponseSchema,

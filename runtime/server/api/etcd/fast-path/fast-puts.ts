@@ -1,39 +1,39 @@
-/** Puts of a key and a value, without options. */
+/** The fast path for puts without options. */
 import { callerPrefix } from '../../../../store/auth/caller.ts';
 import { PutEncoder } from '../../../../store/plain-put.ts';
 import { USER } from '../auth/method-rules.ts';
 import { type BackendClient, lacksUser } from '../backend-client.ts';
 import type { ProposalCallbacks } from '../callback-proposals.ts';
+import type { FastCall } from './fast-call.ts';
 import { onlyPutIn } from './request-fields.ts';
 import { PutMessage } from './response-messages.ts';
-import type { ShortCall } from './short-call.ts';
 
-export class ShortPuts {
+export class FastPuts {
   readonly #backend: BackendClient;
   readonly #encoder = new PutEncoder();
-  /** Puts whose clients have no response yet. */
-  #ended: ShortPut[] = [];
+  /** Finished puts whose responses have not been sent yet. */
+  #ended: FastPut[] = [];
 
   constructor(backend: BackendClient) {
     this.#backend = backend;
   }
 
-  /** A {@link ShortMethod} for Put. */
-  begin(body: Buffer, start: number, call: ShortCall): boolean {
+  /** A {@link FastMethod} for Put. */
+  begin(body: Buffer, start: number, call: FastCall): boolean {
     const put = onlyPutIn(body, start);
     if (put === undefined || !this.#backend.accepts(body.length)) return false;
     const { gate } = this.#backend;
     const client = gate.auth.isEnabled ? call.client : undefined;
-    // The general method confirms a refusal first.
+    // The rejection may be due to stale auth state. The general method runs ReadIndex before it rejects.
     if (client !== undefined && gate.refusalOf(client, USER, undefined) !== undefined) return false;
     const caller = client?.caller;
     const command = this.#encoder.encode(put, caller && callerPrefix(caller));
-    this.#backend.proposePut(command, new ShortPut(call, this.#onEnd));
+    this.#backend.proposePut(command, new FastPut(call, this.#onEnd));
     return true;
   }
 
-  /** The node answers in the middle of its work, which an error here must not disturb. */
-  readonly #onEnd = (put: ShortPut): void => {
+  /** Defers the responses: the node calls this in the middle of a step, which an error must not interrupt. */
+  readonly #onEnd = (put: FastPut): void => {
     if (this.#ended.length === 0) queueMicrotask(this.#respond);
     this.#ended.push(put);
   };
@@ -44,10 +44,10 @@ export class ShortPuts {
     for (const put of ended) this.#respondTo(put);
   };
 
-  #respondTo({ call, answer, error }: ShortPut): void {
+  #respondTo({ call, answer, error }: FastPut): void {
     try {
       if (answer === undefined) throw this.#backend.proposalError(error);
-      // The general method finds out who calls, if authentication has been enabled meanwhile.
+      // Authentication was enabled while the put was in flight. The general method retries with the caller.
       if (lacksUser(answer)) return call.handOver();
       const revision = this.#backend.revisionIn(answer);
       call.respond(new PutMessage(this.#backend.headerWriter(), revision));
@@ -57,19 +57,19 @@ export class ShortPuts {
   }
 }
 
-class ShortPut implements ProposalCallbacks {
-  readonly call: ShortCall;
-  readonly #onEnd: (put: ShortPut) => void;
+class FastPut implements ProposalCallbacks {
+  readonly call: FastCall;
+  readonly #onEnd: (put: FastPut) => void;
   /** Undefined if the proposal has failed. */
   answer: Uint8Array | undefined;
   error: unknown;
 
-  constructor(call: ShortCall, onEnd: (put: ShortPut) => void) {
+  constructor(call: FastCall, onEnd: (put: FastPut) => void) {
     this.call = call;
     this.#onEnd = onEnd;
   }
 
-  get signal(): ShortCall {
+  get signal(): FastCall {
     return this.call;
   }
 

@@ -1,10 +1,10 @@
-/** Finds the fields of the simplest requests. All others are left to the general parser. */
+/** Parses the simplest requests in place. All others are left to the general parser. */
 import type { PutBytes } from '../../../../store/plain-put.ts';
 
-/** The fields 1 and 2, whose values have a length. */
+/** The tags of the length-delimited fields 1 and 2. */
 const [KEY, VALUE] = [0x0a, 0x12];
 
-/** The field that `readField` has found. */
+/** The bounds of the field that `readField` last found. */
 let fieldStart = 0;
 let fieldEnd = 0;
 

@@ -1,4 +1,4 @@
-/** Hashes the store in parts, each of which takes a few milliseconds. */
+/** Hashes the store in chunks of a few milliseconds each. */
 import type { HashAnswer } from '../../../../store/answers.ts';
 import { byteString } from '../../../../store/byte-string.ts';
 import type { HashRequest } from '../../../../store/requests.ts';
@@ -6,11 +6,12 @@ import type { HashRequest } from '../../../../store/requests.ts';
 const fromTheStart = byteString(new Uint8Array(0));
 
 /**
- * Calls `pause` between two parts. Begins again if the store is compacted meanwhile. Rejects as `ask` does.
+ * Calls `pause` between chunks, and starts over if the store is compacted meanwhile. Errors of `ask`
+ * propagate.
  *
- * @param revision 0 for the present one.
+ * @param revision 0 for the current revision.
  */
-export async function hashInParts(
+export async function hashInChunks(
   revision: number,
   ask: (part: HashRequest) => Promise<HashAnswer>,
   pause: () => Promise<void>,

@@ -1,4 +1,4 @@
-/** Writes the short responses of the service KV, with the prefix that gRPC requires. */
+/** Writes fast-path KV responses, including the gRPC message prefix. */
 
 import { toBinary } from '@bufbuild/protobuf';
 import type { KeyRecord } from '../../../../store/key-record.ts';
@@ -7,9 +7,9 @@ import { type ResponseHeader, ResponseHeaderSchema } from '../../protocol/rpc_pb
 
 /** A zero for "not compressed", and the length of the message. */
 const PREFIX_BYTES = 5;
-/** An upper bound for a header, and for all integers of a response. */
-const MOST_HEADER_BYTES = 48;
-const MOST_INTEGER_BYTES = 80;
+/** Upper bounds for the size of a header and of all integers in a response. */
+const MAX_HEADER_BYTES = 48;
+const MAX_INTEGER_BYTES = 80;
 
 /** The tags of the fields, in the messages where they are used. */
 const Tag = { header: 0x0a, pairs: 0x12, count: 0x20, revision: 0x18 } as const;
@@ -61,7 +61,7 @@ function writePrefix(target: Buffer, start: number, end: number): number {
 }
 
 export class PutMessage implements ShortMessage {
-  readonly mostBytes = PREFIX_BYTES + MOST_HEADER_BYTES;
+  readonly mostBytes = PREFIX_BYTES + MAX_HEADER_BYTES;
   readonly #header: HeaderWriter;
   readonly #revision: number;
 
@@ -92,9 +92,8 @@ export class RangeMessage implements ShortMessage {
     this.#header = header;
     this.#revision = revision;
     this.#pair = pair;
-    const pairBytes =
-      pair === undefined ? 0 : pair.record.key.length + pair.value.length + MOST_INTEGER_BYTES;
-    this.mostBytes = PREFIX_BYTES + MOST_HEADER_BYTES + pairBytes;
+    const pairBytes = pair === undefined ? 0 : pair.record.key.length + pair.value.length + MAX_INTEGER_BYTES;
+    this.mostBytes = PREFIX_BYTES + MAX_HEADER_BYTES + pairBytes;
   }
 
   write(target: Buffer, start: number): number {
@@ -130,7 +129,7 @@ function writePair(target: Buffer, start: number, { record, value }: FoundPair):
   return at + value.length;
 }
 
-/** Returns the number of bytes of a value. */
+/** Returns the encoded size of a varint. */
 function varintBytes(value: number): number {
   let bytes = 1;
   for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes += 1;

@@ -1,12 +1,11 @@
 /** Servers with damaged logs. */
 
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { pollPause } from './eventually.ts';
+import { CheckedLoad } from './checked-load.ts';
 import { putKey } from './gateway-client.ts';
 import { ProcessCluster } from './process-cluster.ts';
-import { RecordedLoad } from './recorded-load.ts';
 import { type Choose, oneOf, printedSeed, seededRandom } from './seeded-random.ts';
-import { flipBit, truncateTail, writtenBytes } from './written-log.ts';
+import { flipBit, logIncludes, truncateTail } from './written-log.ts';
 
 let cluster: ProcessCluster;
 let choose: Choose;
@@ -17,12 +16,11 @@ beforeEach(async ({ task }) => {
 });
 afterEach(() => cluster.destroy());
 
-/** Starts the cluster, and writes until there is something to damage. A put may take any time. */
-async function loadedCluster(): Promise<RecordedLoad> {
-  const load = new RecordedLoad({ endpoints: cluster.endpoints, choose });
+/** Starts the cluster, and writes until there is something to damage. */
+async function loadedCluster(): Promise<CheckedLoad> {
   await cluster.start();
-  load.start();
-  for (let count = 0; count < 300; count += 5) await load.progress(5);
+  const load = new CheckedLoad(cluster, cluster.names);
+  await load.awaitPuts(300);
   return load;
 }
 
@@ -34,14 +32,13 @@ test('a server refuses to start with a flipped bit in its log, and the other two
 
   const server = cluster.launch(name);
   const ending = await server.refusal();
-  await load.progress(50);
+  await load.awaitPuts(50);
   await load.stop();
 
   expect(ending).toMatchObject({ code: 1, signal: null });
   expect(server.output).toMatch(/Cannot open .*\.segment: at byte \d+ it should hold .*, but it holds /);
   expect(server.output).toContain('Its vote and log can no longer be trusted');
-  const others = cluster.othersThan(name).map((other) => cluster.endpointOf(other));
-  expect(await load.differences(others)).toEqual([]);
+  await load.expectIntactAt(cluster.othersThan(name));
 });
 
 test('a leader starts with the torn tail of a write that it alone had', async () => {
@@ -55,7 +52,7 @@ test('a leader starts with the torn tail of a write that it alone had', async ()
   await cluster.start([name]);
   await cluster.leader();
 
-  expect(await load.differences()).toEqual([]);
+  await load.expectIntactAt(cluster.names);
 });
 
 /**
@@ -63,16 +60,14 @@ test('a leader starts with the torn tail of a write that it alone had', async ()
  * leader can lose its role before that. Then the next one is tried.
  */
 async function leaderWithOwnWrite(): Promise<string> {
-  for (;;) {
+  for (let attempt = 1; ; attempt += 1) {
     const name = await cluster.leader();
     const followers = cluster.othersThan(name).map((other) => cluster.server(other));
     for (const follower of followers) follower.pause();
-    const before = await writtenBytes(cluster.dataDirOf(name));
-    void putKey(cluster.endpointOf(name), 'own', 'x'.repeat(8192));
-    while (cluster.server(name).leaderId === name) {
-      if ((await writtenBytes(cluster.dataDirOf(name))) > before + 8192) return name;
-      await pollPause();
-    }
+    const marker = `attempt ${attempt};`;
+    // Without a majority, the put fails when the leader steps down.
+    await putKey(cluster.endpointOf(name), 'own', marker.repeat(1000));
+    if (await logIncludes(cluster.dataDirOf(name), marker)) return name;
     for (const follower of followers) follower.resume();
   }
 }

@@ -29,3 +29,20 @@ export async function eventually<Found>(
     await pollPause();
   }
 }
+
+/** The errors with which a healthy cluster may respond during an election, or when it is slow. */
+const UNAVAILABLE = /etcdserver: (no leader|request timed out)/;
+
+/**
+ * Repeats a call while the cluster is unavailable, as clients of etcd do: on a busy machine, an election can
+ * happen at any time. Any other error rejects. The call must be safe to repeat.
+ */
+export async function whenAvailable<Result>(call: () => Promise<Result>): Promise<Result> {
+  for (const end = performance.now() + HUNG_MS; ; await pollPause()) {
+    try {
+      return await call();
+    } catch (error) {
+      if (!UNAVAILABLE.test(String(error)) || performance.now() > end) throw error;
+    }
+  }
+}

@@ -8,7 +8,7 @@ import { urlOf } from '../../runtime/node/endpoint.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { type Member, membersFrom } from '../../runtime/server/command-line/start/members.ts';
 import type { ServerExit } from '../../runtime/server/command-line/start/server-process.ts';
-import { HUNG_MS } from './eventually.ts';
+import { HUNG_MS, whenAvailable } from './eventually.ts';
 import { ServerProcess } from './server-process.ts';
 
 /** The format of the gateway. */
@@ -52,6 +52,11 @@ export class MemberCluster {
 
   peerUrlOf(name: string): string {
     return urlOf(this.#memberOf(name).peer);
+  }
+
+  isUp(name: string): boolean {
+    const server = this.#servers.get(name);
+    return server?.isRunning === true && server.isListening;
   }
 
   server(name: string): ServerProcess {
@@ -101,8 +106,10 @@ export class MemberCluster {
     return answer;
   }
 
+  /** A linearizable read, because a follower may not have applied the latest change yet. */
   async members(at: string): Promise<readonly GatewayMember[]> {
-    return (await this.call(at, 'cluster/member/list', {})).members ?? [];
+    const list = () => this.call(at, 'cluster/member/list', { linearizable: true });
+    return (await whenAvailable(list)).members ?? [];
   }
 
   async idOf(name: string, at: string): Promise<string> {
@@ -135,14 +142,30 @@ export class MemberCluster {
   async grow(name: string, at: string, listed: readonly string[]): Promise<void> {
     await this.add(name, at);
     await this.launch(name, 'existing', listed).listening();
-    await this.promoted(name, at);
-  }
-
-  /** Waits until `at` lists the server as a voter. */
-  async promoted(name: string, at: string): Promise<void> {
     await this.until(`${name} votes`, async () =>
       (await this.members(at)).some((member) => member.name === name && member.isLearner !== true),
     );
+  }
+
+  /**
+   * Starts a cluster that the first server leads for the whole test, however busy the machine is. Only the
+   * second one has a usual election timeout, until it has been elected and has transferred leadership.
+   */
+  async startWithoutElections(names: readonly [string, string, ...string[]]): Promise<void> {
+    const [leader, starter] = names;
+    const flags = [`--election-timeout=${10 * HUNG_MS}`];
+    const servers = names.map((name) => this.launch(name, 'new', names, name === starter ? [] : flags));
+    await Promise.all(servers.map((server) => server.listening()));
+    const targetID = await this.idOf(leader, starter);
+    await this.until(`${leader} leads`, async () => {
+      if (this.server(leader).leaderId === leader) return true;
+      await this.call(starter, 'maintenance/transfer-leadership', { targetID });
+      return false;
+    });
+    await this.kill(starter);
+    const restarted = this.launch(starter, 'new', names, flags);
+    await restarted.listening();
+    await this.until(`${starter} follows ${leader}`, async () => restarted.leaderId === leader);
   }
 
   /** Waits for a server that reports its own leadership, and returns its name. */
@@ -172,6 +195,7 @@ export class MemberCluster {
     await Promise.all([...this.#servers.values()].map((server) => server.end('SIGKILL')));
     await rm(this.#directory, { recursive: true, force: true });
   }
+
   #memberOf(name: string): Member {
     return this.#members.find((member) => member.name === name) as Member;
   }

@@ -45,6 +45,11 @@ export class ProcessCluster {
     return NAMES.filter((other) => other !== name);
   }
 
+  isUp(name: string): boolean {
+    const server = this.#servers.get(name);
+    return server?.isRunning === true && server.isListening;
+  }
+
   server(name: string): ServerProcess {
     const server = this.#servers.get(name);
     if (server === undefined) throw new Error(`${name} was never started.`);

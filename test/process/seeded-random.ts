@@ -22,8 +22,6 @@ export function oneOf<Item>(items: readonly Item[], choose: Choose): Item {
  */
 export function printedSeed(what: string): number {
   const seed = Number(process.env.PROCESS_SEED ?? Math.floor(Math.random() * 2 ** 31));
-  console.info(
-    `${what}: PROCESS_SEED=${seed} npx vitest run --config test/vitest.config.ts --root . test/process`,
-  );
+  console.info(`${what}: PROCESS_SEED=${seed} npm run test:system -- test/process test/torture`);
   return seed;
 }

@@ -30,11 +30,11 @@ export async function flipBit(dataDir: string, choose: Choose): Promise<string> 
   return `Bit ${bit} of byte ${offset} of the ${writtenBytes} in ${path} was flipped.`;
 }
 
-/** The end of the written part of the log, counted over all segments. */
-export async function writtenBytes(dataDir: string): Promise<number> {
+/** True if a segment of the log contains this string. */
+export async function logIncludes(dataDir: string, text: string): Promise<boolean> {
   const names = (await readdir(dataDir)).filter((name) => name.endsWith('.segment'));
-  const lengths = await Promise.all(names.map(async (name) => lengthOf(await readFile(join(dataDir, name)))));
-  return lengths.reduce((sum, length) => sum + length, 0);
+  const segments = await Promise.all(names.map((name) => readFile(join(dataDir, name))));
+  return segments.some((segment) => segment.includes(text));
 }
 
 /** Truncates the file within its last written kilobyte. Returns a sentence with the place. */

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { UNKNOWN } from '../../tools/judge/operation.ts';
 import { Clients } from '../../tools/processes/torture/clients.ts';
-import { eventually } from '../process/eventually.ts';
+import { eventually, HUNG_MS } from '../process/eventually.ts';
 import { type Failure, FakeGateway } from './fake-gateway.ts';
 
 let gateway: FakeGateway;
@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 
 function clientsWith(staleShare: number, endpoint = gateway.endpoint): Clients {
-  const options = { seed: 1, count: 4, endpoints: [endpoint], timeoutMs: 5000, maxThinkMs: 1, staleShare };
+  const options = { seed: 1, count: 4, endpoints: [endpoint], timeoutMs: HUNG_MS, maxThinkMs: 1, staleShare };
   const clients = new Clients(options);
   onTestFinished(() => clients.gateway.close());
   return clients;
@@ -25,7 +25,7 @@ async function load(clients: Clients, count: number): Promise<void> {
   await clients.stop();
 }
 
-const verdictOf = (clients: Clients) => clients.history.judge(10_000, () => undefined).verdict;
+const verdictOf = (clients: Clients) => clients.history.judge(HUNG_MS).verdict;
 
 describe('the history of the clients', () => {
   it('has puts, gets and deletes, and is linearizable if every answer is right', async () => {

@@ -26,6 +26,8 @@ export class FakeGateway {
   failure: Failure = null;
   /** The hash of all versions. */
   hash = 1;
+  compactRevision = 0;
+  onRequest: () => void = () => {};
   readonly #pairs = new Map<string, Pair>();
   #revision = 1;
 
@@ -33,6 +35,7 @@ export class FakeGateway {
     const gateway = new FakeGateway();
     const server = createServer(async (request, response) => {
       const body = JSON.parse(await text(request)) as GatewayRequest;
+      gateway.onRequest();
       gateway.#answer(request.url?.split('/').at(-1) ?? '', body, response);
     });
     const port = await freePortRun(1);
@@ -59,7 +62,7 @@ export class FakeGateway {
   }
 
   #apply(method: string, { key, value = '', range_end }: GatewayRequest): object {
-    if (method === 'hashkv') return { hash: this.hash };
+    if (method === 'hashkv') return { hash: this.hash, compact_revision: `${this.compactRevision}` };
     if (range_end !== undefined)
       return { kvs: [...this.#pairs].map(([stored, pair]) => ({ key: stored, ...pair })) };
     const pair = this.#pairs.get(key);

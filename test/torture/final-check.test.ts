@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Clients } from '../../tools/processes/torture/clients.ts';
 import { awaitProgress, differences } from '../../tools/processes/torture/final-check.ts';
 import { type MemoryCheck, memoryViolations } from '../../tools/processes/torture/memory.ts';
+import { HUNG_MS } from '../process/eventually.ts';
 import { FakeGateway } from './fake-gateway.ts';
 
 let first: FakeGateway;
@@ -12,7 +13,7 @@ beforeEach(async () => {
   first = await FakeGateway.open();
   second = await FakeGateway.open();
   const endpoints = [first.endpoint, second.endpoint];
-  clients = new Clients({ seed: 1, count: 1, endpoints, timeoutMs: 5000, maxThinkMs: 1, staleShare: 0 });
+  clients = new Clients({ seed: 1, count: 1, endpoints, timeoutMs: HUNG_MS, maxThinkMs: 1, staleShare: 0 });
   onTestFinished(() => clients.gateway.close());
 });
 
@@ -44,6 +45,23 @@ describe('after all faults have ended', () => {
     const found = await differences({ servers: [named(first, 'n1'), named(second, 'n2')] }, clients);
 
     expect(found.join('\n')).toMatch(/n1 .* and n2 .* have different earlier versions: their hashes differ/);
+  });
+
+  it('a compaction that is applied between two reads is no difference', async () => {
+    const compacted = { hash: 2, compactRevision: 1 };
+    Object.assign(second, compacted);
+    second.onRequest = () => Object.assign(first, compacted);
+
+    expect(await differences({ servers: [named(first, 'n1'), named(second, 'n2')] }, clients)).toEqual([]);
+  });
+
+  it('clients whose puts are not acknowledged report it', async () => {
+    first.failure = 'timeout';
+    second.failure = 'no leader';
+    clients.start();
+
+    await expect(clients.awaitPuts(1, 100)).rejects.toThrow('No put was acknowledged for 100 ms.');
+    await clients.stop();
   });
 
   it('a server that accepts no put is reported', async () => {

@@ -40,3 +40,13 @@ it('the value of a refused put, or of another revision, is a difference', () => 
 it('the version of a key shows that a put took effect twice', () => {
   expect(keyHistory.difference(stored('b', 9, 3))).toMatch(/was put 3 times instead of 2 to 2 times/);
 });
+
+it('a put of unknown outcome must not be lost after it was read once', () => {
+  keyHistory.recordUnknownPut('c');
+  keyHistory.observe(stored('c', 12, 3));
+
+  expect(keyHistory.difference(stored('c', 12, 3))).toBeNull();
+  expect(keyHistory.difference(stored('b', 9, 2))).toMatch(/revision 12 is lost/);
+  keyHistory.acknowledgePut(15, 'd');
+  expect(keyHistory.difference(stored('d', 15, 3))).toMatch(/was put 3 times instead of 4 to 4 times/);
+});

@@ -7,12 +7,19 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { FencedResource, heldJobViolations } from '../../tools/processes/torture/leadership/job-check.ts';
 import { holderFaults, tortureLeaderJobs } from '../../tools/processes/torture/leadership/leader-jobs.ts';
 import { holdings } from '../../tools/processes/torture/leadership/worker-messages.ts';
+import { HUNG_MS } from '../process/eventually.ts';
 
 it('three processes do each job once, whatever happens to the leader or to the holder of the lock', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-leader-jobs-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
 
-  const result = await tortureLeaderJobs({ directory, rounds: 1, jobMs: 100, printProgress: () => {} });
+  const result = await tortureLeaderJobs({
+    directory,
+    rounds: 1,
+    jobMs: 100,
+    takeOverMs: HUNG_MS,
+    printProgress: () => {},
+  });
 
   expect(result.violations).toEqual([]);
   for (const holding of holdings)

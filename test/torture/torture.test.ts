@@ -1,22 +1,24 @@
-/** Short runs with real processes: one must find no violation, the other must find an injected bug. */
+/** Short runs with real processes: some must find no violation, the others must find an injected bug. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { readHistory } from '../../tools/judge/formats/read-history.ts';
-import type { ScheduledFault } from '../../tools/processes/torture/schedule.ts';
+import type { ScheduledFault, Targets } from '../../tools/processes/torture/schedule.ts';
 import {
   type InjectedBug,
   type TortureOptions,
   torture,
   writeEvidence,
 } from '../../tools/processes/torture/torture.ts';
+import { HUNG_MS } from '../process/eventually.ts';
+import { oneOf, printedSeed, seededRandom } from '../process/seeded-random.ts';
 import { PROGRAM } from '../process/server-process.ts';
 
 function fault(
   kind: ScheduledFault['kind'],
-  targets: ScheduledFault['targets'],
+  targets: Targets,
   [atMs, forMs]: [atMs: number, forMs: number],
 ): ScheduledFault {
   return { number: 0, kind, targets, atMs, forMs, strength: 30, draw: 1 };
@@ -36,6 +38,7 @@ function optionsFor(schedule: readonly ScheduledFault[], injectedBug: InjectedBu
     clientCount: 6,
     schedule,
     forMs: 0,
+    patienceMs: HUNG_MS,
     minCalls: 100,
     memoryCheckMs: 0,
     injectedBug,
@@ -47,7 +50,40 @@ function optionsFor(schedule: readonly ScheduledFault[], injectedBug: InjectedBu
   };
 }
 
+/** Runs one round for each element of `targets`, and expects no violation. */
+async function expectSafeRounds(kind: 'kill' | 'pause', targets: readonly Targets[], seed: number) {
+  const schedule = targets.map((each, i) => ({
+    ...fault(kind, each, [0, 0]),
+    number: i + 1,
+    draw: seed + i,
+  }));
+  const options = { ...optionsFor(schedule, null), seed, inRounds: true, traces: false, program: PROGRAM };
+
+  const result = await torture(options);
+
+  expect(result.violations).toEqual([]);
+  expect(result.verdict.verdict).toBe('ok');
+  expect(result.injected).toHaveLength(schedule.length);
+}
+
 describe('three servers', () => {
+  // Each round has its own deadline for a hang. On a busy machine, all of them outlast that of a test.
+  it('lose or repeat no acknowledged write in 30 kills under load', { timeout: 30 * HUNG_MS }, async () => {
+    const seed = printedSeed('30 kills');
+    const choose = seededRandom(seed);
+    const choices = ['leader', 'leader', 'follower', 'follower', 'all'] as const;
+
+    await expectSafeRounds(
+      'kill',
+      Array.from({ length: 30 }, () => oneOf(choices, choose)),
+      seed,
+    );
+  });
+
+  it('replace a paused leader, which serves no stale read and loses no write when it resumes', async () => {
+    await expectSafeRounds('pause', ['leader', 'leader', 'leader', 'leader'], printedSeed('Paused leaders'));
+  });
+
   it('stay linearizable and lose no write with faults of processes, network, disks and members', async () => {
     const options = optionsFor(
       [

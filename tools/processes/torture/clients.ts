@@ -5,6 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../explore/seeded-random.ts';
 import { keyValueStore } from '../../judge/models/key-value-store.ts';
+import { Violation } from './eventually.ts';
 import { type Access, Gateway, type Outcome, type StoredKey } from './gateway.ts';
 import { History, KeyHistory } from './history.ts';
 
@@ -16,6 +17,8 @@ export interface ClientsOptions {
   readonly seed: number;
   readonly count: number;
   readonly endpoints: readonly string[];
+  /** Clients only call endpoints for which this returns true. Default: all. */
+  readonly isUp?: (endpoint: string) => boolean;
   readonly access?: Access;
   /** A call without an answer after this time has an unknown outcome. */
   readonly timeoutMs: number;
@@ -36,6 +39,7 @@ const CONCURRENT_KEYS = 6;
  */
 const MAX_WRITES_PER_KEY = 300;
 const MAX_UNKNOWN_PER_KEY = 6;
+const POLL_MS = 10;
 
 export class Clients {
   readonly history = new History(keyValueStore);
@@ -77,18 +81,50 @@ export class Clients {
     await this.#work;
   }
 
+  /**
+   * Waits until this many puts that are sent from now on have been acknowledged. Rejects with a Violation if
+   * none is acknowledged for `maxMs`.
+   */
+  async awaitPuts(count: number, maxMs: number): Promise<void> {
+    const { calls } = this.history;
+    const firstIndex = calls.length;
+    const sinceMs = performance.now();
+    for (;;) {
+      const puts = calls
+        .slice(firstIndex)
+        .filter((each) => each.input.op === 'put' && each.call > sinceMs && each.return !== null);
+      if (puts.length >= count) return;
+      if (performance.now() - (puts.at(-1)?.return ?? sinceMs) > maxMs)
+        throw new Violation(`No put was acknowledged for ${maxMs} ms.`);
+      await pause(POLL_MS);
+    }
+  }
+
+  /** Gets all keys that are in use through one server, and records the calls like those of the clients. */
+  async readAllAt(endpoint: string, gateway: Gateway): Promise<void> {
+    const read = ({ key }: KeyHistory, slot: number) =>
+      this.#get(`reader${slot}`, key, () => gateway.get(endpoint, key));
+    await Promise.all(this.#current.map(read));
+  }
+
   /** Puts a key through one server, and records the call like those of the clients. */
-  async putAt(endpoint: string, key: string): Promise<OutcomeKind> {
+  async putAt(endpoint: string, key: string, gateway = this.gateway): Promise<OutcomeKind> {
     const known = this.keyHistories.find((each) => each.key === KEY_PREFIX + key);
     const keyHistory = known ?? new KeyHistory(KEY_PREFIX + key);
     if (known === undefined) this.keyHistories.push(keyHistory);
-    return this.#put('checker', endpoint, keyHistory);
+    return this.#put('checker', endpoint, keyHistory, gateway);
   }
 
   async #run(number: number, random: SeededRandom, readsOnly: boolean): Promise<void> {
     let unknownCalls = 0;
+    const { endpoints, isUp = () => true } = this.#options;
     while (this.#isRunning) {
-      const kind = await this.#call(`c${number}.${this.#round}.${unknownCalls}`, random, readsOnly);
+      const usable = endpoints.filter(isUp);
+      if (usable.length === 0) {
+        await pause(POLL_MS);
+        continue;
+      }
+      const kind = await this.#call(`c${number}.${this.#round}.${unknownCalls}`, usable, random, readsOnly);
       this.counts[kind] += 1;
       // The call may still take effect. A client of a history has one call at a time, so a new client
       // continues.
@@ -97,12 +133,18 @@ export class Clients {
     }
   }
 
-  #call(client: string, random: SeededRandom, readsOnly: boolean): Promise<OutcomeKind> {
+  #call(
+    client: string,
+    endpoints: readonly string[],
+    random: SeededRandom,
+    readsOnly: boolean,
+  ): Promise<OutcomeKind> {
     const slot = random.below(CONCURRENT_KEYS);
-    const endpoint = random.pick(this.#options.endpoints);
+    const endpoint = random.pick(endpoints);
     const chance = readsOnly ? 0 : random.below(100);
     const keyHistory = this.#keyAt(slot);
-    if (chance < 45) return this.#get(client, endpoint, keyHistory.key, random);
+    const { key } = keyHistory;
+    if (chance < 45) return this.#get(client, key, () => this.#maybeStale(endpoint, key, random));
     if (chance < 90 || slot % 2 === 0) return this.#put(client, endpoint, keyHistory);
     return this.#remove(client, endpoint, keyHistory);
   }
@@ -121,12 +163,12 @@ export class Clients {
     return keyHistory;
   }
 
-  async #get(client: string, endpoint: string, key: string, random: SeededRandom): Promise<OutcomeKind> {
+  async #get(
+    client: string,
+    key: string,
+    ask: () => Promise<Outcome<StoredKey | null>>,
+  ): Promise<OutcomeKind> {
     const input = { op: 'get', key } as const;
-    const ask = async () => {
-      if (random.chance(this.#options.staleShare) && this.#firstAnswers.has(key)) return this.#stale(key);
-      return this.gateway.get(endpoint, key);
-    };
     const outcome = await this.history.record(client, input, ask, (found) => {
       const value = found === null ? null : numberIn(found.value);
       if (!this.#firstAnswers.has(key)) this.#firstAnswers.set(key, found);
@@ -135,16 +177,23 @@ export class Clients {
     return outcome.kind;
   }
 
-  #stale(key: string): Outcome<StoredKey | null> {
-    return { kind: 'ok', answer: this.#firstAnswers.get(key) ?? null };
+  async #maybeStale(endpoint: string, key: string, random: SeededRandom): Promise<Outcome<StoredKey | null>> {
+    if (random.chance(this.#options.staleShare) && this.#firstAnswers.has(key))
+      return { kind: 'ok', answer: this.#firstAnswers.get(key) ?? null };
+    return this.gateway.get(endpoint, key);
   }
 
-  async #put(client: string, endpoint: string, keyHistory: KeyHistory): Promise<OutcomeKind> {
+  async #put(
+    client: string,
+    endpoint: string,
+    keyHistory: KeyHistory,
+    gateway = this.gateway,
+  ): Promise<OutcomeKind> {
     this.#lastValue += 1;
     const value = paddedValue(this.#lastValue);
     keyHistory.writes += 1;
     const input = { op: 'put', key: keyHistory.key, value: String(this.#lastValue) } as const;
-    const ask = () => this.gateway.put(endpoint, keyHistory.key, value);
+    const ask = () => gateway.put(endpoint, keyHistory.key, value);
     const outcome = await this.history.record(client, input, ask, () => ({}));
     if (outcome.kind === 'ok') {
       keyHistory.acknowledgePut(outcome.answer.revision, value);

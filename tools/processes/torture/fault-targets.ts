@@ -15,6 +15,7 @@ export function targetsOf(
   const minority = Math.floor((names.length - 1) / 2);
   if (fault.targets === 'all') return names;
   if (fault.targets === 'minority') return inRandomOrder.slice(0, minority);
+  if (fault.targets === 'follower') return inRandomOrder.filter((name) => name !== leader).slice(0, 1);
   if (isForLeader(fault) && leader !== null) return [leader];
   return inRandomOrder.slice(0, 1);
 }

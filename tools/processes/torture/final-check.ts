@@ -4,7 +4,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Clients, KEY_PREFIX } from './clients.ts';
-import type { StoredKey } from './gateway.ts';
+import type { StoredKey, StoreHash } from './gateway.ts';
 
 /**
  * The time in which servers must accept writes after the last fault. A server notices a dead connection after
@@ -18,14 +18,18 @@ interface CheckedCluster {
 }
 
 /** All keys, as one server returned them to one kind of read. */
-interface View {
+interface View extends StoreHash {
   /** The server and the kind of read, for messages. */
   readonly title: string;
   readonly revision: number;
   readonly stored: readonly StoredKey[];
-  /** It also covers earlier versions, and keys that are not from the clients. */
-  readonly hash: number | null;
 }
+
+/** How far a server has applied the log. A compaction does not change the revision. */
+type Applied = Pick<View, 'revision' | 'compactRevision'>;
+
+const isBehind = (applied: Applied, goal: Applied) =>
+  applied.revision < goal.revision || applied.compactRevision < goal.compactRevision;
 
 /**
  * Puts a key through each server until it succeeds. Returns the milliseconds that this took, or a sentence if
@@ -54,31 +58,34 @@ export async function differences(
   cluster: CheckedCluster,
   clients: Clients,
   maxMs = PROGRESS_MS,
-  minRevision = 0,
+  min: Applied = { revision: 0, compactRevision: 0 },
 ): Promise<readonly string[]> {
   const views: View[] = [];
   const found: string[] = [];
-  let revision = minRevision;
+  let latest = min;
   for (const serializable of [false, true]) {
     for (const { name, endpoint } of cluster.servers) {
       const title = `${name} (${serializable ? 'serializable' : 'linearizable'} read)`;
-      const view = await viewOf({ clients, endpoint, title, serializable, minRevision: revision, maxMs });
+      const view = await viewOf({ clients, endpoint, title, serializable, min: latest, maxMs });
       if (typeof view === 'string') found.push(view);
       else {
         views.push(view);
-        revision = Math.max(revision, view.revision);
+        latest = view;
       }
     }
   }
   const [first] = views;
   if (first === undefined) return found;
-  // A write whose client gave up may have taken effect between two reads.
-  if (first.revision < revision) return differences(cluster, clients, maxMs, revision);
+  // A write or compaction whose client gave up may have taken effect between two reads.
+  if (isBehind(first, latest)) return differences(cluster, clients, maxMs, latest);
   found.push(...views.flatMap((view) => disagreement(first, view) ?? []));
   const byKey = new Map(first.stored.map((stored) => [stored.key, stored]));
-  found.push(
-    ...clients.keyHistories.flatMap((keyHistory) => keyHistory.difference(byKey.get(keyHistory.key)) ?? []),
-  );
+  for (const keyHistory of clients.keyHistories) {
+    const stored = byKey.get(keyHistory.key);
+    const difference = keyHistory.difference(stored);
+    if (difference !== null) found.push(difference);
+    else if (stored !== undefined) keyHistory.observe(stored);
+  }
   const known = new Set(clients.keyHistories.map(({ key }) => key));
   found.push(...[...byKey.keys()].filter((key) => !known.has(key)).map((key) => `${key} was never written.`));
   return found;
@@ -89,22 +96,31 @@ interface ReadOptions {
   readonly endpoint: string;
   readonly title: string;
   readonly serializable: boolean;
-  /** The read is repeated until the server has applied this revision. */
-  readonly minRevision: number;
+  /** The read is repeated until the server has applied this much. */
+  readonly min: Applied;
   readonly maxMs: number;
 }
 
-async function viewOf({ clients, endpoint, title, maxMs, ...options }: ReadOptions): Promise<View | string> {
+async function viewOf({
+  clients,
+  endpoint,
+  title,
+  serializable,
+  min,
+  maxMs,
+}: ReadOptions): Promise<View | string> {
   const endMs = performance.now() + maxMs;
   for (;;) {
-    const outcome = await clients.gateway.getPrefix(endpoint, KEY_PREFIX, options.serializable);
-    if (outcome.kind === 'ok' && outcome.answer.revision >= options.minRevision) {
+    const outcome = await clients.gateway.getPrefix(endpoint, KEY_PREFIX, serializable);
+    if (outcome.kind === 'ok' && outcome.answer.revision >= min.revision) {
       const hash = await clients.gateway.hashOf(endpoint, outcome.answer.revision);
-      if (hash.kind === 'ok') return { title, ...outcome.answer, hash: hash.answer };
+      if (hash.kind === 'ok' && hash.answer.compactRevision >= min.compactRevision)
+        return { title, ...outcome.answer, ...hash.answer };
     }
     if (performance.now() > endMs) {
       const reason = outcome.kind === 'ok' ? `it is at revision ${outcome.answer.revision}` : outcome.reason;
-      return `${title} did not reach revision ${options.minRevision} within ${maxMs} ms: ${reason}.`;
+      const goal = `revision ${min.revision}, compacted at ${min.compactRevision},`;
+      return `${title} did not reach ${goal} within ${maxMs} ms: ${reason}.`;
     }
     await pause(POLL_MS);
   }

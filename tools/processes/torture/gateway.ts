@@ -21,6 +21,13 @@ export interface StoredKey {
   readonly modRevision: number;
 }
 
+export interface StoreHash {
+  /** Covers all keys, and their earlier versions. */
+  readonly hash: number | null;
+  /** Hashes are comparable only if this is equal. 0 if the store was never compacted. */
+  readonly compactRevision: number;
+}
+
 /** Every answer has the revision of the whole store. */
 interface WithRevision {
   readonly revision: number;
@@ -65,6 +72,7 @@ interface GatewayAnswer {
   readonly message?: string;
   /** Of `maintenance/hashkv`. */
   readonly hash?: number;
+  readonly compact_revision?: string;
 }
 
 interface GatewayPair {
@@ -168,10 +176,12 @@ export class Gateway {
     });
   }
 
-  /** The hash of all versions up to a revision, as this server has applied them. */
-  async hashOf(endpoint: string, revision: number): Promise<Outcome<number | null>> {
+  /** The hash of all versions up to a revision, as this server has applied and compacted them. */
+  async hashOf(endpoint: string, revision: number): Promise<Outcome<StoreHash>> {
     const outcome = await this.call(endpoint, 'maintenance/hashkv', { revision: `${revision}` });
-    return mapped(outcome, ({ hash }) => hash ?? null);
+    return mapped(outcome, ({ hash = null, compact_revision = 0 }) => {
+      return { hash, compactRevision: Math.max(0, Number(compact_revision)) };
+    });
   }
 
   close(): void {

@@ -27,6 +27,8 @@ export class KeyHistory {
   /** The values of puts whose outcome is unknown. */
   readonly #unknownPuts = new Set<string>();
   #unknownRemovals = 0;
+  /** The number of puts with an unknown outcome that a read has shown to be applied. */
+  #observedPuts = 0;
 
   constructor(key: string) {
     this.key = key;
@@ -52,6 +54,12 @@ export class KeyHistory {
 
   recordUnknownRemoval(): void {
     this.#unknownRemovals += 1;
+  }
+
+  /** Records a read that agrees with the history. A put of unknown outcome that it shows must not be lost. */
+  observe({ value, modRevision, version }: StoredKey): void {
+    this.#last = { revision: modRevision, value };
+    this.#observedPuts = version - this.#acknowledgedPuts;
   }
 
   /**
@@ -81,7 +89,8 @@ export class KeyHistory {
    */
   #wrongVersion({ version }: StoredKey): string | null {
     if (this.#acknowledgedRemovals + this.#unknownRemovals > 0) return null;
-    const [min, max] = [this.#acknowledgedPuts, this.#acknowledgedPuts + this.#unknownPuts.size];
+    const min = this.#acknowledgedPuts + this.#observedPuts;
+    const max = this.#acknowledgedPuts + this.#unknownPuts.size;
     if (version >= min && version <= max) return null;
     return `${this.key} was put ${version} times instead of ${min} to ${max} times.`;
   }

@@ -16,6 +16,11 @@ export interface InjectedFault extends ScheduledFault {
   readonly beganMs: number;
 }
 
+interface ActiveFault {
+  readonly targets: readonly TortureServer[];
+  readonly end: () => Promise<void>;
+}
+
 /** Begins a fault, and returns the function that ends it. */
 type Inject = (fault: ScheduledFault, targets: readonly TortureServer[]) => Promise<() => unknown>;
 
@@ -25,6 +30,8 @@ export class Nemesis {
   readonly #signal: AbortSignal;
   readonly #active = new Set<string>();
   readonly #inject: Readonly<Record<FaultClass, Inject>>;
+  /** The time from which the first fault could begin. */
+  #beganMs: number | undefined;
 
   constructor(cluster: TortureCluster, gateway: Gateway, signal: AbortSignal) {
     this.#cluster = cluster;
@@ -42,26 +49,36 @@ export class Nemesis {
    * busy machine, faults take longer than scheduled.
    */
   async run(schedule: readonly ScheduledFault[], forMs: number): Promise<void> {
-    const beganMs = performance.now();
     const runs = faultGroups.map(async (kinds) => {
       for (const fault of schedule.filter(({ kind }) => kinds.includes(kind))) {
-        await this.#wait(fault.atMs - (performance.now() - beganMs));
-        if (this.#signal.aborted || performance.now() - beganMs > forMs) return;
-        await this.#runFault(fault, performance.now() - beganMs);
+        await this.#wait(fault.atMs - this.#elapsedMs());
+        if (this.#signal.aborted || this.#elapsedMs() > forMs) return;
+        const { end } = await this.begin(fault);
+        await this.#wait(fault.forMs);
+        await end();
       }
     });
     await Promise.all(runs);
   }
 
-  async #runFault(fault: ScheduledFault, beganMs: number): Promise<void> {
+  /** Begins a fault now, whatever its scheduled time. It lasts until `end` is called. */
+  async begin(fault: ScheduledFault): Promise<ActiveFault> {
     const names = targetsOf(fault, this.#cluster.names, this.#cluster.leader);
     const title = `${fault.kind} ${fault.targets === 'all' ? 'all' : names.join('+')}`;
-    this.injected.push({ ...fault, servers: names, beganMs });
+    this.injected.push({ ...fault, servers: names, beganMs: this.#elapsedMs() });
     this.#active.add(title);
-    const end = await this.#inject[fault.kind](fault, this.#cluster.named(names));
-    await this.#wait(fault.forMs);
-    await end();
-    this.#active.delete(title);
+    const targets = this.#cluster.named(names);
+    const heal = await this.#inject[fault.kind](fault, targets);
+    const end = async () => {
+      await heal();
+      this.#active.delete(title);
+    };
+    return { targets, end };
+  }
+
+  #elapsedMs(): number {
+    this.#beganMs ??= performance.now();
+    return performance.now() - this.#beganMs;
   }
 
   #wait(milliseconds: number): Promise<void> {

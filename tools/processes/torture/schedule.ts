@@ -27,7 +27,7 @@ export const faultClasses = [
 export type FaultClass = (typeof faultClasses)[number];
 
 /** The leader is the current one when the fault begins. Other servers are chosen at random. */
-export type Targets = 'one' | 'leader' | 'minority' | 'all';
+export type Targets = 'one' | 'leader' | 'follower' | 'minority' | 'all';
 
 export interface ScheduledFault {
   readonly number: number;

@@ -10,12 +10,13 @@ import { EXIT_ILLEGAL, validateTraces } from '../../trace/validate-traces.ts';
 import { AuthClients } from './auth/auth-clients.ts';
 import { Clients } from './clients.ts';
 import { reportedTo } from './eventually.ts';
-import { awaitProgress, differences } from './final-check.ts';
+import { awaitProgress, differences, PROGRESS_MS } from './final-check.ts';
 import { Gateway } from './gateway.ts';
 import { LeaderGap } from './leader-gap.ts';
 import { checkMemory, type MemoryCheck, memoryViolations, RssSamples, restart } from './memory.ts';
 import { Nemesis } from './nemesis.ts';
 import { buildReleasedProgram } from './released-program.ts';
+import { runRounds } from './rounds.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { TortureCluster } from './torture-cluster.ts';
 import type { TortureServer } from './torture-server.ts';
@@ -37,6 +38,13 @@ export interface TortureOptions {
    * ended.
    */
   readonly forMs: number;
+  /** If true, the schedule runs as in rounds.ts. Not with `largeBytesPerSecond` or `usesAuth`. */
+  readonly inRounds?: boolean;
+  /**
+   * For a machine of unknown speed: replaces the time in which servers must recover from a fault, and the
+   * timeouts of expensive calls, which would otherwise be aborted and repeated without end.
+   */
+  readonly patienceMs?: number;
   /** The number of successful calls before the first fault, and again after the last one. */
   readonly minCalls: number;
   /** The duration of the memory check, or 0 for none. */
@@ -66,6 +74,8 @@ export type TortureResult = Awaited<ReturnType<typeof torture>>;
 const CALL_TIMEOUT_MS = 1500;
 /** For large values and for scans. */
 const LONG_TIMEOUT_MS = 10_000;
+/** Hashing a password takes 80 ms of CPU time, and a server hashes one at a time. */
+const AUTH_TIMEOUT_MS = 4000;
 const DATA_CLIENTS = 2;
 const MAX_THINK_MS = 30;
 const POLL_MS = 20;
@@ -110,6 +120,7 @@ class Run {
   readonly #data: DataClients | null;
   readonly #auth: AuthClients | null;
   readonly #onViolation: (sentence: string) => void;
+  readonly #progressMs: number;
   #beganMs = performance.now();
   #samples = 0;
 
@@ -119,10 +130,15 @@ class Run {
     this.#options = options;
     this.#cluster = cluster;
     this.#onViolation = onViolation;
+    this.#progressMs = options.patienceMs ?? PROGRESS_MS;
+    // In rounds, calls to a server that is known to be down or paused would only delay the others.
+    const isUp = (endpoint: string) =>
+      servers.some((server) => server.endpoint === endpoint && server.isServing);
     this.#clients = new Clients({
       seed: options.seed,
       count: options.clientCount,
       endpoints: cluster.endpoints,
+      ...(options.inRounds && { isUp }),
       access,
       timeoutMs: CALL_TIMEOUT_MS,
       maxThinkMs: MAX_THINK_MS,
@@ -132,17 +148,24 @@ class Run {
       seed: options.seed,
       endpoints: cluster.endpoints,
       gateway: this.#clients.gateway,
+      progressMs: this.#progressMs,
       lostShare: options.injectedBug === 'lost-events' ? 0.05 : 0,
     });
     this.#nemesis = new Nemesis(cluster, this.#clients.gateway, options.signal);
-    this.#longGateway = new Gateway(LONG_TIMEOUT_MS, access);
+    this.#longGateway = new Gateway(options.patienceMs ?? LONG_TIMEOUT_MS, access);
     const stores = servers.map((server) => etcdStore(this.#longGateway, server));
     const data = { stores, guarantees: etcdGuarantees, count: DATA_CLIENTS, onViolation };
     const random = new SeededRandom(seed, 'data');
     this.#data =
       largeBytesPerSecond === undefined ? null : new DataClients({ ...data, largeBytesPerSecond, random });
     this.#auth = usesAuth
-      ? new AuthClients({ servers, access, random: random.fork('auth'), onViolation })
+      ? new AuthClients({
+          servers,
+          access,
+          timeoutMs: options.patienceMs ?? AUTH_TIMEOUT_MS,
+          random: random.fork('auth'),
+          onViolation,
+        })
       : null;
   }
 
@@ -161,13 +184,14 @@ class Run {
   async #runPhases() {
     const { schedule, forMs, signal, printProgress } = this.#options;
     await this.#begin();
-    await this.#nemesis.run(schedule, forMs || Number.POSITIVE_INFINITY);
+    if (this.#options.inRounds) await this.#runRounds().catch(reportedTo(this.#onViolation));
+    else await this.#nemesis.run(schedule, forMs || Number.POSITIVE_INFINITY);
     await untilMs(this.#beganMs + forMs, signal);
     const faultMs = performance.now() - this.#beganMs;
     const callsWithFaults = this.#clients.counts.ok;
     printProgress('Ending all faults.');
     this.#cluster.heal();
-    const progress = await awaitProgress(this.#cluster, this.#clients);
+    const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
     await this.#awaitMinCalls();
     await Promise.all([this.#clients.stop(), this.#data?.stop(), this.#auth?.stop()]);
     const isAvailable = typeof progress === 'number';
@@ -209,7 +233,7 @@ class Run {
         server.setDiskFaults('injectedBug', { losesUnsynced: true, lies: true });
       server.start();
     }
-    const progress = await awaitProgress(this.#cluster, this.#clients);
+    const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
     if (typeof progress === 'string') throw new Error(`The cluster did not start. ${progress}`);
     await this.#auth?.enable();
     await this.#watches.start();
@@ -220,6 +244,21 @@ class Run {
     this.#beganMs = performance.now();
   }
 
+  #runRounds(): Promise<void> {
+    return runRounds(this.#options.schedule, {
+      cluster: this.#cluster,
+      clients: this.#clients,
+      nemesis: this.#nemesis,
+      longGateway: this.#longGateway,
+      progressMs: this.#progressMs,
+      compareServers: async () => {
+        await this.#clients.stop();
+        await this.#watches.withoutWrites(() => this.#compareServers());
+        this.#clients.start();
+      },
+    });
+  }
+
   async #awaitMinCalls(): Promise<void> {
     const goal = this.#clients.counts.ok + this.#options.minCalls;
     while (this.#clients.counts.ok < goal && !this.#options.signal.aborted) await pause(POLL_MS);
@@ -227,7 +266,8 @@ class Run {
 
   async #compareServers(): Promise<void> {
     this.#options.printProgress('Comparing the data of all servers.');
-    for (const sentence of await differences(this.#cluster, this.#clients)) this.#onViolation(sentence);
+    for (const sentence of await differences(this.#cluster, this.#clients, this.#progressMs))
+      this.#onViolation(sentence);
   }
 
   /** The memory check ends with a restart, so no other one is needed after it. */
@@ -266,7 +306,7 @@ class Run {
     const version = server.isReleased ? 'present' : 'earlier';
     this.#options.printProgress(`Starting the ${version} version of ${server.name}.`);
     await server.changeVersion();
-    const progress = await awaitProgress(this.#cluster, this.#clients);
+    const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
     if (typeof progress === 'string') this.#onViolation(progress);
   }
 
@@ -276,7 +316,7 @@ class Run {
     const [first = ''] = this.#cluster.endpoints;
     const outcome = await this.#longGateway.call(first, '/upgrade', { order: 'raise' });
     if (outcome.kind !== 'ok') this.#onViolation(`The version cannot be raised: ${outcome.reason}`);
-    const progress = await awaitProgress(this.#cluster, this.#clients);
+    const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
     if (typeof progress === 'string') this.#onViolation(progress);
   }
 

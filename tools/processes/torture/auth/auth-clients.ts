@@ -13,6 +13,8 @@ import { type AccountCall, type AccountChange, accountModel } from './account-mo
 export interface AuthClientsOptions {
   readonly servers: readonly Server[];
   readonly access: Access;
+  /** A call without a response after this time has an unknown outcome. */
+  readonly timeoutMs: number;
   readonly random: SeededRandom;
   readonly onViolation: (sentence: string) => void;
 }
@@ -40,8 +42,6 @@ interface User {
 }
 
 const CLIENTS = 2;
-/** Hashing a password takes 80 ms of CPU time, and a server hashes one at a time. */
-const TIMEOUT_MS = 4000;
 const PAUSE_MS = 1000;
 const JUDGE_MS = 60_000;
 /** A user with more unknown changes is replaced, because each of them can double the work of the judge. */
@@ -69,10 +69,10 @@ export class AuthClients {
 
   constructor(options: AuthClientsOptions) {
     this.#options = options;
-    this.#gateway = new Gateway(TIMEOUT_MS, options.access);
+    this.#gateway = new Gateway(options.timeoutMs, options.access);
   }
 
-  /** Enables authentication, and gives all clients of the cluster the token of root. */
+  /** Enables authentication, gives all clients the token of root, and plans the first users. */
   async enable(): Promise<void> {
     const root = { name: 'root', password: 'torture' };
     // An attempt without an answer may have succeeded. The next one then gets this error.
@@ -87,6 +87,8 @@ export class AuthClients {
         this.#gateway.call<{ token: string }>(endpoint, 'auth/authenticate', root, { token: null });
       this.#options.access.token = (await eventually('the login of root', login)).token;
     }
+    for (let slot = 0; slot < CLIENTS; slot += 1)
+      await eventually('adding a role', () => this.#replaceUser(slot));
   }
 
   start(): void {
@@ -121,8 +123,8 @@ export class AuthClients {
   async #run(slot: number): Promise<void> {
     const { random, servers } = this.#options;
     while (this.#isRunning) {
-      const user = this.#users[slot];
-      if (user === undefined || user.unknownChanges >= MAX_UNKNOWN_PER_USER) await this.#replaceUser(slot);
+      const user = this.#users[slot] as User;
+      if (user.unknownChanges >= MAX_UNKNOWN_PER_USER) await this.#replaceUser(slot);
       else {
         const op = user.planned.shift() ?? random.pick(CHANGES);
         await this.#change(random.pick(servers), user, op);
@@ -133,9 +135,10 @@ export class AuthClients {
     }
   }
 
-  async #replaceUser(slot: number): Promise<void> {
+  async #replaceUser(slot: number): Promise<Outcome<unknown>> {
     const name = this.#unique('user');
-    if ((await this.#callAny('auth/role/add', { name })).kind !== 'ok') return;
+    const outcome = await this.#callAny('auth/role/add', { name });
+    if (outcome.kind !== 'ok') return outcome;
     // These two must always be denied.
     const [passwords, logins] = [[''], [{ password: 'no token', token: null }]];
     this.#users[slot] = {
@@ -145,6 +148,7 @@ export class AuthClients {
       planned: ['grantPermission', 'addUser', 'grantRole'],
       unknownChanges: 0,
     };
+    return outcome;
   }
 
   async #change({ name, endpoint }: Server, user: User, op: AccountChange): Promise<void> {

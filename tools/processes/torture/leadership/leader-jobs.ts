@@ -20,6 +20,8 @@ export interface LeaderJobsOptions {
   /** The number of rounds with each fault, for each job. */
   readonly rounds: number;
   readonly jobMs: number;
+  /** The time in which another process must continue. Default: 20 s. */
+  readonly takeOverMs?: number;
   readonly printProgress: (line: string) => void;
 }
 
@@ -120,9 +122,8 @@ class LeaderJobsRun {
   async #harm(fault: HolderFault, holding: Holding): Promise<number> {
     const check = this.#checks[holding];
     const { worker, token } = check.holder as NonNullable<JobCheck['holder']>;
-    // It reports its leader again when it knows the next one. A follower may keep its leader.
-    if (fault === 'kill' || this.#checks.leadership.holder?.worker === worker)
-      this.#leaders.delete(worker.id);
+    // Only a restarted worker is sure to report its leader again. A deposed one may have done so already.
+    if (fault === 'kill') this.#leaders.delete(worker.id);
     const beganMs = performance.now();
     this.#harmed = worker;
     const heal = await this.#inject(fault, worker);
@@ -185,9 +186,10 @@ class LeaderJobsRun {
 
   #countTick(worker: WorkerProcess): void {
     this.#ranMs.set(worker, (this.#ranMs.get(worker) ?? 0) + TICK_MS);
+    const { takeOverMs = TAKE_OVER_MS } = this.#options;
     const others = this.#workers.filter((each) => each !== this.#harmed);
-    if (others.every((each) => (this.#ranMs.get(each) ?? 0) >= TAKE_OVER_MS))
-      this.#onFailure(`the processes could run for ${TAKE_OVER_MS} ms`);
+    if (others.every((each) => (this.#ranMs.get(each) ?? 0) >= takeOverMs))
+      this.#onFailure(`the processes could run for ${takeOverMs} ms`);
   }
 
   /** Rejects if it takes too long. */

@@ -19,6 +19,7 @@ import { TableWorker } from './table-worker.ts';
 export interface TortureTablesOptions {
   /** For the data of the hosts. It is created if necessary. */
   readonly directory: string;
+  /** Faults continue after this time until a change of the shards has completed. */
   readonly forMs: number;
   /** As in DataClientsOptions. */
   readonly largeBytesPerSecond: number;
@@ -101,7 +102,8 @@ class TablesRun {
     this.#clients.start();
     this.#changes.start();
     const checking = this.#checkOwners();
-    while (performance.now() < endMs && this.#violations.length === 0) await this.#injectFault();
+    const isDone = () => performance.now() >= endMs && this.#changes.count > 0;
+    while (!isDone() && this.#violations.length === 0) await this.#injectFault();
     this.#isOver = true;
     const stopped = Promise.all([this.#clients.stop(), this.#changes.stop(), checking]);
     await this.#step('Waiting for all calls and changes of parts', () => stopped);

@@ -2,15 +2,18 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../../explore/seeded-random.ts';
-import { PROGRESS_MS } from '../final-check.ts';
 import type { Gateway } from '../gateway.ts';
 import { WatchedHistory } from './watched-history.ts';
 import { Watchers } from './watchers.ts';
+
+const POLL_MS = 20;
 
 export interface WatchRunOptions {
   readonly seed: number;
   readonly endpoints: readonly string[];
   readonly gateway: Gateway;
+  /** The time that a server has to respond, and a watcher to catch up, while there is no fault. */
+  readonly progressMs: number;
   /** As in WatchersOptions. */
   readonly lostShare: number;
 }
@@ -41,20 +44,30 @@ export class WatchRun {
     this.#writer.start();
   }
 
+  /** Writes nothing while `work` runs. The watchers continue. */
+  async withoutWrites(work: () => Promise<void>): Promise<void> {
+    await this.#writer.stop();
+    await work();
+    this.#writer.start();
+  }
+
   /**
    * Call it when all faults have ended and no other client writes. Returns a sentence for each violation.
    */
   async finish(): Promise<readonly string[]> {
     await this.#writer.stop();
-    const late = await this.#watchers.finish(await this.#revision(), PROGRESS_MS);
+    const late = await this.#watchers.finish(await this.#revision(), this.#options.progressMs);
     return [...this.#history.violations, ...late];
   }
 
   /** The present revision of the store; 0 if no server tells it in time. */
   async #revision(): Promise<number> {
-    for (const endpoint of this.#options.endpoints) {
-      const outcome = await this.#options.gateway.getPrefix(endpoint, 'nothing', false);
-      if (outcome.kind === 'ok') return outcome.answer.revision;
+    const { endpoints, gateway, progressMs } = this.#options;
+    for (const endMs = performance.now() + progressMs; performance.now() < endMs; await pause(POLL_MS)) {
+      for (const endpoint of endpoints) {
+        const outcome = await gateway.getPrefix(endpoint, 'nothing', false);
+        if (outcome.kind === 'ok') return outcome.answer.revision;
+      }
     }
     return 0;
   }
@@ -89,6 +102,7 @@ class MultiKeyWriter {
   }
 
   start(): void {
+    this.#isStopped = false;
     this.#work = this.#run();
   }
 

@@ -5,7 +5,7 @@ import { systemClock } from '../../runtime/node/system-clock.ts';
 import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { TcpTransport } from '../../runtime/node/transport/tcp-transport.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
-import { eventually } from './eventually.ts';
+import { eventually, HUNG_MS } from './eventually.ts';
 import { OpenedNodes } from './opened-nodes.ts';
 
 const echo = async (query: Uint8Array) => query;
@@ -16,7 +16,7 @@ function askAt(address: string, clusterId: string): Promise<Uint8Array> {
   return sendPeerQuery(Uint8Array.of(7), {
     address: { host, port: Number(port) },
     clusterId,
-    timeoutMs: 5000,
+    timeoutMs: HUNG_MS,
   });
 }
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { Clients } from '../../tools/processes/torture/clients.ts';
 import { awaitProgress, differences } from '../../tools/processes/torture/final-check.ts';
+import { Gateway } from '../../tools/processes/torture/gateway.ts';
 import { TortureCluster } from '../../tools/processes/torture/torture-cluster.ts';
 import type { TortureServer } from '../../tools/processes/torture/torture-server.ts';
 import { eventually, HUNG_MS } from './eventually.ts';
@@ -18,6 +19,8 @@ const JUDGE_MS = HUNG_MS;
 
 export class DiskedCluster {
   readonly clients: Clients;
+  /** Waits for each response, unlike the gateway of the clients. */
+  readonly gateway = new Gateway(HUNG_MS);
   readonly servers: readonly TortureServer[];
   /** Sentences about servers that have exited although their disks worked. */
   readonly unexpectedExits: string[];
@@ -82,12 +85,15 @@ export class DiskedCluster {
     return eventually('a server leads', () => this.servers.find(({ name }) => name === this.#cluster.leader));
   }
 
+  /** The one of the other two that both follow, if there is one. */
+  leaderBesides(former: TortureServer): TortureServer | undefined {
+    const others = this.servers.filter((server) => server !== former);
+    return others.find(({ name }) => others.every(({ leaderId }) => leaderId === name));
+  }
+
   /** Waits until one of the other two leads, and returns it. */
   async successorOf(former: TortureServer): Promise<TortureServer> {
-    const others = this.servers.filter((server) => server !== former);
-    return eventually(`the others than ${former.name} follow one of them`, () =>
-      others.find(({ name }) => others.every(({ leaderId }) => leaderId === name)),
-    );
+    return eventually(`the others than ${former.name} follow one of them`, () => this.leaderBesides(former));
   }
 
   /** Waits for this many more successful calls of the clients. */
@@ -104,7 +110,7 @@ export class DiskedCluster {
     const { clients, unexpectedExits } = this;
     expect(await awaitProgress(this.#cluster, clients, HUNG_MS)).toBeTypeOf('number');
     await clients.stop();
-    expect(await differences(this.#cluster, clients)).toEqual([]);
+    expect(await differences(this.#cluster, clients, HUNG_MS)).toEqual([]);
     expect(clients.history.judge(JUDGE_MS, () => undefined).verdict).toBe('ok');
     expect(unexpectedExits).toEqual([]);
   }
@@ -112,6 +118,7 @@ export class DiskedCluster {
   async #destroy(): Promise<void> {
     await this.clients.stop();
     this.clients.gateway.close();
+    this.gateway.close();
     await this.#cluster.destroy();
     for (const directory of this.#mounted) execFileSync('/bin/umount', [directory]);
     rmSync(this.#directory, { recursive: true, force: true });

@@ -7,14 +7,14 @@ import type { NodeId } from '../../generated/vocabulary.ts';
 import { HAS_BEGUN } from '../../runtime/node/forced-cluster/force-cluster.ts';
 import { encodePeerQuery } from '../../runtime/server/api/peers/peer-queries.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
-import { eventually, pollPause } from './eventually.ts';
-import { OpenedNodes, proposeText, readText } from './opened-nodes.ts';
+import { eventually } from './eventually.ts';
+import { OpenedNodes, proposeOnce, readText, reconfigureUntil } from './opened-nodes.ts';
 
 /** Three servers that have applied one command, and were stopped. */
 async function stoppedTrio(): Promise<OpenedNodes> {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3', 'n4', 'n5']);
   const nodes = await Promise.all(['n1', 'n2', 'n3'].map((id) => openOne(cluster, id)));
-  await proposeText(nodes[0] as RaftNode, 'first');
+  await proposeOnce(nodes[0] as RaftNode, 'first');
   for (const node of nodes) await readText(node);
   await Promise.all(nodes.map((node) => node.stop()));
   return cluster;
@@ -26,15 +26,12 @@ function openOne(cluster: OpenedNodes, id: string, options: Parameters<OpenedNod
   return cluster.open(id, { peers: Object.fromEntries(listed), ...options });
 }
 
-/** Adds n4 and n5 as voters to the running servers. Repeats requests that an election has interrupted. */
+/** Adds n4 and n5 as voters to the running servers. */
 async function join4And5(cluster: OpenedNodes, running: readonly RaftNode[]): Promise<readonly RaftNode[]> {
   const joined: RaftNode[] = [];
   for (const id of ['n4', 'n5']) {
     const change = { kind: 'addFutureVoter', id, address: cluster.peers[id] as string } as const;
-    while (!running.some((node) => membersOf(node).includes(id))) {
-      await Promise.allSettled(running.map((node) => node.reconfigure([change])));
-      await pollPause();
-    }
+    await reconfigureUntil(running, change, ({ addresses }) => addresses.some((each) => each.id === id));
     joined.push(await openOne(cluster, id, { joinExisting: true }));
     await eventually(`${id} votes`, () =>
       running.some((node) => node.status().committedConfiguration.voters.includes(id as NodeId)),
@@ -53,26 +50,26 @@ describe('a new cluster that was forced', () => {
     const forced = await openOne(cluster, 'n1', { forceNewCluster: true });
     expect(await readText(forced)).toBe('first');
     expect(membersOf(forced)).toEqual(['n1']);
-    await proposeText(forced, 'second');
+    await proposeOnce(forced, 'second');
     await forced.stop();
 
     const again = await openOne(cluster, 'n1');
     const [fourth, fifth] = await join4And5(cluster, [again]);
     await again.stop();
-    await proposeText(fourth as RaftNode, 'third');
+    await proposeOnce(fourth as RaftNode, 'third');
     expect(await readText(fifth as RaftNode)).toBe('first second third');
   });
 
   it('refuses the servers that were given up, even if they elect a leader', async () => {
     const cluster = await stoppedTrio();
     const forced = await openOne(cluster, 'n1', { forceNewCluster: true });
-    await proposeText(forced, 'second');
+    await proposeOnce(forced, 'second');
     await forced.stop();
     const problems: string[] = [];
     const onProblem = ({ kind }: { readonly kind: string }) => void problems.push(kind);
 
     const former = await Promise.all(['n2', 'n3'].map((id) => openOne(cluster, id, { onProblem })));
-    await proposeText(former[0] as RaftNode, 'other');
+    await proposeOnce(former[0] as RaftNode, 'other');
     const again = await openOne(cluster, 'n1');
     await eventually('the former members are refused', () => problems.includes('otherFounders'));
 
@@ -83,13 +80,13 @@ describe('a new cluster that was forced', () => {
   it('also refuses former members that had joined later', async () => {
     const cluster = await stoppedTrio();
     const nodes = await Promise.all(['n1', 'n2', 'n3'].map((id) => openOne(cluster, id)));
-    await proposeText(nodes[0] as RaftNode, 'second');
+    await proposeOnce(nodes[0] as RaftNode, 'second');
     const joined = await join4And5(cluster, nodes);
     await eventually('n1 knows them', () => membersOf(nodes[0] as RaftNode).length === 5);
     await Promise.all([...nodes, ...joined].map((node) => node.stop()));
 
     const forced = await openOne(cluster, 'n1', { forceNewCluster: true });
-    await proposeText(forced, 'third');
+    await proposeOnce(forced, 'third');
     const problems: string[] = [];
     await openOne(cluster, 'n5', { onProblem: ({ kind }) => void problems.push(kind) });
     await eventually('n5 is refused', () => problems.includes('otherFounders'));

@@ -6,9 +6,10 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { Gateway } from '../../tools/processes/torture/gateway.ts';
 import type { TortureServer } from '../../tools/processes/torture/torture-server.ts';
 import { DiskedCluster } from './disked-cluster.ts';
+import { eventually } from './eventually.ts';
+import { valueAt } from './gateway-client.ts';
 
 const MIB = 1024 * 1024;
 /** A server has two segments: the current one, and the next one, which is prepared ahead. */
@@ -17,8 +18,6 @@ const DISK_BYTES = 5 * SEGMENT_BYTES;
 /** Leaves less space than a third segment needs. */
 const BALLAST_BYTES = 2.5 * SEGMENT_BYTES;
 const VALUE_BYTES = MIB;
-/** Only a server that hangs takes longer. */
-const ANSWER_MS = 60_000;
 
 /** Valid errors for a put while the leader's disk is full. */
 const FULL_DISK_ERRORS = [
@@ -66,18 +65,17 @@ const mounted: Prepare = (cluster) => {
 
 /**
  * Puts large values through the server, even if it no longer leads, and waits for each answer. Returns the
- * keys that were acknowledged.
+ * keys that were acknowledged. A put that is refused during an election takes no space, so the puts go on
+ * until another server leads.
  */
-async function fillUp({ endpoint }: TortureServer, disk: SmallDisk) {
-  const gateway = new Gateway(ANSWER_MS);
+async function fillUp(cluster: DiskedCluster, server: TortureServer, disk: SmallDisk) {
   const stored: string[] = [];
-  for (let number = 0; number < disk.valueCount; number += 1) {
+  for (let number = 0; number < disk.valueCount || !cluster.leaderBesides(server); number += 1) {
     const key = `filling/${number}`;
-    const outcome = await gateway.put(endpoint, key, largeValue(key));
+    const outcome = await cluster.gateway.put(server.endpoint, key, largeValue(key));
     if (outcome.kind === 'ok') stored.push(key);
     else expect([...FULL_DISK_ERRORS, ...disk.stopErrors]).toContain(outcome.reason);
   }
-  gateway.close();
   return stored;
 }
 
@@ -96,19 +94,16 @@ describe.each([
     const disk = diskOf(leader);
 
     disk.fill();
-    const stored = await fillUp(leader, disk);
+    const stored = await fillUp(cluster, leader, disk);
     const successor = await cluster.successorOf(leader);
     await cluster.progress(40);
-    const formerFollows = leader.leaderId;
+    await eventually(`${leader.name} has stepped down`, () => leader.leaderId !== leader.name);
     disk.freeSpace();
     await cluster.expectHealed();
 
     expect(successor).not.toBe(leader);
-    expect(formerFollows).not.toBe(leader.name);
     if (disk.stopErrors.length === 0) expect(leader.stops).toBe(0);
-    for (const key of stored) {
-      const found = await cluster.clients.gateway.get(leader.endpoint, key);
-      expect(found.kind === 'ok' && found.answer?.value === largeValue(key), key).toBe(true);
-    }
+    for (const key of stored)
+      expect((await valueAt(leader.endpoint, key)) === largeValue(key), key).toBe(true);
   });
 });

@@ -1,7 +1,7 @@
 /** Calls the JSON gateway of one server, and tells from the answer whether a put took effect. */
 
 import { REFUSALS, type StoredKey } from '../../tools/processes/torture/gateway.ts';
-import { HUNG_MS, pollPause } from './eventually.ts';
+import { HUNG_MS, pollPause, whenAvailable } from './eventually.ts';
 
 export type PutOutcome =
   | { readonly kind: 'acknowledged'; readonly revision: number }
@@ -45,8 +45,7 @@ export async function putForSure(
 /** A linearizable read of all keys with this prefix. */
 export async function keysBelow(endpoint: string, prefix: string): Promise<StoredKey[]> {
   const body = { key: base64(prefix), range_end: base64(`${prefix}\u{7f}`) };
-  const { status, answer } = await post(`${endpoint}/v3/kv/range`, body);
-  if (status !== 200) throw new Error(`Cannot read ${prefix} at ${endpoint}: ${answer.message}.`);
+  const answer = await whenAvailable(() => range(endpoint, body));
   return (answer.kvs ?? []).map((stored) => ({
     key: plain(stored.key),
     value: plain(stored.value ?? ''),
@@ -57,7 +56,7 @@ export async function keysBelow(endpoint: string, prefix: string): Promise<Store
 
 /** The value of a key; null if it does not exist. */
 export function valueAt(endpoint: string, key: string): Promise<string | null> {
-  return storedValue(endpoint, key, false);
+  return whenAvailable(() => storedValue(endpoint, key, false));
 }
 
 /** The value of a key in the applied data of this server, which may be older. */
@@ -66,11 +65,18 @@ export function valueHere(endpoint: string, key: string): Promise<string | null>
 }
 
 async function storedValue(endpoint: string, key: string, serializable: boolean): Promise<string | null> {
-  const body = { key: base64(key), serializable };
-  const { status, answer } = await post(`${endpoint}/v3/kv/range`, body);
-  if (status !== 200) throw new Error(`Cannot read ${key} at ${endpoint}: ${answer.message}.`);
+  const answer = await range(endpoint, { key: base64(key), serializable });
   const [stored] = answer.kvs ?? [];
   return stored === undefined ? null : plain(stored.value ?? '');
+}
+
+async function range<Body extends { readonly key: string }>(
+  endpoint: string,
+  body: Body,
+): Promise<GatewayAnswer> {
+  const { status, answer } = await post(`${endpoint}/v3/kv/range`, body);
+  if (status !== 200) throw new Error(`Cannot read ${plain(body.key)} at ${endpoint}: ${answer.message}.`);
+  return answer;
 }
 
 /** The fields that the tests use. grpc-gateway omits empty ones. */

@@ -55,17 +55,6 @@ export const etcdctl: Connect = (endpoint) => ({
   close: () => undefined,
 });
 
-/** True if Debian's etcd-client or another version is installed. */
-export async function isEtcdctlInstalled(): Promise<boolean> {
-  try {
-    await runEtcdctl('http://127.0.0.1:1', ['version']);
-    return true;
-  } catch (thrown) {
-    if (thrown instanceof Error && 'code' in thrown && thrown.code === 'ENOENT') return false;
-    throw thrown;
-  }
-}
-
 /** Returns the output. Rejects with stderr if the exit code is not 0. */
 export async function runEtcdctl(endpoint: string, words: readonly string[]): Promise<string> {
   const settings = { env: { ...process.env, ETCDCTL_API: '3' }, timeout: HUNG_MS };

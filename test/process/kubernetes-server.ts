@@ -3,11 +3,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -16,10 +16,6 @@ import { HUNG_MS, pollPause } from './eventually.ts';
 
 const PROGRAM = 'kube-apiserver';
 const TOKEN = 'of-the-test';
-
-export const isKubernetesInstalled = (process.env.PATH ?? '')
-  .split(delimiter)
-  .some((folder) => existsSync(join(folder, PROGRAM)));
 
 export interface KubernetesObject {
   readonly apiVersion: string;
@@ -54,6 +50,23 @@ export class KubernetesServer {
   async send(method: string, path: string, body?: object | string): Promise<Reply> {
     const response = await this.#request(method, path, body);
     return { code: response.statusCode ?? 0, body: await text(response) };
+  }
+
+  /**
+   * As `send`, but repeats the request after a server error, which an election can cause at any time.
+   * `isRepeated` says that an earlier attempt may have taken effect.
+   */
+  async insist(
+    method: string,
+    path: string,
+    body?: object | string,
+  ): Promise<Reply & { isRepeated: boolean }> {
+    const end = performance.now() + HUNG_MS;
+    for (let isRepeated = false; ; isRepeated = true) {
+      const reply = await this.send(method, path, body);
+      if (reply.code < 500 || performance.now() > end) return { ...reply, isRepeated };
+      await pollPause();
+    }
   }
 
   /** The changes after a version, as Kubernetes passes them on. */

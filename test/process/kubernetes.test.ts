@@ -2,10 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { repository } from '../../tools/build/repository.ts';
-import { isKubernetesInstalled, type KubernetesObject, KubernetesServer } from './kubernetes-server.ts';
+import { requireProgram } from '../programs.ts';
+import { HUNG_MS } from './eventually.ts';
+import { type KubernetesObject, KubernetesServer } from './kubernetes-server.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
 const OBJECTS = 60;
@@ -13,10 +15,11 @@ const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
 const cluster = await ProcessCluster.prepare();
 const kubernetes = new KubernetesServer();
-beforeAll(async () => {
-  if (!isKubernetesInstalled) return;
-  await cluster.start();
-  await kubernetes.start(cluster.endpoints);
+let started: Promise<void> | undefined;
+beforeEach(async (context) => {
+  requireProgram(context, 'kube-apiserver');
+  started ??= cluster.start().then(() => kubernetes.start(cluster.endpoints));
+  await started;
 });
 afterAll(async () => {
   await kubernetes.end();
@@ -38,8 +41,7 @@ async function firstNames(changes: AsyncIterable<KubernetesObject>, count: numbe
 }
 
 test('Kubernetes keeps its objects and follows their changes while leaders are killed', async () => {
-  if (!isKubernetesInstalled) return console.info('No kube-apiserver is installed.');
-  const list = async () => JSON.parse((await kubernetes.send('GET', CONFIG_MAPS)).body);
+  const list = async () => JSON.parse((await kubernetes.insist('GET', CONFIG_MAPS)).body);
   const { metadata, items: before } = await list();
   const names = Array.from({ length: OBJECTS }, (_, at) => `object-${String(at).padStart(3, '0')}`);
   const followed = firstNames(kubernetes.changes(CONFIG_MAPS, metadata.resourceVersion), OBJECTS);
@@ -48,10 +50,10 @@ test('Kubernetes keeps its objects and follows their changes while leaders are k
     if (at % 20 === 10) {
       const leader = await cluster.leader();
       await cluster.kill([leader]);
-      await created(name);
+      await create(CONFIG_MAPS, configMap(name));
       await cluster.start([leader]);
     } else {
-      await created(name);
+      await create(CONFIG_MAPS, configMap(name));
     }
   }
 
@@ -62,23 +64,24 @@ test('Kubernetes keeps its objects and follows their changes while leaders are k
   );
   const [first = ''] = names;
   const path = `${CONFIG_MAPS}/${first}`;
-  const { resourceVersion } = JSON.parse((await kubernetes.send('GET', path)).body).metadata;
+  const { resourceVersion } = JSON.parse((await kubernetes.insist('GET', path)).body).metadata;
   const changes = ['1', '2'].map((data) => configMap(first, data, resourceVersion));
-  const replies = await Promise.all(changes.map((change) => kubernetes.send('PUT', path, change)));
-  expect(replies.map(({ code }) => code).toSorted()).toEqual([200, 409]);
+  const replies = await Promise.all(changes.map((change) => kubernetes.insist('PUT', path, change)));
+  const { data } = JSON.parse((await kubernetes.insist('GET', path)).body);
+  const [winner, loser] = data.data === '1' ? replies : replies.toReversed();
+  expect(['1', '2']).toContain(data.data);
+  // A repeated request conflicts with its own first attempt.
+  expect(winner?.isRepeated ? [200, 409] : [200]).toContain(winner?.code);
+  expect(loser?.code).toBe(409);
 });
 
 /** After an error whose outcome is unknown, the object may exist already. */
-async function created(name: string): Promise<void> {
-  for (;;) {
-    const { code, body } = await kubernetes.send('POST', CONFIG_MAPS, configMap(name));
-    if (code === 201 || code === 409) return;
-    expect(code, body).toBeGreaterThanOrEqual(500);
-  }
+async function create(path: string, object: object): Promise<void> {
+  const { code, body, isRepeated } = await kubernetes.insist('POST', path, object);
+  expect(isRepeated ? [201, 409] : [201], body).toContain(code);
 }
 
 test('Kubernetes accepts the manifests, and reads lists from its cache', async () => {
-  if (!isKubernetesInstalled) return console.info('No kube-apiserver is installed.');
   const manifests = readFileSync(join(repository, 'runtime/server/deploy/kubernetes.yaml'), 'utf8');
   const places: Readonly<Record<string, string>> = {
     Service: '/api/v1/namespaces/default/services',
@@ -89,17 +92,15 @@ test('Kubernetes accepts the manifests, and reads lists from its cache', async (
 
   for (const document of parseAllDocuments(manifests)) {
     const object = document.toJS();
-    const { code, body } = await kubernetes.send(
-      'POST',
-      `${places[object.kind]}?fieldValidation=Strict`,
-      object,
-    );
-    expect(code, body).toBe(201);
+    await create(`${places[object.kind]}?fieldValidation=Strict`, object);
   }
 
-  await kubernetes.send('GET', CONFIG_MAPS);
-  const { body: metrics } = await kubernetes.send('GET', '/metrics');
-  expect(metrics).toMatch(
-    /apiserver_watch_cache_consistent_read_total\{.*resource="configmaps".*success="true"/,
-  );
+  // Kubernetes falls back to the store if its cache does not catch up within three seconds.
+  const metricsAfterList = async () => {
+    await kubernetes.send('GET', CONFIG_MAPS);
+    return (await kubernetes.send('GET', '/metrics')).body;
+  };
+  await expect
+    .poll(metricsAfterList, { timeout: HUNG_MS })
+    .toMatch(/apiserver_watch_cache_consistent_read_total\{.*resource="configmaps".*success="true"/);
 });

@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
 import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-status.ts';
-import { HUNG_MS } from './eventually.ts';
+import { HUNG_MS, whenAvailable } from './eventually.ts';
 import { putForSure, valueAt, valueHere } from './gateway-client.ts';
 import { MemberCluster } from './member-cluster.ts';
 
@@ -26,7 +26,7 @@ async function snapshotOf(name: string): Promise<string> {
 }
 
 it('gives no snapshot and no serializable answer with less than it has acknowledged', async () => {
-  expect(await snapshotOf('a')).toContain('"blob"');
+  await cluster.until('a sends a snapshot', async () => (await snapshotOf('a')).includes('"blob"'));
   await killAll();
 
   await cluster.launch('a', 'new', voters).listening();
@@ -49,7 +49,7 @@ it('saves everything from its directory when it is stopped', async () => {
 });
 
 it('becomes a new cluster with --force-new-cluster, which refuses the lost ones and grows again', async () => {
-  const { header: before } = await cluster.call('a', 'kv/range', { key: 'aw==' });
+  const { header: before } = await whenAvailable(() => cluster.call('a', 'kv/range', { key: 'aw==' }));
   await killAll();
 
   await cluster.launch('a', 'new', voters, ['--force-new-cluster']).listening();
@@ -59,7 +59,7 @@ it('becomes a new cluster with --force-new-cluster, which refuses the lost ones 
   expect(after).toEqual({ ...before, raft_term: expect.any(String) });
 
   const lost = cluster.launch('b', 'new', voters);
-  expect(await lost.ended).toMatchObject({ code: 3 });
+  expect(await lost.ended, lost.output).toMatchObject({ code: 3 });
   expect(lost.output).toContain('b has been removed from the cluster');
   await cluster.wipe('b');
   const empty = cluster.launch('b', 'new', voters);

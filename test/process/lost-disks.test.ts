@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { LostDataError } from '../../runtime/server/index.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
-import { eventually } from './eventually.ts';
-import { OpenedNodes, proposeText, readText } from './opened-nodes.ts';
+import { eventually, pollPause } from './eventually.ts';
+import { OpenedNodes, proposeOnce, readText, withoutTimeouts } from './opened-nodes.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
 const isLeader = (node: RaftNode) => node.status().role.startsWith('leader');
@@ -17,19 +17,27 @@ interface Trio {
   readonly followers: readonly [RaftNode, RaftNode];
 }
 
-/** Three servers with one acknowledged command, which all of them have applied. */
+/**
+ * Three servers with one acknowledged command, which all of them have applied. The leader stays in its term:
+ * only the first follower has an election timeout, and the others deny its pre-votes.
+ */
 async function openTrio(): Promise<Trio> {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
-  const nodes = await Promise.all(['n1', 'n2', 'n3'].map((id) => cluster.open(id)));
-  await proposeText(nodes[0] as RaftNode, 'first');
-  const leader = await eventually('a server leads', () => nodes.find(isLeader));
+  const nodes = await Promise.all([
+    cluster.open('n1'),
+    cluster.open('n2', withoutTimeouts),
+    cluster.open('n3', withoutTimeouts),
+  ]);
+  const [one, leader, other] = nodes;
+  // A transfer fails while n1 does not lead, or if it takes longer than an election timeout.
+  for (; !isLeader(leader); await pollPause()) await one.transferLeadership(leader.id).catch(() => undefined);
+  await proposeOnce(leader, 'first');
   await eventually('all have the command', () =>
     nodes.every((node) => node.status().lastApplied >= leader.status().commitIndex),
   );
   await eventually('all are connected', () =>
     nodes.every((node) => nodes.every((other) => node === other || node.isReachable(other.id))),
   );
-  const [one, other] = nodes.filter((node) => node !== leader) as [RaftNode, RaftNode];
   return { cluster, leader, followers: [one, other] };
 }
 
@@ -48,7 +56,7 @@ describe('a server that has lost its disk', () => {
     const { cluster, leader, followers } = await openTrio();
     const [recreated, behind] = followers;
     await behind.stop();
-    await proposeText(leader, 'second');
+    await proposeOnce(leader, 'second');
     await Promise.all([recreated.stop(), leader.stop()]);
     rmSync(cluster.directoryOf(recreated.id), { recursive: true });
 
@@ -84,14 +92,14 @@ describe('a server that has lost its disk', () => {
 
 describe('a server with an older copy of its directory', () => {
   it('is refused because it lacks its latest start', async () => {
-    const { cluster, followers } = await openTrio();
-    const [restored] = followers;
+    const { cluster, leader, followers } = await openTrio();
+    const [restored, other] = followers;
     const directory = cluster.directoryOf(restored.id);
     await restored.stop();
     cpSync(directory, `${directory}.copy`, { recursive: true });
     const restarted = await cluster.open(restored.id);
     await eventually('the others have seen the start', () =>
-      followers.every(({ id }) => id === restored.id || restarted.isReachable(id)),
+      [leader, other].every(({ id }) => restarted.isReachable(id)),
     );
     await restarted.stop();
     rmSync(directory, { recursive: true });
@@ -111,11 +119,13 @@ describe('a server with an older copy of its directory', () => {
     await restored.stop();
     cpSync(directory, `${directory}.copy`, { recursive: true });
     const restarted = await cluster.open(restored.id);
-    await proposeText(leader, 'second');
-    await eventually(
-      'the restored server has it',
-      () => restarted.status().lastApplied === leader.status().commitIndex,
-    );
+    await proposeOnce(leader, 'second');
+    await eventually('the leader knows that the restored server has it', () => {
+      const { followers: progress, commitIndex } = leader.status();
+      return (
+        progress[restored.id]?.matchIndex === commitIndex && restarted.status().lastApplied === commitIndex
+      );
+    });
     await restarted.stop();
     const starts = readFileSync(join(directory, 'disks.json'));
     rmSync(directory, { recursive: true });
@@ -153,7 +163,7 @@ describe('a server that has lost nothing', () => {
   it('takes part at its first start, however late, and after a restart or a move', async () => {
     const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
     const nodes = await Promise.all(['n1', 'n2'].map((id) => cluster.open(id)));
-    await proposeText(nodes[0] as RaftNode, 'first');
+    await proposeOnce(nodes[0] as RaftNode, 'first');
 
     const late = await cluster.open('n3');
     expect(await readText(late)).toBe('first');

@@ -70,16 +70,23 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
+async function members(): Promise<readonly ListedMember[]> {
+  const response = await call('a', 0, 'list', { linearizable: true });
+  return ((await response.json()) as { members?: ListedMember[] }).members ?? [];
+}
+
 async function growAtFirstPlace(): Promise<void> {
   await launch('a', { place: 0, listed: ['a'], clusterState: 'new' }).listening();
   for (const [position, name] of [...names.entries()].slice(1)) {
-    const added = () => call('a', 0, 'add', { peerURLs: [peerUrlOf(name, 0)] });
-    await until(async () => (await added()).ok);
-    await launch(name, { place: 0, listed: names.slice(0, position + 1) }).listening();
+    // A request with an unknown outcome may have added the server, and then all later ones are refused.
     await until(async () => {
-      const { members } = (await (await call('a', 0, 'list', {})).json()) as { members: ListedMember[] };
-      return members.some((member) => member.name === name && member.isLearner !== true);
+      await call('a', 0, 'add', { peerURLs: [peerUrlOf(name, 0)] });
+      return (await members()).length > position;
     });
+    await launch(name, { place: 0, listed: names.slice(0, position + 1) }).listening();
+    await until(async () =>
+      (await members()).some((member) => member.name === name && member.isLearner !== true),
+    );
   }
 }
 

@@ -5,7 +5,8 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { readdirSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -94,7 +95,7 @@ it.skipIf(process.platform === 'win32')(
     for (const { dataDir, log, process: server } of servers) {
       await eventually('a warning', () => log().includes('ulimit -n'));
       expect(log().split('which is the limit. New clients').length).toBeGreaterThan(1);
-      expect((await readdir(dataDir)).some((name) => name.endsWith('.snapshot'))).toBe(true);
+      await eventually('a snapshot', () => readdirSync(dataDir).some((name) => name.endsWith('.snapshot')));
       expect(server.exitCode).toBeNull();
     }
   },

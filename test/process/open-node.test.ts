@@ -5,7 +5,7 @@ import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
 import { ForeignStorageError, StorageLockedError } from '../../runtime/raft/storage/storage-errors.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
 import { eventually } from './eventually.ts';
-import { OpenedNodes, proposeText, readText } from './opened-nodes.ts';
+import { OpenedNodes, proposeOnce, proposeText, readText, reconfigureUntil } from './opened-nodes.ts';
 
 describe('a node that is opened with files and sockets', () => {
   it('accepts commands at every server, and has all of them after a restart of the cluster', async () => {
@@ -14,7 +14,7 @@ describe('a node that is opened with files and sockets', () => {
     const openAll = () => Promise.all(names.map((name) => cluster.open(name)));
     const nodes = await openAll();
     for (const [position, node] of nodes.entries())
-      expect(await proposeText(node, names[position] as string)).toBe(String(position + 1));
+      expect(await proposeOnce(node, names[position] as string)).toBe(String(position + 1));
     await Promise.all(nodes.map((node) => node.stop()));
 
     const reopened = await openAll();
@@ -55,9 +55,10 @@ describe('a node that is opened with files and sockets', () => {
     const other = await cluster.open('n2');
     await eventually('a leader is known and n2 reached', () => leaders.length > 0 && connections.length > 0);
     await other.stop();
-    await eventually('n2 is lost', () => connections.includes('lost n2'));
+    await eventually('n2 is lost', () => connections.at(-1) === 'lost n2');
 
-    expect(connections).toEqual(['reached n2', 'lost n2']);
+    // A connection also ends if the process stalls for seconds.
+    expect(connections).toEqual(connections.map((_, i) => (i % 2 === 0 ? 'reached n2' : 'lost n2')));
     expect(cluster.peers).toHaveProperty([leaders[0] as string]);
   });
 
@@ -99,12 +100,20 @@ describe('a node that is opened with files and sockets', () => {
     const cluster = await OpenedNodes.prepare(['n1', 'n2']);
     const { n1, n2 } = cluster.peers as Record<'n1' | 'n2', string>;
     const first = await cluster.open('n1', { peers: { n1 } });
-    await proposeText(first, 'before');
-    await first.reconfigure([{ kind: 'addLearner', id: 'n2', address: n2 }]);
+    await proposeOnce(first, 'before');
+    await reconfigureUntil(
+      [first],
+      { kind: 'addLearner', id: 'n2', address: n2 },
+      ({ addresses }) => addresses.length === 2,
+    );
 
     const second = await cluster.open('n2', { joinExisting: true, peers: { n2 } });
     await eventually('n2 has caught up', () => first.status().followers.n2?.isCaughtUp);
-    await first.reconfigure([{ kind: 'promote', id: 'n2' }]);
+    await reconfigureUntil(
+      [first, second],
+      { kind: 'promote', id: 'n2' },
+      ({ voters }) => voters.length === 2,
+    );
 
     expect(await readText(second)).toBe('before');
     expect(second.status().configuration.voters).toEqual(['n1', 'n2']);

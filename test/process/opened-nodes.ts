@@ -5,10 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
-import { NoLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
+import { NoLeaderError, OutcomeUnknownError, RequestTimeoutError } from '../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
+import { HUNG_MS, pollPause } from './eventually.ts';
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
@@ -28,22 +29,54 @@ export class Journal implements StateMachine {
 }
 
 export const proposeText = async (node: RaftNode, text: string) => textOf(await node.propose(bytesOf(text)));
-export const readText = async (node: RaftNode) => textOf(await node.read(new Uint8Array(0)));
+export const readText = async (node: RaftNode) =>
+  textOf(await despiteElections(() => node.read(new Uint8Array(0))));
 
 /**
- * Proposes the first command of a journal, as a client does. On a busy machine the leader may change
- * meanwhile. Then it reads whether the command took effect, before it repeats it.
+ * Appends a word to a journal that does not have it yet, and returns its number. If the outcome is unknown,
+ * it reads whether the command took effect, before it repeats it.
  */
-export async function proposeFirst(node: RaftNode, text: string): Promise<void> {
-  for (;;) {
+export function proposeOnce(node: RaftNode, word: string): Promise<string> {
+  return despiteElections(async () => {
+    const position = (await readText(node)).split(' ').indexOf(word);
+    return position < 0 ? proposeText(node, word) : String(position + 1);
+  });
+}
+
+/** Proposes the first command of a journal. */
+export const proposeFirst = async (node: RaftNode, word: string) => void (await proposeOnce(node, word));
+
+/** Repeats a call that an election has interrupted, which can happen at any time on a busy machine. */
+async function despiteElections<Result>(call: () => Promise<Result>): Promise<Result> {
+  for (const end = performance.now() + HUNG_MS; ; ) {
     try {
-      if ((await readText(node)) === text) return;
-      await proposeText(node, text);
+      return await call();
     } catch (error) {
-      if (!(error instanceof NoLeaderError || error instanceof OutcomeUnknownError)) throw error;
+      const isTransient = [NoLeaderError, OutcomeUnknownError, RequestTimeoutError].some(
+        (kind) => error instanceof kind,
+      );
+      if (!isTransient || performance.now() > end) throw error;
     }
   }
 }
+
+/** Requests a change at all nodes until one has committed it. An election can interrupt or undo a request. */
+export async function reconfigureUntil(
+  nodes: readonly RaftNode[],
+  change: Parameters<RaftNode['reconfigure']>[0][number],
+  isDone: (committed: ReturnType<RaftNode['status']>['committedConfiguration']) => boolean,
+): Promise<void> {
+  while (!nodes.some((node) => isDone(node.status().committedConfiguration))) {
+    await Promise.allSettled(nodes.map((node) => node.reconfigure([change])));
+    await pollPause();
+  }
+}
+
+/** Options for a node that starts no election, does not step down, and lets no request time out. */
+export const withoutTimeouts = {
+  timers: { electionTimeoutMs: 10 * HUNG_MS },
+  requestLimits: { requestTimeoutMs: HUNG_MS },
+} as const;
 
 export class OpenedNodes {
   readonly peers: Readonly<Record<string, string>>;

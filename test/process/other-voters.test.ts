@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { eventually } from './eventually.ts';
-import { OpenedNodes, proposeText } from './opened-nodes.ts';
+import { OpenedNodes, proposeOnce } from './opened-nodes.ts';
 
 it('each server reports both lists, and what to do (§6)', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
@@ -27,7 +27,7 @@ it('each server reports both lists, and what to do (§6)', async () => {
 it('a server that was made the only member, and a former one, say so', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
   const nodes = await Promise.all(['n1', 'n2', 'n3'].map((id) => cluster.open(id)));
-  await proposeText(nodes[0] as RaftNode, 'first');
+  await proposeOnce(nodes[0] as RaftNode, 'first');
   await Promise.all(nodes.map((node) => node.stop()));
 
   const texts: Record<string, string[]> = { n1: [], n2: [] };

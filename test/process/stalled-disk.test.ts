@@ -1,8 +1,10 @@
 /** A leader whose disk stalls. A small write blocks it, and a large one continues in the background. */
 
 import { expect, it } from 'vitest';
+import type { TortureServer } from '../../tools/processes/torture/torture-server.ts';
 import { DiskedCluster } from './disked-cluster.ts';
-import { eventually } from './eventually.ts';
+import { eventually, HUNG_MS } from './eventually.ts';
+import { valueAt } from './gateway-client.ts';
 
 /** More than a server writes synchronously. */
 const LARGE_BYTES = 64 * 1024;
@@ -20,27 +22,48 @@ it('another server leads while the disk of the leader stalls, and nothing is los
   await cluster.expectHealed();
 
   expect(successor).not.toBe(leader);
-  expect(leader.leaderId).not.toBeNull();
+  await eventually(`${leader.name} knows a leader`, () => leader.leaderId !== null);
 });
 
 it('a leader that runs while its disk stalls steps down (thesis §6.2, §10.2.1)', async () => {
   const cluster = await DiskedCluster.prepare();
   await cluster.start();
-  const leader = await cluster.leader();
 
-  leader.setDiskFaults('disk', { isStalled: true });
-  const outcome = await cluster.clients.gateway.put(leader.endpoint, 'stalled', 'x'.repeat(LARGE_BYTES));
-  const successor = await cluster.successorOf(leader);
-  await eventually(`${leader.name} follows ${successor.name}`, () => leader.leaderId === successor.name);
+  const { leader, key } = await leaderWithStalledWrite(cluster);
+  await eventually(
+    `${leader.name} follows another server`,
+    () => leader.leaderId === cluster.leaderBesides(leader)?.name,
+  );
   cluster.clients.start();
   await cluster.progress(20);
   leader.setDiskFaults('disk', {});
   await cluster.expectHealed();
 
-  expect(outcome).toEqual({
-    kind: 'unknown',
-    reason: 'etcdserver: request timed out, possibly due to previous leader failure',
-  });
-  const found = await cluster.clients.gateway.get(leader.endpoint, 'stalled');
-  expect(found.kind === 'ok' && found.answer?.value.length).toBe(LARGE_BYTES);
+  expect(await valueAt(leader.endpoint, key)).toHaveLength(LARGE_BYTES);
 });
+
+/**
+ * Stalls the disk of the leader, and puts a large value through it. Returns when the leader has given up that
+ * put, and its successor has the value. On a busy machine an election can come first, so that the put meets a
+ * follower or is never replicated. Then the next leader is tried.
+ */
+async function leaderWithStalledWrite(
+  cluster: DiskedCluster,
+): Promise<{ leader: TortureServer; key: string }> {
+  const reasons: string[] = [];
+  for (const end = performance.now() + HUNG_MS; performance.now() < end; ) {
+    const leader = await cluster.leader();
+    const key = `stalled/${reasons.length}`;
+    leader.setDiskFaults('disk', { isStalled: true });
+    const outcome = await cluster.clients.gateway.put(leader.endpoint, key, 'x'.repeat(LARGE_BYTES));
+    const reason = outcome.kind === 'ok' ? 'acknowledged' : outcome.reason;
+    if (reason === 'etcdserver: request timed out, possibly due to previous leader failure') {
+      const successor = await cluster.successorOf(leader);
+      if ((await valueAt(successor.endpoint, key)) !== null) return { leader, key };
+    }
+    reasons.push(reason);
+    leader.setDiskFaults('disk', {});
+    await cluster.start();
+  }
+  throw new Error(`No leader replicated a put and then stepped down. The responses: ${reasons.join('; ')}.`);
+}

@@ -1,18 +1,14 @@
 /** `raftchart start` runs three servers that popular clients of etcd can use. */
 
+import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import {
-  type Connect,
-  etcd3,
-  etcdctl,
-  gateway,
-  isEtcdctlInstalled,
-  runEtcdctl,
-} from './key-value-clients.ts';
+import { requireProgram } from '../programs.ts';
+import { whenAvailable } from './eventually.ts';
+import { type Connect, etcd3, etcdctl, gateway, runEtcdctl } from './key-value-clients.ts';
 import { LaunchedCluster } from './launched-cluster.ts';
 
 let directory: string;
@@ -46,7 +42,7 @@ async function putEverywhere(connects: readonly Connect[], endpoints: readonly s
     for (const endpoint of endpoints) {
       const client = connect(endpoint);
       const key = `greeting/${client.name}/${portOf(endpoint) - basePort}`;
-      await client.put(key, `${key} grüßt`);
+      await whenAvailable(() => client.put(key, `${key} grüßt`));
       client.close();
       keys.push(key);
     }
@@ -58,54 +54,52 @@ async function expectEverywhere(connects: readonly Connect[], endpoints: readonl
   for (const connect of connects) {
     for (const endpoint of endpoints) {
       const client = connect(endpoint);
-      expect(await client.keys('greeting/')).toEqual(keys);
-      for (const key of keys) expect(await client.get(key)).toBe(`${key} grüßt`);
-      expect(await client.get('greeting/missing')).toBeNull();
+      expect(await whenAvailable(() => client.keys('greeting/'))).toEqual(keys);
+      for (const key of keys) expect(await whenAvailable(() => client.get(key))).toBe(`${key} grüßt`);
+      expect(await whenAvailable(() => client.get('greeting/missing'))).toBeNull();
       client.close();
     }
   }
 }
 
-/** Checks output that only etcdctl has. */
+/** Checks output that only etcdctl has. Each call has its own keys, so it is safe to repeat. */
 async function expectEtcdctlOptions(endpoint: string): Promise<void> {
+  const prefix = `${randomUUID()}/`;
   for (const [key, value] of [
-    ['option/a', '3'],
-    ['option/b', '1'],
-    ['option/c', '2'],
+    [`${prefix}a`, '3'],
+    [`${prefix}b`, '1'],
+    [`${prefix}c`, '2'],
   ] as const)
     expect(await runEtcdctl(endpoint, ['put', key, value])).toBe('OK\n');
 
-  const limited = ['get', 'option/', '--prefix', '--limit=2', '--print-value-only'];
+  const limited = ['get', prefix, '--prefix', '--limit=2', '--print-value-only'];
   expect(await runEtcdctl(endpoint, limited)).toBe('3\n1\n');
-  const sorted = ['get', 'option/', '--prefix', '--sort-by=VALUE', '--order=DESCEND', '--keys-only'];
-  expect(await runEtcdctl(endpoint, sorted)).toBe('option/a\n\noption/c\n\noption/b\n\n');
-  const { count, kvs } = JSON.parse(await runEtcdctl(endpoint, ['get', 'option/', '--prefix', '-w', 'json']));
+  const sorted = ['get', prefix, '--prefix', '--sort-by=VALUE', '--order=DESCEND', '--keys-only'];
+  expect(await runEtcdctl(endpoint, sorted)).toBe(`${prefix}a\n\n${prefix}c\n\n${prefix}b\n\n`);
+  const { count, kvs } = JSON.parse(await runEtcdctl(endpoint, ['get', prefix, '--prefix', '-w', 'json']));
   expect(count).toBe(3);
-  expect(kvs[0]).toMatchObject({ key: btoa('option/a'), value: btoa('3'), version: 1 });
-  expect(await runEtcdctl(endpoint, ['del', 'option/', '--prefix'])).toBe('3\n');
-  expect(await runEtcdctl(endpoint, ['get', 'option/', '--prefix'])).toBe('');
+  expect(kvs[0]).toMatchObject({ key: btoa(`${prefix}a`), value: btoa('3'), version: 1 });
+  expect(await runEtcdctl(endpoint, ['del', prefix, '--prefix'])).toBe('3\n');
+  expect(await runEtcdctl(endpoint, ['get', prefix, '--prefix'])).toBe('');
 }
 
-test('every server returns the writes of every client at every server', async () => {
-  const hasEtcdctl = await isEtcdctlInstalled();
-  const connects = hasEtcdctl ? [gateway, etcd3, etcdctl] : [gateway, etcd3];
-  console.info(
-    hasEtcdctl ? 'Clients: fetch, etcd3, etcdctl' : 'Clients: fetch, etcd3 (no etcdctl is installed)',
-  );
+test('every server returns the writes of every client at every server', async (context) => {
+  requireProgram(context, 'etcdctl');
+  const connects = [gateway, etcd3, etcdctl];
 
   const { endpoints } = await start();
   const keys = await putEverywhere(connects, endpoints);
 
-  expect(endpoints.map(portOf)).toEqual([basePort, basePort + 2, basePort + 4]);
   expect(keys).toHaveLength(3 * connects.length);
   await expectEverywhere(connects, endpoints, keys);
-  if (hasEtcdctl) for (const endpoint of endpoints) await expectEtcdctlOptions(endpoint);
+  for (const endpoint of endpoints) await whenAvailable(() => expectEtcdctlOptions(endpoint));
 });
 
 test('a cluster that was stopped by SIGTERM or SIGINT has all of its data after the next start', async () => {
   const connects = [gateway, etcd3];
   let cluster = await start();
   const keys = await putEverywhere(connects, cluster.endpoints);
+  expect(cluster.endpoints.map(portOf)).toEqual([basePort, basePort + 2, basePort + 4]);
 
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     expect(await cluster.end(signal)).toEqual({ code: 0, signal: null });

@@ -3,21 +3,24 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Etcd3, type Watcher } from 'etcd3';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { eventually, pollPause } from './eventually.ts';
+import { requireProgram } from '../programs.ts';
+import { eventually, pollPause, whenAvailable } from './eventually.ts';
 import { keysBelow, putForSure } from './gateway-client.ts';
-import { isEtcdctlInstalled } from './key-value-clients.ts';
 import { MemberCluster } from './member-cluster.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
 const PUTS = 300;
 
-/** Each test has its own keys, and leaves all servers running. */
-let cluster: ProcessCluster;
+/**
+ * Tests that expect exact events use the follower of this cluster, each with its own keys. An election would
+ * make clients repeat puts, and etcdctl ends a watch whose server has no leader.
+ */
+let stable: MemberCluster;
 beforeAll(async () => {
-  cluster = await ProcessCluster.prepare();
-  await cluster.start();
+  stable = await MemberCluster.prepare(['leader', 'follower']);
+  await stable.startWithoutElections(['leader', 'follower']);
 });
-afterAll(() => cluster.destroy());
+afterAll(() => stable.destroy());
 
 /** The events of a watcher, as texts in their order. */
 function recorded(watcher: Watcher): string[] {
@@ -44,6 +47,9 @@ function following(endpoint: string, words: readonly string[], input?: string): 
 }
 
 test('watchers of etcd3 continue without a gap or a repetition when their server is killed', async () => {
+  const cluster = await ProcessCluster.prepare();
+  onTestFinished(() => cluster.destroy());
+  await cluster.start();
   const client = new Etcd3({ hosts: cluster.endpoints });
   onTestFinished(() => client.close());
   const killed = await cluster.leader();
@@ -57,9 +63,11 @@ test('watchers of etcd3 continue without a gap or a repetition when their server
     if (at === (2 * PUTS) / 3) await cluster.start([killed]);
     await putForSure(endpoint, `key/${at}`, `${at}`);
   }
-  await client.delete().key('key/7');
+  await whenAvailable(() => client.delete().key('key/7').exec());
 
-  await eventually('both watchers have seen the deletion', () => all.length > PUTS && one.length > 1);
+  await eventually('both watchers have seen the deletion', () =>
+    [all, one].every((seen) => seen.some((event) => event.startsWith('-key/7 '))),
+  );
   const stored = await keysBelow(endpoint, 'key/');
   const expected = stored.map(({ key, value, modRevision }) => `${key}=${value} @${modRevision}`);
   expect(all.filter((event) => expected.includes(event)).toSorted()).toEqual(expected.toSorted());
@@ -71,7 +79,7 @@ test('watchers of etcd3 continue without a gap or a repetition when their server
 const revisionOf = (event: string) => Number(event.split('@')[1]);
 
 test('a watcher of etcd3 can start at an earlier revision', async () => {
-  const [endpoint = ''] = cluster.endpoints;
+  const endpoint = stable.endpointOf('follower');
   const client = new Etcd3({ hosts: endpoint });
   onTestFinished(() => client.close());
   await client.put('a').value('1');
@@ -84,9 +92,9 @@ test('a watcher of etcd3 can start at an earlier revision', async () => {
   expect(seen).toEqual([`a=2 @${header.revision}`, `-a @${Number(header.revision) + 1}`]);
 });
 
-test('etcdctl watches keys and prefixes, and copies a store to another one', async () => {
-  if (!(await isEtcdctlInstalled())) return console.info('No etcdctl is installed.');
-  const [endpoint = ''] = cluster.endpoints;
+test('etcdctl watches keys and prefixes, and copies a store to another one', async (context) => {
+  requireProgram(context, 'etcdctl');
+  const endpoint = stable.endpointOf('follower');
   const other = await MemberCluster.prepare(['mirror']);
   onTestFinished(() => other.destroy());
   await other.launch('mirror', 'new', ['mirror']).listening();

@@ -1,4 +1,4 @@
-/** The same calls to raftchart and to a real etcd have the same answers, if one is installed. */
+/** The same calls to raftchart and to a real etcd have the same answers. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,9 +14,8 @@ import { serve } from '../api/served.ts';
 import { type Create, openWatch, shownResponse } from '../api/watch-client.ts';
 import { pollPause } from './eventually.ts';
 
-/** Starts etcd with an empty store, for one test. Returns its URL, or undefined if it is not installed. */
-async function startEtcd(): Promise<string | undefined> {
-  if (spawnSync('/usr/bin/env', ['etcd', '--version']).status !== 0) return undefined;
+/** Starts etcd with an empty store, for one test. Returns its URL. */
+async function startEtcd(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'raftchart-etcd-'));
   const port = await freePortRun(2);
   const [client, peer] = [port, port + 1].map((each) => `http://127.0.0.1:${each}`) as [string, string];
@@ -84,9 +83,10 @@ async function conversation(url: string): Promise<object[][]> {
   ];
 }
 
-test('watchers get the responses that etcd sends', async () => {
+test('watchers get the responses that etcd sends', async ({ skip }) => {
+  const isInstalled = spawnSync('/usr/bin/env', ['etcd', '--version']).status === 0;
+  skip(!isInstalled, 'etcd is not installed (conda-forge has it in etcd)');
   const etcd = await startEtcd();
-  if (etcd === undefined) return console.info('No etcd is installed.');
   const { url } = await serve();
 
   expect(await conversation(url)).toEqual(await conversation(etcd));

@@ -6,7 +6,6 @@ import { afterAll, beforeEach, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { repository } from '../../tools/build/repository.ts';
 import { requireProgram } from '../programs.ts';
-import { HUNG_MS } from './eventually.ts';
 import { type KubernetesObject, KubernetesServer } from './kubernetes-server.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
@@ -101,6 +100,6 @@ test('Kubernetes accepts the manifests, and reads lists from its cache', async (
     return (await kubernetes.send('GET', '/metrics')).body;
   };
   await expect
-    .poll(metricsAfterList, { timeout: HUNG_MS })
+    .poll(metricsAfterList)
     .toMatch(/apiserver_watch_cache_consistent_read_total\{.*resource="configmaps".*success="true"/);
 });

@@ -15,10 +15,10 @@ export interface ShownPage {
 export class ShownCluster {
   readonly #browser: Browser;
   readonly #process: RaftchartProcess;
-  readonly #endings: readonly (() => void)[];
+  readonly #endings: readonly Parameters<AtEnd>[0][];
 
   private constructor(browser: Browser, flags: readonly string[]) {
-    const endings: (() => void)[] = [];
+    const endings: Parameters<AtEnd>[0][] = [];
     const atEnd: AtEnd = (end) => void endings.push(end);
     const words = ['start', '--base-port', '0', '--data-dir', newDirectory(atEnd), '--json', ...flags];
     this.#browser = browser;
@@ -75,9 +75,6 @@ export class ShownCluster {
 
   async end(): Promise<void> {
     await leavePage(this.#browser);
-    // The servers write to the data directory until they end, so it is removed afterwards.
-    this.#process.child.kill('SIGTERM');
-    await this.#process.ended;
-    for (const end of this.#endings) end();
+    for (const end of this.#endings.toReversed()) await end();
   }
 }

@@ -20,7 +20,7 @@ export interface ProcessExit {
 const programFor = (command = '') => (['serve', 'start'].includes(command) ? PROGRAM : COMMAND_LINE);
 
 /** Registers a function that cleans up at the end of a test or a file. */
-export type AtEnd = (end: () => void) => void;
+export type AtEnd = (end: () => void | Promise<void>) => void;
 
 export class RaftchartProcess {
   readonly child: ChildProcess;
@@ -39,7 +39,6 @@ export class RaftchartProcess {
       env: { ...process.env, ...environment },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
-    atEnd(() => void this.child.kill('SIGKILL'));
     this.child.stdout
       ?.setEncoding('utf8')
       .on('data', (text: string) => this.#change(() => (this.stdout += text)));
@@ -55,6 +54,11 @@ export class RaftchartProcess {
       this.#hasEnded = true;
       this.#onChange();
       return { code, signal };
+    });
+    // The data directory is removed next. The servers of a killed `start` would still be writing to it.
+    atEnd(async () => {
+      this.child.kill(words[0] === 'start' ? 'SIGTERM' : 'SIGKILL');
+      await exit;
     });
   }
 

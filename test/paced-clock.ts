@@ -1,21 +1,22 @@
 /**
- * The clock of nodes that run in the test's process with real files and sockets. It follows the real time, but
- * leaves out stalls of the event loop: on a busy machine they would start elections and expire requests.
+ * The clock of nodes that run in the test's process with real files and sockets. It follows real time, but
+ * nearly stops while the event loop stalls. On a busy machine, stalls would start elections and end requests.
  */
 
-import { afterAll } from 'vitest';
 import { backgroundClock, systemClock } from '../runtime/node/system-clock.ts';
 import type { Clock } from '../runtime/raft/clock/clock.ts';
 
-/** The most time that passes in one turn of the event loop. An election timeout then takes 20 turns or more. */
+/** So much of a turn of the event loop counts in full. An election timeout takes about 20 turns. */
 const TURN_MS = 20;
+/** The rate for the rest of a turn. Not zero, because sliced work loops until the clock has advanced. */
+const STALL_RATE = 1 / 50;
 
 let lastTurn = { realMs: performance.now(), pacedMs: performance.now() };
-const nowMs = () => lastTurn.pacedMs + Math.min(performance.now() - lastTurn.realMs, TURN_MS);
-const turns = setInterval(() => {
-  lastTurn = { pacedMs: nowMs(), realMs: performance.now() };
-}, TURN_MS / 2).unref();
-afterAll(() => clearInterval(turns));
+
+function nowMs(): number {
+  const realMs = performance.now() - lastTurn.realMs;
+  return lastTurn.pacedMs + Math.min(realMs, TURN_MS) + Math.max(0, realMs - TURN_MS) * STALL_RATE;
+}
 
 function paced(real: Clock): Clock {
   const startTimer: Clock['startTimer'] = (delayMs, fire) => {
@@ -30,8 +31,15 @@ function paced(real: Clock): Clock {
   return { ...real, nowMs, startTimer };
 }
 
-for (const clock of [systemClock, backgroundClock]) {
-  const real = { ...clock };
-  Object.assign(clock, paced(real));
-  afterAll(() => void Object.assign(clock, real));
+let isPaced = false;
+
+/** Changes the system clock of this thread, once and for good. */
+export function paceClocks(): void {
+  if (isPaced) return;
+  isPaced = true;
+  const endTurn = () => {
+    lastTurn = { pacedMs: nowMs(), realMs: performance.now() };
+  };
+  setInterval(endTurn, TURN_MS / 2).unref();
+  for (const clock of [systemClock, backgroundClock]) Object.assign(clock, paced({ ...clock }));
 }

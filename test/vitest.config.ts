@@ -6,7 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const bundledServer = './test/process/bundle-program.ts';
 const bundledThread = './test/thread/bundle-thread.ts';
 const externalPrograms = './test/programs.ts';
-const pacedClock = './test/paced-clock.ts';
+const pacedClock = './test/use-paced-clock.ts';
 
 /**
  * A file belongs to the first project that includes it. `npm run test:system` runs the projects `system:*`.
@@ -42,7 +42,7 @@ const projects = [
     include: [
       'test/fuzz/**/*.test.ts',
       'test/auth/{new-passwords,signing-key}.test.ts',
-      'test/groups/{hosts,resting-groups,snapshot-turns,table-limits,tables}.test.ts',
+      'test/groups/{handover,hosts,resting-groups,snapshot-turns,table-limits,tables}.test.ts',
       'test/storage/{format-5,lock-namespaces,random-restarts,released-cluster,shared-log-sizes}.test.ts',
     ],
     setupFiles: pacedClock,
@@ -50,11 +50,10 @@ const projects = [
   {
     name: 'system:tools',
     include: [
-      'test/{bench,inspect,operation,packaging,project,system,trace}/**/*.test.ts',
-      'test/{explore,mutate,search,variants,verify}/**/*.test.ts',
+      'test/{bench,inspect,judge,operation,packaging,project,system,terminal,trace}/**/*.test.ts',
+      'test/{explore,mutate,search,simulate,variants,verify}/**/*.test.ts',
       'test/generator/single-mistakes.test.ts',
-      'test/model/server/cluster-sizes.test.ts',
-      'test/simulate/{injected-bugs,new-messages,replay}.test.ts',
+      'test/model/server/{cluster-sizes,path-to-target}.test.ts',
     ],
     globalSetup: bundledThread,
     setupFiles: pacedClock,
@@ -67,19 +66,25 @@ const projects = [
     ],
     setupFiles: pacedClock,
   },
-  { name: 'tools', include: ['test/**/*.test.ts'] },
+  { name: 'model', include: ['test/**/*.test.ts'] },
 ];
 
 /**
- * Long files of the project that runs last in each tier, the longest first. A processor would have nothing to
- * do at the end if one of them began last.
+ * These files start first in their project, in this order. A core would be idle at the end if one of them
+ * started last. Projects start in the order of their names.
  */
 const longFiles = [
   ...['variants/variants', 'model/server/graphs', 'inspect/spec-watch', 'project/new-projects'],
   ...['packaging/packed-package', 'model/server/cluster-sizes', 'simulate/injected-bugs'],
   ...['verify/self-check', 'generator/single-mistakes', 'inspect/variants-differ', 'mutate/explored-bugs'],
   ...['simulate/hosts', 'explore/closed', 'mutate/layers', 'model/server/random-walks', 'search/search'],
-  ...['simulate/new-messages', 'trace/simulated'],
+  ...[
+    'simulate/sample',
+    'simulate/new-messages',
+    'trace/simulated',
+    'storage/log-damage',
+    'contracts/storage',
+  ],
 ];
 
 /** Files that are not listed keep their order behind the others. */

@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { openNode } from '../../runtime/node/open-node.ts';
 import type { NodeProblem } from '../../runtime/raft/node-problem.ts';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
@@ -69,7 +69,7 @@ async function directory() {
   };
   const compact = async (node: RaftNode) => {
     node.trigger({ type: 'CompactionRequested' });
-    await vi.waitUntil(() => readdirSync(dataDir).some((name) => name.endsWith('.snapshot')), 20_000);
+    await expect.poll(() => readdirSync(dataDir).some((name) => name.endsWith('.snapshot'))).toBe(true);
   };
   return { dataDir, open, compact };
 }

@@ -7,5 +7,5 @@ import { repository } from '../../tools/build/repository.ts';
 import { bundleProgram } from '../../tools/processes/torture/released-program.ts';
 
 export async function setup(): Promise<void> {
-  await bundleProgram(repository, 'runtime/node/thread/node-thread.ts');
+  await bundleProgram(repository, 'test/thread/paced-thread.ts');
 }

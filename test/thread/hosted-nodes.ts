@@ -12,7 +12,7 @@ import { freePortRun } from '../../runtime/server/command-line/start/cluster-por
 import { JOURNAL_MACHINE } from '../../tools/build/built-program.ts';
 
 /** The thread that `openNodeInThread` starts, from bundle-thread.ts. */
-const NODE_THREAD = join(import.meta.dirname, '../../dist/tools/bundled/node-thread.mjs');
+const NODE_THREAD = join(import.meta.dirname, '../../dist/tools/bundled/paced-thread.mjs');
 
 export const bytesOf = (text: string) => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);

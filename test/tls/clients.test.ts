@@ -192,7 +192,9 @@ function etcdClient(address: string, { ca, cert, key }: ClientCertificate): Etcd
   const buffers = [ca, key, cert].map((pem) => (pem === undefined ? undefined : Buffer.from(pem)));
   const [rootCertificate, privateKey, certChain] = buffers;
   const credentials = { rootCertificate, privateKey, certChain } as Required<IOptions>['credentials'];
-  const etcd = new Etcd3({ hosts: `https://${address}`, credentials });
+  // Node warns about an IP address as the server name.
+  const grpcOptions = { 'grpc.ssl_target_name_override': 'localhost' };
+  const etcd = new Etcd3({ hosts: `https://${address}`, credentials, grpcOptions });
   onTestFinished(() => etcd.close());
   return etcd;
 }

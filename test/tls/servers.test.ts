@@ -6,6 +6,7 @@ import { sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
+import { HUNG_MS } from '../process/eventually.ts';
 import { OpenedNodes, proposeText, readText } from '../process/opened-nodes.ts';
 import { Listener, n1, n2 } from '../transport/messages.ts';
 import { LOOPBACK, type ServerOptions, TestServer } from '../transport/tcp-cluster.ts';
@@ -88,7 +89,7 @@ describe('a query to a server with TLS', () => {
     };
     const close = await openPeerQueryPort({ ...options, tls: credentials() });
     try {
-      return await sendPeerQuery(Uint8Array.of(7), { address, clusterId: 'test', timeoutMs: 5000, tls });
+      return await sendPeerQuery(Uint8Array.of(7), { address, clusterId: 'test', timeoutMs: HUNG_MS, tls });
     } finally {
       await close();
     }

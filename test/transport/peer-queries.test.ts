@@ -6,6 +6,7 @@ import { openPeerQueryPort } from '../../runtime/node/transport/peer-query-port.
 import type { PeerAddress } from '../../runtime/node/transport/tcp-transport-options.ts';
 import { TransportFailedError } from '../../runtime/raft/transport/transport.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { HUNG_MS } from '../process/eventually.ts';
 import { Listener, n1 } from './messages.ts';
 import { customServer, LOOPBACK, type ServerOptions, sendBytes, TestServer } from './tcp-cluster.ts';
 
@@ -25,7 +26,7 @@ afterEach(async () => {
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const ask = (address: PeerAddress, clusterId = 'test') =>
-  sendPeerQuery(bytes('who?'), { address, clusterId, timeoutMs: 5000 });
+  sendPeerQuery(bytes('who?'), { address, clusterId, timeoutMs: HUNG_MS });
 const echo = async (query: Uint8Array) => bytes(`${new TextDecoder().decode(query)} you!`);
 
 describe('a peer query', () => {
@@ -52,7 +53,7 @@ describe('a peer query', () => {
   });
 
   it('is refused with the limit if the server would not read it', async () => {
-    const options = { address: await serve({ onPeerQuery: echo }), clusterId: 'test', timeoutMs: 5000 };
+    const options = { address: await serve({ onPeerQuery: echo }), clusterId: 'test', timeoutMs: HUNG_MS };
 
     await expect(sendPeerQuery(new Uint8Array(2 ** 14), options)).rejects.toThrow('the limit is 16384');
   });

@@ -6,7 +6,7 @@ import { delimiter, join } from 'node:path';
 import type { TestContext } from 'vitest';
 
 /** The conda-forge package of each program. */
-const packages = { etcdctl: 'etcd', 'kube-apiserver': 'kubernetes-server' } as const;
+const packages = { etcd: 'etcd', etcdctl: 'etcd', 'kube-apiserver': 'kubernetes-server' } as const;
 type Program = keyof typeof packages;
 
 const prefix = join(import.meta.dirname, '../.cache/programs');
@@ -24,7 +24,7 @@ export function setup(): void {
   // The tests inherit this variable. Programs of the machine come first.
   process.env.PATH = [process.env.PATH, join(prefix, 'bin')].join(delimiter);
   if (Object.keys(packages).every(isInstalled) || !isInstalled('micromamba')) return;
-  const names = Object.values(packages);
+  const names = [...new Set(Object.values(packages))];
   console.info(`Installing ${names.join(' and ')} from conda-forge into .cache/programs.`);
   const flags = ['--yes', '--quiet', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge'];
   const { status } = spawnSync('micromamba', ['create', ...flags, ...names], { stdio: 'inherit' });

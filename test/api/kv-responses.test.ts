@@ -184,7 +184,7 @@ describe('a range of many keys is answered', () => {
 
 describe('a client that does not read its answer', () => {
   /** Resolves when the server has given up the call. */
-  function callAndWait(url: string, headers: Record<string, string>): Promise<number> {
+  function callAndWait(url: string, headers: Record<string, string>): Promise<string> {
     const session = http2Connect(url, { settings: { initialWindowSize: 1000 } });
     onTestFinished(() => session.destroy());
     const stream = session.request({
@@ -196,7 +196,9 @@ describe('a client that does not read its answer', () => {
     });
     stream.end(Buffer.from([0, 0, 0, 0, 6, 0x0a, 1, 0x6b, 0x12, 1, 0x6c]));
     return new Promise((resolve) => {
-      stream.on('close', () => resolve(stream.rstCode));
+      for (const event of ['response', 'trailers'])
+        stream.on(event, ({ 'grpc-status': status }) => status && resolve(`status ${status}`));
+      stream.on('close', () => resolve(`reset ${stream.rstCode}`));
       stream.on('error', () => undefined);
     });
   }
@@ -204,9 +206,10 @@ describe('a client that does not read its answer', () => {
   it('is cut off at its deadline, over gRPC', async () => {
     const { url } = await serveMany();
 
-    const code = await callAndWait(url, { 'grpc-timeout': '300m' });
+    const ending = await callAndWait(url, { 'grpc-timeout': '300m' });
 
-    expect(code).toBe(8);
+    // On a busy machine, the deadline can pass before the response has begun.
+    expect(['reset 8', 'status 4']).toContain(ending);
   });
 
   it('leaves nothing open when it disconnects', async () => {

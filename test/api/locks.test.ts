@@ -84,19 +84,30 @@ describe('a call that waits for a lock', () => {
     await keys.events(1);
   });
 
-  it.each([
-    ['is cancelled', 1, () => ({ signal: AbortSignal.timeout(100) })],
-    ['has passed its deadline', 4, () => ({ timeoutMs: 100 })],
-  ])('leaves no key if it %s', async (_, code, options) => {
-    const waiting = lock.lock({ name, lease: 8n }, options());
+  it('leaves no key if it is cancelled', async () => {
+    const cancelled = new AbortController();
+    const waiting = lock.lock({ name, lease: 8n }, { signal: cancelled.signal });
+    expect(await keys.events(1)).toEqual(['put job/8= @3']);
 
-    await expect(waiting).rejects.toMatchObject({ code });
+    cancelled.abort();
+
+    await expect(waiting).rejects.toMatchObject({ code: 1 });
+    expect(await keys.events(1)).toEqual(['delete job/8 @4']);
+  });
+
+  /** Only the server counts this time. A timer of the client could end the call before it has arrived. */
+  const deadline = { headers: { 'grpc-timeout': '100m' } };
+
+  it('leaves no key if it has passed its deadline', async () => {
+    const waiting = lock.lock({ name, lease: 8n }, deadline);
+
+    await expect(waiting).rejects.toMatchObject({ code: 4 });
 
     expect(await keys.events(2)).toEqual(['put job/8= @3', 'delete job/8 @4']);
   });
 
   it('leaves no lease either if the server has granted it', async () => {
-    const waiting = lock.lock({ name }, { timeoutMs: 100 });
+    const waiting = lock.lock({ name }, deadline);
 
     await expect(waiting).rejects.toMatchObject({ code: 4 });
 

@@ -3,7 +3,7 @@ import { hostMetrics } from '../../runtime/node/metrics/host-metrics.ts';
 import { openMap } from '../../runtime/shared/maps/shared-map.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { eventually } from '../process/eventually.ts';
-import { Journal, proposeFirst, proposeText, readText } from '../process/opened-nodes.ts';
+import { Journal, proposeOnce, proposeText, readText } from '../process/opened-nodes.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 const first = (nodes: readonly RaftNode[]) => nodes[0] as RaftNode;
@@ -14,7 +14,7 @@ describe('three hosts', () => {
     const names = Array.from({ length: 20 }, (_, at) => `orders ${at}`);
     const groups = await Promise.all(names.map((name) => hosts.group(name)));
 
-    await Promise.all(groups.map((nodes, at) => proposeFirst(nodes[at % 3] as RaftNode, `put ${at}`)));
+    await Promise.all(groups.map((nodes, at) => proposeOnce(nodes[at % 3] as RaftNode, `put-${at}`)));
     await hosts.close();
     await hosts.reopen();
 
@@ -23,7 +23,7 @@ describe('three hosts', () => {
       again.flat().every((node) => node.status().leaderId !== null),
     );
     const texts = await Promise.all(again.map((nodes, at) => readText(nodes[(at + 1) % 3] as RaftNode)));
-    expect(texts).toEqual(names.map((_, at) => `put ${at}`));
+    expect(texts).toEqual(names.map((_, at) => `put-${at}`));
     expect(hosts.host('h1').groupNames).toEqual([...names].sort());
   });
 

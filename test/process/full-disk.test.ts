@@ -1,11 +1,8 @@
-/**
- * The disk of a leader fills up. The test uses a mounted disk where this is allowed, and a simulated one
- * everywhere.
- */
+/** The disk of a leader fills up: a simulated one, and a mounted one. */
 
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, type TestContext } from 'vitest';
 import type { TortureServer } from '../../tools/processes/torture/torture-server.ts';
 import { DiskedCluster } from './disked-cluster.ts';
 import { eventually } from './eventually.ts';
@@ -37,7 +34,7 @@ interface SmallDisk {
 }
 
 /** Called before the servers start. */
-type Prepare = (cluster: DiskedCluster) => (server: TortureServer) => SmallDisk;
+type Prepare = (cluster: DiskedCluster, context: TestContext) => (server: TortureServer) => SmallDisk;
 
 /** On a full simulated disk, overwriting fails, too. So the server stops itself until there is free space. */
 const simulated: Prepare = () => (server) => ({
@@ -50,8 +47,8 @@ const simulated: Prepare = () => (server) => ({
 /**
  * A full mounted disk allows overwriting. The values need a third segment, and do not fill the second one.
  */
-const mounted: Prepare = (cluster) => {
-  if (!cluster.mountDisks(DISK_BYTES)) return simulated(cluster);
+const mounted: Prepare = (cluster, { skip }) => {
+  skip(!cluster.mountDisks(DISK_BYTES), 'this machine does not allow mounting a tmpfs');
   return ({ dataDir }) => {
     const ballast = join(dataDir, 'ballast');
     return {
@@ -83,11 +80,11 @@ const largeValue = (key: string) => key.padEnd(VALUE_BYTES, '.');
 
 describe.each([
   { name: 'simulated', prepare: simulated },
-  { name: 'mounted, if this is allowed', prepare: mounted },
+  { name: 'mounted', prepare: mounted },
 ])('a leader with a full disk ($name)', ({ prepare }) => {
-  it('is replaced by another server, loses nothing, and catches up when it has free space (thesis §10.2.1)', async () => {
+  it('is replaced by another server, loses nothing, and catches up when it has free space (thesis §10.2.1)', async (context) => {
     const cluster = await DiskedCluster.prepare();
-    const diskOf = prepare(cluster);
+    const diskOf = prepare(cluster, context);
     await cluster.start();
     cluster.clients.start();
     const leader = await cluster.leader();

@@ -43,9 +43,6 @@ export function proposeOnce(node: RaftNode, word: string): Promise<string> {
   });
 }
 
-/** Proposes the first command of a journal. */
-export const proposeFirst = async (node: RaftNode, word: string) => void (await proposeOnce(node, word));
-
 /** Repeats a call that an election has interrupted, which can happen at any time on a busy machine. */
 async function despiteElections<Result>(call: () => Promise<Result>): Promise<Result> {
   for (const end = performance.now() + HUNG_MS; ; ) {

@@ -1,6 +1,6 @@
 /** The same calls to raftchart and to a real etcd have the same answers. */
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +12,7 @@ import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { serve } from '../api/served.ts';
 import { type Create, openWatch, shownResponse } from '../api/watch-client.ts';
+import { requireProgram } from '../programs.ts';
 import { pollPause } from './eventually.ts';
 
 /** Starts etcd with an empty store, for one test. Returns its URL. */
@@ -83,9 +84,8 @@ async function conversation(url: string): Promise<object[][]> {
   ];
 }
 
-test('watchers get the responses that etcd sends', async ({ skip }) => {
-  const isInstalled = spawnSync('/usr/bin/env', ['etcd', '--version']).status === 0;
-  skip(!isInstalled, 'etcd is not installed (conda-forge has it in etcd)');
+test('watchers get the responses that etcd sends', async (context) => {
+  requireProgram(context, 'etcd');
   const etcd = await startEtcd();
   const { url } = await serve();
 

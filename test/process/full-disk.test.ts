@@ -1,14 +1,12 @@
-/**
- * The disk of a leader fills up. The test uses a mounted disk where this is allowed, and a simulated one
- * everywhere.
- */
+/** The disk of a leader fills up: a simulated one, and a mounted one. */
 
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { Gateway } from '../../tools/processes/torture/gateway.ts';
+import { describe, expect, it, type TestContext } from 'vitest';
 import type { TortureServer } from '../../tools/processes/torture/torture-server.ts';
 import { DiskedCluster } from './disked-cluster.ts';
+import { eventually } from './eventually.ts';
+import { valueAt } from './gateway-client.ts';
 
 const MIB = 1024 * 1024;
 /** A server has two segments: the current one, and the next one, which is prepared ahead. */
@@ -17,8 +15,6 @@ const DISK_BYTES = 5 * SEGMENT_BYTES;
 /** Leaves less space than a third segment needs. */
 const BALLAST_BYTES = 2.5 * SEGMENT_BYTES;
 const VALUE_BYTES = MIB;
-/** Only a server that hangs takes longer. */
-const ANSWER_MS = 60_000;
 
 /** Valid errors for a put while the leader's disk is full. */
 const FULL_DISK_ERRORS = [
@@ -38,7 +34,7 @@ interface SmallDisk {
 }
 
 /** Called before the servers start. */
-type Prepare = (cluster: DiskedCluster) => (server: TortureServer) => SmallDisk;
+type Prepare = (cluster: DiskedCluster, context: TestContext) => (server: TortureServer) => SmallDisk;
 
 /** On a full simulated disk, overwriting fails, too. So the server stops itself until there is free space. */
 const simulated: Prepare = () => (server) => ({
@@ -51,8 +47,8 @@ const simulated: Prepare = () => (server) => ({
 /**
  * A full mounted disk allows overwriting. The values need a third segment, and do not fill the second one.
  */
-const mounted: Prepare = (cluster) => {
-  if (!cluster.mountDisks(DISK_BYTES)) return simulated(cluster);
+const mounted: Prepare = (cluster, { skip }) => {
+  skip(!cluster.mountDisks(DISK_BYTES), 'this machine does not allow mounting a tmpfs');
   return ({ dataDir }) => {
     const ballast = join(dataDir, 'ballast');
     return {
@@ -66,18 +62,17 @@ const mounted: Prepare = (cluster) => {
 
 /**
  * Puts large values through the server, even if it no longer leads, and waits for each answer. Returns the
- * keys that were acknowledged.
+ * keys that were acknowledged. A put that is refused during an election takes no space, so the puts go on
+ * until another server leads.
  */
-async function fillUp({ endpoint }: TortureServer, disk: SmallDisk) {
-  const gateway = new Gateway(ANSWER_MS);
+async function fillUp(cluster: DiskedCluster, server: TortureServer, disk: SmallDisk) {
   const stored: string[] = [];
-  for (let number = 0; number < disk.valueCount; number += 1) {
+  for (let number = 0; number < disk.valueCount || !cluster.leaderBesides(server); number += 1) {
     const key = `filling/${number}`;
-    const outcome = await gateway.put(endpoint, key, largeValue(key));
+    const outcome = await cluster.gateway.put(server.endpoint, key, largeValue(key));
     if (outcome.kind === 'ok') stored.push(key);
     else expect([...FULL_DISK_ERRORS, ...disk.stopErrors]).toContain(outcome.reason);
   }
-  gateway.close();
   return stored;
 }
 
@@ -85,30 +80,27 @@ const largeValue = (key: string) => key.padEnd(VALUE_BYTES, '.');
 
 describe.each([
   { name: 'simulated', prepare: simulated },
-  { name: 'mounted, if this is allowed', prepare: mounted },
+  { name: 'mounted', prepare: mounted },
 ])('a leader with a full disk ($name)', ({ prepare }) => {
-  it('is replaced by another server, loses nothing, and catches up when it has free space (thesis §10.2.1)', async () => {
+  it('is replaced by another server, loses nothing, and catches up when it has free space (thesis §10.2.1)', async (context) => {
     const cluster = await DiskedCluster.prepare();
-    const diskOf = prepare(cluster);
+    const diskOf = prepare(cluster, context);
     await cluster.start();
     cluster.clients.start();
     const leader = await cluster.leader();
     const disk = diskOf(leader);
 
     disk.fill();
-    const stored = await fillUp(leader, disk);
+    const stored = await fillUp(cluster, leader, disk);
     const successor = await cluster.successorOf(leader);
     await cluster.progress(40);
-    const formerFollows = leader.leaderId;
+    await eventually(`${leader.name} has stepped down`, () => leader.leaderId !== leader.name);
     disk.freeSpace();
     await cluster.expectHealed();
 
     expect(successor).not.toBe(leader);
-    expect(formerFollows).not.toBe(leader.name);
     if (disk.stopErrors.length === 0) expect(leader.stops).toBe(0);
-    for (const key of stored) {
-      const found = await cluster.clients.gateway.get(leader.endpoint, key);
-      expect(found.kind === 'ok' && found.answer?.value === largeValue(key), key).toBe(true);
-    }
+    for (const key of stored)
+      expect((await valueAt(leader.endpoint, key)) === largeValue(key), key).toBe(true);
   });
 });

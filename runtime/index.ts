@@ -1,4 +1,4 @@
-/** The exports of raftchart that run in every JavaScript environment, browsers included. */
+/** The exports of raftchart that run in any JavaScript environment, including browsers. */
 
 export type { Branch } from '../generated/branch.ts';
 export { branches } from '../generated/server/branches.ts';

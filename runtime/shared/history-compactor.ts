@@ -1,14 +1,14 @@
-/** Lets the leader compact the earlier versions of keys in the shared store, by number and by size. */
+/** On the leader, compacts the shared store's history when it has too many changes or too many bytes. */
 
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 
 /** The number of changes at which the history is compacted. */
 const MAX_CHANGES = 4096;
-/** The number of latest changes that stay then, for watchers on servers that apply the log late. */
+/** The number of recent changes that such a compaction keeps, for watchers on lagging servers. */
 const KEPT_CHANGES = 1024;
 const MAX_HISTORY_BYTES = 8 * 1024 * 1024;
-/** Compacted versions are freed in the background. Until then, they would cause another compaction. */
+/** Compacted versions are freed in the background. Without a pause they would trigger another compaction. */
 const PAUSE_MS = 100;
 
 export interface HistoryCompactorDependencies {
@@ -19,7 +19,7 @@ export interface HistoryCompactorDependencies {
 }
 
 export class HistoryCompactor {
-  /** The history may have this size, or that of the live data if that is larger. */
+  /** The history may grow to this size, or to the size of the live data if that is larger. */
   maxBytes = MAX_HISTORY_BYTES;
   readonly #dependencies: HistoryCompactorDependencies;
   #state: 'idle' | 'busy' | 'stopped' = 'idle';
@@ -29,7 +29,7 @@ export class HistoryCompactor {
     this.#dependencies = dependencies;
   }
 
-  /** To be called after each command. It proposes in a later turn, because the log is being applied. */
+  /** Call after each command. The compaction is proposed later, because the log is still being applied. */
   observe(): void {
     if (this.#state !== 'idle' || this.#revisionToCompact() === null) return;
     this.#state = 'busy';
@@ -44,10 +44,10 @@ export class HistoryCompactor {
   async #compact(): Promise<void> {
     const { clock, compact } = this.#dependencies;
     const revision = this.#revisionToCompact();
-    // After a failure, the check below tries again.
+    // After a failure, the check below triggers a retry.
     if (revision !== null) await compact(revision).catch(() => undefined);
     if (this.#state === 'stopped') return;
-    // The last writes of a burst may have been applied meanwhile, and no further command may follow.
+    // Check again: the end of a burst may have been applied meanwhile, with no further command to follow.
     this.#timer = clock.startTimer(PAUSE_MS, () => {
       this.#state = 'idle';
       this.observe();

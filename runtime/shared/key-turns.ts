@@ -1,9 +1,9 @@
 /**
- * Lets processes that change the same key take turns. Each reads the key and sets it if it is unchanged. The
- * process of the leader is the fastest, so the others would never succeed.
+ * Makes compare-and-swap fair under contention. Otherwise the leader's process, which has the lowest latency,
+ * would win every race for a key and starve the others.
  *
- * All processes see the attempts of all others in the log. One that has just changed a key waits until those
- * that have tried for longer have changed it. Nothing depends on this order: it only makes contention fair.
+ * Every process sees all attempts in the log. After changing a key, a process yields to those that have been
+ * trying for longer. This is only a heuristic: correctness does not depend on it.
  */
 
 import { crc32 } from '../raft/checksum.ts';
@@ -18,46 +18,46 @@ import type { ByteString } from '../store/byte-string.ts';
 import { comparisonsIn } from '../store/operation-encoding.ts';
 import type { Comparison } from '../store/requests.ts';
 
-/** A process that has failed to change a key. */
+/** A process whose compare-and-swap on the key has failed. */
 interface Loser {
-  /** The value that it expected last. */
+  /** A digest of the value that it last expected. */
   readonly expected: number;
-  /** How often it has failed with a new value since it last succeeded. */
+  /** The number of failures with distinct expected values since its last success. */
   readonly lossCount: number;
   readonly lostAtMs: number;
-  /** The time between its last two failures with different values. */
+  /** Its retry interval: the time between its last two failures with distinct expected values. */
   readonly cycleMs: number;
 }
 
 interface ContendedKey {
   /** By session. */
   readonly losers: Map<number, Loser>;
-  /** The sessions that have changed the key since contention began. The latest is the last. */
+  /** The sessions that have changed the key since the contention started, most recent last. */
   readonly winners: Set<number>;
   changedAtMs: number;
   readonly waiting: Set<() => void>;
 }
 
-/** A process that fails once may not try again. One that fails with a new value has read the key again. */
-const LOSSES = 2;
-/** A process that tries less often does not compete. */
+/** One failure does not show that a process retries. A second one with a new expected value does. */
+const MIN_LOSSES = 2;
+/** A process that retries less often than this does not count as a contender. */
 const MAX_CYCLE_MS = 2000;
-/** A process is expected to try again within so many of its cycles, and within this range. */
-const PATIENCE_CYCLES = 4;
-const PATIENCE_RANGE_MS = [20, 1000] as const;
-/** The number of keys to remember. */
+/** A contender is awaited for this many of its retry intervals, clamped to the range below. */
+const WAIT_CYCLES = 4;
+const WAIT_RANGE_MS = [20, 1000] as const;
+/** The maximum number of contended keys to track. */
 const MAX_KEYS = 1024;
 
 export class KeyTurns {
   readonly #clock: Clock;
-  /** The key whose contention began first comes first. */
+  /** Oldest contention first. */
   readonly #keys = new Map<ByteString, ContendedKey>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** To be called for each attempt in the log, in its order. */
+  /** Call for each attempt, in log order. */
   observe({ key, session, expected, succeeded }: KeyAttempt): void {
     const known = this.#keys.get(key);
     if (succeeded) {
@@ -65,7 +65,7 @@ export class KeyTurns {
     } else this.#recordLoss(known ?? this.#open(key), session, expected);
   }
 
-  /** Resolves when it is the turn of this process to change the key. */
+  /** Resolves when it is this process's turn to change the key. */
   async turn(key: ByteString, session: number): Promise<void> {
     for (let known = this.#keys.get(key); known !== undefined; known = this.#keys.get(key)) {
       const untilMs = this.#endOfWait(known, session);
@@ -74,12 +74,12 @@ export class KeyTurns {
     }
   }
 
-  /** True while a call of `turn` waits. */
+  /** True while a call of `turn` is waiting. */
   get isWaiting(): boolean {
     return [...this.#keys.values()].some(({ waiting }) => waiting.size > 0);
   }
 
-  /** Lets all processes go on. */
+  /** Releases all waiting callers. */
   stop(): void {
     const known = [...this.#keys.values()];
     this.#keys.clear();
@@ -110,7 +110,9 @@ export class KeyTurns {
     wakeAll(known);
   }
 
-  /** Several failures with the same value are one: the process has not read the key again between them. */
+  /**
+   * Failures with the same expected value count once, because the process has not read the key between them.
+   */
   #recordLoss({ losers }: ContendedKey, session: number, expected: number): void {
     const lostAtMs = this.#clock.nowMs();
     const before = losers.get(session);
@@ -121,24 +123,24 @@ export class KeyTurns {
   }
 
   /**
-   * The time until which this process waits for one that has tried for longer, and will probably try again
-   * soon. Null if there is none.
+   * The time until which to yield to a process that has been trying for longer and is likely to retry soon.
+   * Null if there is no such process.
    */
   #endOfWait({ losers, winners, changedAtMs }: ContendedKey, session: number): number | null {
     const order = [...winners];
-    const ownPlace = order.indexOf(session);
+    const ownRank = order.indexOf(session);
     for (const [other, { lossCount, lostAtMs, cycleMs }] of losers) {
-      if (lossCount < LOSSES || order.indexOf(other) >= ownPlace) continue;
-      const [least, most] = PATIENCE_RANGE_MS;
-      const patienceMs = Math.min(Math.max(PATIENCE_CYCLES * cycleMs, least), most);
-      const untilMs = Math.max(lostAtMs, changedAtMs) + patienceMs;
+      if (lossCount < MIN_LOSSES || order.indexOf(other) >= ownRank) continue;
+      const [min, max] = WAIT_RANGE_MS;
+      const waitMs = Math.min(Math.max(WAIT_CYCLES * cycleMs, min), max);
+      const untilMs = Math.max(lostAtMs, changedAtMs) + waitMs;
       if (untilMs > this.#clock.nowMs()) return untilMs;
       losers.delete(other);
     }
     return null;
   }
 
-  /** Resolves when another process has changed the key, or at that time. */
+  /** Resolves when another process has changed the key, or at `untilMs`. */
   #changed({ waiting }: ContendedKey, untilMs: number): Promise<void> {
     return new Promise((resolve) => {
       const wake = () => {
@@ -156,45 +158,46 @@ function wakeAll({ waiting }: ContendedKey): void {
   for (const wake of waiting) wake();
 }
 
-/** An attempt of a process, which all servers see in the log. */
+/** A compare-and-swap, as all servers see it in the log. */
 interface KeyAttempt {
   readonly key: ByteString;
   /** The session of the process. */
   readonly session: number;
-  /** Differs if the expected values differ. Only the beginning of a long value counts. */
+  /** The expected revision, or a checksum of the first bytes of the expected value. */
   readonly expected: number;
   readonly succeeded: boolean;
 }
 
-/** The bytes of a value that count. */
+/** The number of leading bytes of a value that go into the checksum. */
 const COMPARED_BYTES = 4096;
 
-/** The key that a transaction changes only if it has a certain value or revision; else undefined. */
+/** The key that a transaction tests for equality, if that is its only comparison; otherwise undefined. */
 export function comparedKey(comparisons: readonly Comparison[]): ByteString | undefined {
   if (comparisons.length !== 1) return undefined;
   const [comparison] = comparisons;
-  const isOfOneKey = comparison?.rangeEnd === '' && comparison.result === 'equal';
-  return isOfOneKey ? comparison.key : undefined;
+  const isSingleKey = comparison?.rangeEnd === '' && comparison.result === 'equal';
+  return isSingleKey ? comparison.key : undefined;
 }
 
-/** `command` and `answer` are those of a SessionMachine. Undefined if the command is no such attempt. */
-export function attemptIn(command: Uint8Array, answer: Uint8Array): KeyAttempt | undefined {
+/** Decodes a command and response of a SessionMachine. Undefined if the command is no compare-and-swap. */
+export function attemptIn(command: Uint8Array, response: Uint8Array): KeyAttempt | undefined {
   const call = decodeSessionCommand(command);
   if (call?.kind !== 'call') return undefined;
   const comparisons = comparisonsIn(call.payload);
   const key = comparedKey(comparisons);
   if (key === undefined) return undefined;
-  const answered = decodeAnswer(decodeSessionAnswer(answer).payload);
-  if (answered?.kind !== 'txn') return undefined;
+  const result = decodeAnswer(decodeSessionAnswer(response).payload);
+  if (result?.kind !== 'txn') return undefined;
   const { value } = comparisons[0] ?? { value: 0 };
   const expected =
     typeof value === 'object' ? crc32(value, 0, Math.min(value.length, COMPARED_BYTES)) : Number(value);
-  return { key, session: call.session, expected, succeeded: answered.succeeded };
+  return { key, session: call.session, expected, succeeded: result.succeeded };
 }
 
+/** Provides the same fairness among the callers within one process. */
 export class OwnAttempts {
   readonly #clock: Clock;
-  /** The attempts without an answer, by key. */
+  /** The attempts in flight, by key. */
   readonly #open = new Map<ByteString, Set<Promise<KvAnswer>>>();
 
   constructor(clock: Clock) {
@@ -202,22 +205,22 @@ export class OwnAttempts {
   }
 
   /**
-   * Settles as `attempt` does. If it has changed the key, the other attempts that are open now fail. They are
-   * answered first, so that their callers also try again first.
+   * Settles like `attempt`. A success makes the other attempts in flight fail. Their callers get their
+   * responses first, so that they also retry before the winner does.
    */
   async run(key: ByteString, attempt: () => Promise<KvAnswer>): Promise<KvAnswer> {
-    const begunMs = this.#clock.nowMs();
+    const startMs = this.#clock.nowMs();
     const open = this.#open.get(key) ?? new Set();
-    const answered = attempt();
-    this.#open.set(key, open.add(answered));
+    const pending = attempt();
+    this.#open.set(key, open.add(pending));
     try {
-      const answer = await answered;
-      open.delete(answered);
-      if (answer.kind === 'txn' && answer.succeeded && open.size > 0)
-        await this.#settled([...open], this.#clock.nowMs() - begunMs);
-      return answer;
+      const response = await pending;
+      open.delete(pending);
+      if (response.kind === 'txn' && response.succeeded && open.size > 0)
+        await this.#settled([...open], this.#clock.nowMs() - startMs);
+      return response;
     } finally {
-      open.delete(answered);
+      open.delete(pending);
       if (open.size === 0) this.#open.delete(key);
     }
   }

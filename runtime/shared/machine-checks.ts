@@ -1,4 +1,4 @@
-/** Detects a state machine that is incomplete, or is not the one for which the log was written. */
+/** Detects a state machine that is incomplete, or that does not match the one that wrote the log. */
 
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../raft/errors.ts';
@@ -11,7 +11,7 @@ import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { isSame } from './maps/map-values.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
-/** A message for each optional feature of which the program has only one half. */
+/** Returns a warning for each optional feature that the state machine implements only in part. */
 export function missingHalves(machine: StateMachine, machineVersion: number): readonly string[] {
   const wrapped = sessionsOf(machine)?.machine;
   if (wrapped !== undefined) return missingHalves(wrapped, machineVersion);
@@ -25,13 +25,13 @@ export function missingHalves(machine: StateMachine, machineVersion: number): re
   }
   if (machineVersion > 1 && machine.onVersion === undefined)
     missing.push(
-      `machineVersion is ${machineVersion}, but the state machine has no onVersion(), so it cannot learn at which ` +
-        'command a version begins. Add onVersion(); it may be empty if apply() does not depend on the version.',
+      `machineVersion is ${machineVersion}, but the state machine has no onVersion(), so it cannot tell at which ` +
+        'command a version takes effect. Add onVersion(); it may be empty if apply() does not depend on the version.',
     );
   return missing;
 }
 
-/** The command of an entry, if it is for the state machine of the program. */
+/** The command of an entry if it is meant for the application's state machine; otherwise null. */
 export function machineCommandOf(entry: LogEntry): Uint8Array | null {
   if (entry.kind !== 'command') return null;
   const { command } = entry;
@@ -40,9 +40,9 @@ export function machineCommandOf(entry: LogEntry): Uint8Array | null {
 }
 
 /**
- * Throws InvalidOptionsError if the log was written without sessions: a SessionMachine would skip its
- * commands. A log with a session call has had sessions. It must open, although it may also contain invalid
- * commands, which the first release accepted.
+ * Throws InvalidOptionsError if the log was written without sessions, because a SessionMachine would skip its
+ * commands. One session call proves that sessions were in use. Such a log must open even if it also contains
+ * invalid commands, which the first release accepted.
  */
 export function refuseLogWithoutSessions(log: readonly LogEntry[]): void {
   let foreign: LogEntry | undefined;
@@ -61,8 +61,8 @@ export function refuseLogWithoutSessions(log: readonly LogEntry[]): void {
 }
 
 /**
- * Whether the log has a session call, and only commands for a SessionMachine. One other command disproves it,
- * so a client that tries sessions on a machine without them cannot keep the servers from starting.
+ * Whether the log contains a session call, and no command that is invalid for a SessionMachine. Requiring
+ * both means that a client who tries sessions on a machine without them cannot prevent a restart.
  */
 export function isLogOfSessions({ snapshot, log }: Pick<DiskImage, 'snapshot' | 'log'>): boolean {
   let hasCall = false;
@@ -76,9 +76,11 @@ export function isLogOfSessions({ snapshot, log }: Pick<DiskImage, 'snapshot' | 
   return hasCall;
 }
 
-/** For a log of sessions. Throws InvalidOptionsError if the machine has not opened the session. */
-export function refuseAnswerWithoutSessions(command: Uint8Array, answer: Uint8Array): void {
-  const isOpened = answer[0] === 0 && answer.length === 1 + Float64Array.BYTES_PER_ELEMENT;
+/**
+ * For a log written with sessions. Throws InvalidOptionsError if an `open` command did not open a session.
+ */
+export function refuseAnswerWithoutSessions(command: Uint8Array, response: Uint8Array): void {
+  const isOpened = response[0] === 0 && response.length === 1 + Float64Array.BYTES_PER_ELEMENT;
   if (isOpened || decodeCommand(command)?.kind !== 'open') return;
   throw new InvalidOptionsError(
     'Cannot apply the log: it was written for a SessionMachine, and this state machine would misread its commands. ' +
@@ -89,17 +91,24 @@ export function refuseAnswerWithoutSessions(command: Uint8Array, answer: Uint8Ar
 const invalidForSessions = encodeSessionAnswer({ status: 'malformed', payload: new Uint8Array(0) });
 const invalidForKeys = encodeAnswer({ kind: 'refused', refusal: 'malformed' });
 
-/** Why the answer shows that the machine has not understood a committed command; null if it has. */
-export function misreadingOf(machine: StateMachine, command: Uint8Array, answer: Uint8Array): string | null {
+/**
+ * If the response shows that the machine could not decode a committed command, the reason; otherwise null.
+ */
+export function misreadingOf(
+  machine: StateMachine,
+  command: Uint8Array,
+  response: Uint8Array,
+): string | null {
   if (machine instanceof KeyValueMachine)
-    return isSame(answer, invalidForKeys) ? 'the key-value store cannot decode it' : null;
+    return isSame(response, invalidForKeys) ? 'the key-value store cannot decode it' : null;
   const wrapped = sessionsOf(machine)?.machine;
   if (wrapped === undefined) {
-    // A wrapper of the program may hide a SessionMachine, so only the answer shows that there is none.
-    const isMisread = !isAnswer(answer) && decodeCommand(command)?.kind === 'call';
+    // The application may have wrapped its SessionMachine, so only the response can show that there is none.
+    const isMisread = !isAnswer(response) && decodeCommand(command)?.kind === 'call';
     return isMisread ? 'it belongs to a session, but the state machine is not a SessionMachine' : null;
   }
-  if (isSame(answer, invalidForSessions)) return 'it was not encoded for a SessionMachine';
-  const isOfKeys = wrapped instanceof KeyValueMachine && answer.length === 1 + invalidForKeys.length;
-  return isOfKeys ? misreadingOf(wrapped, command, answer.subarray(1)) : null;
+  if (isSame(response, invalidForSessions)) return 'it was not encoded for a SessionMachine';
+  const isKeyValueResponse =
+    wrapped instanceof KeyValueMachine && response.length === 1 + invalidForKeys.length;
+  return isKeyValueResponse ? misreadingOf(wrapped, command, response.subarray(1)) : null;
 }

@@ -1,6 +1,6 @@
 /**
- * The state machine that a node runs: the one of the program, and beside it a store for locks and maps.
- * Neither sees the commands, queries and snapshots of the other.
+ * The state machine that a node runs: the application's own, plus the shared store for locks and maps.
+ * Neither sees the other's commands, queries or snapshots.
  */
 
 import { absentMachine } from '../raft/absent-machine.ts';
@@ -34,26 +34,26 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   readonly sharesBuffers: boolean;
   readonly snapshot?: () => SnapshotSource;
   readonly restore?: () => SnapshotSink;
-  /** The store of this server, with the keys of all locks and maps. */
+  /** This server's replica of the store, with the keys of all locks and maps. */
   readonly localStore: KeyValueMachine;
-  /** False if the program has no state machine. */
+  /** False if the application has no state machine. */
   readonly hasMachine: boolean;
-  /** The time for which `localStore` has run, in milliseconds. */
+  /** The total time spent executing requests on `localStore`, in milliseconds. */
   storeMs = 0;
-  /** The version of the program's state machine that the log has reached. */
+  /** The version of the application's state machine that the log has activated. */
   version = 1;
   readonly #machine: StateMachine;
-  /** The latest version that the program supports. */
+  /** The highest version that the application supports. */
   readonly #supported: number;
   readonly #clock: Pick<Clock, 'defer' | 'nowMs'>;
-  /** Carries out commands on `localStore`, each once. */
+  /** Wraps `localStore` in sessions, so that each command is applied exactly once. */
   readonly #store: Required<StateMachine>;
-  /** True if the log has contained a command for the store. */
+  /** True once a command or a snapshot for the store has been applied. */
   #isUsed = false;
-  /** A wrapper of the program may hide a SessionMachine, so only the answers show whether it fits. */
-  #mustShowSessions = false;
+  /** The application may have wrapped its SessionMachine, so only responses can show that it is missing. */
+  #requiresSessions = false;
   #onFirstUse: (() => void) | undefined;
-  #onCommand: (command: Uint8Array, answer: Uint8Array) => void = () => undefined;
+  #onCommand: (command: Uint8Array, response: Uint8Array) => void = () => undefined;
 
   constructor(machine: StateMachine, clock: Pick<Clock, 'defer' | 'nowMs'>, supported = 1) {
     this.hasMachine = machine !== absentMachine;
@@ -68,29 +68,29 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     this.restore = () => this.#beginRestore();
   }
 
-  /** Calls `onUse` once, when the store is used for the first time, or now if it was used. */
+  /** Calls `onUse` once: when the store is first used, or immediately if it has been used already. */
   whenStoreIsUsed(onUse: () => void): void {
     if (this.#isUsed) onUse();
     else this.#onFirstUse = onUse;
   }
 
   /** Calls `onCommand` after each command for the store, from any process of the cluster. */
-  watchStore(onCommand: (command: Uint8Array, answer: Uint8Array) => void): void {
+  watchStore(onCommand: (command: Uint8Array, response: Uint8Array) => void): void {
     this.#onCommand = onCommand;
   }
 
   checkStart(image: DiskImage, report: ReportProblem): void {
-    if (sessionsOf(this.#machine) === undefined) this.#mustShowSessions = isLogOfSessions(image);
-    // A snapshot without sessions was refused when it was restored.
+    if (sessionsOf(this.#machine) === undefined) this.#requiresSessions = isLogOfSessions(image);
+    // A snapshot without sessions has already been rejected, when it was restored.
     else if (image.snapshot === null) refuseLogWithoutSessions(image.log);
     for (const detail of this.hasMachine ? missingHalves(this.#machine, this.#supported) : [])
       report({ kind: 'incompleteStateMachine', peer: null, detail });
   }
 
-  misreadingOf(command: Uint8Array, answer: Uint8Array): string | null {
-    if (this.#mustShowSessions) refuseAnswerWithoutSessions(command, answer);
-    if (!hasPrefix(command)) return misreadingOf(this.#machine, command, answer);
-    return misreadingOf(isForStore(command) ? this.#store : this.#machine, withoutMark(command), answer);
+  misreadingOf(command: Uint8Array, response: Uint8Array): string | null {
+    if (this.#requiresSessions) refuseAnswerWithoutSessions(command, response);
+    if (!hasPrefix(command)) return misreadingOf(this.#machine, command, response);
+    return misreadingOf(isForStore(command) ? this.#store : this.#machine, withoutMark(command), response);
   }
 
   apply(command: Uint8Array): Uint8Array {
@@ -103,29 +103,29 @@ export class NodeMachine implements StateMachine, VersionedMachine {
 
   applyVersion(command: Uint8Array): void {
     const version = decodeVersion(command);
-    this.#refuseLater(version);
+    this.#checkSupported(version);
     this.#useVersion(version);
   }
 
-  /** The store works in slices, also beside a state machine that does not. */
+  /** The store applies commands in slices even if the application's state machine does not. */
   applyInSlices(command: Uint8Array): Uint8Array | SlicedWork {
     if (hasPrefix(command) && isForStore(command)) {
       this.#use();
       const request = withoutMark(command);
       return this.#timedSlices(
         () => this.#store.applyInSlices(request),
-        (answer) => this.#report(request, answer),
+        (response) => this.#report(request, response),
       );
     }
     const own = hasPrefix(command) ? withoutMark(command) : command;
     const machine = this.#machine;
-    return machine.applyInSlices === undefined ? answered(machine.apply(own)) : machine.applyInSlices(own);
+    return machine.applyInSlices === undefined ? asResponse(machine.apply(own)) : machine.applyInSlices(own);
   }
 
   proposalError(command: Uint8Array): RaftError | null {
     if (hasPrefix(command) && isForStore(command)) return null;
     const error = this.#machine.proposalError?.(hasPrefix(command) ? withoutMark(command) : command) ?? null;
-    // A bundled thread and its state machine have different copies of RaftError.
+    // In a bundled worker thread, the state machine may have its own copy of the class RaftError.
     return error === null || error instanceof RaftError ? error : invalidArgument(messageOf(error));
   }
 
@@ -135,47 +135,47 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     return this.#timed(() => this.#store.query(withoutMark(request)));
   }
 
-  /** As `applyInSlices`. */
+  /** Like `applyInSlices`, for queries. */
   queryInSlices(request: Uint8Array): Uint8Array | SlicedWork {
     if (hasPrefix(request) && isForStore(request))
       return this.#timedSlices(() => this.#store.queryInSlices(withoutMark(request)));
     const own = hasPrefix(request) ? withoutMark(request) : request;
     const machine = this.#machine;
-    return machine.queryInSlices === undefined ? answered(machine.query(own)) : machine.queryInSlices(own);
+    return machine.queryInSlices === undefined ? asResponse(machine.query(own)) : machine.queryInSlices(own);
   }
 
   #timed<Result>(run: () => Result): Result {
-    const beganMs = this.#clock.nowMs();
+    const startMs = this.#clock.nowMs();
     try {
       return run();
     } finally {
-      this.storeMs += this.#clock.nowMs() - beganMs;
+      this.storeMs += this.#clock.nowMs() - startMs;
     }
   }
 
   #timedSlices(
     begin: () => Uint8Array | SlicedWork,
-    report = (answer: Uint8Array) => answer,
+    report = (response: Uint8Array) => response,
   ): Uint8Array | SlicedWork {
     const begun = this.#timed(begin);
     if (!isSlicedWork(begun)) return report(begun);
     const next = () => {
-      const answer = this.#timed(() => begun.next());
-      return answer === null ? null : report(answer);
+      const response = this.#timed(() => begun.next());
+      return response === null ? null : report(response);
     };
     return { next, abandon: () => begun.abandon() };
   }
 
-  #report(command: Uint8Array, answer: Uint8Array): Uint8Array {
-    this.#onCommand(command, answer);
-    return answer;
+  #report(command: Uint8Array, response: Uint8Array): Uint8Array {
+    this.#onCommand(command, response);
+    return response;
   }
 
-  #refuseLater(version: number): void {
+  #checkSupported(version: number): void {
     if (version > this.#supported) throw new OutdatedProgramError(version, this.#supported);
   }
 
-  /** Two leaders may have raised the version, one after the other. */
+  /** Ignores repeats, because two successive leaders may both have proposed the same version. */
   #useVersion(version: number): void {
     if (version <= this.version) return;
     this.version = version;
@@ -196,19 +196,22 @@ export class NodeMachine implements StateMachine, VersionedMachine {
 
   #beginRestore(): SnapshotSink {
     const machine = (this.#machine as Required<StateMachine>).restore();
-    // The node refuses a sink without these methods.
+    // Pass an invalid sink through unchanged, so that the node reports it.
     if (typeof machine?.write !== 'function' || typeof machine.finish !== 'function') return machine;
     return new NodeSnapshotSink({
       machine,
       openStore: () => this.#store.restore(),
       onStoreRestored: () => this.#use(),
-      refuseLater: (version) => this.#refuseLater(version),
+      checkSupported: (version) => this.#checkSupported(version),
       onVersion: (version) => this.#useVersion(version),
     });
   }
 }
 
-/** The answer of a machine without slices. It may look like work in slices, but is then a wrong answer. */
-function answered(answer: Uint8Array): Uint8Array | SlicedWork {
-  return isSlicedWork(answer) ? { next: () => answer, abandon: () => {} } : answer;
+/**
+ * Wraps the response of a machine that has no slices. An invalid response that happens to look like
+ * SlicedWork must still be treated as a response, so that the node reports it.
+ */
+function asResponse(response: Uint8Array): Uint8Array | SlicedWork {
+  return isSlicedWork(response) ? { next: () => response, abandon: () => {} } : response;
 }

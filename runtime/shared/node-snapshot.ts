@@ -1,8 +1,11 @@
 /**
- * The snapshot of a NodeMachine. If the store was never used, and the version is 1, it is the snapshot of the
- * program's state machine. Otherwise it consists of the prefix of the store, the version of the program's
- * state machine if it is not 1, the pieces of the store's snapshot, each after its length in 4 bytes, a
- * length of 0, and the snapshot of the program's state machine.
+ * The snapshot format of a NodeMachine. If the store was never used and the machine version is 1, it is just
+ * the application's snapshot. Otherwise it consists of:
+ *
+ * 1. the prefix from `store-prefix.ts`;
+ * 2. VERSION_MARK and the machine version, unless that is 1;
+ * 3. the chunks of the store's snapshot, each preceded by its 4-byte length, and then a length of 0;
+ * 4. the application's snapshot.
  */
 
 import { DamagedSnapshotError } from '../raft/errors.ts';
@@ -12,7 +15,7 @@ import { isBytes } from '../raft/value-kinds.ts';
 import { hasPrefix, mayHavePrefix, PREFIX_BYTES, prefix } from './store-prefix.ts';
 
 const LENGTH_BYTES = 4;
-/** In the place of a length: the version follows. */
+/** Written instead of a length, to say that the version follows. */
 const VERSION_MARK = 0xffff_ffff;
 const END_OF_STORE = new Uint8Array(LENGTH_BYTES);
 
@@ -20,7 +23,7 @@ export class NodeSnapshotSource implements SnapshotSource {
   readonly #machine: SnapshotSource;
   readonly #store: SnapshotSource | null;
   readonly #version: number;
-  /** The next pieces. */
+  /** Chunks that are waiting to be returned. */
   #ready: Uint8Array[] = [];
   #state: 'start' | 'store' | 'machine' = 'start';
 
@@ -30,7 +33,7 @@ export class NodeSnapshotSource implements SnapshotSource {
     this.#version = version;
   }
 
-  /** The program's state machine may return a value without next(), which the node then refuses. */
+  /** Passes an invalid source, one without next(), through unchanged, so that the node reports it. */
   static of(machine: SnapshotSource, store: SnapshotSource | null, version = 1): SnapshotSource {
     return typeof machine?.next === 'function' ? new NodeSnapshotSource(machine, store, version) : machine;
   }
@@ -51,37 +54,37 @@ export class NodeSnapshotSource implements SnapshotSource {
 
   #begin(): void {
     this.#state = this.#store === null ? 'machine' : 'store';
-    const version = this.#version === 1 ? [] : [numbers(VERSION_MARK, this.#version)];
+    const version = this.#version === 1 ? [] : [encodeIntegers(VERSION_MARK, this.#version)];
     if (this.#store !== null) this.#ready = [prefix(), ...version];
     else if (this.#version !== 1) this.#ready = [prefix(), ...version, END_OF_STORE.slice()];
     else this.#readStart();
   }
 
-  /** A snapshot of the program that begins with the prefix gets an empty store before it. */
+  /** Escapes an application snapshot that happens to start with the prefix, by prepending an empty store. */
   #readStart(): void {
     let start: Uint8Array = new Uint8Array(0);
     while (start.length < PREFIX_BYTES) {
-      const piece = this.#machine.next();
-      // Anything else but bytes is refused by the node.
-      if (!isBytes(piece)) {
+      const chunk = this.#machine.next();
+      // Pass on the end of the snapshot, or an invalid value, which the node then reports.
+      if (!isBytes(chunk)) {
         if (start.length > 0) this.#ready.push(start);
-        this.#ready.push(piece as unknown as Uint8Array);
+        this.#ready.push(chunk as unknown as Uint8Array);
         return;
       }
-      start = start.length === 0 ? piece : joinBytes([start, piece]);
+      start = start.length === 0 ? chunk : joinBytes([start, chunk]);
     }
     if (hasPrefix(start)) this.#ready.push(prefix(), END_OF_STORE.slice());
     this.#ready.push(start);
   }
 
   #nextOfStore(): Uint8Array {
-    const piece = (this.#store as SnapshotSource).next();
-    if (piece === null) this.#state = 'machine';
-    // The store has used its time without a piece. A length of 0 would be the end.
-    else if (piece.length === 0) return piece;
-    const framed = new Uint8Array(LENGTH_BYTES + (piece?.length ?? 0));
-    new DataView(framed.buffer).setUint32(0, piece?.length ?? 0, true);
-    if (piece !== null) framed.set(piece, LENGTH_BYTES);
+    const chunk = (this.#store as SnapshotSource).next();
+    if (chunk === null) this.#state = 'machine';
+    // The store's time slice ended without output. Do not frame that: a length of 0 marks the end.
+    else if (chunk.length === 0) return chunk;
+    const framed = new Uint8Array(LENGTH_BYTES + (chunk?.length ?? 0));
+    new DataView(framed.buffer).setUint32(0, chunk?.length ?? 0, true);
+    if (chunk !== null) framed.set(chunk, LENGTH_BYTES);
     return framed;
   }
 }
@@ -90,16 +93,16 @@ interface NodeSnapshotSinkDependencies {
   readonly machine: SnapshotSink;
   readonly openStore: () => SnapshotSink;
   readonly onStoreRestored: () => void;
-  /** Throws if the program does not support the version. */
-  readonly refuseLater: (version: number) => void;
-  /** The state of the program has this version. */
+  /** Throws if the application does not support the version. */
+  readonly checkSupported: (version: number) => void;
+  /** Called with the version of the restored state. */
   readonly onVersion: (version: number) => void;
 }
 
-/** As 4 bytes each. */
-function numbers(...values: readonly number[]): Uint8Array {
+/** Encodes the values as little-endian 32-bit integers. */
+function encodeIntegers(...values: readonly number[]): Uint8Array {
   const view = new DataView(new ArrayBuffer(values.length * LENGTH_BYTES));
-  for (const [place, value] of values.entries()) view.setUint32(place * LENGTH_BYTES, value, true);
+  for (const [position, value] of values.entries()) view.setUint32(position * LENGTH_BYTES, value, true);
   return new Uint8Array(view.buffer);
 }
 
@@ -108,23 +111,23 @@ const nothing = new Uint8Array(0);
 export class NodeSnapshotSink implements SnapshotSink {
   readonly #dependencies: NodeSnapshotSinkDependencies;
   #store: SnapshotSink | null = null;
-  #state: 'prefix' | 'length' | 'version' | 'piece' | 'machine' = 'prefix';
+  #state: 'prefix' | 'length' | 'version' | 'chunk' | 'machine' = 'prefix';
   #version = 1;
-  /** The received part of the prefix, or of a length. */
+  /** The bytes of the prefix, or of a length, that have been received so far. */
   #start: Uint8Array = nothing;
-  /** The bytes that are missing in the present piece of the store. */
-  #missing = 0;
+  /** The number of bytes still to come in the current chunk of the store. */
+  #remaining = 0;
 
   constructor(dependencies: NodeSnapshotSinkDependencies) {
     this.#dependencies = dependencies;
   }
 
   /**
-   * The state machine of the program may return a promise that rejects, although it must not. The node looks
-   * for that, so this method and `finish` return its results.
+   * This method and `finish` pass on the results of the application's sink. The sink must be synchronous, but
+   * if it returns a promise anyway, the node has to see it in order to handle a rejection.
    */
-  write(piece: Uint8Array): void {
-    let rest = piece;
+  write(chunk: Uint8Array): void {
+    let rest = chunk;
     while (rest.length > 0 && this.#state !== 'machine') rest = this.#take(rest);
     if (rest.length > 0) return this.#dependencies.machine.write(rest);
   }
@@ -156,18 +159,18 @@ export class NodeSnapshotSink implements SnapshotSink {
     this.#dependencies.machine.abandon();
   }
 
-  /** Returns the bytes that are left. */
-  #take(piece: Uint8Array): Uint8Array {
-    if (this.#state === 'piece') {
-      const part = piece.subarray(0, this.#missing);
+  /** Consumes the start of the chunk, and returns the rest. */
+  #take(chunk: Uint8Array): Uint8Array {
+    if (this.#state === 'chunk') {
+      const part = chunk.subarray(0, this.#remaining);
       this.#store?.write(part);
-      this.#missing -= part.length;
-      if (this.#missing === 0) this.#state = 'length';
-      return piece.subarray(part.length);
+      this.#remaining -= part.length;
+      if (this.#remaining === 0) this.#state = 'length';
+      return chunk.subarray(part.length);
     }
     const wanted = this.#state === 'prefix' ? PREFIX_BYTES : LENGTH_BYTES;
-    const part = piece.subarray(0, wanted - this.#start.length);
-    const rest = piece.subarray(part.length);
+    const part = chunk.subarray(0, wanted - this.#start.length);
+    const rest = chunk.subarray(part.length);
     const start = joinBytes([this.#start, part]);
     this.#start = start;
     if (this.#state === 'prefix' && !mayHavePrefix(start)) {
@@ -182,10 +185,10 @@ export class NodeSnapshotSink implements SnapshotSink {
     return rest;
   }
 
-  /** A length of 0 is the end of the store. */
+  /** A length of 0 marks the end of the store. */
   #takeNumber(length: number): void {
     if (this.#state === 'version') {
-      this.#dependencies.refuseLater(length);
+      this.#dependencies.checkSupported(length);
       this.#version = length;
       this.#state = 'length';
       return;
@@ -194,8 +197,8 @@ export class NodeSnapshotSink implements SnapshotSink {
       this.#state = 'version';
       return;
     }
-    this.#missing = length;
-    this.#state = length === 0 ? 'machine' : 'piece';
+    this.#remaining = length;
+    this.#state = length === 0 ? 'machine' : 'chunk';
     if (length > 0) this.#store ??= this.#dependencies.openStore();
   }
 }

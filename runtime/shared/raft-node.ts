@@ -1,4 +1,4 @@
-/** A server with locks and maps: beside the state machine of the program, it replicates a store for them. */
+/** A Raft server with locks and maps, whose store it replicates alongside the application's state machine. */
 
 import { ledTerm, type ServerState } from '../../generated/vocabulary.ts';
 import type { NodeStoppedError } from '../raft/errors.ts';
@@ -11,12 +11,12 @@ import { SharedStore } from './shared-store.ts';
 import { forMachine } from './store-prefix.ts';
 
 export class RaftNode extends RaftServer {
-  /** Locks for the processes of the cluster. */
+  /** Distributed locks, shared by all processes of the cluster. */
   readonly locks: Locks;
   /** The store in which `locks` and `openMap` keep their data. */
   readonly sharedStore: SharedStore;
 
-  /** Throws InvalidOptionsError. Nothing happens before start(). */
+  /** Throws InvalidOptionsError if an option is invalid. The node does nothing until `start()` is called. */
   constructor(options: RaftNodeOptions) {
     super(options, (machine) => new NodeMachine(machine, options.clock, options.machineVersion));
     const { clock, timers, leaseLimits, id, requestLimits, stateMachine } = this.settings;
@@ -42,7 +42,10 @@ export class RaftNode extends RaftServer {
     });
   }
 
-  /** @internal The state of the server. Null if it does not run, or a request, job or lock needs timers. */
+  /**
+   * @internal The server's state, if it is idle and may be quiesced. Null if it is not running, or if a
+   * request, job or lock depends on its timers.
+   */
   get unusedState(): ServerState | null {
     if (this.running === null || this.hasLeaderJobs || this.locks.isUsed) return null;
     return this.sharedStore.isWaiting || this.status().openRequests > 0 ? null : this.running.server;

@@ -1,4 +1,4 @@
-/** Reads the pairs of a range on this server, and then each change, without blocking the event loop. */
+/** Lists a key range in the local store and then watches it, without blocking the event loop. */
 
 import type { Clock } from '../raft/clock/clock.ts';
 import { decodeAnswer } from '../store/answer-encoding.ts';
@@ -13,18 +13,18 @@ import type { KeyEvent } from '../store/watch/change-reader.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
 import { WorkMeter } from '../store/work-meter.ts';
 
-const PAIRS_AT_A_TIME = 500;
+const PAIRS_PER_PAGE = 500;
 
 export interface RangeReader {
-  /** All pairs follow. Called again if changes were compacted before they were read. */
+  /** A full listing starts. Called again if changes were compacted before they could be delivered. */
   begin(): void;
   pairs(pairs: readonly KeyValue[]): void;
-  /** All pairs were read. */
+  /** The listing is complete. */
   end(): void;
   changes(events: readonly KeyEvent[]): void;
-  /** Resolves when the reader has room for more changes. A source in another thread waits for it. */
+  /** Backpressure: resolves when the reader can take more. A source in another thread waits for it. */
   room?(): Promise<void>;
-  /** The node was stopped: nothing follows. */
+  /** The node has stopped, so no further calls follow. */
   stopped?(): void;
 }
 
@@ -46,21 +46,23 @@ export class RangeFollower {
     this.#begin();
   }
 
-  /** Whether the reader has got all pairs, and now gets changes. */
+  /** Whether the listing is complete and the watch has started. */
   get hasReadPairs(): boolean {
     return this.#watcher !== null;
   }
 
-  /** Whether the reader has got all pairs, and all changes up to this revision. */
+  /** Whether the reader has received the listing, and all changes up to this revision. */
   hasRead(revision: number): boolean {
     const { through } = this.#dependencies.localStore.watchers;
     return this.#watcher?.isWaiting === true && through >= revision;
   }
 
-  /** The value of a key on this server; undefined if the key has changed since that revision. */
+  /** The local value of a key, or undefined if it has changed since that revision. */
   valueAt(key: ByteString, revision: number): Uint8Array | undefined {
-    const answer = decodeAnswer(this.#dependencies.localStore.query(encodeRequest(readRange(onlyKey(key)))));
-    const pair = answer?.kind === 'range' ? answer.kvs[0] : undefined;
+    const response = decodeAnswer(
+      this.#dependencies.localStore.query(encodeRequest(readRange(onlyKey(key)))),
+    );
+    const pair = response?.kind === 'range' ? response.kvs[0] : undefined;
     return pair?.modRevision === revision ? pair.value : undefined;
   }
 
@@ -70,7 +72,7 @@ export class RangeFollower {
     this.#dependencies.onClosed(this);
   }
 
-  /** To be called when the node has stopped. */
+  /** Call when the node has stopped. */
   stop(): void {
     this.close();
     this.#dependencies.reader.stopped?.();
@@ -84,21 +86,22 @@ export class RangeFollower {
     this.#readPairs(range.key, 0);
   }
 
-  /** Reads from `key` on, at the revision of the first part; 0 if this is the first part. */
+  /** Reads the page that starts at `key`. `revision` is that of the first page, or 0 for the first page. */
   #readPairs(key: ByteString, revision: number): void {
     const { localStore, range, reader } = this.#dependencies;
-    const request = readRange({ ...range, key }, { revision, limit: PAIRS_AT_A_TIME });
-    const answer = decodeAnswer(localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
+    const request = readRange({ ...range, key }, { revision, limit: PAIRS_PER_PAGE });
+    const response = decodeAnswer(localStore.query(encodePage(request, DEFAULT_PAGE_BYTES)));
     // The revision was compacted, or a snapshot has replaced the store.
-    if (answer?.kind !== 'range') return this.#later(() => this.#begin());
-    const at = revision === 0 ? answer.revision : revision;
-    reader.pairs(answer.kvs);
-    const last = answer.kvs.at(-1);
-    if (answer.more && last !== undefined)
+    if (response?.kind !== 'range') return this.#later(() => this.#begin());
+    const at = revision === 0 ? response.revision : revision;
+    reader.pairs(response.kvs);
+    const last = response.kvs.at(-1);
+    if (response.more && last !== undefined)
       return this.#later(() => this.#readPairs(`${last.key}\0` as ByteString, at));
     reader.end();
     const watched = { ...range, prevKv: false, withoutPuts: false, withoutDeletions: false };
     const onEvents = () => this.#later(() => this.#readChanges());
+    // Watch from the revision of the listing, so that no change made between its pages is missed.
     this.#watcher = localStore.watchers.open(watched, at + 1, onEvents);
     this.#readChanges();
   }

@@ -1,4 +1,4 @@
-/** The replicated store in which one process reads and changes the keys of locks and maps. */
+/** A process's client for the replicated key-value store that holds locks, maps and tables. */
 
 import type { Clock } from '../raft/clock/clock.ts';
 import { AnswerTooLargeError, OutcomeUnknownError, RaftError, RequestTimeoutError } from '../raft/errors.ts';
@@ -22,15 +22,15 @@ import type { NodeMachine } from './node-machine.ts';
 import { RangeFollower, type RangeReader } from './range-follower.ts';
 import { forStore } from './store-prefix.ts';
 
-/** The leader may fail before it has answered that a session is open. */
-const OPENING_ATTEMPTS = 3;
+/** Opening a session is retried, because the leader may fail before it responds. */
+const OPEN_SESSION_ATTEMPTS = 3;
 
 export interface SharedStoreDependencies {
   readonly clock: Clock;
   readonly machine: Pick<NodeMachine, 'localStore' | 'watchStore'>;
   readonly propose: (command: Uint8Array) => Promise<Uint8Array>;
   readonly read: (query: Uint8Array) => Promise<Uint8Array>;
-  /** Whether this server is the leader, which compacts the history. Default: it is. */
+  /** Whether this server is the leader, which compacts the history. Default: always true. */
   readonly leads?: () => boolean;
 }
 
@@ -54,20 +54,20 @@ export class SharedStore {
     this.#history = new HistoryCompactor({
       clock,
       localStore: machine.localStore,
-      // A RangeFollower that reads all pairs would start again after each compaction, and might never finish.
+      // A compaction restarts the listing of a RangeFollower, which might then never finish.
       mayCompact: () => leads() && [...this.#followers].every(({ hasReadPairs }) => hasReadPairs),
       compact: (revision) => this.attempt({ kind: 'compact', revision }),
     });
-    machine.watchStore((command, answer) => {
+    machine.watchStore((command, response) => {
       this.#history.observe();
-      const attempt = attemptIn(command, answer);
+      const attempt = attemptIn(command, response);
       if (attempt !== undefined) this.#turns.observe(attempt);
     });
   }
 
   /**
-   * Returns a text that no other call in the cluster returns, for a key that belongs to this process alone.
-   * Rejects with a RaftError.
+   * Resolves with a string that is unique in the cluster, for a key that only this process uses. Rejects with
+   * a RaftError.
    */
   async uniqueName(): Promise<string> {
     const { session } = await this.#openSession();
@@ -75,7 +75,7 @@ export class SharedStore {
     return `${session}.${this.#sessionCalls}`;
   }
 
-  /** The command takes effect exactly once. Rejects with a RaftError, as `propose` of a session does. */
+  /** Applies the command exactly once. Rejects with a RaftError, like `ClientSession.propose`. */
   async change(command: KvCommand): Promise<KvAnswer> {
     const payload = encodeRequest(command);
     const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
@@ -84,72 +84,76 @@ export class SharedStore {
       const session = await opening;
       if (key !== undefined) await this.#turns.turn(key, session.session);
       try {
-        const propose = async () => this.#answer(await session.propose(payload));
+        const propose = async () => this.#decode(await session.propose(payload));
         return await (key === undefined ? propose() : this.#ownAttempts.run(key, propose));
       } catch (cause) {
         if (!(cause instanceof SessionExpiredError)) throw cause;
         if (this.#session === opening) this.#session = null;
+        // A new session would not recognize the retry, so retry only if the command was certainly not
+        // applied.
         if (cause.outcome === 'unknown') throw cause;
       }
     }
   }
 
   /**
-   * Sends the command once, without a session. For commands that may take effect late or not at all. Rejects
-   * with a RaftError.
+   * Proposes the command once, without a session or retries. Use it for commands that may safely be applied
+   * late or not at all. Rejects with a RaftError.
    */
   async attempt(command: KvCommand): Promise<KvAnswer> {
     const payload = encodeRequest(command);
-    const answer = await this.#node.propose(encodeCommand({ kind: 'plain', payload }));
-    return this.#answer(decodeSessionAnswer(answer).payload);
+    const response = await this.#node.propose(encodeCommand({ kind: 'plain', payload }));
+    return this.#decode(decodeSessionAnswer(response).payload);
   }
 
-  /** The answer reflects every change that was answered before this call. */
+  /** A linearizable read: it reflects every change that was acknowledged before this call. */
   async read(query: KvQuery): Promise<KvAnswer> {
-    return this.#answer(await this.#dependencies.read(forStore(encodeRequest(query))));
+    return this.#decode(await this.#dependencies.read(forStore(encodeRequest(query))));
   }
 
-  /** As `read`, with the limit of `encodePage`. */
+  /** Like `read`, but limits the response to about `maxBytes`; see `encodePage`. */
   async readPage(query: KvQuery, maxBytes: number): Promise<KvAnswer> {
-    const answer = this.#answer(await this.#dependencies.read(forStore(encodePage(query, maxBytes))));
-    // A host of an earlier version knows no pages. It limits only the number of pairs.
-    return answer.kind === 'refused' && answer.refusal === 'malformed' ? await this.read(query) : answer;
+    const response = this.#decode(await this.#dependencies.read(forStore(encodePage(query, maxBytes))));
+    // A host with an older version cannot decode page queries. Fall back to the limit on the number of pairs.
+    return response.kind === 'refused' && response.refusal === 'malformed'
+      ? await this.read(query)
+      : response;
   }
 
-  /** Lowers the size at which the leader compacts the earlier versions of keys. */
+  /** Lowers the size of the history, in bytes, at which the leader compacts it. */
   limitHistory(maxBytes: number): void {
     this.#history.maxBytes = Math.min(this.#history.maxBytes, maxBytes);
   }
 
-  /** Carries out a command or query that the store of another process has made for this one. */
+  /** Executes an encoded command or query that another process has forwarded. */
   relay(kind: 'command' | 'query', bytes: Uint8Array): Promise<Uint8Array> {
     const { propose, read } = this.#dependencies;
     return kind === 'command' ? propose(bytes) : read(bytes);
   }
 
-  /** True while a change waits for its turn. */
+  /** True while a change is yielding to other processes that contend for its key. */
   get isWaiting(): boolean {
     return this.#turns.isWaiting;
   }
 
-  /** The approximate memory of the store on this server. */
+  /** The approximate memory usage of the local store, in bytes. */
   get bytes(): number {
     return this.#dependencies.machine.localStore.storeBytes;
   }
 
-  /** As `bytes`, without the earlier versions of keys. */
+  /** Like `bytes`, but without the history. */
   get liveBytes(): number {
     return this.bytes - this.#dependencies.machine.localStore.historyBytes;
   }
 
-  /** The number of the latest change that this server has applied. */
+  /** The latest revision that this server has applied. */
   get revision(): number {
     return this.#dependencies.machine.localStore.watchers.through;
   }
 
   /**
-   * The keys of the latest changes of a range, each as often as it was changed. Changes before the last
-   * `count` of the store, and those that were compacted, are left out.
+   * The keys in `range` that were changed in the store's last `count` revisions, with one element per change.
+   * Compacted changes are omitted.
    */
   latestKeys(range: KeyRange, count: number): readonly ByteString[] {
     const { watchers } = this.#dependencies.machine.localStore;
@@ -163,7 +167,10 @@ export class SharedStore {
     return step.value?.events.map(({ pair }) => pair.key) ?? [];
   }
 
-  /** Resolves with true when this server has applied every change that was answered before this call. */
+  /**
+   * Resolves with true once this server has applied every change that was acknowledged before this call, or
+   * with false if it cannot confirm that.
+   */
   isUpToDate(): Promise<boolean> {
     return this.read({ kind: 'size' }).then(
       () => true,
@@ -171,7 +178,7 @@ export class SharedStore {
     );
   }
 
-  /** Reads the pairs of a range on this server, and then follows their changes. */
+  /** Lists a key range in the local store, and then reports its changes. */
   follow(range: KeyRange, reader: RangeReader): RangeFollower {
     const { clock, machine } = this.#dependencies;
     const { localStore } = machine;
@@ -182,7 +189,7 @@ export class SharedStore {
     return follower;
   }
 
-  /** The node has stopped. */
+  /** Call when the node has stopped. */
   stop(): void {
     this.#hasStopped = true;
     this.#turns.stop();
@@ -192,7 +199,7 @@ export class SharedStore {
 
   #openSession(): Promise<ClientSession> {
     if (this.#session === null) {
-      const opening = openAnySession(this.#node, OPENING_ATTEMPTS);
+      const opening = openSessionWithRetries(this.#node, OPEN_SESSION_ATTEMPTS);
       this.#session = opening;
       opening.catch(() => {
         if (this.#session === opening) this.#session = null;
@@ -201,21 +208,21 @@ export class SharedStore {
     return this.#session;
   }
 
-  #answer(bytes: Uint8Array): KvAnswer {
-    const answer = decodeAnswer(bytes);
-    if (answer === undefined)
-      throw new OutcomeUnknownError('The store has given an answer that this version cannot read.');
-    return answer;
+  #decode(bytes: Uint8Array): KvAnswer {
+    const response = decodeAnswer(bytes);
+    if (response === undefined)
+      throw new OutcomeUnknownError('The store returned a response that this version cannot decode.');
+    return response;
   }
 }
 
-/** Repeats the command if its outcome is unknown: a session that is not used expires by itself. */
-async function openAnySession(node: ProposingNode, attempts: number): Promise<ClientSession> {
+/** Retries if the outcome is unknown. That is safe, because an unused session simply expires. */
+async function openSessionWithRetries(node: ProposingNode, attempts: number): Promise<ClientSession> {
   try {
     return await openSession(node);
   } catch (cause) {
     if (!(cause instanceof RaftError) || cause.outcome !== 'unknown') throw cause;
-    if (attempts > 1) return openAnySession(node, attempts - 1);
+    if (attempts > 1) return openSessionWithRetries(node, attempts - 1);
     // The caller's change was never sent.
     throw new RequestTimeoutError(
       'Nothing was changed: the leader has not confirmed a session in time. Check that a majority of the servers ' +
@@ -225,7 +232,7 @@ async function openAnySession(node: ProposingNode, attempts: number): Promise<Cl
   }
 }
 
-/** The store has refused a request, which has changed nothing. */
+/** The store rejected a request. Nothing was changed. */
 export class StoreRefusal extends RaftError {
   override readonly name = 'StoreRefusal';
   override readonly outcome = 'refused';
@@ -237,9 +244,17 @@ export class StoreRefusal extends RaftError {
   }
 }
 
-/** The revision of the store after a command. Throws if the store has refused it. */
-export function revisionOf(answer: KvAnswer): number {
-  if ('revision' in answer) return answer.revision;
-  if (answer.refusal !== 'answerTooLarge') throw new StoreRefusal(answer.refusal);
+/** The revision of the store after a request. Throws if the store rejected it. */
+export function revisionOf(response: KvAnswer): number {
+  throwIfRejected(response);
+  return response.revision;
+}
+
+/** Throws StoreRefusal or AnswerTooLargeError if the store rejected the request. */
+export function throwIfRejected(
+  response: KvAnswer,
+): asserts response is Extract<KvAnswer, { revision: number }> {
+  if ('revision' in response) return;
+  if (response.refusal !== 'answerTooLarge') throw new StoreRefusal(response.refusal);
   throw new AnswerTooLargeError('The response of the store is larger than 1 GiB. Read fewer keys at a time.');
 }

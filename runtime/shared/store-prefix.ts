@@ -1,9 +1,9 @@
 /**
- * Commands and queries for the store of locks and maps share the log with those for the state machine of the
- * program. A prefix and one more byte mark them.
+ * Requests for the shared store use the same log as those for the application's state machine. They are
+ * marked with a magic prefix and a destination byte.
  *
- * The prefix is a random constant, so the logs of earlier versions contain no command that begins with it. A
- * command of the program that begins with it is marked, too.
+ * The prefix is a random constant, so no command in a log from an earlier version starts with it. An
+ * application command that happens to start with it is escaped with the same prefix.
  */
 
 import { isBytes } from '../raft/value-kinds.ts';
@@ -23,7 +23,7 @@ export function hasPrefix(bytes: Uint8Array): boolean {
   return PREFIX.every((byte, position) => bytes[position] === byte);
 }
 
-/** Whether bytes that are not complete yet may begin with the prefix. */
+/** Whether a stream that starts with these bytes may still turn out to have the prefix. */
 export function mayHavePrefix(start: Uint8Array): boolean {
   return start.every((byte, position) => position >= PREFIX_BYTES || byte === PREFIX[position]);
 }
@@ -33,12 +33,12 @@ export function forStore(payload: Uint8Array): Uint8Array {
   return marked(FOR_STORE, payload);
 }
 
-/** Marks a request for the state machine of the program, if it begins with the prefix. */
+/** Escapes a request for the application's state machine if it happens to start with the prefix. */
 export function forMachine(payload: Uint8Array): Uint8Array {
   return isBytes(payload) && hasPrefix(payload) ? marked(FOR_MACHINE, payload) : payload;
 }
 
-/** To be called with a request that has the prefix. */
+/** The request must have the prefix. */
 export function isForStore(request: Uint8Array): boolean {
   return request[PREFIX_BYTES] === FOR_STORE;
 }

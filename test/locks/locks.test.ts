@@ -293,7 +293,7 @@ describe('a request for a lock', () => {
       (await request.catch((error: Error) => error)) as Error;
 
     expect((await refused(locks.request('', () => 1))).message).toContain(
-      'a name is a text of 1 to 1024 bytes',
+      'a name must be a well-formed string of 1 to 1024 bytes',
     );
     const long = await refused(locks.request('a'.repeat(100_000), () => 1));
     expect(long.message.length).toBeLessThan(500);

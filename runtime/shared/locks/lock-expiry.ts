@@ -1,4 +1,4 @@
-/** The leader removes requests whose process has not renewed them in time. */
+/** The leader deletes lock requests that were not renewed within their TTL. */
 
 import { requestHasExpired } from '../../../generated/lock-vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
@@ -7,18 +7,18 @@ import type { ByteString } from '../../store/byte-string.ts';
 import type { SharedStore } from '../shared-store.ts';
 import type { LockQueueEntry } from './lock-queues.ts';
 
-/** The leader looks for expired requests at this interval. */
+/** How often the leader checks for expired requests. */
 export const CHECK_INTERVAL_MS = 250;
-const MAX_REMOVALS_AT_ONCE = 500;
+const MAX_REMOVALS_PER_CHECK = 500;
 
 export interface LockExpiryDependencies {
   readonly clock: Clock;
   readonly store: Pick<SharedStore, 'attempt'>;
-  /** All requests that this server knows. */
+  /** All lock requests in the local store. */
   readonly entries: () => ReadonlyMap<unknown, LockQueueEntry>;
-  /** Whether this server leads. Only the leader removes requests. */
+  /** Whether this server is the leader. Only the leader deletes expired requests. */
   readonly leads: () => boolean;
-  /** Whether the request cannot expire, because its process is alive for certain. */
+  /** Whether the request is exempt from expiry, because its process is known to be alive. */
   readonly cannotExpire: (key: ByteString) => boolean;
   readonly isStopped: () => boolean;
 }
@@ -28,34 +28,37 @@ type ExpiredRequest = Readonly<Pick<LockQueueEntry, 'key' | 'renewal'>>;
 export class LockExpiry {
   readonly #dependencies: LockExpiryDependencies;
   #isRemoving = false;
-  /** True while the timer of the next check runs. */
-  #isPlanned = false;
+  /** True while the next check is scheduled. */
+  #isScheduled = false;
 
   constructor(dependencies: LockExpiryDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /** To be called when a request may have been added. Checks go on until there is none. */
+  /** Call when a request may have been added. Checks continue until no request is left. */
   begin(): void {
     const { clock, entries, isStopped } = this.#dependencies;
-    if (this.#isPlanned || isStopped() || entries().size === 0) return;
-    this.#isPlanned = true;
+    if (this.#isScheduled || isStopped() || entries().size === 0) return;
+    this.#isScheduled = true;
     clock.startTimer(CHECK_INTERVAL_MS, () => this.#check());
   }
 
   #check(): void {
-    this.#isPlanned = false;
+    this.#isScheduled = false;
     if (this.#dependencies.leads() && !this.#isRemoving) void this.#removeAll(this.#expired());
     this.begin();
   }
 
-  /** Copies the entries, because they change with each renewal: only the renewal that has expired counts. */
+  /**
+   * Copies the entries, because renewals update them in place. A retried deletion must compare against the
+   * renewal that expired: with a later one, it would delete a lock that is validly held.
+   */
   #expired(): readonly ExpiredRequest[] {
     const { clock, entries, cannotExpire } = this.#dependencies;
     const nowMs = clock.nowMs();
     const expired: ExpiredRequest[] = [];
     for (const entry of entries().values()) {
-      if (expired.length >= MAX_REMOVALS_AT_ONCE) break;
+      if (expired.length >= MAX_REMOVALS_PER_CHECK) break;
       if (requestHasExpired(entry, nowMs) && !cannotExpire(entry.key))
         expired.push({ key: entry.key, renewal: entry.renewal });
     }
@@ -63,20 +66,20 @@ export class LockExpiry {
   }
 
   /**
-   * The leader refuses all commands that arrive together if they exceed its limits, and would do it again at
-   * each check. So refused removals are repeated one after the other.
+   * Deletes the requests concurrently, and retries failures one by one. The leader rejects a whole batch of
+   * commands that exceeds its limits, and would do so again at every check.
    */
   async #removeAll(expired: readonly ExpiredRequest[]): Promise<void> {
     this.#isRemoving = true;
     const areDone = await Promise.all(expired.map((entry) => this.#remove(entry)));
-    for (const [place, entry] of expired.entries())
-      if (areDone[place] !== true && !(await this.#remove(entry))) break;
+    for (const [position, entry] of expired.entries())
+      if (areDone[position] !== true && !(await this.#remove(entry))) break;
     this.#isRemoving = false;
   }
 
   /**
-   * If a renewal takes effect first, the request stays in its queue. Resolves with false if the leader has
-   * not carried out the command.
+   * The deletion is conditional, because a renewal may be committed first, and its holder then relies on the
+   * lock for another TTL. Resolves with false if the command failed.
    */
   #remove({ key, renewal }: ExpiredRequest): Promise<boolean> {
     return this.#dependencies.store.attempt(ifUnchanged(key, renewal, deletion(key))).then(

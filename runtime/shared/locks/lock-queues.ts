@@ -1,4 +1,7 @@
-/** The queues of all locks, as this server knows them. */
+/**
+ * The local view of the queues of all locks. Each request is a key in the store; the oldest one holds the
+ * lock.
+ */
 
 import type { QueuedRequest } from '../../../generated/lock-vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
@@ -10,7 +13,7 @@ import { bytesOfText, keysWith, prefixOf, textOfBytes } from '../store-keys.ts';
 
 export interface LockQueueEntry extends QueuedRequest {
   readonly key: ByteString;
-  /** The revision at which the key was created. */
+  /** The fencing token: the revision at which the key was created. */
   readonly token: number;
   /** The revision of the last renewal. */
   renewal: number;
@@ -18,16 +21,19 @@ export interface LockQueueEntry extends QueuedRequest {
 
 export interface LockQueuesDependencies {
   readonly clock: Pick<Clock, 'nowMs'>;
-  /** Called with the prefix of a lock when the first request of its queue may have changed. */
+  /** Called with the key prefix of a lock when the head of its queue may have changed. */
   readonly onChange: (lock: ByteString) => void;
 }
 
 export class LockQueues implements RangeReader {
   readonly #dependencies: LockQueuesDependencies;
   readonly #entries = new Map<ByteString, LockQueueEntry>();
-  /** By the prefix of the lock, in the order of the tokens. */
+  /** By the key prefix of the lock. Each queue is sorted by fencing token. */
   readonly #queues = new Map<ByteString, LockQueueEntry[]>();
-  /** False while the requests are being read: an earlier one may still be missing. */
+  /**
+   * False during a listing. An older request may still be missing then, so the head of a queue must not be
+   * granted the lock.
+   */
   #isComplete = false;
 
   constructor(dependencies: LockQueuesDependencies) {
@@ -39,7 +45,7 @@ export class LockQueues implements RangeReader {
     return this.#entries;
   }
 
-  /** The request that has the lock; undefined if there is none, or if this server does not know it yet. */
+  /** The request that holds the lock; undefined if there is none, or if the listing is incomplete. */
   first(lock: ByteString): LockQueueEntry | undefined {
     return this.#isComplete ? this.#queues.get(lock)?.[0] : undefined;
   }
@@ -68,8 +74,10 @@ export class LockQueues implements RangeReader {
     for (const lock of changed) this.#dependencies.onChange(lock);
   }
 
-  /** Returns true if the request was in its queue before. */
+  /** Returns true for a renewal of a known request. */
   #put({ key, value, createRevision, modRevision }: KeyValue): boolean {
+    // The TTL counts from when this server sees the renewal, which is always after its holder sent it. A
+    // restart or a new listing can therefore only delay the expiry.
     const renewalSeenMs = this.#dependencies.clock.nowMs();
     const known = this.#entries.get(key);
     if (known !== undefined) {
@@ -82,7 +90,7 @@ export class LockQueues implements RangeReader {
     this.#entries.set(key, entry);
     const queue = this.#queues.get(lockOf(key));
     if (queue === undefined) this.#queues.set(lockOf(key), [entry]);
-    // Requests arrive in the order of their tokens, except when a queue is read as a whole.
+    // Changes arrive in token order, but a listing is in key order.
     else queue.splice(queue.findLastIndex(({ token }) => token < entry.token) + 1, 0, entry);
     return false;
   }
@@ -99,16 +107,16 @@ export class LockQueues implements RangeReader {
 
 interface LockRequestValue {
   readonly ttlMs: number;
-  /** The id of the server whose process has made the request. Only for people who read the store. */
+  /** The id of the server that made the request. Only for debugging. */
   readonly server: string;
 }
 
-/** All requests for all locks. */
+/** The key range of all requests for all locks. */
 export const allLocks = keysWith('lock/');
 
 export const lockPrefix = (name: string): ByteString => prefixOf('lock', name);
 
-/** The prefix of the lock that a request is for. The name of a request contains no slash. */
+/** The key prefix of the lock that a request is for. The rest of the key contains no slash. */
 function lockOf(request: ByteString): ByteString {
   return request.slice(0, request.lastIndexOf('/') + 1) as ByteString;
 }

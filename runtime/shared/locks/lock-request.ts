@@ -1,4 +1,4 @@
-/** Carries out the effects of the chart `lock-request.machine.ts`, for one request for a lock. */
+/** Runs the chart `lock-request.machine.ts` for one lock request, and performs its effects. */
 
 import { delays } from '../../../generated/delays.ts';
 import type {
@@ -26,15 +26,15 @@ import { keysWith } from '../store-keys.ts';
 import type { Lock } from './lock.ts';
 import { lockPrefix, writeValue } from './lock-queues.ts';
 
-/** The number of renewals within the time limit. Two in succession may be lost. */
+/** The number of renewals per TTL. The lock survives the loss of two in a row. */
 const RENEWALS_PER_TTL = 4;
-/** The pause before a failed removal is repeated. A full queue refuses it at once. */
-const REMOVAL_PAUSE_MS = 100;
+/** The delay before a failed removal is retried. A full queue rejects at once, so a retry would spin. */
+const REMOVAL_RETRY_MS = 100;
 
 export interface LockRequestOptions {
   readonly name: string;
   readonly ttlMs: number;
-  /** The job gets null if the lock is not free. */
+  /** If the lock is taken, run the job with null instead of waiting. */
   readonly ifAvailable: boolean;
   readonly job: (lock: Lock | null) => unknown;
 }
@@ -45,36 +45,39 @@ export interface LockRequestDependencies {
   /** The id of this server. */
   readonly server: string;
   readonly clockDrift: number;
-  /** The token of the first request in the queue of a lock; undefined if this server knows none. */
+  /** The fencing token at the head of a lock's queue; undefined if this server knows of no request. */
   readonly firstToken: (lock: ByteString) => number | undefined;
   readonly leaderTimeoutMs: number;
   readonly reachesLeader: () => boolean;
-  /** Whether only this process can remove requests: then no other one can have the lock of a running job. */
-  readonly decidesAlone: () => boolean;
+  /**
+   * Whether this server is a leader that cannot be replaced. It never expires its own requests, so no other
+   * process can get the lock of a running job.
+   */
+  readonly isIrreplaceableLeader: () => boolean;
 }
 
 export class LockRequest {
-  /** The beginning of the keys of all requests for this lock. */
+  /** The key prefix of all requests for this lock. */
   readonly lock: ByteString;
-  /** Settles with the result for the program. */
+  /** Settles with the result of `locks.request`. */
   readonly result: Promise<unknown>;
   readonly #options: LockRequestOptions;
   readonly #dependencies: LockRequestDependencies;
   readonly #request: Request;
-  /** Except for `leaderTimeout`, their lengths are given in intervals between two renewals. */
+  /** The chart gives their delays as multiples of the renewal interval, except for `leaderTimeout`. */
   readonly #timers: TimersOfChart<TimerName>;
-  /** Processed in their order: an effect may cause another event. */
+  /** Events are queued, because an effect may raise another event during a step. */
   readonly #events: (LockRequestEvent | Timeout)[] = [];
   #isStepping = true;
-  /** Null before the request is sent. */
+  /** Null until the request is sent. */
   #key: ByteString | null = null;
   #nextRenewal: RunningTimer | null = null;
   #run: JobRun | null = null;
   /** The result or error of the job. If the request was refused, the error that refused it. */
   #outcome: JobOutcome = { result: undefined };
-  /** True if the request was refused because the lock is not free. */
+  /** True if an `ifAvailable` request found the lock taken. */
   #lockIsTaken = false;
-  /** The reason with which the program or the node has withdrawn the request. */
+  /** The reason for which the application or the node withdrew the request. */
   #withdrawal: unknown;
   #joining: Promise<unknown> = Promise.resolve();
   #leaving: Promise<unknown> = Promise.resolve();
@@ -101,24 +104,24 @@ export class LockRequest {
     this.#isStepping = false;
   }
 
-  /** Resolves when the cluster has removed the request, or could not do it. Valid when `result` has settled. */
+  /** Resolves after the first attempt to remove the request. Read it only after `result` has settled. */
   get hasLeft(): Promise<unknown> {
-    // A request that was withdrawn on its way into the queue begins to leave only when it has arrived.
+    // A request that was withdrawn while it was being enqueued is removed only after that has finished.
     return this.#joining.then(() => this.#leaving);
   }
 
-  /** The key of the request, as long as it is renewed. */
+  /** The request's key while it is being renewed; otherwise null. */
   get keyInQueue(): ByteString | null {
     const { role } = this.#request;
     return role.startsWith('waiting') || role === 'held' ? this.#key : null;
   }
 
-  /** To be called when this server has lost or found a leader. */
+  /** Call when this server has lost or found a leader. */
   checkLeader(): void {
     this.#send({ type: this.#dependencies.reachesLeader() ? 'LeaderFound' : 'LeaderLost' });
   }
 
-  /** To be called when the first request in the queue may have changed. */
+  /** Call when the head of the queue may have changed. */
   checkTurn(): void {
     const { clock, firstToken } = this.#dependencies;
     const { token } = this.#request;
@@ -126,18 +129,18 @@ export class LockRequest {
       this.#send({ type: 'TurnReached', atMs: clock.nowMs() });
   }
 
-  /** Rejects the request with this reason, if its job has not begun. */
+  /** Rejects the request with this reason, unless its job has started. */
   withdraw(reason: unknown): void {
     this.#withdrawal = reason;
     this.#send({ type: 'RequestWithdrawn' });
   }
 
-  /** Asks the job to end. It has the lock until then. */
+  /** Aborts the job's signal. The job keeps the lock until it returns. */
   abortJob(reason: RaftError): void {
     this.#run?.abort(reason);
   }
 
-  /** The server has stopped, so the lock cannot be renewed any more. */
+  /** Call when the server has stopped. The lock can no longer be renewed, so it is lost at once. */
   stop(reason: RaftError): void {
     this.#nextRenewal?.cancel();
     this.withdraw(reason);
@@ -184,14 +187,16 @@ export class LockRequest {
     const { ttlMs, ifAvailable } = this.#options;
     try {
       const key = `${this.lock}${await store.uniqueName()}` as ByteString;
-      // The program has given up while the session was opened, so nothing needs to be written.
+      // The request was withdrawn while the session was being opened, so there is nothing to write.
       if (this.#request.role === 'withdrawn') return this.#send({ type: 'RequestRefused' });
       this.#key = key;
       const request = put(key, writeValue({ ttlMs, server }));
+      // The holder counts its TTL from before the write, and the servers from when they apply it. So however
+      // long the response is delayed, the holder gives up the lock before any leader can expire it.
       const sentMs = clock.nowMs();
-      const answer = await store.change(ifAvailable ? ifAbsent(keysWith(this.lock), request) : request);
-      this.#lockIsTaken = answer.kind === 'txn' && !answer.succeeded;
-      if (!this.#lockIsTaken) return this.#enter(key, { token: revisionOf(answer), sentMs });
+      const response = await store.change(ifAvailable ? ifAbsent(keysWith(this.lock), request) : request);
+      this.#lockIsTaken = response.kind === 'txn' && !response.succeeded;
+      if (!this.#lockIsTaken) return this.#onQueued(key, { token: revisionOf(response), sentMs });
     } catch (error) {
       this.#outcome = { error };
       if (error instanceof RaftError && error.outcome === 'unknown')
@@ -200,42 +205,45 @@ export class LockRequest {
     this.#send({ type: 'RequestRefused' });
   }
 
-  #enter(key: ByteString, queued: Omit<RequestQueued, 'type'>): void {
-    this.#renewLater(key);
+  #onQueued(key: ByteString, queued: Omit<RequestQueued, 'type'>): void {
+    this.#scheduleRenewal(key);
     this.#send({ type: 'RequestQueued', ...queued });
     this.checkLeader();
     this.checkTurn();
   }
 
-  /** Resolves after the first attempt. If it fails, others follow until the request has expired. */
+  /** Resolves after the first attempt. Failures are retried until the request would have expired anyway. */
   #remove(key: ByteString, expiryMs: number): Promise<void> {
     const { clock, store } = this.#dependencies;
     return store.change(deletion(key)).then(
       () => undefined,
       (cause: unknown) => {
         if (cause instanceof NodeStoppedError || clock.nowMs() >= expiryMs) return;
-        clock.startTimer(REMOVAL_PAUSE_MS, () => void this.#remove(key, expiryMs));
+        clock.startTimer(REMOVAL_RETRY_MS, () => void this.#remove(key, expiryMs));
       },
     );
   }
 
-  #renewLater(key: ByteString): void {
+  #scheduleRenewal(key: ByteString): void {
     const { clock } = this.#dependencies;
     this.#nextRenewal = clock.startTimer(this.#options.ttlMs / RENEWALS_PER_TTL, () => {
-      this.#renewLater(key);
+      this.#scheduleRenewal(key);
       void this.#renew(key);
     });
   }
 
-  /** Does not wait for earlier renewals, because their answers may be lost. */
+  /** Does not wait for earlier renewals, because their responses may be lost. */
   async #renew(key: ByteString): Promise<void> {
     const { clock, store } = this.#dependencies;
+    // A lagging server could keep renewing a request without ever learning that it has been granted, and so
+    // block all other processes.
     if (renewalsAreUnconfirmed(this.#request, clock.nowMs()) && !(await store.isUpToDate())) return;
     const sentMs = clock.nowMs();
-    const answer = await store.attempt(touch(key)).catch(() => null);
-    // The request may have begun again meanwhile, with another key.
-    if (answer === null || key !== this.#key) return;
-    if (answer.kind === 'refused') return this.#send({ type: 'RequestExpired' });
+    const response = await store.attempt(touch(key)).catch(() => null);
+    // The request may have been enqueued again meanwhile, under another key.
+    if (response === null || key !== this.#key) return;
+    // The leader has deleted the key. A renewal never recreates it: the lock may have a new holder.
+    if (response.kind === 'refused') return this.#send({ type: 'RequestExpired' });
     this.#send({ type: 'RequestRenewed', sentMs });
     this.checkTurn();
   }
@@ -246,16 +254,17 @@ export class LockRequest {
       {
         clock: this.#dependencies.clock,
         endMs: () =>
-          this.#dependencies.decidesAlone() ? Number.POSITIVE_INFINITY : lockEndMs(this.#request),
+          this.#dependencies.isIrreplaceableLeader() ? Number.POSITIVE_INFINITY : lockEndMs(this.#request),
         onEnded: () => this.#send({ type: 'LockTimeEnded' }),
       },
       token,
     );
     this.#run = run;
-    // The job must not run within a step.
+    // Application code must not run inside a step of the chart.
     await Promise.resolve();
     this.#outcome = await outcomeOf(() => job({ name, ...run.leadership }));
-    // The timer is late if the job has blocked the event loop.
+    // If the job blocked the event loop beyond the TTL, the timer has not fired yet. Check the clock, so that
+    // a lost lock is not reported as a success.
     run.check();
     run.end();
     this.#send({ type: 'JobEnded' });
@@ -264,7 +273,7 @@ export class LockRequest {
   #resultOf(outcome: LockOutcome): unknown {
     if (outcome === 'withdrawn') return Promise.reject(this.#withdrawal);
     if (outcome === 'leaderless') return Promise.reject(noLeader(this.#options.name));
-    // The job must not run within a step.
+    // Deferred, because application code must not run inside a step of the chart.
     if (this.#lockIsTaken) return Promise.resolve(null).then(this.#options.job);
     const { error, result } = { error: undefined, result: undefined, ...this.#outcome };
     if (outcome === 'lost') return Promise.reject(new LockLostError(this.#options.name, error));
@@ -274,7 +283,7 @@ export class LockRequest {
 
 function noLeader(name: string): NoLeaderError {
   return new NoLeaderError(
-    `The request for the lock "${name}" has ended: no leader could be reached for longer than requests may take. Check ` +
-      'that a majority of the servers is running and connected, then ask for the lock again.',
+    `The request for the lock "${name}" failed: no leader was reachable within the request timeout. Check ` +
+      'that a majority of the servers is running and connected, then request the lock again.',
   );
 }

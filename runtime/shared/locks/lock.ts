@@ -1,16 +1,17 @@
-/** A lock as the job of a program gets it. */
+/** A granted lock, as it is passed to the job. */
 export interface Lock {
   readonly name: string;
   /**
-   * An integer that is greater than the token of every earlier holder of this lock. A resource that refuses
-   * tokens smaller than the greatest that it has seen is safe from jobs that continue too long.
+   * The fencing token: an integer greater than the token of every earlier holder of this lock. Pass it to the
+   * protected resource, which should reject any token lower than the highest that it has seen. That stops a
+   * job that keeps running after it has lost the lock.
    */
   readonly token: number;
-  /** Aborted when another process may have the lock, and when the node is closed. The job should end then. */
+  /** Aborted when the lock may have been lost, or when the node is closed. The job should then return. */
   readonly signal: AbortSignal;
   /**
-   * True while no other process can have the lock. It compares the clock at the time of the call, so it is
-   * right also directly after the process was stopped or its event loop was blocked.
+   * True while no other process can hold the lock. It reads the clock on each call, so unlike `signal` it is
+   * correct even right after the process was paused or its event loop was blocked.
    */
   readonly isHeld: () => boolean;
 }

@@ -1,4 +1,4 @@
-/** Locks for the processes of a cluster, in the form of the Web Locks API. */
+/** Distributed locks with an interface like the Web Locks API. */
 
 import type { Server } from '../../../generated/server/role.ts';
 import { cannotBeReplaced, ledTerm } from '../../../generated/vocabulary.ts';
@@ -17,28 +17,31 @@ import { allLocks, LockQueues } from './lock-queues.ts';
 import { LockRequest } from './lock-request.ts';
 
 const DEFAULT_TTL_MS = 10_000;
-/** The lock must outlive an election, in which it cannot be renewed. */
-const LEAST_ELECTION_TIMEOUTS = 3;
-/** For one process. A name has at most 1 KiB, so this also bounds the bytes that the servers keep. */
+/** A lock must outlive an election, during which it cannot be renewed. */
+const MIN_TTL_ELECTION_TIMEOUTS = 3;
+/** The limit per process. A name has at most 1 KiB, so this also bounds the memory on the servers. */
 const MAX_REQUESTS = 32_768;
 const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 
 export interface LockOptions {
   /**
-   * The time, in milliseconds, after which another process can get the lock if this one fails. At least three
-   * election timeouts. While the job runs, its process renews the lock. Default: 10,000, or three election
-   * timeouts if they are longer.
+   * The time to live in milliseconds: how long after this process fails another one can get the lock. The
+   * lock is renewed automatically while the job runs. From three election timeouts to 24 hours. Default:
+   * 10,000, or three election timeouts if that is longer.
    */
   readonly ttlMs?: number;
-  /** Ends the request, if its job has not begun. */
+  /** Cancels the request unless its job has started. The call then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Do not wait: the job gets null if another process has the lock, or waits for it. Default: false. */
+  /**
+   * If true, the request does not wait: the job is called with null if the lock is held or has waiters.
+   * Default: false.
+   */
   readonly ifAvailable?: boolean;
 }
 
-/** `leastTtlMs`: the least value of `ttlMs`, which depends on the node. */
-export const lockOptions = (leastTtlMs: number): TypesOf<LockOptions> => ({
-  ttlMs: { least: leastTtlMs, most: MAX_TTL_MS, whole: false },
+/** The valid options. The minimum of `ttlMs` depends on the node's election timeout. */
+export const lockOptions = (minTtlMs: number): TypesOf<LockOptions> => ({
+  ttlMs: { least: minTtlMs, most: MAX_TTL_MS, whole: false },
   signal: 'any',
   ifAvailable: 'flag',
 });
@@ -52,13 +55,13 @@ export interface LocksDependencies {
   readonly electionTimeoutMs: number;
   readonly machine: NodeMachine;
   readonly store: SharedStore;
-  /** A request that waits is rejected after this time without a leader. */
+  /** A waiting request is rejected after this long without a leader. */
   readonly leaderTimeoutMs: number;
-  /** Null while the server does not run. */
+  /** Null while the server is not running. */
   readonly server: () => Server | null;
-  /** Whether this server leads, or is connected to the leader. */
+  /** Whether this server is the leader, or is connected to it. */
   readonly reachesLeader: () => boolean;
-  /** False before the start: locks from a snapshot are read then, and their time must be measured. */
+  /** Still false before the start, when locks are restored from a snapshot and their TTLs must begin. */
   readonly isStopped: () => boolean;
 }
 
@@ -84,17 +87,19 @@ export class Locks {
         const running = server();
         return running !== null && ledTerm(running) !== null;
       },
-      cannotExpire: (key) => this.#decidesAlone() && this.#isInQueue(key),
+      cannotExpire: (key) => this.#isIrreplaceableLeader() && this.#isInQueue(key),
       isStopped,
     });
     machine.whenStoreIsUsed(() => store.follow(allLocks, this.#queues));
   }
 
   /**
-   * Runs the job when this process has the lock `name`, and resolves with its result. Requests for a lock are
-   * served in their order, from all processes of the cluster. Rejects with the error of the job, with the
-   * reason of `signal`, with LockLostError if another process may have got the lock before the job has ended,
-   * and as `propose` does. See locks/README.md.
+   * Acquires the lock `name` (1 to 1,024 bytes of UTF-8), runs the job, releases the lock, and resolves with
+   * the job's result. Requests from all processes are granted in FIFO order. See docs/library/locks.md.
+   *
+   * Rejects with the job's error; with the reason of `signal`; with LockLostError if another process may have
+   * acquired the lock before the job returned; with InvalidOptionsError for an invalid argument; with
+   * QueueFullError above 32,768 requests in this process; and with the errors of `propose`.
    */
   request<Result>(name: string, job: LockJob<Result>): Promise<Result>;
   request<Result>(
@@ -109,17 +114,17 @@ export class Locks {
     third?: (lock: never) => Result | PromiseLike<Result>,
   ): Promise<Result> {
     const [options, job] = typeof second === 'function' ? [{}, second] : [second ?? {}, third];
-    const leastTtlMs = LEAST_ELECTION_TIMEOUTS * this.#dependencies.electionTimeoutMs;
-    refuseRequest(name, job);
-    refuseOptions('locks.request', options, lockOptions(leastTtlMs));
-    const { ttlMs = Math.max(DEFAULT_TTL_MS, leastTtlMs), signal, ifAvailable = false } = options;
+    const minTtlMs = MIN_TTL_ELECTION_TIMEOUTS * this.#dependencies.electionTimeoutMs;
+    checkArguments(name, job);
+    refuseOptions('locks.request', options, lockOptions(minTtlMs));
+    const { ttlMs = Math.max(DEFAULT_TTL_MS, minTtlMs), signal, ifAvailable = false } = options;
     refuseSignal('locks.request', signal);
     if (signal?.aborted) throw signal.reason;
     if (this.#closing !== null) throw this.#closing;
     if (this.#requests.size >= MAX_REQUESTS)
       throw new QueueFullError(
         `Cannot request the lock "${name}": this process already has ${MAX_REQUESTS} requests for locks, which is the ` +
-          'limit. Wait until some have ended, then try again.',
+          'limit. Wait until some have finished, then try again.',
       );
     const request = new LockRequest(
       { name, ttlMs, ifAvailable, job: job as (lock: Lock | null) => unknown },
@@ -127,7 +132,7 @@ export class Locks {
         ...this.#dependencies,
         server: this.#dependencies.id,
         firstToken: (lock) => this.#queues.first(lock)?.token,
-        decidesAlone: () => this.#decidesAlone(),
+        isIrreplaceableLeader: () => this.#isIrreplaceableLeader(),
       },
     );
     const onAbort = () => request.withdraw(signal?.reason);
@@ -141,12 +146,15 @@ export class Locks {
     }
   }
 
-  /** @internal True while any process has a lock or waits for one. Timers then renew and expire requests. */
+  /**
+   * @internal True while any process holds or awaits a lock. The group must not be quiesced then, because
+   * renewal and expiry depend on timers.
+   */
   get isUsed(): boolean {
     return this.#requests.size > 0 || this.#queues.entries.size > 0;
   }
 
-  /** To be called after each step of the core. */
+  /** Call after each step of the Raft core. */
   observe(): void {
     const reachesLeader = this.#requests.size === 0 ? null : this.#dependencies.reachesLeader();
     if (reachesLeader === this.#reachesLeader) return;
@@ -155,8 +163,8 @@ export class Locks {
   }
 
   /**
-   * Rejects waiting requests, and asks all jobs to end. They have their locks until then. Resolves when their
-   * requests have left the queues.
+   * Rejects the waiting requests and aborts the signals of running jobs, which keep their locks until they
+   * return. Resolves when all requests have left their queues.
    */
   async close(reason: NodeStoppedError): Promise<void> {
     this.#closing ??= reason;
@@ -173,14 +181,14 @@ export class Locks {
     await Promise.all(ended);
   }
 
-  /** The server has stopped. */
+  /** Call when the server has stopped. */
   stop(reason: NodeStoppedError): void {
     this.#closing = reason;
     for (const request of this.#requests) request.stop(reason);
   }
 
-  /** Whether only this process can remove requests: no other server can lead before it has stepped down. */
-  #decidesAlone(): boolean {
+  /** Whether only this server can expire requests, because no other can be elected until it steps down. */
+  #isIrreplaceableLeader(): boolean {
     const server = this.#dependencies.server();
     return server !== null && cannotBeReplaced(server);
   }
@@ -195,10 +203,10 @@ export class Locks {
   }
 }
 
-function refuseRequest(name: unknown, job: unknown): void {
+function checkArguments(name: unknown, job: unknown): void {
   if (!isName(name))
     throw new InvalidOptionsError(
-      `Cannot request the lock ${formatValue(name)}: a name is a text of 1 to ${MAX_NAME_BYTES} bytes. Correct it.`,
+      `Cannot request the lock ${formatValue(name)}: a name must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
     );
   if (typeof job !== 'function')
     throw new InvalidOptionsError(

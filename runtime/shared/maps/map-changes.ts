@@ -1,4 +1,4 @@
-/** The changes of a map that a reader has not seen yet: the latest one of each key. */
+/** Buffers the changes that a reader has not consumed yet, keeping only the latest one for each key. */
 
 import type { KeyValue } from '../../store/answers.ts';
 import type { ByteString } from '../../store/byte-string.ts';
@@ -11,20 +11,20 @@ export interface UnreadChange {
   readonly value: Uint8Array | null;
 }
 
-/** The value of a key on this server; undefined if the key has changed since that revision. */
+/** Returns the local value of a key, or undefined if it has changed since that revision. */
 type ReadValue = (key: ByteString, revision: number) => Uint8Array | undefined;
 
 interface Unread {
   readonly key: ByteString;
-  /** Undefined if it is read from the store when the reader wants it. */
+  /** Null for a deletion. Undefined if the value is not buffered, and is read from the store on demand. */
   readonly value: Uint8Array | null | undefined;
-  /** True if the reader has not seen the key. */
+  /** True if the reader has never seen the key. */
   readonly isNew: boolean;
 }
 
-/** Beyond this size, only the keys of unread changes are kept. */
+/** Above this size, only the keys of further changes are buffered. */
 const MAX_UNREAD_BYTES = 4 * 1024 * 1024;
-/** The approximate memory of a change without its key and value. */
+/** The approximate memory usage of a change without its key and value. */
 const CHANGE_OVERHEAD_BYTES = 128;
 
 const sizeOf = ({ key, value }: Unread) => CHANGE_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
@@ -35,13 +35,15 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   #unreadBytes = 0;
   /** The revision of each key that the reader has seen, or will see. */
   readonly #revisions = new Map<ByteString, number>();
-  /** While all pairs are read again: the keys that were not among them so far. */
+  /**
+   * During a new listing: the known keys that it has not returned yet. Those left at its end were deleted.
+   */
   #missing = new Set<ByteString>();
   #hasStopped = false;
   #wake: () => void = () => {};
   #onRoom: () => void = () => {};
 
-  /** Without `readValue` every unread value is kept, so the source must wait for `room()`, or be bounded. */
+  /** Without `readValue` all values are buffered, so the source must be bounded or wait for `room()`. */
   constructor(readValue?: ReadValue) {
     this.#readValue = readValue;
   }
@@ -83,7 +85,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     });
   }
 
-  /** The number of changes that were not read. */
+  /** The number of unread changes. */
   get count(): number {
     return this.#unread.size;
   }
@@ -99,7 +101,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     return undefined;
   }
 
-  /** The next change, if there is one now. */
+  /** Removes and returns the next change, if there is one. */
   take(): UnreadChange | undefined {
     const change = this.next;
     if (change !== undefined) this.#forget(change.key);
@@ -125,20 +127,20 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     const isNew = this.#unread.get(key)?.isNew ?? !this.#revisions.has(key);
     this.#revisions.set(key, modRevision);
     const isReadLater = this.#isFull && this.#readValue !== undefined;
-    // The store may use the memory of the value again.
+    // Copy the value, because the store may reuse its buffer.
     this.#report({ key, value: isReadLater ? undefined : value.slice(), isNew });
   }
 
   #delete(key: ByteString): void {
-    // The reader need not learn of a key that it has never seen.
+    // Do not report the deletion of a key that was never reported.
     if (!this.#revisions.delete(key)) return;
     const isNew = this.#unread.get(key)?.isNew ?? false;
-    // Keys that come and go would otherwise pile up behind a reader that has stalled.
+    // Short-lived keys would otherwise pile up behind a stalled reader.
     if (isNew && this.#isFull) this.#forget(key);
     else this.#report({ key, value: null, isNew });
   }
 
-  /** The key keeps its position, so one that changes often does not keep the others from being read. */
+  /** A key keeps its position in the queue, so a hot key cannot starve the others. */
   #report(change: Unread): void {
     const before = this.#unread.get(change.key);
     this.#unreadBytes += sizeOf(change) - (before === undefined ? 0 : sizeOf(before));

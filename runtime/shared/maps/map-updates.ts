@@ -1,13 +1,13 @@
 /**
- * Carries out the updates of maps. Those of one key that wait in this process at the same time take effect
- * together: each function gets the result of the one before. So many callers need few commands.
+ * Implements `SharedMap.update` as a compare-and-swap loop. Concurrent updates of one key in this process are
+ * batched: each function gets the result of the previous one, and one command writes the final value.
  */
 
 import { RequestTooLargeError } from '../../raft/errors.ts';
 import type { JobOutcome } from '../../raft/leadership/job-run.ts';
 import { deletion, ifUnchanged, onlyKey, put, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import { revisionOf } from '../shared-store.ts';
+import { throwIfRejected } from '../shared-store.ts';
 import { decode, isSame, updatedValue } from './map-values.ts';
 import type { MapStore, MapUpdate } from './shared-map.ts';
 
@@ -17,24 +17,24 @@ interface Update {
   readonly reject: (error: unknown) => void;
 }
 
-/** The value of a key in the map; no bytes and revision 0 if there is no such key. */
+/** The stored value of a key and its revision; undefined and 0 if the key does not exist. */
 interface Found {
   readonly bytes: Uint8Array | undefined;
   readonly revision: number;
 }
 
-/** The call of a function with a value of the map. */
+/** One call of an update function, with its argument and its result. */
 interface Call {
   readonly found: Found;
   readonly value: unknown;
   readonly result: unknown;
 }
 
-/** The functions that were called one after the other. */
-interface Round {
+/** A batch of updates, whose functions are called in sequence. */
+interface Batch {
   readonly updates: readonly Update[];
   readonly found: Found;
-  /** Without those of functions that have returned a promise. */
+  /** Omits functions that returned a promise. */
   readonly outcomes: Map<Update, JobOutcome>;
 }
 
@@ -42,21 +42,21 @@ const updatesByStore = new WeakMap<MapStore, MapUpdates>();
 
 export class MapUpdates {
   readonly #store: MapStore;
-  /** By key, while updates of the key are carried out. */
+  /** The queued updates by key. A key has an entry while its updates are being processed. */
   readonly #waiting = new Map<ByteString, Update[]>();
 
   private constructor(store: MapStore) {
     this.#store = store;
   }
 
-  /** All maps of a node share one object. */
+  /** All maps of a node share one instance. */
   static of(store: MapStore): MapUpdates {
     const updates = updatesByStore.get(store) ?? new MapUpdates(store);
     updatesByStore.set(store, updates);
     return updates;
   }
 
-  /** Settles as `update` of SharedMap does. */
+  /** Settles like `SharedMap.update`. */
   run(key: ByteString, change: MapUpdate<unknown>): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const update = { change, resolve, reject };
@@ -70,14 +70,14 @@ export class MapUpdates {
     this.#waiting.set(key, waiting);
     let updates: readonly Update[] = [];
     while (updates.length + waiting.length > 0) {
-      // An update must see every change that was answered before its call, so the value is read after it.
+      // An update must see every change acknowledged before its call, so it never joins an earlier read.
       updates = [...updates, ...waiting.splice(0)];
       const outcomes = new Map<Update, JobOutcome>();
       try {
         const found = await this.#read(key);
         const bytes = this.#callAll(key, { updates, found, outcomes });
         updates = [...outcomes.keys()];
-        if (!(await this.#replace(key, found, bytes))) continue;
+        if (!(await this.#compareAndSwap(key, found, bytes))) continue;
         for (const [update, outcome] of outcomes) settle(update, outcome);
       } catch (error) {
         this.#fail(key, { updates, outcomes }, error);
@@ -88,15 +88,15 @@ export class MapUpdates {
   }
 
   /**
-   * Returns the value after all functions. A function that throws has no effect. Its error counts only if the
-   * results of the others do, because it may follow from them.
+   * Calls the functions in sequence and returns the final value. A function that throws has no effect. Its
+   * error is reported only if the batch commits, because it may be caused by the results of the others.
    */
-  #callAll(key: ByteString, { updates, found, outcomes }: Round): Uint8Array | undefined {
+  #callAll(key: ByteString, { updates, found, outcomes }: Batch): Uint8Array | undefined {
     let { bytes } = found;
     for (const update of updates) {
       try {
         const call = callWith({ ...found, bytes }, update.change);
-        if (isPromise(call.result)) this.#runLater(key, update, bytes === found.bytes ? call : undefined);
+        if (isPromise(call.result)) this.#runAlone(key, update, bytes === found.bytes ? call : undefined);
         else {
           bytes = updatedValue(bytes, call.value, call.result);
           outcomes.set(update, { result: call.result });
@@ -109,44 +109,47 @@ export class MapUpdates {
   }
 
   /**
-   * A value may be too large because of one of the functions. And a function that has thrown had no part in
-   * the command, so its outcome is not unknown. Both are called again alone.
+   * Handles a failed batch. If the value was too large, each update is retried on its own, because only one
+   * may be to blame. So is a function that threw: it had no part in the command, whose error does not apply.
    */
-  #fail(key: ByteString, { updates, outcomes }: Omit<Round, 'found'>, error: unknown): void {
+  #fail(key: ByteString, { updates, outcomes }: Omit<Batch, 'found'>, error: unknown): void {
     const isShared = error instanceof RequestTooLargeError && updates.length > 1;
     for (const update of updates) {
-      if (isShared || 'error' in (outcomes.get(update) ?? {})) this.#runLater(key, update);
+      if (isShared || 'error' in (outcomes.get(update) ?? {})) this.#runAlone(key, update);
       else update.reject(error);
     }
   }
 
-  /** The others do not wait for a function that returns a promise, because it may wait for them. */
-  #runLater(key: ByteString, update: Update, call?: Call): void {
-    this.#repeat(key, update.change, call).then(update.resolve, update.reject);
+  /**
+   * Runs an update outside the batch. A batch never awaits an asynchronous function, which could deadlock by
+   * awaiting another update of the same key.
+   */
+  #runAlone(key: ByteString, update: Update, call?: Call): void {
+    this.#retryLoop(key, update.change, call).then(update.resolve, update.reject);
   }
 
-  async #repeat(key: ByteString, change: MapUpdate<unknown>, first?: Call): Promise<unknown> {
+  async #retryLoop(key: ByteString, change: MapUpdate<unknown>, first?: Call): Promise<unknown> {
     for (let call = first; ; call = undefined) {
       const { found, value, result } = call ?? callWith(await this.#read(key), change);
       const next = await result;
-      if (await this.#replace(key, found, updatedValue(found.bytes, value, next))) return next;
+      if (await this.#compareAndSwap(key, found, updatedValue(found.bytes, value, next))) return next;
     }
   }
 
   async #read(key: ByteString): Promise<Found> {
-    const answer = await this.#store.read(range(onlyKey(key)));
-    revisionOf(answer);
-    const pair = answer.kind === 'range' ? answer.kvs[0] : undefined;
+    const response = await this.#store.read(range(onlyKey(key)));
+    throwIfRejected(response);
+    const pair = response.kind === 'range' ? response.kvs[0] : undefined;
     return { bytes: pair?.value, revision: pair?.modRevision ?? 0 };
   }
 
-  /** Resolves with false if the key was changed meanwhile. */
-  async #replace(key: ByteString, found: Found, bytes: Uint8Array | undefined): Promise<boolean> {
+  /** Resolves with false if the key has changed since it was read. */
+  async #compareAndSwap(key: ByteString, found: Found, bytes: Uint8Array | undefined): Promise<boolean> {
     if (isSame(found.bytes, bytes)) return true;
     const operation = bytes === undefined ? deletion(key) : put(key, bytes);
-    const answer = await this.#store.change(ifUnchanged(key, found.revision, operation));
-    revisionOf(answer);
-    return answer.kind === 'txn' && answer.succeeded;
+    const response = await this.#store.change(ifUnchanged(key, found.revision, operation));
+    throwIfRejected(response);
+    return response.kind === 'txn' && response.succeeded;
   }
 }
 

@@ -1,4 +1,4 @@
-/** The values of maps and tables, as bytes of JSON. */
+/** Encodes the values of maps and tables as JSON. */
 
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { formatThrown, formatValue } from '../../raft/format-value.ts';
@@ -6,15 +6,16 @@ import { invalidArgument } from '../../raft/option-checks.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
 import { bytesOfText, textOfBytes } from '../store-keys.ts';
 
-/** Undefined stands for a key that does not exist. */
+/** Compares two encoded values. Undefined stands for a key that does not exist. */
 export function isSame(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
   return one.length === other.length && one.every((byte, position) => byte === other[position]);
 }
 
 /**
- * The bytes of what a function has returned for `value`, whose bytes are `before`. Throws InvalidOptionsError,
- * also if the function has changed its argument and returned nothing: that would delete the key.
+ * Encodes `next`, the result of an update function for `value`, whose encoding is `before`. Throws
+ * InvalidOptionsError if the result is invalid, or if the function mutated its argument and returned nothing,
+ * which would delete the key by accident.
  */
 export function updatedValue(
   before: Uint8Array | undefined,
@@ -29,11 +30,11 @@ export function updatedValue(
   );
 }
 
-/** Throws InvalidOptionsError if JSON cannot express the value, or would lose a part of it. */
+/** Throws InvalidOptionsError if JSON cannot represent the value without loss. */
 export function encode(value: unknown): Uint8Array {
   let text: string | undefined;
   try {
-    text = JSON.stringify(value, refusingLosses());
+    text = JSON.stringify(value, validatingReplacer());
   } catch (cause) {
     if (cause instanceof InvalidOptionsError) throw cause;
     throw unusableValue(`JSON.stringify has thrown ${formatThrown(cause)}`);
@@ -42,9 +43,9 @@ export function encode(value: unknown): Uint8Array {
   return bytesOfText(text);
 }
 
-/** A replacer that changes nothing. It sees the results of toJSON(), so it accepts a Date and a Buffer. */
-function refusingLosses() {
-  /** The objects from the value down to the present one, and the key of each in the one before. */
+/** A replacer that only validates. It sees the results of toJSON(), so it accepts a Date or a Buffer. */
+function validatingReplacer() {
+  /** The path from the root to the current object, with the key of each object in its parent. */
   const ancestors: { readonly object: unknown; readonly key: string }[] = [];
   return function (this: unknown, key: string, value: unknown): unknown {
     while (ancestors.length > 0 && ancestors.at(-1)?.object !== this) ancestors.pop();
@@ -61,7 +62,7 @@ function refusingLosses() {
 /** Describes a value that JSON would drop or change; null if it is kept. Its children are not checked. */
 function lossOf(value: unknown, isElement: boolean): string | null {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return null;
-  // An undefined field is left out, and reads as undefined again. An element would become null.
+  // An undefined field is omitted and reads back as undefined, but an array element would become null.
   if (value === undefined) return isElement ? 'undefined or a hole in an array' : null;
   if (typeof value !== 'object' && typeof value !== 'number') return `a ${typeof value}`;
   const kind = typeof value === 'number' ? 'Number' : kindOf(value);
@@ -71,7 +72,7 @@ function lossOf(value: unknown, isElement: boolean): string | null {
   return hiddenContentOf(value as object);
 }
 
-/** JSON has only the elements of an array, and the own enumerable string keys of another object. */
+/** JSON keeps only the elements of an array, and the own enumerable string keys of any other object. */
 function hiddenContentOf(object: object): string | null {
   const isEnumerable = (key: symbol) => Object.getOwnPropertyDescriptor(object, key)?.enumerable;
   if (Object.getOwnPropertySymbols(object).some(isEnumerable)) return 'an object with a symbol as a key';

@@ -1,4 +1,4 @@
-/** A map that the processes of a cluster share. Keys are texts, and values are what JSON can express. */
+/** A map that is replicated to all processes of a cluster. Keys are strings; values are stored as JSON. */
 
 import { formatValue } from '../../raft/format-value.ts';
 import { refuseSignal } from '../../raft/leadership/job-arguments.ts';
@@ -9,18 +9,18 @@ import { deletion, ifAbsent, ifEqual, onlyKey, put, range } from '../../store/bu
 import type { ByteString } from '../../store/byte-string.ts';
 import type { KeyRange } from '../../store/requests.ts';
 import type { RangeFollower, RangeReader } from '../range-follower.ts';
-import { revisionOf, type SharedStore } from '../shared-store.ts';
+import { type SharedStore, throwIfRejected } from '../shared-store.ts';
 import { isName, keyOfText, keysWith, MAX_NAME_BYTES, prefixOf, textOfKey } from '../store-keys.ts';
 import { MapChanges } from './map-changes.ts';
 import { MapUpdates } from './map-updates.ts';
 import { decode, encode } from './map-values.ts';
 
-/** The part of the store that maps need. A node in another thread has it, too. */
+/** The subset of SharedStore that maps use. A node in a worker thread provides it, too. */
 export interface MapStore extends Pick<SharedStore, 'read' | 'change'> {
   follow(range: KeyRange, reader: RangeReader): { close(): void; valueAt?: RangeFollower['valueAt'] };
 }
 
-/** The part of a node that maps need. */
+/** The subset of a node that maps use. */
 export interface NodeWithStore {
   readonly sharedStore: MapStore;
 }
@@ -31,34 +31,36 @@ export interface MapChange<Value> {
   readonly value: Value | undefined;
 }
 
-/** Returns the new value for the present one. */
+/** Computes the new value from the current one. `undefined` stands for a key that does not exist. */
 export type MapUpdate<Value> = (
   value: Value | undefined,
 ) => Value | undefined | PromiseLike<Value | undefined>;
 
 export interface MapWatchOptions {
-  /** Ends the loop. */
+  /** Ends the iteration, without an error. */
   readonly signal?: AbortSignal;
 }
 
 const watchOptions: TypesOf<MapWatchOptions> = { signal: 'any' };
 
 /**
- * Opens the map with this name. It exists on every server, and need not be created or closed. Throws
- * InvalidOptionsError. See maps/README.md.
+ * Returns the map with this name (1 to 1,024 bytes of UTF-8). A map exists on every server, and need not be
+ * created or closed. Throws InvalidOptionsError if an argument is invalid. See docs/library/maps.md.
  */
 export function openMap<Value>(node: NodeWithStore, name: string): SharedMap<Value> {
-  refuseText('the name of a map', name);
+  checkName('the name of a map', name);
   if (node?.sharedStore === undefined)
     throw invalidArgument(
-      `Cannot open the map "${name}": the node is ${kindOf(node)}. Pass what openNode() has resolved with.`,
+      `Cannot open the map "${name}": the node is ${kindOf(node)}. Pass the result of await openNode().`,
     );
   return new SharedMap(node.sharedStore, name);
 }
 
 /**
- * Each change takes effect once, on all servers. All methods reject as `propose` and `read` of the node do, and
- * with InvalidOptionsError.
+ * All methods except `watch` are linearizable, and each change is applied exactly once. A key has 1 to 1,024
+ * bytes of UTF-8, and a change at most 4 MiB. The methods reject with InvalidOptionsError for an invalid
+ * argument, and with the errors of the node's `propose` and `read`, whose `outcome` says whether a retry is
+ * safe.
  */
 export class SharedMap<Value> {
   readonly name: string;
@@ -73,32 +75,33 @@ export class SharedMap<Value> {
     this.#updates = MapUpdates.of(store);
   }
 
-  /** Undefined if there is no such key. Reflects every change that was answered before this call. */
+  /** Resolves with the key's value, or undefined. Reflects every change acknowledged before this call. */
   async get(key: string): Promise<Value | undefined> {
-    const answer = await this.#store.read(range(onlyKey(this.#keyOf(key))));
-    return this.#entriesIn(answer).get(key);
+    const response = await this.#store.read(range(onlyKey(this.#keyOf(key))));
+    return this.#entriesIn(response).get(key);
   }
 
-  /** All entries at one moment, in the order of their keys. */
+  /** A consistent snapshot of all entries, sorted by key. */
   async entries(): Promise<Map<string, Value>> {
     return this.#entriesIn(await this.#store.read(range(keysWith(this.#prefix))));
   }
 
+  /** Creates or overwrites the key. Rejects with InvalidOptionsError if JSON cannot represent the value. */
   async set(key: string, value: Value): Promise<void> {
-    revisionOf(await this.#store.change(put(this.#keyOf(key), encode(value))));
+    throwIfRejected(await this.#store.change(put(this.#keyOf(key), encode(value))));
   }
 
   /** Resolves with true if the key existed. */
   async delete(key: string): Promise<boolean> {
-    const answer = await this.#store.change(deletion(this.#keyOf(key)));
-    revisionOf(answer);
-    return answer.kind === 'deleteRange' && answer.deleted > 0;
+    const response = await this.#store.change(deletion(this.#keyOf(key)));
+    throwIfRejected(response);
+    return response.kind === 'deleteRange' && response.deleted > 0;
   }
 
   /**
-   * Sets the key to `next` if its value is `expected`; `undefined` stands for a key that does not exist.
-   * Resolves with true if it did. Values are equal if their JSON texts are: pass what `get` has returned, or an
-   * object with its properties in the same order.
+   * Sets the key to `next` if its value is `expected`, and resolves with whether it did. In both arguments,
+   * `undefined` means that the key does not exist. Values are compared as JSON strings, so pass what `get`
+   * returned, or an object with its properties in the same order.
    */
   async compareAndSet(key: string, expected: Value | undefined, next: Value | undefined): Promise<boolean> {
     const name = this.#keyOf(key);
@@ -107,16 +110,16 @@ export class SharedMap<Value> {
       expected === undefined
         ? ifAbsent(onlyKey(name), operation)
         : ifEqual(name, encode(expected), operation);
-    const answer = await this.#store.change(command);
-    revisionOf(answer);
-    return answer.kind === 'txn' && answer.succeeded;
+    const response = await this.#store.change(command);
+    throwIfRejected(response);
+    return response.kind === 'txn' && response.succeeded;
   }
 
   /**
-   * Sets the key to what `change` returns for its present value, and resolves with that. `undefined` stands for
-   * a key that does not exist, also as a result. If another process changes the key meanwhile, `change` is
-   * called again with the new value, so it should do nothing else. It may return a promise. If it throws, the
-   * map stays as it is, and the call rejects with the same error.
+   * Atomically replaces the key's value with the result of `change`, and resolves with that result. As
+   * argument and as result, `undefined` means that the key does not exist. If another process changes the key
+   * concurrently, `change` is called again with the new value, so it should have no side effects. It may
+   * return a promise. If it throws, the map is unchanged and the call rejects with the same error.
    */
   async update(key: string, change: MapUpdate<Value>): Promise<Value | undefined> {
     const name = this.#keyOf(key);
@@ -128,8 +131,8 @@ export class SharedMap<Value> {
   }
 
   /**
-   * The entries of this server, and then each change. A slow reader misses intermediate values of a key, but
-   * never the latest one. Ends when the node is stopped.
+   * Yields the entries of the local replica, and then each change. A slow reader may miss intermediate values
+   * of a key, but never the latest one. Ends when `signal` is aborted or the node is stopped.
    */
   async *watch(options: MapWatchOptions = {}): AsyncGenerator<MapChange<Value>, void, undefined> {
     refuseOptions('watch', options, watchOptions);
@@ -137,7 +140,7 @@ export class SharedMap<Value> {
     refuseSignal('watch', signal);
     const changes = new MapChanges((key, revision) => follower.valueAt?.(key, revision));
     const follower = this.#store.follow(keysWith(this.#prefix), changes);
-    // After an abort the reader may never ask again, and then `finally` does not run.
+    // After an abort the caller may never resume the generator, in which case `finally` would not run.
     const end = () => {
       changes.stopped();
       follower.close();
@@ -156,13 +159,13 @@ export class SharedMap<Value> {
   }
 
   #keyOf(key: string): ByteString {
-    refuseText(`a key of the map "${this.name}"`, key);
+    checkName(`a key of the map "${this.name}"`, key);
     return (this.#prefix + keyOfText(key)) as ByteString;
   }
 
-  #entriesIn(answer: KvAnswer): Map<string, Value> {
-    revisionOf(answer);
-    const pairs = answer.kind === 'range' ? answer.kvs : [];
+  #entriesIn(response: KvAnswer): Map<string, Value> {
+    throwIfRejected(response);
+    const pairs = response.kind === 'range' ? response.kvs : [];
     return new Map(
       pairs.map(({ key, value }) => [
         textOfKey(key.slice(this.#prefix.length) as ByteString),
@@ -172,9 +175,9 @@ export class SharedMap<Value> {
   }
 }
 
-function refuseText(what: string, text: unknown): void {
+function checkName(what: string, text: unknown): void {
   if (isName(text)) return;
   throw invalidArgument(
-    `Cannot use ${formatValue(text)} as ${what}: it is a text of 1 to ${MAX_NAME_BYTES} bytes. Correct it.`,
+    `Cannot use ${formatValue(text)} as ${what}: it must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
   );
 }

@@ -15,10 +15,10 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
 
 /** These groups cannot be opened, as after damage in the log. */
 function damageOnOpening(names: readonly string[]): void {
-  const { begin } = SharedLog.prototype;
-  const opening = vi.spyOn(SharedLog.prototype, 'begin');
+  const { openGroup } = SharedLog.prototype;
+  const opening = vi.spyOn(SharedLog.prototype, 'openGroup');
   opening.mockImplementation(async function (this: SharedLog, name, voters) {
-    const group = await begin.call(this, name, voters);
+    const group = await openGroup.call(this, name, voters);
     group.isDamaged = names.includes(name);
     return group;
   });

@@ -1,12 +1,12 @@
-/** The term, the vote and the log of one group, as the records of a shared log have set them. */
+/** The term, vote and log of one group, built by applying the records of the shared log. */
 
 import { type LogEntry, LogRecord, type NodeId, type Term } from '../../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
+import type { Extent } from './extent.ts';
 import type { NewGroup, SavedRecord } from './group-record.ts';
-import type { StoredPart } from './stored-part.ts';
 
-/** What remains of a group when the records that have set it are removed. */
+/** A group's metadata in the checkpoint of the shared log. Stored as JSON, so the field names are fixed. */
 export interface GroupSummary extends Omit<NewGroup, 'kind'> {
   readonly currentTerm: number;
   readonly votedFor: string | null;
@@ -14,7 +14,7 @@ export interface GroupSummary extends Omit<NewGroup, 'kind'> {
   readonly before: number;
   /** The last index of the log. */
   readonly last: number;
-  /** Missing if it is not damaged. */
+  /** Omitted unless the group is damaged. */
   readonly isDamaged?: true;
 }
 
@@ -27,10 +27,10 @@ export class GroupLog {
   /** The index before the first entry. */
   before: number;
   lastIndex: number;
-  /** True if a record of the group may be lost. It cannot be opened then, because it may forget a vote. */
+  /** True if a record of the group may be lost. It must not open then: it could forget a vote or an entry. */
   isDamaged: boolean;
-  /** In the order of their entries, without overlaps. */
-  #parts: StoredPart[] = [];
+  /** Where the entries are stored. Sorted by index, without overlaps. */
+  #extents: Extent[] = [];
 
   constructor(summary: GroupSummary) {
     this.group = summary.group;
@@ -50,7 +50,7 @@ export class GroupLog {
   }
 
   /** Throws BrokenInvariantError if the write would leave a gap, or store an entry of an unknown term. */
-  refuse({ termAndVote, logStart }: SaveBatch, entries: readonly LogEntry[]): void {
+  validate({ termAndVote, logStart }: SaveBatch, entries: readonly LogEntry[]): void {
     const restarts = logStart?.keepsRest === false;
     const before = restarts ? logStart.index : Math.max(this.before, logStart?.index ?? 0);
     const last = restarts ? logStart.index : this.lastIndex;
@@ -67,75 +67,82 @@ export class GroupLog {
       throw this.#broken(`save an entry of term ${term}: the saved term is ${currentTerm}`);
   }
 
-  save({ termAndVote, logStart }: Omit<SavedRecord, 'entries'>, part: StoredPart | null): void {
+  save({ termAndVote, logStart }: Omit<SavedRecord, 'entries'>, extent: Extent | null): void {
     if (termAndVote !== null) {
       this.currentTerm = termAndVote.currentTerm;
       this.votedFor = termAndVote.votedFor;
     }
-    if (logStart !== null) this.#begin(logStart);
-    if (part === null) return;
-    if (part.first <= this.lastIndex) this.#truncate(part.first);
-    this.lastIndex = part.last;
-    if (part.first > this.before) this.#parts.push(part);
-    else if (part.last > this.before) this.#parts.push(part.within(this.before + 1, part.last));
+    if (logStart !== null) this.#setStart(logStart);
+    if (extent === null) return;
+    if (extent.first <= this.lastIndex) this.#truncate(extent.first);
+    this.lastIndex = extent.last;
+    if (extent.first > this.before) this.#extents.push(extent);
+    else if (extent.last > this.before) this.#extents.push(extent.within(this.before + 1, extent.last));
   }
 
-  /** Fills the places in the log whose entries are missing, because their record was removed. */
-  fill(copied: StoredPart): void {
-    const parts: StoredPart[] = [];
+  /**
+   * Fills gaps in the log from a `copied` record; they arise when the original records were compacted away.
+   * Entries that are present stay, because they may have replaced the copied ones.
+   */
+  fill(copied: Extent): void {
+    const extents: Extent[] = [];
     let next = Math.max(this.before + 1, copied.first);
-    for (const part of this.#parts) {
-      if (next < part.first && next <= copied.last) parts.push(copied.within(next, part.first - 1));
-      parts.push(part);
-      next = Math.max(next, part.last + 1);
+    for (const extent of this.#extents) {
+      if (next < extent.first && next <= copied.last) extents.push(copied.within(next, extent.first - 1));
+      extents.push(extent);
+      next = Math.max(next, extent.last + 1);
     }
     const last = Math.min(copied.last, this.lastIndex);
-    if (next <= last) parts.push(copied.within(next, last));
-    this.#parts = parts.sort((one, other) => one.first - other.first);
+    if (next <= last) extents.push(copied.within(next, last));
+    this.#extents = extents.sort((one, other) => one.first - other.first);
   }
 
-  /** The parts of the log in records up to `record`. */
-  partsUpTo(record: number): readonly StoredPart[] {
-    return this.#parts.filter((part) => part.record.index <= record);
+  /** The extents that are stored in `record` or an earlier one. */
+  extentsUpTo(record: number): readonly Extent[] {
+    return this.#extents.filter((extent) => extent.record.index <= record);
   }
 
-  /** Replaces a part by its copy. */
-  move(part: StoredPart, copy: StoredPart): void {
-    this.#parts = this.#parts.flatMap((each) => {
-      if (each.record !== part.record || each.first > copy.last || each.last < copy.first) return [each];
+  /** Points the entries of an extent at their copy. */
+  move(extent: Extent, copy: Extent): void {
+    this.#extents = this.#extents.flatMap((each) => {
+      if (each.record !== extent.record || each.first > copy.last || each.last < copy.first) return [each];
       return [each.movedTo(copy)];
     });
   }
 
-  /** The bytes of all records with entries of the log. */
-  get neededBytes(): number {
-    return this.#parts.reduce((sum, { record }) => sum + LogRecord.sizeOf(record), 0);
+  /** The total size of the records that hold entries of this log. */
+  get liveBytes(): number {
+    return this.#extents.reduce((sum, { record }) => sum + LogRecord.sizeOf(record), 0);
   }
 
-  /** All entries. Undefined if some are missing. */
+  /** Loads all entries. Returns undefined if some are missing. */
   open(): LogEntry[] | undefined {
-    const entries = this.#parts.flatMap((part) => part.open());
+    const entries = this.#extents.flatMap((extent) => extent.open());
     return entries.length === this.lastIndex - this.before ? entries : undefined;
   }
 
-  /** Removes the entries from `first` on. Only the last parts can have some, and there may be many parts. */
+  /** Removes the entries from `first` on. Works backwards, because only the last few extents are affected. */
   #truncate(first: number): void {
-    for (let part = this.#parts.at(-1); part !== undefined && part.last >= first; part = this.#parts.at(-1)) {
-      this.#parts.pop();
-      if (part.first < first) this.#parts.push(part.within(part.first, first - 1));
+    for (
+      let extent = this.#extents.at(-1);
+      extent !== undefined && extent.last >= first;
+      extent = this.#extents.at(-1)
+    ) {
+      this.#extents.pop();
+      if (extent.first < first) this.#extents.push(extent.within(extent.first, first - 1));
     }
   }
 
-  #begin({ index, keepsRest }: LogStart): void {
+  #setStart({ index, keepsRest }: LogStart): void {
     if (keepsRest) {
       this.before = Math.max(this.before, index);
-      this.#parts = this.#parts.flatMap((part) =>
-        part.last > this.before ? [part.within(this.before + 1, part.last)] : [],
+      this.#extents = this.#extents.flatMap((extent) =>
+        extent.last > this.before ? [extent.within(this.before + 1, extent.last)] : [],
       );
     } else {
       this.before = index;
       this.lastIndex = index;
-      this.#parts = [];
+      this.#extents = [];
     }
   }
 

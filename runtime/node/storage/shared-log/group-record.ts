@@ -1,4 +1,4 @@
-/** The records of a shared log. Each is the command of one entry in the log of the host. */
+/** The record format of the shared log. Each record is the command of one entry in the host's log. */
 
 import { ByteReader } from '../../../../generated/messages/byte-reader.ts';
 import { ByteWriter } from '../../../../generated/messages/byte-writer.ts';
@@ -6,7 +6,7 @@ import type { LogEntry, LogIndex, NodeId, Term } from '../../../../generated/voc
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
 
-/** The positions are on the disk: only append to this list. */
+/** A kind is stored as its index in this list, so only append to it. */
 const KINDS = ['opened', 'removed', 'saved', 'copied', 'listed'] as const;
 const MAX_NAME_BYTES = 256;
 const MAX_VOTERS = 1024;
@@ -17,32 +17,33 @@ export type GroupRecord =
   | NewGroup
   | { readonly kind: 'removed'; readonly group: number }
   | SavedRecord
-  /** Entries that an earlier record has, too. They only fill places whose entries are missing. */
+  /** Entries that compaction has copied from an older record. On replay they only fill gaps. */
   | { readonly kind: 'copied'; readonly group: number; readonly entries: SealedEntries }
-  | WriteList;
+  | BatchList;
 
 /** The first record of a group. */
 export interface NewGroup {
   readonly kind: 'opened';
   readonly group: number;
   readonly name: string;
-  /** The voters with which the group began; empty if this host has joined it later. */
+  /** The group's initial voters; empty if this host joined it later. */
   readonly initialVoters: readonly string[];
 }
 
-/** The first record of a write. It says which groups the write before it belonged to. */
-export interface WriteList {
+/** The first record of a batch. It describes the previous batch, in case that one becomes unreadable. */
+export interface BatchList {
   readonly kind: 'listed';
-  /** No group has this number. */
+  /** Group numbers start at 1. */
   readonly group: 0;
-  /** The first record of that write. */
+  /** The index of the first record of the previous batch. */
   readonly first: number;
+  /** The groups that had records in the previous batch. */
   readonly groups: readonly number[];
-  /** The records `opened` and `removed` of that write. */
+  /** Copies of the `opened` and `removed` records of the previous batch. */
   readonly changes: readonly Uint8Array[];
 }
 
-/** One write of a group. */
+/** One `Storage.write` of a group, or a piece of a large one. */
 export interface SavedRecord extends Pick<SaveBatch, 'termAndVote' | 'logStart'> {
   readonly kind: 'saved';
   readonly group: number;
@@ -50,25 +51,25 @@ export interface SavedRecord extends Pick<SaveBatch, 'termAndVote' | 'logStart'>
   readonly entries: SealedEntries | null;
 }
 
-/** Consecutive sealed entries, from an offset in the record to its end. */
+/** Consecutive entries, each encoded with its checksum ("sealed"), from `start` to the end of the record. */
 export interface SealedEntries {
   readonly first: number;
   readonly count: number;
-  /** The offset of the first one. */
+  /** The byte offset of the first entry in the record. */
   readonly start: number;
 }
 
 const BUFFER_BYTES = 64 * 1024;
-/** A record begins in a new buffer if less room is left. For a larger record, the buffer grows. */
-const RECORD_BYTES = 4096;
+/** A record starts in a new buffer if less than this is left. The buffer grows for a larger record. */
+const MIN_FREE_BYTES = 4096;
 
-/** Successive records share a buffer, because one for each would cost more than the encoding. */
+/** Successive records share a buffer, because allocating one each would cost more than encoding them. */
 const writer = new ByteWriter(BUFFER_BYTES);
 let recordStart = 0;
 const reader = new ByteReader();
 
 export function encodeOpened({ group, name, initialVoters }: Omit<NewGroup, 'kind'>): Uint8Array {
-  begin('opened', group);
+  writeHeader('opened', group);
   writer.text(name);
   writer.integer(initialVoters.length);
   for (const voter of initialVoters) writer.text(voter);
@@ -76,7 +77,7 @@ export function encodeOpened({ group, name, initialVoters }: Omit<NewGroup, 'kin
 }
 
 export function encodeRemoved(group: number): Uint8Array {
-  begin('removed', group);
+  writeHeader('removed', group);
   return writer.bytes(recordStart);
 }
 
@@ -85,7 +86,7 @@ export function encodeSaved(
   group: number,
   { termAndVote, logStart, entries }: Omit<SaveBatch, 'entries'> & { readonly entries: readonly LogEntry[] },
 ): Uint8Array {
-  begin('saved', group);
+  writeHeader('saved', group);
   writer.boolean(termAndVote !== null);
   if (termAndVote !== null) {
     writer.integer(termAndVote.currentTerm);
@@ -107,21 +108,21 @@ export function encodeSaved(
   return writer.bytes(recordStart);
 }
 
-/** `sealed`: the bytes of `count` entries, the first one with index `first`. */
+/** `sealed` holds `count` encoded entries, starting with the index `first`. */
 export function encodeCopied(
   group: number,
   { first, count }: Pick<SealedEntries, 'first' | 'count'>,
   sealed: Uint8Array,
 ): Uint8Array {
-  begin('copied', group);
+  writeHeader('copied', group);
   writer.integer(count);
   writer.integer(first);
   writer.raw(sealed);
   return writer.bytes(recordStart);
 }
 
-export function encodeList({ first, groups, changes }: Omit<WriteList, 'kind' | 'group'>): Uint8Array {
-  begin('listed', 0);
+export function encodeList({ first, groups, changes }: Omit<BatchList, 'kind' | 'group'>): Uint8Array {
+  writeHeader('listed', 0);
   writer.integer(first);
   writer.integer(groups.length);
   for (const group of groups) writer.integer(group);
@@ -130,7 +131,7 @@ export function encodeList({ first, groups, changes }: Omit<WriteList, 'kind' | 
   return writer.bytes(recordStart);
 }
 
-/** Null if the bytes are not a record. */
+/** Returns null if the bytes are not a valid record. */
 export function decodeRecord(bytes: Uint8Array): GroupRecord | null {
   reader.open(bytes, 0, bytes.length);
   const kind = reader.oneOf('kind', KINDS);
@@ -139,8 +140,8 @@ export function decodeRecord(bytes: Uint8Array): GroupRecord | null {
   return reader.refusal === null ? record : null;
 }
 
-function begin(kind: GroupRecord['kind'], group: number): void {
-  if (writer.length > BUFFER_BYTES - RECORD_BYTES) writer.release();
+function writeHeader(kind: GroupRecord['kind'], group: number): void {
+  if (writer.length > BUFFER_BYTES - MIN_FREE_BYTES) writer.release();
   recordStart = writer.length;
   writer.u8(KINDS.indexOf(kind));
   writer.integer(group);
@@ -157,7 +158,7 @@ function readContent(kind: GroupRecord['kind'], group: number): GroupRecord {
   return { kind, group, termAndVote, logStart, entries: count === 0 ? null : readEntries(count) };
 }
 
-function readList(): WriteList {
+function readList(): BatchList {
   const first = reader.integer('first record');
   const groups = Array.from({ length: reader.itemCount('groups', MAX_GROUPS) }, () =>
     reader.integer('group'),
@@ -187,4 +188,32 @@ function readStart(): LogStart {
 
 function readEntries(count: number): SealedEntries {
   return { count, first: reader.integer('first index'), start: reader.position };
+}
+
+/**
+ * Tracks the groups of the latest batch. The next batch lists them, so that an unreadable batch damages only
+ * these groups and not the whole host.
+ */
+export class BatchTracker {
+  /** The index of the batch's first record; 0 if there has been no batch. */
+  #first = 0;
+  readonly #groups = new Set<number>();
+  #changes: Uint8Array[] = [];
+
+  /** Call with each record of the log, in order. */
+  track({ index, command }: LogEntry, { kind, group }: GroupRecord): void {
+    if (kind === 'listed' || this.#first === 0) {
+      this.#first = index;
+      this.#groups.clear();
+      this.#changes = [];
+    }
+    if (kind !== 'listed') this.#groups.add(group);
+    if (kind === 'opened' || kind === 'removed') this.#changes.push(command);
+  }
+
+  /** The `listed` record that starts the next batch. Null if there has been no batch. */
+  encode(): Uint8Array | null {
+    if (this.#first === 0) return null;
+    return encodeList({ first: this.#first, groups: [...this.#groups], changes: this.#changes });
+  }
 }

@@ -1,6 +1,6 @@
 /**
- * The storage of one group: its part of the shared log, and snapshots of its own. While the disk has no room
- * for the log, a file that never grows has the term and the vote.
+ * The `Storage` of one group: its records in the shared log, and its own snapshot directory. While the disk
+ * is too full for the log, the term and vote go to a preallocated file.
  */
 
 import { join } from 'node:path';
@@ -24,9 +24,9 @@ import type { SharedLog } from './shared-log.ts';
 
 export interface GroupStorageOptions {
   readonly name: string;
-  /** For the first start of the group. */
+  /** Used only if the group is new. */
   readonly initialVoters: readonly string[];
-  /** That of the host. */
+  /** The host's data directory. */
   readonly directory: string;
   readonly files: FileSystem;
   readonly identity: StorageIdentity;
@@ -41,7 +41,7 @@ export class GroupStorage implements Storage {
   /** Null until the disk is full for the first time. */
   #votes: VoteFile | null = null;
   #failure: RaftError | null = null;
-  #underWay: Promise<void> | null = null;
+  #pendingWrite: Promise<void> | null = null;
 
   constructor(options: GroupStorageOptions) {
     this.#options = options;
@@ -58,12 +58,12 @@ export class GroupStorage implements Storage {
 
   async #open(): Promise<DiskImage> {
     const { log, name, initialVoters, files, identity } = this.#options;
-    const group = await log.begin(name, initialVoters);
+    const group = await log.openGroup(name, initialVoters);
     const directory = snapshotDirectory(this.#options.directory, group);
     if (group.isDamaged) throw lostRecords(this.#options.directory, group);
     files.makeDirectory(directory);
-    // The log will start after a snapshot in this directory, so a power loss must not take the directory,
-    // or a snapshot that a killed process has renamed without syncing.
+    // The log will be compacted up to a snapshot in this directory. A power loss must therefore lose neither
+    // the directory, nor a snapshot that a killed process renamed into it without syncing.
     await Promise.all([files.flushDirectory(this.#options.directory), files.flushDirectory(directory)]);
     const health = {
       refuseIfUnusable: () => void this.#usable(),
@@ -77,29 +77,30 @@ export class GroupStorage implements Storage {
     snapshots.removeOlder();
     const entries = group.open();
     if (entries === undefined) throw missingEntries(directory, group);
-    this.#settleVote(group, directory);
+    this.#recoverVote(group, directory);
     const { metadata: snapshot } = snapshots;
-    const kept = await this.#besideSnapshot(group, snapshot, entries);
+    const kept = await this.#reconcileWithSnapshot(group, snapshot, entries);
     return { currentTerm: group.currentTerm, votedFor: group.votedFor, snapshot, log: kept };
   }
 
   write(batch: SaveBatch): Promise<void> {
     const { log, snapshots } = this.#usable();
-    if (this.#underWay !== null)
-      throw new BrokenInvariantError(`Cannot write to group ${log.name}: another write is under way.`);
+    if (this.#pendingWrite !== null)
+      throw new BrokenInvariantError(`Cannot write to group ${log.name}: another write is in progress.`);
     refuseUncovered(batch.logStart, snapshots.metadata);
-    this.#underWay = this.#options.log.save(log, batch).then(
+    this.#pendingWrite = this.#options.log.save(log, batch).then(
       () => {
-        this.#underWay = null;
+        this.#pendingWrite = null;
       },
       (cause: unknown) => {
-        this.#underWay = null;
+        this.#pendingWrite = null;
         if (!(cause instanceof DiskFullError)) throw this.#fail(cause);
-        this.#saveWithoutSpace(log, batch);
+        // Elections must work on a full disk, so the write fails only if it needs space in the log.
+        this.#saveOnFullDisk(log, batch);
         if (batch.entries.length > 0 || batch.logStart?.keepsRest === false) throw cause;
       },
     );
-    return this.#underWay;
+    return this.#pendingWrite;
   }
 
   hasRoom(): boolean {
@@ -119,7 +120,7 @@ export class GroupStorage implements Storage {
   }
 
   async close(): Promise<void> {
-    await this.#underWay?.catch(() => undefined);
+    await this.#pendingWrite?.catch(() => undefined);
     this.#log = null;
     this.#votes?.close();
     this.#votes = null;
@@ -127,23 +128,29 @@ export class GroupStorage implements Storage {
     this.#options.onClosed?.();
   }
 
-  /** The disk may have been full when the server voted last. */
-  #settleVote(log: GroupLog, directory: string): void {
+  /**
+   * Adopts the term and vote from the vote file if they are newer: the disk may have been full when the
+   * server last voted. Forgetting that vote would let it vote twice in one term.
+   */
+  #recoverVote(log: GroupLog, directory: string): void {
     const { files, identity } = this.#options;
     if (!files.list(directory).includes(VOTE_FILE)) return VoteFile.create(files, directory, identity);
     const { currentTerm, votedFor } = VoteFile.read(files, directory);
     const isLater = currentTerm > log.currentTerm;
     const hasVoted = currentTerm === log.currentTerm && log.votedFor === null && votedFor !== null;
     if (!isLater && !hasVoted) return;
-    // The file keeps the vote, so the group also starts while the log has no room.
+    // Update only the state in memory. The file keeps the vote, so the group can start on a full disk.
     log.save(
       { kind: 'saved', group: log.group, termAndVote: { currentTerm, votedFor }, logStart: null },
       null,
     );
   }
 
-  /** A new start that keeps the rest may be forgotten: the log then begins earlier than it must. */
-  #saveWithoutSpace(log: GroupLog, { termAndVote, logStart }: SaveBatch): void {
+  /**
+   * Saves the term and vote in the vote file. A compaction of the log is applied only in memory; if a crash
+   * loses it, the log merely starts earlier than necessary.
+   */
+  #saveOnFullDisk(log: GroupLog, { termAndVote, logStart }: SaveBatch): void {
     const { files, directory } = this.#options;
     if (termAndVote !== null) {
       this.#votes ??= VoteFile.open(files, snapshotDirectory(directory, log), () => undefined);
@@ -153,8 +160,11 @@ export class GroupStorage implements Storage {
     log.save({ kind: 'saved', group: log.group, termAndVote, logStart: keptStart }, null);
   }
 
-  /** A crash may have come after a snapshot was committed and before the log recorded its new start. */
-  async #besideSnapshot(
+  /**
+   * Discards a log that does not continue the snapshot. This happens after a crash between committing a
+   * received snapshot and recording the new start of the log.
+   */
+  async #reconcileWithSnapshot(
     log: GroupLog,
     snapshot: SnapshotMetadata | null,
     entries: readonly LogEntry[],
@@ -180,7 +190,7 @@ export class GroupStorage implements Storage {
       cause instanceof RaftError
         ? cause
         : new StorageFailedError(
-            `Cannot write to group ${name}: ${reason}. Stop the host, look at its disk.`,
+            `Cannot write to group ${name}: ${reason}. Stop the host and check its disk.`,
             {
               cause,
             },
@@ -196,7 +206,7 @@ export function snapshotDirectory(directory: string, { group }: GroupLog): strin
 
 function lostRecords(path: string, { name }: GroupLog): DamagedStorageError {
   const expected = `all records of group ${name}`;
-  return new DamagedStorageError({ path, offset: 0, expected, actual: 'a damaged part of the log' });
+  return new DamagedStorageError({ path, offset: 0, expected, actual: 'a damaged region of the log' });
 }
 
 function missingEntries(path: string, { name, before, lastIndex }: GroupLog): DamagedStorageError {

@@ -1,6 +1,6 @@
 /**
- * The size of the records of a shared log. A record is stored as a log entry, but the size limit of an entry
- * does not apply to it: it contains whole entries of a group, and one of them may have the maximum size.
+ * Record sizes in the shared log. A record is stored as a log entry, but must be exempt from the size limit
+ * for entries: it contains whole entries of a group, and one of these alone may have the maximum size.
  */
 
 import { ByteReader } from '../../../../generated/messages/byte-reader.ts';
@@ -8,10 +8,10 @@ import { type LogEntry, type LogIndex, LogRecord, type Term } from '../../../../
 import type { EntryCodec, OpenedEntry } from '../../../raft/storage/entry-codec.ts';
 import { zlibChecksum } from '../../transport/zlib-checksum.ts';
 
-/** About the size of an encoded entry without its command. */
+/** The approximate size of an encoded entry without its command. */
 const ENTRY_OVERHEAD_BYTES = 32;
 
-/** Splits the entries into runs of at most `maxBytes`. A larger entry stands alone. Gives at least one run. */
+/** Splits entries into one or more runs of at most `maxBytes`. A larger entry gets a run of its own. */
 export function entriesPerRecord(entries: readonly LogEntry[], maxBytes: number): LogEntry[][] {
   let run: LogEntry[] = [];
   const runs = [run];
@@ -29,7 +29,7 @@ export function entriesPerRecord(entries: readonly LogEntry[], maxBytes: number)
   return runs;
 }
 
-/** The same codec, which also reads records that are larger than an entry may be. */
+/** Wraps a codec so that it also reads records above the size limit for entries. */
 export function withoutSizeLimit(codec: EntryCodec): EntryCodec {
   return {
     ...codec,
@@ -40,7 +40,7 @@ export function withoutSizeLimit(codec: EntryCodec): EntryCodec {
   };
 }
 
-/** Reads the layout of `sealLogEntry` for a command. Null if the bytes are damaged. */
+/** Decodes a command entry in the layout of `sealLogEntry`. Returns null if the bytes are damaged. */
 function openLargeRecord(bytes: Uint8Array, offset: number, end: number): OpenedEntry | null {
   const reader = new ByteReader();
   reader.open(bytes, offset, end);

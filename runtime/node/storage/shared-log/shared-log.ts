@@ -1,6 +1,6 @@
 /**
- * One log on the disk for all groups of a host, with one sync for all their writes. It is the log of a
- * FileStorage, whose entries are records of groups: see README.md.
+ * One write-ahead log for all groups of a host, so that their writes share one sync. It is built on a
+ * FileStorage, each of whose entries is a record of one group. See README.md.
  */
 
 import {
@@ -17,8 +17,10 @@ import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
 import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
 import { FileStorage, type FileStorageOptions } from '../file-storage.ts';
 import { RecentEntries } from '../log/recent-entries.ts';
+import { Extent } from './extent.ts';
 import { GroupLog, type GroupSummary } from './group-log.ts';
 import {
+  BatchTracker,
   decodeRecord,
   encodeCopied,
   encodeOpened,
@@ -26,57 +28,56 @@ import {
   encodeSaved,
   type GroupRecord,
 } from './group-record.ts';
-import { ListedWrite } from './listed-write.ts';
 import { entriesPerRecord, withoutSizeLimit } from './record-size.ts';
-import { StoredPart } from './stored-part.ts';
 
 export interface SharedLogOptions extends FileStorageOptions {
   readonly clock: Pick<Clock, 'defer'>;
-  /** The log is shortened when it has this many bytes that no group needs, and as many as they need. */
+  /** The log is compacted when its garbage exceeds its live data by this many bytes. Default: 64 MiB. */
   readonly spareBytes?: number;
   /** A larger write of a group is split into several records. Default: 1 MiB. */
   readonly recordBytes?: number;
 }
 
-/** All records have this term, because the log of the host has no leaders. */
+/** The term of all records. The host's log is not replicated, so terms mean nothing in it. */
 const TERM = 1 as Term;
-/** One write has no more records after this many bytes. */
-const BYTES_PER_WRITE = 4 * 1024 * 1024;
+/** A batch takes no further writes once it has this many bytes. */
+const BYTES_PER_BATCH = 4 * 1024 * 1024;
 const DEFAULT_RECORD_BYTES = 1024 * 1024;
 const DEFAULT_SPARE_BYTES = 64 * 1024 * 1024;
-/** The entries of the last records stay in memory up to this size. */
+/** The most recently written entries stay in memory, up to this size. */
 const RECENT_BYTES = 16 * 1024 * 1024;
 
-/** A record that waits for the next write. */
-interface Waiting {
-  /** Called when the write begins. Null if there is nothing to write any more. */
+/** A record that is queued for the next batch. */
+interface QueuedRecord {
+  /** Called when the batch is formed. Returns null if the record is no longer needed. */
   readonly encode: () => Uint8Array | null;
-  /** The entries that the server keeps in memory. */
+  /** The record's entries, as the objects that the server holds in memory. */
   readonly entries: readonly LogEntry[];
-  /** Called when the record is durable, with its entries. Null if it has none, or nothing was written. */
-  readonly written: (part: StoredPart | null) => void;
+  /** Called once the record is durable, with its extent; null if it has no entries or was skipped. */
+  readonly written: (extent: Extent | null) => void;
   readonly failed: (cause: unknown) => void;
   /** True if the next record belongs to the same write of the group. */
   readonly continues: boolean;
 }
 
-/** A record with its bytes. */
-interface Taken {
-  readonly waiting: Waiting;
+/** A record of the current batch, with its encoding. */
+interface BatchedRecord {
+  readonly queued: QueuedRecord;
   readonly command: Uint8Array;
 }
 
 /** A durable record whose entries are in memory. */
 interface RecentRecord {
   readonly log: GroupLog;
-  readonly part: StoredPart;
+  readonly extent: Extent;
   readonly entries: readonly LogEntry[];
   readonly byteLength: number;
 }
 
-interface Table {
+/** The metadata of all groups, stored as JSON in the snapshot of the host's log. Field names are fixed. */
+interface Checkpoint {
   readonly groups: readonly GroupSummary[];
-  /** Names that are never used again. */
+  /** The names of removed groups, which must not be reused. */
   readonly removed: readonly string[];
   readonly nextGroup: number;
 }
@@ -88,25 +89,25 @@ export class SharedLog {
   readonly #byNumber = new Map<number, GroupLog>();
   readonly #removed = new Set<string>();
   #nextGroup = 1;
-  /** The last record. */
-  #last = 0;
-  /** The last record of each part of the log, and the bytes up to it since the start of the log. */
+  /** The index of the last record. */
+  #lastRecord = 0;
+  /** The points at which the log can be cut: a record, and the size of the log up to and including it. */
   #marks: { readonly record: number; readonly bytes: number }[] = [];
   #bytes = 0;
-  /** Copies are written first: later records of the same write may replace some of their entries. */
-  #copies: Waiting[] = [];
-  #waiting: Waiting[] = [];
+  /** Copies go first in a batch, because other records of the batch may replace some of their entries. */
+  #copies: QueuedRecord[] = [];
+  #queue: QueuedRecord[] = [];
   #newStart: LogStart | null = null;
-  #isPlanned = false;
+  #isScheduled = false;
   #isWriting = false;
-  /** True if a mark was added since the length of the log was checked. */
-  #isLonger = false;
-  #isShortening = false;
-  readonly #lastWrite = new ListedWrite();
-  readonly #recent = new RecentEntries<RecentRecord>(RECENT_BYTES, ({ part, entries }) =>
-    part.release(entries),
+  /** True if a mark was added since the last check for compaction. */
+  #hasGrown = false;
+  #isCompacting = false;
+  readonly #lastBatch = new BatchTracker();
+  readonly #recent = new RecentEntries<RecentRecord>(RECENT_BYTES, ({ extent, entries }) =>
+    extent.release(entries),
   );
-  /** Where the log cannot be read. */
+  /** The first unreadable region that was found when the log was opened. */
   #damage: DamagedStorageError | null = null;
 
   constructor(options: SharedLogOptions) {
@@ -125,16 +126,17 @@ export class SharedLog {
   async open(): Promise<void> {
     const { currentTerm, snapshot, log } = await this.#disk.open();
     if (currentTerm === 0)
-      await this.#disk.write({ ...nothing, termAndVote: { currentTerm: TERM, votedFor: null } });
-    if (snapshot !== null) this.#restore(readTable(this.#disk, snapshot.bytes));
+      await this.#disk.write({ ...emptyBatch, termAndVote: { currentTerm: TERM, votedFor: null } });
+    if (snapshot !== null) this.#restore(readCheckpoint(this.#disk, snapshot.bytes));
     const included = snapshot?.lastIncludedIndex ?? 0;
-    this.#last = included;
+    this.#lastRecord = included;
     this.#replay(log.filter(({ index }) => index > included));
+    // The host stopped between committing a checkpoint and truncating the log. Finish that compaction.
     if (log[0] !== undefined && log[0].index <= included)
       this.#newStart = { index: included as LogIndex, term: TERM, keepsRest: true };
   }
 
-  /** Entries without a command are lost. */
+  /** FileStorage returns unreadable records as entries with an empty command. */
   #replay(log: readonly LogEntry[]): void {
     let lost: LogEntry | null = null;
     for (const entry of log) {
@@ -149,13 +151,15 @@ export class SharedLog {
   }
 
   /**
-   * The first record after a lost write lists its groups. If more than one write is lost, it does not. A
-   * snapshot of the log may cover the first records of the write.
+   * Marks the groups of a lost batch as damaged, using the `listed` record of the next batch. Throws if that
+   * record does not cover the whole loss, which means that several batches are lost. The batch may start
+   * before `lost`, if the checkpoint covers its first records.
    */
   #containDamage(lost: LogEntry, next: LogEntry): void {
     const list = decodeRecord(next.command);
     if (list?.kind !== 'listed' || list.first > lost.index)
       throw this.#damage ?? this.#damaged(lost, 'nothing');
+    // Otherwise a group created in the lost batch would reopen empty, and a removed one would come back.
     for (const change of list.changes) this.#apply({ ...lost, command: change });
     for (const group of list.groups) {
       const log = this.#byNumber.get(group);
@@ -163,14 +167,14 @@ export class SharedLog {
     }
   }
 
-  /** The present groups, by name. */
+  /** The existing groups, by name. */
   get groups(): ReadonlyMap<string, GroupLog> {
     return this.#groups;
   }
 
-  /** The number of the last record. It only rises. */
+  /** The index of the last record. It never decreases. */
   get lastRecord(): number {
-    return this.#last;
+    return this.#lastRecord;
   }
 
   hasRoom(): boolean {
@@ -182,10 +186,10 @@ export class SharedLog {
   }
 
   /**
-   * Returns the group, or begins a new one with these voters. Rejects with InvalidOptionsError if the name
-   * was removed.
+   * Returns the group, and first creates it with these voters if it is new. Rejects with InvalidOptionsError
+   * if a group of this name was removed.
    */
-  async begin(name: string, initialVoters: readonly string[]): Promise<GroupLog> {
+  async openGroup(name: string, initialVoters: readonly string[]): Promise<GroupLog> {
     const known = this.#groups.get(name);
     if (known !== undefined) return known;
     if (this.#removed.has(name)) {
@@ -200,20 +204,21 @@ export class SharedLog {
     return this.#groups.get(name) as GroupLog;
   }
 
-  /** The name is never used again. */
+  /** Resolves once the removal is durable. The name can never be reused. */
   async remove(name: string): Promise<void> {
     const log = this.#groups.get(name);
     if (log !== undefined) await this.#append(() => encodeRemoved(log.group));
   }
 
-  /** Settles as the promise of Storage.write, and throws BrokenInvariantError. */
+  /** Settles like `Storage.write`. Throws BrokenInvariantError if the batch does not fit the group's log. */
   save(log: GroupLog, batch: SaveBatch): Promise<unknown> {
     const entries = netEntries(batch.entries);
-    log.refuse(batch, entries);
+    log.validate(batch, entries);
     const { codec, recordBytes = DEFAULT_RECORD_BYTES } = this.#options;
     const runs = entriesPerRecord(entries, recordBytes);
     const written = runs.map((run, at) => {
-      const encode = () => encodeSaved(codec, log.group, { ...(at === 0 ? batch : nothing), entries: run });
+      const encode = () =>
+        encodeSaved(codec, log.group, { ...(at === 0 ? batch : emptyBatch), entries: run });
       return this.#append(encode, { entries: run, continues: at < runs.length - 1 });
     });
     return Promise.all(written);
@@ -221,90 +226,92 @@ export class SharedLog {
 
   async close(): Promise<void> {
     const closed = new StorageFailedError(`Cannot write to ${this.#options.directory}: it is closed.`);
-    for (const { failed } of [...this.#copies.splice(0), ...this.#waiting.splice(0)]) failed(closed);
+    for (const { failed } of [...this.#copies.splice(0), ...this.#queue.splice(0)]) failed(closed);
     await this.#disk.close();
   }
 
   #append(
-    encode: Waiting['encode'],
-    { entries = noEntries, queue = this.#waiting, continues = false } = {},
-  ): Promise<StoredPart | null> {
+    encode: QueuedRecord['encode'],
+    { entries = noEntries, queue = this.#queue, continues = false } = {},
+  ): Promise<Extent | null> {
     return new Promise((written, failed) => {
       queue.push({ encode, entries, written, failed, continues });
-      this.#plan();
+      this.#scheduleWrite();
     });
   }
 
-  /** All groups that write in this turn of the event loop share one write. */
-  #plan(): void {
-    if (this.#isPlanned || this.#isWriting) return;
-    this.#isPlanned = true;
+  /** Group commit: everything that is queued in this turn of the event loop goes into one batch. */
+  #scheduleWrite(): void {
+    if (this.#isScheduled || this.#isWriting) return;
+    this.#isScheduled = true;
     this.#options.clock.defer(() => {
-      this.#isPlanned = false;
+      this.#isScheduled = false;
       void this.#write();
     });
   }
 
   async #write(): Promise<void> {
-    const taken = this.#take();
-    if (taken.length === 0 && this.#newStart === null) return;
+    const records = this.#takeBatch();
+    if (records.length === 0 && this.#newStart === null) return;
     this.#isWriting = true;
-    await this.#writeRecords(taken).catch((cause: unknown) => {
-      for (const { waiting } of taken) waiting.failed(cause);
+    await this.#writeRecords(records).catch((cause: unknown) => {
+      for (const { queued } of records) queued.failed(cause);
     });
     this.#isWriting = false;
-    if (this.#copies.length + this.#waiting.length > 0) this.#plan();
-    if (this.#isLonger) this.#shortenIfUseful();
+    if (this.#copies.length + this.#queue.length > 0) this.#scheduleWrite();
+    if (this.#hasGrown) this.#compactIfUseful();
   }
 
-  /** The records of the next write. */
-  #take(): Taken[] {
-    const taken: Taken[] = [];
+  /** Removes the records of the next batch from the queues. */
+  #takeBatch(): BatchedRecord[] {
+    const records: BatchedRecord[] = [];
     let bytes = 0;
-    for (const queue of [this.#copies, this.#waiting]) {
-      // The records of one write of a group stay together, so a crash or a full disk takes all or none.
-      while (queue.length > 0 && (bytes < BYTES_PER_WRITE || taken.at(-1)?.waiting.continues === true)) {
-        const next = queue.shift() as Waiting;
+    for (const queue of [this.#copies, this.#queue]) {
+      // Keep the records of one write in one batch. A batch is atomic, so a crash or a full disk loses all of
+      // them or none.
+      while (queue.length > 0 && (bytes < BYTES_PER_BATCH || records.at(-1)?.queued.continues === true)) {
+        const next = queue.shift() as QueuedRecord;
         const command = next.encode();
         bytes += command?.length ?? 0;
         if (command === null) next.written(null);
-        else taken.push({ waiting: next, command });
+        else records.push({ queued: next, command });
       }
     }
-    return taken;
+    return records;
   }
 
-  async #writeRecords(taken: readonly Taken[]): Promise<void> {
-    const list = taken.length > 0 ? this.#lastWrite.encode() : null;
-    const commands = taken.map(({ command }) => command);
+  async #writeRecords(records: readonly BatchedRecord[]): Promise<void> {
+    const list = records.length > 0 ? this.#lastBatch.encode() : null;
+    const commands = records.map(({ command }) => command);
     if (list !== null) commands.unshift(list);
-    const first = this.#last + 1;
+    const first = this.#lastRecord + 1;
     const entries = commands.map((command, at) => recordEntry(first + at, command));
     const logStart = this.#newStart;
     await this.#disk.write({ termAndVote: null, logStart, entries: [entries] });
+    // The state in memory changes only now that the batch is durable, so a failed write leaves no trace.
     if (logStart !== null) this.#forgetUpTo(logStart.index);
     const applied = list === null ? entries : entries.slice(1);
     if (list !== null) this.#apply(entries[0] as LogEntry);
-    for (const [at, { waiting }] of taken.entries())
-      waiting.written(this.#apply(applied[at] as LogEntry, waiting.entries));
+    for (const [at, { queued }] of records.entries())
+      queued.written(this.#apply(applied[at] as LogEntry, queued.entries));
   }
 
-  /** Carries out a durable record, and returns its entries. */
-  #apply(entry: LogEntry, held = noEntries): StoredPart | null {
+  /** Applies a durable record to the state in memory, and returns its extent. */
+  #apply(entry: LogEntry, held = noEntries): Extent | null {
     const record = decodeRecord(entry.command);
     if (record === null) throw this.#damaged(entry, 'something else');
-    this.#last = entry.index;
-    this.#count(entry);
-    this.#lastWrite.note(entry, record);
+    this.#lastRecord = entry.index;
+    this.#trackSize(entry);
+    this.#lastBatch.track(entry, record);
     const log = this.#byNumber.get(record.group);
     if (log !== undefined) {
-      const part = this.#partOf(entry, record)?.holding(held) ?? null;
-      this.#applyTo(log, record, part);
-      if (part !== null && held.length > 0)
-        this.#recent.add({ log, part, entries: held, byteLength: LogRecord.sizeOf(entry) });
-      return part;
+      const extent = this.#extentOf(entry, record)?.holding(held) ?? null;
+      this.#applyTo(log, record, extent);
+      if (extent !== null && held.length > 0)
+        this.#recent.add({ log, extent, entries: held, byteLength: LogRecord.sizeOf(entry) });
+      return extent;
     }
-    // A later record has removed the group if its number was used.
+    // An unknown group with a number below `#nextGroup` has been removed, so its records are ignored.
     if (record.kind === 'opened')
       this.#add({ ...record, currentTerm: 0, votedFor: null, before: 0, last: 0 });
     else if (record.group >= this.#nextGroup)
@@ -312,26 +319,26 @@ export class SharedLog {
     return null;
   }
 
-  #partOf(entry: LogEntry, record: GroupRecord): StoredPart | null {
+  #extentOf(entry: LogEntry, record: GroupRecord): Extent | null {
     const entries = 'entries' in record ? record.entries : null;
-    return entries === null ? null : new StoredPart(entry, entries, this.#options.codec);
+    return entries === null ? null : new Extent(entry, entries, this.#options.codec);
   }
 
-  #applyTo(log: GroupLog, record: GroupRecord, part: StoredPart | null): void {
+  #applyTo(log: GroupLog, record: GroupRecord, extent: Extent | null): void {
     if (record.kind === 'removed') {
       this.#groups.delete(log.name);
       this.#byNumber.delete(log.group);
       this.#removed.add(log.name);
     } else if (record.kind === 'saved') {
-      log.save(record, part);
+      log.save(record, extent);
       if (record.logStart !== null) this.#forgetCovered(log);
-    } else if (part !== null) {
-      log.fill(part);
+    } else if (extent !== null) {
+      log.fill(extent);
     }
   }
 
   #forgetCovered(group: GroupLog): void {
-    this.#recent.forget(({ log, part }) => log === group && part.last <= group.before);
+    this.#recent.forget(({ log, extent }) => log === group && extent.last <= group.before);
   }
 
   #add(summary: GroupSummary): void {
@@ -341,46 +348,50 @@ export class SharedLog {
     this.#nextGroup = Math.max(this.#nextGroup, log.group + 1);
   }
 
-  #restore({ groups, removed, nextGroup }: Table): void {
+  #restore({ groups, removed, nextGroup }: Checkpoint): void {
     for (const summary of groups) this.#add(summary);
     for (const name of removed) this.#removed.add(name);
     this.#nextGroup = nextGroup;
   }
 
-  #count(entry: LogEntry): void {
+  #trackSize(entry: LogEntry): void {
     this.#bytes += LogRecord.sizeOf(entry);
     const { spareBytes = DEFAULT_SPARE_BYTES } = this.#options;
     if (this.#bytes - (this.#marks.at(-1)?.bytes ?? 0) < spareBytes / 8) return;
     this.#marks.push({ record: entry.index, bytes: this.#bytes });
-    this.#isLonger = true;
+    this.#hasGrown = true;
   }
 
-  /** Removes the older half of the log when the groups need less than half of it. */
-  #shortenIfUseful(): void {
+  /** Starts a compaction of the older half of the log if enough of the log is garbage. */
+  #compactIfUseful(): void {
     const { spareBytes = DEFAULT_SPARE_BYTES } = this.#options;
-    if (this.#isShortening) return;
-    this.#isLonger = false;
+    if (this.#isCompacting) return;
+    this.#hasGrown = false;
     if (this.#bytes < spareBytes) return;
-    let needed = 0;
-    for (const log of this.#groups.values()) needed += log.neededBytes;
-    if (this.#bytes < 2 * needed + spareBytes) return;
+    let liveBytes = 0;
+    for (const log of this.#groups.values()) liveBytes += log.liveBytes;
+    if (this.#bytes < 2 * liveBytes + spareBytes) return;
     const middle = this.#marks.findLast(({ bytes }) => bytes <= this.#bytes / 2);
     if (middle === undefined) return;
-    this.#isShortening = true;
-    // After a full disk it is tried again with a later write. Other errors stop the groups, too.
-    void this.#shorten(middle.record)
+    this.#isCompacting = true;
+    // On a full disk, a later write triggers another attempt. Other errors also stop the groups.
+    void this.#compact(middle.record)
       .catch(() => undefined)
       .finally(() => {
-        this.#isShortening = false;
+        this.#isCompacting = false;
       });
   }
 
-  /** Copies the records up to this one that groups need, and then begins the log after it. */
-  async #shorten(record: number): Promise<void> {
+  /**
+   * Drops all records up to `record`, in three steps: copy their live entries to the end of the log, write a
+   * checkpoint, and truncate. Each step is durable before the next one starts, so after a crash every live
+   * entry is in its original record or in a copy, and every vote in a record or in the checkpoint.
+   */
+  async #compact(record: number): Promise<void> {
     const copy = async (log: GroupLog) => {
-      while (log.partsUpTo(record).length > 0) await this.#copyFirst(log, record);
+      while (log.extentsUpTo(record).length > 0) await this.#copyFirst(log, record);
     };
-    // Many groups share a write.
+    // The groups copy concurrently, so that their copies share batches.
     await Promise.all([...this.#groups.values()].map(copy));
     const metadata = {
       lastIncludedIndex: record as LogIndex,
@@ -388,25 +399,27 @@ export class SharedLog {
       configuration: simpleConfiguration([]),
     };
     const writer = this.#disk.createSnapshot(metadata);
-    await writer.append(Buffer.from(JSON.stringify(this.#table())));
+    await writer.append(Buffer.from(JSON.stringify(this.#checkpoint())));
     await writer.commit();
     this.#newStart = { index: record as LogIndex, term: TERM, keepsRest: true };
-    this.#plan();
+    this.#scheduleWrite();
   }
 
   async #copyFirst(log: GroupLog, record: number): Promise<void> {
-    let part: StoredPart | undefined;
+    let extent: Extent | undefined;
     const encode = () => {
-      [part] = log.partsUpTo(record);
-      if (part === undefined) return null;
-      const count = part.last - part.first + 1;
-      return encodeCopied(log.group, { first: part.first, count }, part.sealed());
+      // Choose the extent only when the batch is formed: the group may have truncated or compacted its log
+      // since this copy was queued, and a copy of replaced entries must not be written.
+      [extent] = log.extentsUpTo(record);
+      if (extent === undefined) return null;
+      const count = extent.last - extent.first + 1;
+      return encodeCopied(log.group, { first: extent.first, count }, extent.sealed());
     };
     const copy = await this.#append(encode, { queue: this.#copies });
-    if (part !== undefined && copy !== null) log.move(part, copy);
+    if (extent !== undefined && copy !== null) log.move(extent, copy);
   }
 
-  #table(): Table {
+  #checkpoint(): Checkpoint {
     const groups = [...this.#groups.values()].map(({ summary }) => summary);
     return { groups, removed: [...this.#removed], nextGroup: this.#nextGroup };
   }
@@ -427,19 +440,19 @@ export class SharedLog {
 }
 
 const noEntries: readonly LogEntry[] = [];
-const nothing: SaveBatch = { termAndVote: null, logStart: null, entries: [] };
+const emptyBatch: SaveBatch = { termAndVote: null, logStart: null, entries: [] };
 
 function recordEntry(index: number, command: Uint8Array): LogEntry {
   const fields = { term: TERM, index: index as LogIndex, kind: 'command', configuration: null } as const;
   return new LogRecord(fields, command);
 }
 
-function readTable(disk: FileStorage, byteLength: number): Table {
-  const pieces: Uint8Array[] = [];
+function readCheckpoint(disk: FileStorage, byteLength: number): Checkpoint {
+  const chunks: Uint8Array[] = [];
   for (let at = 0; at < byteLength; ) {
-    const piece = disk.readSnapshot(at, byteLength - at);
-    pieces.push(piece);
-    at += piece.length;
+    const chunk = disk.readSnapshot(at, byteLength - at);
+    chunks.push(chunk);
+    at += chunk.length;
   }
-  return JSON.parse(Buffer.concat(pieces).toString());
+  return JSON.parse(Buffer.concat(chunks).toString());
 }

@@ -1,11 +1,11 @@
-/** Entries of a group within one record of the shared log. */
+/** An extent is a run of consecutive entries of one group, stored within one record of the shared log. */
 
 import { type LogEntry, LogRecord, type StoredEntries } from '../../../../generated/vocabulary.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
 import type { SealedEntries } from './group-record.ts';
 
-/** Reads commands from the record, which the log of the host keeps in memory or reads from the disk. */
+/** Reads commands from a record on demand. The host's log has the record in memory or reads it from disk. */
 class StoredRecord implements StoredEntries {
   readonly #record: LogEntry;
   readonly #codec: EntryCodec;
@@ -25,15 +25,15 @@ class StoredRecord implements StoredEntries {
   }
 }
 
-/** The entries from `first` to `last`. */
-export class StoredPart {
+/** The entries from `first` to `last`, inclusive. The record may contain others that are no longer live. */
+export class Extent {
   readonly first: number;
   readonly last: number;
-  /** The entry in the log of the host. */
+  /** The record, as an entry of the host's log. */
   readonly record: LogEntry;
   readonly #entries: SealedEntries;
   readonly #codec: EntryCodec;
-  /** The entries as the server has them, in order, and perhaps others. */
+  /** The server's objects for these entries, in order. May include entries outside the extent. */
   #held: readonly LogEntry[] = [];
 
   constructor(record: LogEntry, entries: SealedEntries, codec: EntryCodec, range = wholeRange(entries)) {
@@ -44,19 +44,22 @@ export class StoredPart {
     this.#codec = codec;
   }
 
-  within(first: number, last: number): StoredPart {
+  within(first: number, last: number): Extent {
     const range = { first: Math.max(first, this.first), last: Math.min(last, this.last) };
-    return new StoredPart(this.record, this.#entries, this.#codec, range).holding(this.#held);
+    return new Extent(this.record, this.#entries, this.#codec, range).holding(this.#held);
   }
 
-  /** The server keeps these entries, which belong to this part. */
+  /** Remembers the server's objects for these entries, so that `movedTo` can redirect them. */
   holding(entries: readonly LogEntry[]): this {
     this.#held = entries;
     return this;
   }
 
-  /** The same entries in a copy of the record. The server reads their commands from there. */
-  movedTo(copy: StoredPart): StoredPart {
+  /**
+   * The same entries in a copy of the record. The server's objects are redirected to the copy, because the
+   * original is about to be deleted while the server may still read from it.
+   */
+  movedTo(copy: Extent): Extent {
     const moved = copy.within(this.first, this.last).holding(this.#held);
     const source = new StoredRecord(moved.record, this.#codec);
     const firstIndex = this.#held[0]?.index ?? 0;
@@ -67,7 +70,7 @@ export class StoredPart {
     return moved;
   }
 
-  /** The entries, whose commands are read when they are needed. */
+  /** Loads the entries. Their commands are read lazily. */
   open(): LogEntry[] {
     const source = new StoredRecord(this.record, this.#codec);
     const entries = [...this.#walk()].map(({ entry, start }) => {
@@ -79,7 +82,7 @@ export class StoredPart {
     return entries;
   }
 
-  /** From now on, the commands of these entries are read from the record, or from its copy if it has one. */
+  /** Frees the commands of these entries. From now on they are read from the record, or from its copy. */
   release(entries: readonly LogEntry[]): void {
     const source = new StoredRecord(this.record, this.#codec);
     let start = this.#entries.start;
@@ -90,10 +93,10 @@ export class StoredPart {
     }
   }
 
-  /** The sealed bytes of the entries, as a view. */
+  /** The encoded entries, as a view into the record. */
   sealed(): Uint8Array {
-    const places = [...this.#walk()];
-    return this.record.command.subarray(places[0]?.start ?? 0, places.at(-1)?.next ?? 0);
+    const positions = [...this.#walk()];
+    return this.record.command.subarray(positions[0]?.start ?? 0, positions.at(-1)?.next ?? 0);
   }
 
   *#walk(): Generator<{ readonly entry: LogEntry; readonly start: number; readonly next: number }> {

@@ -1,28 +1,32 @@
 /**
- * The messages of many groups on one connection. Each begins with the number of its group, which both hosts
- * derive from the name, and with a digest of the voters with which the group began.
+ * Multiplexes the messages of many groups over one connection. Each message is prefixed with a label: a hash
+ * of the group's name, and a hash of its initial voters.
  */
 
 import { ByteReader } from '../../generated/messages/byte-reader.ts';
 import type { PeerCodec } from '../../generated/messages/peer-codec.ts';
 
-/** What precedes a message. */
+/** The 12-byte prefix of a message. */
 export interface GroupLabel {
-  /** 53 bits. Two names have the same one with a probability of 10^-16. */
+  /** A 53-bit hash of the name. Two given names collide with a probability of 10^-16. */
   readonly group: number;
-  /** 32 bits; 0 if the host has joined the group later. Hosts with different ones refuse each other. */
+  /**
+   * A 32-bit hash of the initial voters, or 0 if the host joined the group later. A host drops messages with
+   * a different non-zero hash.
+   */
   readonly voters: number;
 }
 
 const LOW = 2 ** 32;
 const LABEL_BYTES = 12;
 
-/** The group of the message that is being encoded, or was decoded last. */
+/** Adds labels to a codec. Transports know nothing about groups, so labels are passed through `label`. */
 export class LabelledCodec {
+  /** The label of the message that is being encoded, or that was decoded last. */
   label: GroupLabel = { group: 0, voters: 0 };
   readonly #reader = new ByteReader();
 
-  /** The same codec, with a label before each message. */
+  /** Returns a codec that writes and reads a label before each message. */
   wrap(codec: PeerCodec): PeerCodec {
     return {
       ...codec,
@@ -33,7 +37,7 @@ export class LabelledCodec {
         writer.u32(group % LOW);
         writer.u32(voters);
         codec.encodePeerMessage(message, writer);
-        // The cluster version may not have this message.
+        // The codec writes nothing for a message that the cluster version lacks. Drop its label as well.
         if (writer.length === start + LABEL_BYTES) writer.truncate(start);
       },
       decodePeerMessage: (bytes, offset, end) => {

@@ -1,6 +1,6 @@
 /**
- * Calls from one host to another: to rest or wake a group, to join, and to use a part without a local copy.
- * They use the messages with which servers forward requests, in a group of their own.
+ * RPCs between hosts: to quiesce or wake a group, to join the cluster, and to use a shard without a local
+ * replica. They are sent as ForwardRequest and ForwardResponse messages under a reserved group label.
  */
 
 import type {
@@ -23,31 +23,31 @@ export interface HostCallsOptions {
   readonly send: (to: NodeId, message: PeerMessage) => void;
 }
 
-/** The positions are in the messages: only append to this list. */
-const KINDS = ['rest', 'command', 'query', 'join', 'wake'] as const;
+/** A kind is sent as its index in this list, so only append to it. */
+const KINDS = ['quiesce', 'command', 'query', 'join', 'wake'] as const;
 export type CallKind = (typeof KINDS)[number];
 
-type Answer = (payload: Uint8Array) => Promise<Uint8Array>;
+type Handler = (payload: Uint8Array) => Promise<Uint8Array>;
 
-interface OpenCall {
+interface PendingCall {
   readonly to: NodeId;
   readonly byteLength: number;
-  readonly done: (payload: Uint8Array) => void;
-  readonly failed: (error: RaftError) => void;
+  readonly resolve: (payload: Uint8Array) => void;
+  readonly reject: (error: RaftError) => void;
   readonly timer: RunningTimer;
 }
 
-/** The limit of ForwardResponse.payload. The caller would close the connection after a larger one. */
+/** The limit of ForwardResponse.payload. A larger response would make the caller close the connection. */
 const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 const noPayload = new Uint8Array(0);
 
 export class HostCalls {
-  readonly #answers = new Map<CallKind, Answer>();
+  readonly #handlers = new Map<CallKind, Handler>();
   readonly #options: HostCallsOptions;
   readonly #incarnation: number;
-  readonly #open = new Map<number, OpenCall>();
-  #openBytes = 0;
+  readonly #pending = new Map<number, PendingCall>();
+  #pendingBytes = 0;
   #lastId = 0;
 
   constructor(options: HostCallsOptions) {
@@ -55,61 +55,66 @@ export class HostCalls {
     this.#incarnation = Math.floor(options.random() * 2 ** 48);
   }
 
-  /** Answers the calls of other hosts of this kind. Others are refused. */
-  answer(kind: CallKind, answer: Answer): void {
-    this.#answers.set(kind, answer);
+  /** Registers the handler for a kind of call. Calls without a handler are rejected. */
+  handle(kind: CallKind, handler: Handler): void {
+    this.#handlers.set(kind, handler);
   }
 
   /**
-   * Rejects with NotLeaderError if the other host has refused the call, and with OutcomeUnknownError. Calls
-   * have the limits of a node's requests, and are refused in the same way.
+   * Rejects with NotLeaderError if the other host refused the call, and with OutcomeUnknownError after a
+   * timeout or a lost connection. A node's request limits apply, with the same errors.
    */
   call(to: NodeId, kind: CallKind, content: Uint8Array): Promise<Uint8Array> {
     const payload = new Uint8Array(1 + content.length);
     payload[0] = KINDS.indexOf(kind);
     payload.set(content, 1);
-    // The receiver would close the connection, which all groups share, after a message that is too large.
-    const open = { requestCount: this.#open.size, byteCount: this.#openBytes };
-    const refusal = refusalOf({ kind: 'command', payload }, defaultRequestLimits, open);
+    // An oversized message would make the receiver close the connection, which all groups share.
+    const pending = { requestCount: this.#pending.size, byteCount: this.#pendingBytes };
+    const refusal = refusalOf({ kind: 'command', payload }, defaultRequestLimits, pending);
     if (refusal !== null) return Promise.reject(refusal);
-    this.#openBytes += payload.length;
+    this.#pendingBytes += payload.length;
     const { id: from, clock, timeoutMs, send } = this.#options;
     this.#lastId += 1;
     const requestId = this.#lastId;
-    return new Promise((done, failed) => {
-      const timer = clock.startTimer(timeoutMs, () => this.#lose(requestId));
-      this.#open.set(requestId, { to, byteLength: payload.length, done, failed, timer });
+    return new Promise((resolve, reject) => {
+      const timer = clock.startTimer(timeoutMs, () => this.#abandon(requestId));
+      this.#pending.set(requestId, { to, byteLength: payload.length, resolve, reject, timer });
       const call = { from, incarnation: this.#incarnation, requestId, kind: 'command', payload } as const;
       send(to, { type: 'ForwardRequest', ...call });
     });
   }
 
   receive(message: PeerMessage): void {
-    if (message.type === 'ForwardRequest') void this.#answer(message);
+    if (message.type === 'ForwardRequest') void this.#serve(message);
     else if (message.type === 'ForwardResponse') this.#settle(message);
   }
 
-  /** Calls to this host will get no answer. */
+  /** Fails the pending calls to a host whose connection was lost. */
   onLost(host: NodeId): void {
-    for (const [requestId, { to }] of this.#open) if (to === host) this.#lose(requestId);
+    for (const [requestId, { to }] of this.#pending) if (to === host) this.#abandon(requestId);
   }
 
   stop(): void {
-    for (const requestId of [...this.#open.keys()]) this.#lose(requestId);
+    for (const requestId of [...this.#pending.keys()]) this.#abandon(requestId);
   }
 
-  async #answer({ from: to, incarnation, requestId, payload }: ForwardRequest): Promise<void> {
-    const respond = (outcome: ForwardResponse['outcome'], answer: Uint8Array) =>
+  async #serve({ from: to, incarnation, requestId, payload }: ForwardRequest): Promise<void> {
+    const respond = (outcome: ForwardResponse['outcome'], response: Uint8Array) =>
       this.#options.send(to, {
-        ...{ type: 'ForwardResponse', from: this.#options.id, incarnation, requestId },
-        ...{ outcome, index: 0 as LogIndex, payload: answer },
+        type: 'ForwardResponse',
+        from: this.#options.id,
+        incarnation,
+        requestId,
+        outcome,
+        index: 0 as LogIndex,
+        payload: response,
       });
     try {
-      const answerTo = this.#answers.get(KINDS[payload[0] ?? -1] as CallKind);
-      if (answerTo === undefined) return respond('notLeader', noPayload);
-      // The answer may be later than the buffer with the call.
-      const answer = await answerTo(payload.slice(1));
-      if (answer.length <= MAX_RESPONSE_BYTES) respond('done', answer);
+      const handler = this.#handlers.get(KINDS[payload[0] ?? -1] as CallKind);
+      if (handler === undefined) return respond('notLeader', noPayload);
+      // Copy the payload, because the handler may outlive the receive buffer.
+      const response = await handler(payload.slice(1));
+      if (response.length <= MAX_RESPONSE_BYTES) respond('done', response);
       else respond('answerTooLarge', noPayload);
     } catch (cause) {
       const isRefused = cause instanceof RaftError && cause.outcome === 'refused';
@@ -118,33 +123,33 @@ export class HostCalls {
   }
 
   #settle({ incarnation, requestId, outcome, payload }: ForwardResponse): void {
-    const call = this.#open.get(requestId);
+    const call = this.#pending.get(requestId);
+    // Request ids start again after a restart, so a response to an earlier process could match a new call.
     if (call === undefined || incarnation !== this.#incarnation) return;
-    this.#end(requestId, call);
-    if (outcome === 'done') call.done(payload);
-    else if (outcome === 'notLeader')
-      call.failed(new NotLeaderError(`${call.to} does not answer for the group.`));
+    this.#remove(requestId, call);
+    if (outcome === 'done') call.resolve(payload);
+    else if (outcome === 'notLeader') call.reject(new NotLeaderError(`${call.to} cannot serve the group.`));
     else if (outcome === 'queueFull')
-      call.failed(
+      call.reject(
         new QueueFullError(`${call.to} has too many open requests. Wait for responses, then try again.`),
       );
-    else call.failed(unknownOutcome(call.to));
+    else call.reject(unknownOutcome(call.to));
   }
 
-  #lose(requestId: number): void {
-    const call = this.#open.get(requestId);
+  #abandon(requestId: number): void {
+    const call = this.#pending.get(requestId);
     if (call === undefined) return;
-    this.#end(requestId, call);
-    call.failed(unknownOutcome(call.to));
+    this.#remove(requestId, call);
+    call.reject(unknownOutcome(call.to));
   }
 
-  #end(requestId: number, { timer, byteLength }: OpenCall): void {
+  #remove(requestId: number, { timer, byteLength }: PendingCall): void {
     timer.cancel();
-    this.#openBytes -= byteLength;
-    this.#open.delete(requestId);
+    this.#pendingBytes -= byteLength;
+    this.#pending.delete(requestId);
   }
 }
 
 function unknownOutcome(host: NodeId): OutcomeUnknownError {
-  return new OutcomeUnknownError(`${host} has not answered. The call may still take effect there.`);
+  return new OutcomeUnknownError(`${host} did not respond. The call may still take effect there.`);
 }

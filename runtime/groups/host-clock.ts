@@ -1,30 +1,30 @@
 /**
- * The clock that the groups of a host share. Their tasks run in one turn of the event loop, and their timers
- * share those of Node.js: a busy group starts and cancels more than a hundred timers a second.
+ * The clock shared by all groups of a host. It batches their deferred tasks into one turn of the event loop,
+ * and coalesces their timers, because a busy group starts and cancels over a hundred timers per second.
  */
 
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 
-/** Timers fire together, at multiples of this time. */
+/** Deadlines are rounded up to a multiple of this, so that many timers share one system timer. */
 const TICK_MS = 5;
-/** After this time, messages get their turn before the remaining tasks. */
+/** After this long a turn yields to the event loop, so that I/O is handled before the remaining tasks. */
 const TURN_MS = 10;
 
 type Task = () => void;
 
 export class HostClock implements Clock {
-  /** For work that all groups share: its tasks run at the end of the present turn, or of the next one. */
+  /** For work that is batched across groups. Its tasks run at the end of the current or the next turn. */
   readonly turnEnd: Pick<Clock, 'defer'> = {
     defer: (task) => {
-      this.#lastTasks.push(task);
-      if (!this.#isRunning) this.#plan();
+      this.#turnEndTasks.push(task);
+      if (!this.#isRunning) this.#schedule();
     },
   };
   readonly #clock: Clock;
   readonly #ticks = new Map<number, Tick>();
   #tasks: Task[] = [];
-  #lastTasks: Task[] = [];
-  #isPlanned = false;
+  #turnEndTasks: Task[] = [];
+  #isScheduled = false;
   #isRunning = false;
   readonly #turn = () => this.#runTurn();
 
@@ -42,28 +42,28 @@ export class HostClock implements Clock {
     if (tick === undefined) {
       tick = new Tick(() => this.#ticks.delete(at));
       this.#ticks.set(at, tick);
-      this.#await(tick, at * TICK_MS);
+      this.#arm(tick, at * TICK_MS);
     }
     return tick.add(fire);
   }
 
   defer(task: Task): void {
     this.#tasks.push(task);
-    this.#plan();
+    this.#schedule();
   }
 
-  #plan(): void {
-    if (this.#isPlanned) return;
-    this.#isPlanned = true;
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
     this.#clock.defer(this.#turn);
   }
 
-  /** Tasks that are deferred meanwhile belong to the next turn. */
+  /** Tasks that are deferred during a turn run in the next one. */
   #runTurn(): void {
     const tasks = this.#tasks;
     const endMs = this.#clock.nowMs() + TURN_MS;
     this.#tasks = [];
-    this.#isPlanned = false;
+    this.#isScheduled = false;
     this.#isRunning = true;
     let count = 0;
     while (count < tasks.length && (count === 0 || this.#clock.nowMs() < endMs)) {
@@ -71,15 +71,15 @@ export class HostClock implements Clock {
       count += 1;
     }
     if (count < tasks.length) this.#tasks = [...tasks.slice(count), ...this.#tasks];
-    for (const task of this.#lastTasks.splice(0)) this.#run(task);
+    for (const task of this.#turnEndTasks.splice(0)) this.#run(task);
     this.#isRunning = false;
-    if (this.#tasks.length + this.#lastTasks.length > 0) this.#plan();
+    if (this.#tasks.length + this.#turnEndTasks.length > 0) this.#schedule();
   }
 
-  /** Node.js may call a timer a little early. Tasks that wait come before all timers. */
-  #await(tick: Tick, dueMs: number): void {
-    tick.alarm = this.#clock.startTimer(Math.max(0, dueMs - this.#clock.nowMs()), () => {
-      if (this.#clock.nowMs() < dueMs) this.#await(tick, dueMs);
+  /** Node.js may fire a timer slightly early; it is then armed again. Queued tasks run before the timers. */
+  #arm(tick: Tick, dueMs: number): void {
+    tick.systemTimer = this.#clock.startTimer(Math.max(0, dueMs - this.#clock.nowMs()), () => {
+      if (this.#clock.nowMs() < dueMs) this.#arm(tick, dueMs);
       else if (this.#tasks.length > 0) this.defer(() => this.#fire(tick));
       else this.#fire(tick);
     });
@@ -89,7 +89,7 @@ export class HostClock implements Clock {
     for (const timer of tick.end()) this.#run(() => timer.fire());
   }
 
-  /** An error in one group does not keep the others from running. */
+  /** Rethrows an error in a later task, so that one group cannot keep the others from running. */
   #run(task: Task): void {
     try {
       task();
@@ -103,13 +103,13 @@ export class HostClock implements Clock {
 
 /** The timers that are due at the same time. */
 class Tick {
-  alarm: RunningTimer | null = null;
+  systemTimer: RunningTimer | null = null;
   readonly #onEnd: () => void;
   readonly #timers: SharedTimer[] = [];
   #runningCount = 0;
   #hasEnded = false;
 
-  /** `onEnd` is called when its timers fire, or when all of them were canceled. */
+  /** `onEnd` is called when the timers fire, or once all of them have been canceled. */
   constructor(onEnd: () => void) {
     this.#onEnd = onEnd;
   }
@@ -121,10 +121,10 @@ class Tick {
     return timer;
   }
 
-  noticeCancel(): void {
+  onCancel(): void {
     this.#runningCount -= 1;
     if (this.#runningCount > 0 || this.#hasEnded) return;
-    this.alarm?.cancel();
+    this.systemTimer?.cancel();
     this.end();
   }
 
@@ -154,6 +154,6 @@ class SharedTimer implements RunningTimer {
   cancel(): void {
     if (this.#fire === null) return;
     this.#fire = null;
-    this.#tick.noticeCancel();
+    this.#tick.onCancel();
   }
 }

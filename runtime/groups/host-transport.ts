@@ -1,4 +1,4 @@
-/** One connection for each pair of hosts, which all of their groups share. */
+/** Gives each group a `Transport`. All groups share the connections between their hosts. */
 
 import {
   isDroppedAtRest,
@@ -8,17 +8,17 @@ import {
 } from '../../generated/vocabulary.ts';
 import type { Clock, Random } from '../raft/clock/clock.ts';
 import type { Transport, TransportEvents } from '../raft/transport/transport.ts';
+import type { GroupClock } from './group-clock.ts';
 import type { GroupLabel, LabelledCodec } from './group-messages.ts';
 import { HostCalls } from './host-calls.ts';
 import type { HostClock } from './host-clock.ts';
-import type { RestingClock } from './resting-clock.ts';
-import { SnapshotTurns } from './snapshot-turns.ts';
+import { SnapshotThrottle } from './snapshot-throttle.ts';
 
 export interface HostTransportOptions {
   readonly id: NodeId;
-  /** The hosts that were named at the start, this one included. */
+  /** The hosts that were configured at startup, including this one. */
   readonly peers: readonly NodeId[];
-  /** Connects the hosts. It encodes and decodes each message with a codec that `codec` has wrapped. */
+  /** The transport between the hosts. Its codec must have been wrapped by `codec`. */
   readonly link: Transport;
   readonly codec: LabelledCodec;
   readonly labelOf: (name: string, initialVoters: readonly string[]) => GroupLabel;
@@ -28,25 +28,25 @@ export interface HostTransportOptions {
   readonly onProblem: (problem: { kind: 'otherFounders'; peer: NodeId; detail: string }) => void;
 }
 
-/** The label of calls between hosts. No name has this number. */
+/** The label that is reserved for calls between hosts. */
 const CALLS: GroupLabel = { group: 0, voters: 0 };
-const CALL_MS = 5000;
+const CALL_TIMEOUT_MS = 5000;
 
 export class HostTransport {
   readonly calls: HostCalls;
   readonly #codec: LabelledCodec;
   readonly #link: Transport;
   readonly #options: HostTransportOptions;
-  readonly #snapshots: SnapshotTurns;
-  /** By the number of the group. */
+  readonly #snapshots: SnapshotThrottle;
+  /** By the hash of the group's name. */
   readonly #groups = new Map<number, GroupTransport>();
   /** The addresses of all members of the groups. */
   #members = new Map<NodeId, string>();
-  #isFlushing = false;
+  #isFlushScheduled = false;
 
   constructor(options: HostTransportOptions) {
     this.#options = options;
-    this.#snapshots = new SnapshotTurns(options.clock);
+    this.#snapshots = new SnapshotThrottle(options.clock);
     this.#link = options.link;
     this.#codec = options.codec;
     const send = (to: NodeId, message: PeerMessage) => {
@@ -54,10 +54,13 @@ export class HostTransport {
       this.#flush();
     };
     const { id, clock, random } = options;
-    this.calls = new HostCalls({ id, clock, random, timeoutMs: CALL_MS, send });
+    this.calls = new HostCalls({ id, clock, random, timeoutMs: CALL_TIMEOUT_MS, send });
   }
 
-  /** Calls `onConnection` when one was made or lost. Rejects with TransportFailedError if it cannot listen. */
+  /**
+   * Calls `onConnection` whenever a connection is established or lost. Rejects with TransportFailedError if
+   * the host cannot listen.
+   */
   async start(onConnection: () => void): Promise<void> {
     await this.#link.start({
       onMessage: (message) => this.#receive(message),
@@ -70,25 +73,25 @@ export class HostTransport {
     });
   }
 
-  /** The transport of a group, which may start when the host has started. */
-  transportOf(name: string, initialVoters: readonly string[], rest: Rest): Transport {
+  /** Creates the transport of a group. Start it only after the host's transport. */
+  transportOf(name: string, initialVoters: readonly string[], quiescence: Quiescence): Transport {
     return new GroupTransport({
-      rest,
+      quiescence,
       link: this.#link,
       clock: this.#options.clock,
       peers: this.#options.peers,
-      begin: (transport) => {
+      register: (transport) => {
         const label = this.#options.labelOf(name, initialVoters);
         this.#groups.set(label.group, transport);
-        this.#followMembers();
+        this.#updatePeers();
         return label;
       },
-      end: ({ group }) => {
+      unregister: ({ group }) => {
         this.#groups.delete(group);
-        this.#followMembers();
+        this.#updatePeers();
       },
       onPeers: (members) => {
-        if (members.some(({ id, address }) => this.#members.get(id) !== address)) this.#followMembers();
+        if (members.some(({ id, address }) => this.#members.get(id) !== address)) this.#updatePeers();
       },
       send: (label, to, message) => this.#send(label, to, message),
       flush: () => this.#flush(),
@@ -105,40 +108,43 @@ export class HostTransport {
   }
 
   #send(label: GroupLabel, to: NodeId, message: PeerMessage): void {
-    if (message.type === 'InstallSnapshotRequest' && !this.#snapshots.take(label.group, message)) return;
+    if (message.type === 'InstallSnapshotRequest' && !this.#snapshots.tryAcquire(label.group, message))
+      return;
     this.#codec.label = label;
     this.#link.send(to, message);
   }
 
-  /** Messages of groups that this host has not opened are lost, as those to a server that does not run. */
+  /** Drops messages for groups that are not open on this host, as if their server were down. */
   #receive(message: PeerMessage): void {
     const { group, voters } = this.#codec.label;
     if (group === CALLS.group) return this.calls.receive(message);
     const transport = this.#groups.get(group);
     const own = transport?.label?.voters ?? 0;
+    // Hosts that bootstrapped a group with different voters could each form a majority, with conflicting
+    // logs.
     if (own !== 0 && voters !== 0 && own !== voters) return this.#reportOtherVoters(message.from);
     transport?.receive(message);
   }
 
   #reportOtherVoters(peer: NodeId): void {
     const detail =
-      `${peer} has opened a group of the same name with other members, and is ignored there. Open each group with the ` +
+      `${peer} has opened a group of the same name with other members, so its messages for that group are ignored. Open each group with the ` +
       'same members on all hosts.';
     this.#options.onProblem({ kind: 'otherFounders', peer, detail });
   }
 
-  /** All groups that send in one turn of the event loop share one write for each host. */
+  /** Batches the messages of all groups in one turn of the event loop into one write per host. */
   #flush(): void {
-    if (this.#isFlushing) return;
-    this.#isFlushing = true;
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
     this.#options.clock.turnEnd.defer(() => {
-      this.#isFlushing = false;
+      this.#isFlushScheduled = false;
       this.#link.flush();
     });
   }
 
-  /** Keeps a connection to each member of a group, and to the hosts that were named at the start. */
-  #followMembers(): void {
+  /** Keeps a connection to every member of a group, and to the hosts that were configured at startup. */
+  #updatePeers(): void {
     this.#members = new Map(this.#options.peers.map((id) => [id, '']));
     for (const group of this.#groups.values())
       for (const { id, address } of group.members)
@@ -147,15 +153,15 @@ export class HostTransport {
   }
 }
 
-type Rest = Pick<RestingClock, 'isResting'>;
+type Quiescence = Pick<GroupClock, 'isQuiesced'>;
 
 interface GroupTransportOptions {
-  readonly rest: Rest;
+  readonly quiescence: Quiescence;
   readonly link: Transport;
   readonly clock: Pick<Clock, 'defer'>;
   readonly peers: readonly NodeId[];
-  readonly begin: (transport: GroupTransport) => GroupLabel;
-  readonly end: (label: GroupLabel) => void;
+  readonly register: (transport: GroupTransport) => GroupLabel;
+  readonly unregister: (label: GroupLabel) => void;
   readonly onPeers: (members: readonly MemberAddress[]) => void;
   readonly send: (label: GroupLabel, to: NodeId, message: PeerMessage) => void;
   readonly flush: () => void;
@@ -173,9 +179,10 @@ class GroupTransport implements Transport {
   }
 
   async start(events: TransportEvents): Promise<void> {
-    const { link, clock, peers, begin } = this.#options;
-    this.label = begin(this);
+    const { link, clock, peers, register } = this.#options;
+    this.label = register(this);
     this.events = events;
+    // The connections may be older than the group, which has then missed their `onReachable` events.
     const reachable = new Set(
       [...peers, ...this.members.map(({ id }) => id)].filter((id) => link.isReachable(id)),
     );
@@ -185,7 +192,7 @@ class GroupTransport implements Transport {
   }
 
   receive(message: PeerMessage): void {
-    if (!(this.#options.rest.isResting && isDroppedAtRest(message))) this.events?.onMessage(message);
+    if (!(this.#options.quiescence.isQuiesced && isDroppedAtRest(message))) this.events?.onMessage(message);
   }
 
   setPeers(members: readonly MemberAddress[]): void {
@@ -206,7 +213,7 @@ class GroupTransport implements Transport {
   }
 
   async stop(): Promise<void> {
-    if (this.label !== null) this.#options.end(this.label);
+    if (this.label !== null) this.#options.unregister(this.label);
     this.label = null;
     this.events = null;
   }

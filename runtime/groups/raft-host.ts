@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-/** The groups of a process. */
+/** A host runs many Raft groups in one process, over shared storage and shared connections. */
 
 import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock, Random } from '../raft/clock/clock.ts';
@@ -15,27 +15,30 @@ import {
 } from '../raft/raft-node-options.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import { RaftNode } from '../shared/raft-node.ts';
+import { GroupClock } from './group-clock.ts';
 import type { HostClock } from './host-clock.ts';
 import type { HostStorage } from './host-storage.ts';
 import type { HostTransport } from './host-transport.ts';
-import { RestingClock } from './resting-clock.ts';
-import { type OpenGroup, RestingGroups } from './resting-groups.ts';
+import { type OpenGroup, Quiescer } from './resting-groups.ts';
 
 /** The options that `openGroup` passes on to RaftNode. */
 const passedOptions = [...commonOptions, 'onLeader'] as const;
 
-/** The beginning of the names of groups that raftchart opens itself. */
+/** The prefix of the group names that are reserved for tables. */
 export const OWN_GROUPS = 'raftchart/';
 
 export interface OpenGroupOptions extends Pick<RaftNodeOptions, (typeof passedOptions)[number]> {
   /**
-   * The hosts that are the members when the group begins. Each host must list the same names. Default: all
-   * `peers` of the host. Later the log of the group lists them.
+   * The ids of the group's initial voters. Every host must pass the same ids. They apply only to a new group;
+   * afterwards its log determines the membership. Default: all `peers` of the host.
    */
   readonly members?: readonly string[];
-  /** True if this host was added to the group later, by `reconfigure`. Only the first start uses it. */
+  /**
+   * True if this host was added to a running group with `reconfigure`. Applies only the first time that the
+   * group is opened here. Default: false.
+   */
   readonly joinExisting?: boolean;
-  /** As in `openNode`. */
+  /** The group's state machine, as in `openNode`. Locks, maps and `whileLeading` work without one. */
   readonly stateMachine?: StateMachine;
 }
 
@@ -50,13 +53,13 @@ const openGroupOptions: TypesOf<OpenGroupOptions> = {
   core: 'object',
 };
 
-/** What a host needs of its environment. */
-export interface HostParts {
+/** The dependencies of a host. `openHost` provides real ones, and the simulator its own. */
+export interface RaftHostDependencies {
   readonly id: string;
   readonly peers: Readonly<Record<string, string>>;
   readonly joinExisting: boolean;
   readonly clock: HostClock;
-  /** Has the time of `clock`. Its timers do not keep the process alive. */
+  /** Shows the same time as `clock`, but its timers do not keep the process alive. */
   readonly backgroundClock: Clock;
   readonly random: Random;
   readonly storage: HostStorage;
@@ -65,53 +68,51 @@ export interface HostParts {
 }
 
 export class RaftHost {
-  readonly #parts: HostParts;
+  readonly #dependencies: RaftHostDependencies;
   /** The groups that are open, by name. */
   readonly #groups = new Map<string, OpenGroup>();
-  readonly #resting: RestingGroups;
+  readonly #quiescer: Quiescer;
   #isClosed = false;
 
   /** @internal Use `openHost`. */
-  constructor(parts: HostParts) {
-    this.#parts = parts;
-    this.#resting = new RestingGroups(this.#groups, parts.transport, parts.backgroundClock);
+  constructor(dependencies: RaftHostDependencies) {
+    this.#dependencies = dependencies;
+    this.#quiescer = new Quiescer(this.#groups, dependencies.transport, dependencies.backgroundClock);
   }
 
-  /** The name of this host. */
+  /** The id of this host. */
   get id(): string {
-    return this.#parts.id;
+    return this.#dependencies.id;
   }
 
-  /** @internal Reports a problem to the program. */
-  get onProblem(): HostParts['onProblem'] {
-    return this.#parts.onProblem;
+  /** @internal Reports a problem to the application. */
+  get onProblem(): RaftHostDependencies['onProblem'] {
+    return this.#dependencies.onProblem;
   }
 
   /** @internal The clock that all groups share. */
   get clock(): Clock {
-    return this.#parts.clock;
+    return this.#dependencies.clock;
   }
 
   /** @internal For timers that do not keep the process alive. */
   get backgroundClock(): Clock {
-    return this.#parts.backgroundClock;
+    return this.#dependencies.backgroundClock;
   }
 
   /** @internal The connections to the other hosts. */
   get links(): HostTransport {
-    return this.#parts.transport;
+    return this.#dependencies.transport;
   }
 
-  /**
-   * @internal The hosts that were named when this one was opened, this one included, with their addresses.
-   */
+  /** @internal The addresses of the hosts that were configured at startup, including this one. */
   get peers(): Readonly<Record<string, string>> {
-    return this.#parts.peers;
+    return this.#dependencies.peers;
   }
 
-  /** @internal True if the cluster ran without this host before. */
+  /** @internal True if this host joins an existing cluster. */
   get joinExisting(): boolean {
-    return this.#parts.joinExisting;
+    return this.#dependencies.joinExisting;
   }
 
   /** @internal The nodes of the open groups, by name. */
@@ -119,40 +120,45 @@ export class RaftHost {
     return new Map([...this.#groups].map(([name, { node }]) => [name, node]));
   }
 
-  /** The names of all groups that have data on this host, in order. */
+  /** The sorted names of all groups that have data on this host, whether or not they are open. */
   get groupNames(): readonly string[] {
-    return this.#parts.storage.groupNames().toSorted();
-  }
-
-  /** Whether the group is open here, and was not used for a while. It then costs nothing. */
-  isResting(name: string): boolean {
-    return this.#groups.get(name)?.clock.isResting === true;
+    return this.#dependencies.storage.groupNames().toSorted();
   }
 
   /**
-   * Takes part in a group. Resolves with its node, which is used as one from `openNode`. Rejects with
-   * InvalidOptionsError, also if the group is open already or was removed, and with DamagedStorageError if
-   * the data of this group is damaged; other groups can still be opened.
+   * Whether the group is open on this host and quiesced. An idle group is quiesced after one or two seconds:
+   * it stops its timers and heartbeats until the next request or message.
+   */
+  isResting(name: string): boolean {
+    return this.#groups.get(name)?.clock.isQuiesced === true;
+  }
+
+  /**
+   * Starts this host's replica of a group. Resolves with a node that works like one from `openNode`.
+   *
+   * Rejects with InvalidOptionsError if an argument is invalid, or if the group is already open or was
+   * removed. Rejects with DamagedStorageError if the group's data is damaged; other groups can still be
+   * opened. See docs/library/groups.md.
    */
   async openGroup(name: string, options: OpenGroupOptions = {}): Promise<RaftNode> {
     refuseOptions('openGroup', options, openGroupOptions);
     refuseName(name, 'group');
     if (name.startsWith(OWN_GROUPS))
       throw new InvalidOptionsError(
-        `Cannot open the group "${name}": names that begin with "${OWN_GROUPS}" belong to tables. Choose another one.`,
+        `Cannot open the group "${name}": the prefix "${OWN_GROUPS}" is reserved for tables. Choose another name.`,
       );
     return await this.openOwnGroup(name, options);
   }
 
-  /** @internal As `openGroup`, for the groups of tables. */
+  /** @internal Like `openGroup`, but accepts the reserved names of the groups of tables. */
   async openOwnGroup(name: string, options: OpenGroupOptions = {}): Promise<RaftNode> {
-    this.#refuseClosed();
+    this.#throwIfClosed();
     if (this.#groups.has(name))
       throw new InvalidOptionsError(
         `Cannot open the group "${name}" twice. Use the node from the first call.`,
       );
     options.core?.setGroup?.(name);
-    const clock = new RestingClock(this.#parts.clock);
+    const clock = new GroupClock(this.#dependencies.clock);
     const node = this.#createNode(name, options, clock);
     this.#groups.set(name, { node, clock });
     try {
@@ -165,24 +171,25 @@ export class RaftHost {
   }
 
   /**
-   * Stops the group on this host and deletes its data here. Remove this host from the members first. The name
-   * cannot be used again, because a host that does not run now may still have the old log.
+   * Stops the group on this host and deletes its local data. Remove this host from the group's members first.
+   * The name can never be reused, because a host that is currently down may still have the old log. Rejects
+   * with InvalidOptionsError if this host has no data for the group.
    */
   async removeGroup(name: string): Promise<void> {
-    this.#refuseClosed();
-    const { storage } = this.#parts;
+    this.#throwIfClosed();
+    const { storage } = this.#dependencies;
     await this.#groups.get(name)?.node.stop();
     if (storage.initialVotersOf(name) === undefined)
-      throw new InvalidOptionsError(`Cannot remove the group "${name}": this host has no data of it.`);
+      throw new InvalidOptionsError(`Cannot remove the group "${name}": this host has no data for it.`);
     await storage.remove(name);
   }
 
-  /** Closes all groups as RaftNode.close does, and then the host. */
+  /** Closes all groups as `RaftNode.close` does, and then the host's connections and storage. */
   async close(options: CloseOptions = {}): Promise<void> {
     refuseOptions('close', options, closeOptions);
     this.#isClosed = true;
-    this.#resting.stop();
-    const { storage, transport } = this.#parts;
+    this.#quiescer.stop();
+    const { storage, transport } = this.#dependencies;
     try {
       await Promise.all([...this.#groups.values()].map(({ node }) => node.close(options)));
     } finally {
@@ -196,23 +203,27 @@ export class RaftHost {
     return this.close();
   }
 
-  /** @internal Stops all groups as after a failure. */
+  /** @internal Stops all groups with a fatal error. */
   stopWith(cause: RaftError): void {
     for (const { node } of this.#groups.values()) node.stopWith(cause);
   }
 
   /** @internal Connects to the other hosts. Rejects with TransportFailedError if it cannot listen. */
   connect(): Promise<void> {
-    return this.#parts.transport.start(() => this.#resting.wakeAll());
+    return this.#dependencies.transport.start(() => this.#quiescer.wakeAll());
   }
 
-  #createNode(name: string, options: OpenGroupOptions, clock: RestingClock): RaftNode {
-    const { id, peers, storage, transport, random, onProblem } = this.#parts;
+  #createNode(name: string, options: OpenGroupOptions, clock: GroupClock): RaftNode {
+    const { id, peers, storage, transport, random, onProblem } = this.#dependencies;
     const { members = Object.keys(peers), joinExisting = false, stateMachine = absentMachine } = options;
     const initialVoters = storage.initialVotersOf(name) ?? (joinExisting ? [] : [...members].sort());
     return new RaftNode({
       ...definedOptions(options, passedOptions),
-      ...{ id, stateMachine, clock, random, onProblem },
+      id,
+      stateMachine,
+      clock,
+      random,
+      onProblem,
       storage: storage.storageOf(name, initialVoters, () => this.#groups.delete(name)),
       voters: initialVoters,
       addresses: peers,
@@ -220,7 +231,7 @@ export class RaftHost {
     });
   }
 
-  #refuseClosed(): void {
+  #throwIfClosed(): void {
     if (this.#isClosed) throw new NodeStoppedError(`Host ${this.id} was closed. Open it again.`);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Lets groups rest that are not in use: their members stop their timers, and send no heartbeats. A message, a
- * request or a lost connection wakes a server, and a server that is awake alone wakes the others with its
- * heartbeat or its request for votes. `spec/rules/rest.ts` decides when a server may rest.
+ * Quiesces idle groups: their members suspend all timers and send no heartbeats. A message, a request or a
+ * connection change wakes a server, which wakes the others with its next heartbeat or vote request. The
+ * conditions are in `spec/rules/rest.ts`, where a quiesced server is said to "rest".
  */
 
 import {
@@ -16,26 +16,26 @@ import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import { NotLeaderError } from '../raft/errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
+import type { GroupClock } from './group-clock.ts';
 import type { HostTransport } from './host-transport.ts';
-import type { RestingClock } from './resting-clock.ts';
 
 export interface OpenGroup {
   readonly node: RaftNode;
-  readonly clock: RestingClock;
+  readonly clock: GroupClock;
 }
 
 type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
 
-/** A group that was not used between two looks rests. */
-const LOOK_EVERY_MS = 1000;
+/** How often to check for idle groups. A group that was idle for a whole interval is quiesced. */
+const IDLE_CHECK_INTERVAL_MS = 1000;
 
-/** What the leader asks of the other members. */
-interface RestRequest extends RestPoint {
+/** The leader's request that a follower quiesce. Sent as JSON. */
+interface QuiesceRequest extends RestPoint {
   readonly name: string;
 }
 
-/** The hosts that do not expect messages of a server, because it has rested with them. */
-interface RestingPeers {
+/** The hosts that quiesced a group together with the local server, and so expect no messages from it. */
+interface QuiescedPeers {
   readonly name: string;
   readonly hosts: Set<NodeId>;
 }
@@ -43,30 +43,37 @@ interface RestingPeers {
 const YES = Uint8Array.of(1);
 const NO = Uint8Array.of(0);
 
-export class RestingGroups {
+export class Quiescer {
   readonly #groups: ReadonlyMap<string, OpenGroup>;
   readonly #links: Links;
   readonly #clock: Clock;
-  /** The last index of each group at the last look. */
-  readonly #seen = new WeakMap<OpenGroup, number>();
-  readonly #restingPeers = new Map<RaftNode, RestingPeers>();
-  /** Those of stopped nodes, until all of them are awake. A host may never answer again. */
-  readonly #toWake = new Set<RestingPeers>();
+  /** Each group's last log index at the previous check, or -1 if it was in use. */
+  readonly #lastIndexes = new WeakMap<OpenGroup, number>();
+  readonly #quiescedPeers = new Map<RaftNode, QuiescedPeers>();
+  /**
+   * The peers of stopped nodes. An entry stays until all its hosts confirm the wake-up, which may be never.
+   */
+  readonly #toWake = new Set<QuiescedPeers>();
   #timer: RunningTimer | null = null;
 
   constructor(groups: ReadonlyMap<string, OpenGroup>, links: Links, clock: Clock) {
     this.#groups = groups;
     this.#links = links;
     this.#clock = clock;
-    links.calls.answer('rest', async (request) => this.#answer(JSON.parse(textOfBytes(request))));
-    links.calls.answer('wake', async (name) => {
+    links.calls.handle('quiesce', async (request) =>
+      this.#onQuiesceRequest(JSON.parse(textOfBytes(request))),
+    );
+    links.calls.handle('wake', async (name) => {
       groups.get(textOfBytes(name))?.clock.wake();
       return YES;
     });
-    this.#plan();
+    this.#scheduleCheck();
   }
 
-  /** To be called when a connection was made or lost. */
+  /**
+   * Call when a connection is established or lost. Quiesced followers miss no heartbeats, so a lost
+   * connection is their only sign that the leader has crashed.
+   */
   wakeAll(): void {
     for (const { clock } of this.#groups.values()) clock.wake();
   }
@@ -75,61 +82,70 @@ export class RestingGroups {
     this.#timer?.cancel();
   }
 
-  #plan(): void {
-    this.#timer = this.#clock.startTimer(LOOK_EVERY_MS, () => {
-      for (const [name, group] of this.#groups) if (!group.clock.isResting) this.#look(name, group);
-      for (const [node, peers] of this.#restingPeers)
-        if (node.isStopped && this.#restingPeers.delete(node)) this.#toWake.add(peers);
+  #scheduleCheck(): void {
+    this.#timer = this.#clock.startTimer(IDLE_CHECK_INTERVAL_MS, () => {
+      for (const [name, group] of this.#groups) if (!group.clock.isQuiesced) this.#checkIdle(name, group);
+      for (const [node, peers] of this.#quiescedPeers)
+        if (node.isStopped && this.#quiescedPeers.delete(node)) this.#toWake.add(peers);
       for (const peers of this.#toWake) this.#wake(peers);
-      this.#plan();
+      this.#scheduleCheck();
     });
   }
 
-  #look(name: string, group: OpenGroup): void {
+  #checkIdle(name: string, group: OpenGroup): void {
     const state = group.node.unusedState;
-    const before = this.#seen.get(group);
-    this.#seen.set(group, state === null ? -1 : lastLogIndex(state));
+    const before = this.#lastIndexes.get(group);
+    this.#lastIndexes.set(group, state === null ? -1 : lastLogIndex(state));
     if (state === null || before !== lastLogIndex(state)) return;
     const connected = [...state.followers.keys()].filter((id) => this.#links.isReachable(id));
-    if (leaderMayRest(state, connected)) void this.#rest({ name, ...group }, state, connected);
+    if (leaderMayRest(state, connected)) void this.#quiesce({ name, ...group }, state, connected);
   }
 
-  /** The leader rests first: a heartbeat would wake the others. */
-  async #rest(
+  /** The leader quiesces first, because a further heartbeat would wake the followers again. */
+  async #quiesce(
     { name, node, clock }: OpenGroup & { readonly name: string },
     state: ServerState,
     connected: readonly NodeId[],
   ): Promise<void> {
-    clock.rest();
-    this.#restingPeers.set(node, { name, hosts: new Set(state.followers.keys()) });
-    const request: RestRequest = {
-      ...{ name, leaderId: state.id },
-      ...{ term: state.currentTerm, lastIndex: lastLogIndex(state) },
+    clock.quiesce();
+    this.#quiescedPeers.set(node, { name, hosts: new Set(state.followers.keys()) });
+    const request: QuiesceRequest = {
+      name,
+      leaderId: state.id,
+      term: state.currentTerm,
+      lastIndex: lastLogIndex(state),
     };
     const call = bytesOfText(JSON.stringify(request));
-    const answers = await Promise.allSettled(connected.map((id) => this.#links.calls.call(id, 'rest', call)));
-    if (!answers.every((answer) => answer.status === 'fulfilled' && answer.value[0] === YES[0])) clock.wake();
+    const responses = await Promise.allSettled(
+      connected.map((id) => this.#links.calls.call(id, 'quiesce', call)),
+    );
+    // A follower that stays awake would miss the heartbeats and start an election.
+    if (!responses.every((response) => response.status === 'fulfilled' && response.value[0] === YES[0]))
+      clock.wake();
   }
 
-  #answer(request: RestRequest): Uint8Array {
+  #onQuiesceRequest(request: QuiesceRequest): Uint8Array {
     const { name, leaderId } = request;
     const group = this.#groups.get(name);
     const state = group?.node.unusedState ?? null;
     if (group === undefined || state === null || !followerMayRest(state, request)) return NO;
-    group.clock.rest();
-    this.#restingPeers.set(group.node, { name, hosts: new Set([leaderId]) });
+    group.clock.quiesce();
+    this.#quiescedPeers.set(group.node, { name, hosts: new Set([leaderId]) });
     return YES;
   }
 
-  /** The host goes on, so no lost connection tells the other members that this server has stopped. */
-  #wake(peers: RestingPeers): void {
+  /**
+   * Wakes the peers of a stopped node. Its host is still up, so they see no lost connection, and would never
+   * replace it as the leader.
+   */
+  #wake(peers: QuiescedPeers): void {
     const { name, hosts } = peers;
     if (hosts.size === 0) this.#toWake.delete(peers);
     for (const host of hosts) {
       if (!this.#links.isReachable(host)) continue;
       this.#links.calls.call(host, 'wake', bytesOfText(name)).then(
         () => hosts.delete(host),
-        // An earlier version refuses this call.
+        // A host with an older version rejects this kind of call. Retrying would not help.
         (cause: unknown) => cause instanceof NotLeaderError && hosts.delete(host),
       );
     }

@@ -48,7 +48,7 @@ async function askToJoin({ id, peers, links }: RaftHost): Promise<void> {
 }
 
 export function answerJoins({ id: ownId, links }: RaftHost, directory: RaftNode): void {
-  links.calls.answer('join', async (request) => {
+  links.calls.handle('join', async (request) => {
     const newHost: NewHost = JSON.parse(textOfBytes(request));
     const { id, address, isPassedOn = false } = newHost;
     const { leaderId, configuration } = directory.status();

@@ -36,7 +36,7 @@ export function remoteStore(id: number, members: readonly string[], host: Callin
 /** Answers the calls of other hosts. `storeOf` rejects if this host has no copy. */
 export function answerCalls({ calls }: Links, storeOf: (id: number) => Promise<SharedStore>): void {
   for (const kind of ['command', 'query'] as const)
-    calls.answer(kind, async (call) => {
+    calls.handle(kind, async (call) => {
       const view = new DataView(call.buffer, call.byteOffset, call.length);
       const store = await storeOf(view.getFloat64(0));
       return await store.relay(kind, call.subarray(HEAD_BYTES));

@@ -26,7 +26,7 @@ function connect(answer: () => Promise<Uint8Array>) {
     new HostCalls({ id: id as NodeId, clock: new VirtualClock(), random: () => 0, timeoutMs: 1000, send });
   const caller = hostNamed('h1');
   const callee = hostNamed('h2');
-  callee.answer('command', answer);
+  callee.handle('command', answer);
   const call = (bytes: number) =>
     caller.call('h2' as NodeId, 'command', new Uint8Array(bytes)).then(
       () => 'done',
@@ -53,7 +53,7 @@ it('bounds the open calls in bytes', async () => {
   expect(await call(1)).toBe('QueueFullError');
 });
 
-it('tells the caller that the queue of the other host is full', async () => {
+it('reports to the caller that the queue of the other host is full', async () => {
   const { call } = connect(() => Promise.reject(new QueueFullError('Full.')));
 
   expect(await call(1)).toBe('QueueFullError');

@@ -104,7 +104,7 @@ describe('three hosts', () => {
     await expect(host.openGroup('new', { dataDir: 'x' } as object)).rejects.toThrow(
       /option dataDir of openGroup/,
     );
-    await expect(host.removeGroup('new')).rejects.toThrow('this host has no data of it');
+    await expect(host.removeGroup('new')).rejects.toThrow('this host has no data for it');
     await host.removeGroup('old');
     await expect(host.openGroup('old')).rejects.toThrow(/was removed from this host/);
     expect(host.groupNames).toEqual([]);

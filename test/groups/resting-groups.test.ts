@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { GroupClock } from '../../runtime/groups/group-clock.ts';
 import type { HostTransport } from '../../runtime/groups/host-transport.ts';
-import { RestingClock } from '../../runtime/groups/resting-clock.ts';
-import { RestingGroups } from '../../runtime/groups/resting-groups.ts';
+import { Quiescer } from '../../runtime/groups/resting-groups.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
@@ -11,22 +11,22 @@ import { eventually } from '../process/eventually.ts';
 import { Journal, proposeText } from '../process/opened-nodes.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
-describe('a clock that rests', () => {
-  it('keeps the rest of each timer, and wakes when it is used', () => {
+describe('a quiesced clock', () => {
+  it('keeps the remaining time of each timer, and wakes when it is used', () => {
     const clock = new VirtualClock();
-    const resting = new RestingClock(clock);
+    const resting = new GroupClock(clock);
     const fired: string[] = [];
     resting.startTimer(100, () => fired.push('first'));
     const canceled = resting.startTimer(50, () => fired.push('canceled'));
     clock.advance(40);
 
-    resting.rest();
+    resting.quiesce();
     canceled.cancel();
     clock.advance(1000);
     expect(fired).toEqual([]);
     resting.startTimer(10, () => fired.push('second'));
     clock.advance(10);
-    expect([resting.isResting, fired]).toEqual([false, ['second']]);
+    expect([resting.isQuiesced, fired]).toEqual([false, ['second']]);
     clock.advance(50);
     expect(fired).toEqual(['second', 'first']);
   });
@@ -36,16 +36,16 @@ describe('the leader of a group', () => {
   /** Its host, and the calls that the host makes. Time passes only in `pass`. */
   function restingLeader(answer: () => Promise<Uint8Array>) {
     const time = new VirtualClock();
-    const clock = new RestingClock(time);
+    const clock = new GroupClock(time);
     const node = { unusedState: settled().server, isStopped: false };
     const calls: string[] = [];
     const call = (to: string, kind: string) => {
       calls.push(`${kind} ${to}`);
       return answer();
     };
-    const links = { calls: { call, answer: () => undefined }, isReachable: () => true };
+    const links = { calls: { call, handle: () => undefined }, isReachable: () => true };
     const groups = new Map([['orders', { node: node as unknown as RaftNode, clock }]]);
-    new RestingGroups(groups, links as unknown as HostTransport, time);
+    new Quiescer(groups, links as unknown as HostTransport, time);
     const pass = async (seconds: number) => {
       for (let second = 0; second < seconds; second += 1) {
         time.advance(1000);
@@ -56,17 +56,17 @@ describe('the leader of a group', () => {
   }
 
   it.each([
-    ['rests if all followers agree', 1, true],
-    ['goes on if a follower refuses to rest', 0, false],
+    ['quiesces if all followers agree', 1, true],
+    ['stays awake if a follower refuses to quiesce', 0, false],
   ])('%s', async (_, says, rests) => {
     const { clock, pass } = restingLeader(async () => Uint8Array.of(says));
 
     await pass(2);
 
-    expect(clock.isResting).toBe(rests);
+    expect(clock.isQuiesced).toBe(rests);
   });
 
-  it('that is closed while it rests wakes the followers, and repeats a call that is lost', async () => {
+  it('that is closed while quiesced wakes the followers, and repeats a call that is lost', async () => {
     const { node, calls, pass } = restingLeader(async () => {
       if (calls.length === 3) throw new OutcomeUnknownError('No answer.');
       return Uint8Array.of(1);
@@ -76,7 +76,7 @@ describe('the leader of a group', () => {
     node.isStopped = true;
     await pass(4);
 
-    expect(calls).toEqual(['rest n2', 'rest n3', 'wake n2', 'wake n3', 'wake n2']);
+    expect(calls).toEqual(['quiesce n2', 'quiesce n3', 'wake n2', 'wake n3', 'wake n2']);
   });
 });
 
@@ -90,7 +90,7 @@ describe('a group that is not used', () => {
     );
   }
 
-  it('rests, and answers the next request', async () => {
+  it('quiesces, and serves the next request', async () => {
     const hosts = sharedHosts();
     const [one, two] = (await hosts.group('orders')) as [RaftNode, RaftNode, RaftNode];
     await proposeText(one, 'before');
@@ -127,7 +127,7 @@ describe('a group that is not used', () => {
     );
   });
 
-  it('does not rest while it has a job', async () => {
+  it('does not quiesce while it has a job', async () => {
     const hosts = sharedHosts();
     const working = await hosts.group('working');
     await hosts.group('idle');

@@ -1,7 +1,7 @@
 /** A host that comes back gets the snapshots of its groups one after the other. */
 
 import { expect, it, vi } from 'vitest';
-import { SnapshotTurns } from '../../runtime/groups/snapshot-turns.ts';
+import { SnapshotThrottle } from '../../runtime/groups/snapshot-throttle.ts';
 import { absentMachine } from '../../runtime/raft/absent-machine.ts';
 import { put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
@@ -14,26 +14,26 @@ const lastPiece = { offset: 8192, done: true };
 
 it('lets two groups at a time send snapshots, until they have sent all or stop', () => {
   let nowMs = 0;
-  const turns = new SnapshotTurns({ nowMs: () => nowMs });
+  const throttle = new SnapshotThrottle({ nowMs: () => nowMs });
 
-  expect([1, 2, 3].map((group) => turns.take(group, piece))).toEqual([true, true, false]);
-  expect(turns.take(1, lastPiece)).toBe(true);
-  expect([3, 1, 2].map((group) => turns.take(group, piece))).toEqual([true, false, true]);
+  expect([1, 2, 3].map((group) => throttle.tryAcquire(group, piece))).toEqual([true, true, false]);
+  expect(throttle.tryAcquire(1, lastPiece)).toBe(true);
+  expect([3, 1, 2].map((group) => throttle.tryAcquire(group, piece))).toEqual([true, false, true]);
   nowMs = 900;
-  expect([3, 1].map((group) => turns.take(group, nextPiece))).toEqual([true, false]);
+  expect([3, 1].map((group) => throttle.tryAcquire(group, nextPiece))).toEqual([true, false]);
   nowMs = 1100;
 
-  expect([1, 2, 3].map((group) => turns.take(group, piece))).toEqual([true, false, true]);
+  expect([1, 2, 3].map((group) => throttle.tryAcquire(group, piece))).toEqual([true, false, true]);
 });
 
-it('gives the turn of a group to another one if its receiver cannot store the snapshot', () => {
+it('gives the slot of a group to another one if its receiver cannot store the snapshot', () => {
   let nowMs = 0;
-  const turns = new SnapshotTurns({ nowMs: () => nowMs });
+  const throttle = new SnapshotThrottle({ nowMs: () => nowMs });
   let count = 0;
 
-  // Leaders repeat a piece that was not stored.
+  // Leaders resend a chunk that was not stored.
   for (; nowMs < 10_000; nowMs += 200)
-    for (const group of [1, 2, 3]) if (turns.take(group, piece) && group === 3) count += 1;
+    for (const group of [1, 2, 3]) if (throttle.tryAcquire(group, piece) && group === 3) count += 1;
 
   expect(count).toBeGreaterThan(10);
 });
@@ -50,7 +50,7 @@ it('brings a host up to date that needs snapshots of many groups', async () => {
   const value = new Uint8Array(10_000);
   for (let key = 0; key < 30; key += 1)
     await Promise.all(groups.map(([node]) => node?.sharedStore.change(put(`${key}` as ByteString, value))));
-  const take = vi.spyOn(SnapshotTurns.prototype, 'take');
+  const take = vi.spyOn(SnapshotThrottle.prototype, 'tryAcquire');
 
   await hosts.start('h3');
   const late = await Promise.all(names.map((name) => hosts.host('h3').openGroup(name, options)));

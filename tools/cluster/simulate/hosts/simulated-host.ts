@@ -5,7 +5,7 @@ import type { NodeId } from '../../../../generated/vocabulary.ts';
 import { HostClock } from '../../../../runtime/groups/host-clock.ts';
 import type { HostStorage } from '../../../../runtime/groups/host-storage.ts';
 import { HostTransport } from '../../../../runtime/groups/host-transport.ts';
-import { type HostParts, type OpenGroupOptions, RaftHost } from '../../../../runtime/groups/raft-host.ts';
+import { type RaftHostDependencies, type OpenGroupOptions, RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import type { DiskRegister } from '../../../../runtime/node/disks/disk-register.ts';
 import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
 import { HostFiles } from '../../../../runtime/node/hosts/host-files.ts';
@@ -121,7 +121,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     program.end();
   }
 
-  #partsOf(life: Life, link: SimulatedLink): Omit<HostParts, 'storage'> {
+  #partsOf(life: Life, link: SimulatedLink): Omit<RaftHostDependencies, 'storage'> {
     const { world, hosts } = this.#dependencies;
     const stream = world.random.fork(`${this.id}/${life.number}`);
     const backgroundClock = new SimulatedClock(world, life, this.clockFault, stream.fork('timers'));
@@ -204,7 +204,7 @@ type Adapt = (name: string, options: OpenGroupOptions) => OpenGroupOptions;
 class WatchedHost extends RaftHost {
   readonly #adapt: Adapt;
 
-  constructor(parts: HostParts, adapt: Adapt) {
+  constructor(parts: RaftHostDependencies, adapt: Adapt) {
     super(parts);
     this.#adapt = adapt;
   }

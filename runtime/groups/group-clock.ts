@@ -1,0 +1,99 @@
+/**
+ * The clock of one group. While the group is quiesced its timers are suspended, so it uses no CPU time.
+ * Whatever the server does involves a timer or a deferred task, and either of them wakes the group.
+ */
+
+import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
+
+export class GroupClock implements Clock {
+  readonly #clock: Clock;
+  /** The active timers, in any order. */
+  readonly #timers: PausableTimer[] = [];
+  /** Null while the group is awake. */
+  #quiescedSinceMs: number | null = null;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get isQuiesced(): boolean {
+    return this.#quiescedSinceMs !== null;
+  }
+
+  nowMs(): number {
+    return this.#clock.nowMs();
+  }
+
+  startTimer(delayMs: number, fire: () => void): RunningTimer {
+    this.wake();
+    const timer = new PausableTimer(this.#timers, this.nowMs() + delayMs, fire);
+    timer.run(this.#clock);
+    return timer;
+  }
+
+  defer(task: () => void): void {
+    this.wake();
+    this.#clock.defer(task);
+  }
+
+  quiesce(): void {
+    if (this.isQuiesced) return;
+    this.#quiescedSinceMs = this.nowMs();
+    for (const timer of this.#timers) timer.pause();
+  }
+
+  /** Resumes each timer with the time that it had left. */
+  wake(): void {
+    if (this.#quiescedSinceMs === null) return;
+    const quiescedMs = this.nowMs() - this.#quiescedSinceMs;
+    this.#quiescedSinceMs = null;
+    for (const timer of this.#timers) {
+      timer.dueMs += quiescedMs;
+      timer.run(this.#clock);
+    }
+  }
+}
+
+class PausableTimer implements RunningTimer {
+  dueMs: number;
+  /** The group's active timers. This one is at `#position` until it fires or is canceled. */
+  readonly #timers: PausableTimer[];
+  #position: number;
+  readonly #fire: () => void;
+  /** Null while the group is quiesced. */
+  #running: RunningTimer | null = null;
+
+  constructor(timers: PausableTimer[], dueMs: number, fire: () => void) {
+    this.dueMs = dueMs;
+    this.#timers = timers;
+    this.#position = timers.length;
+    this.#fire = fire;
+    timers.push(this);
+  }
+
+  run(clock: Clock): void {
+    this.#running = clock.startTimer(Math.max(0, this.dueMs - clock.nowMs()), () => {
+      this.#remove();
+      this.#fire();
+    });
+  }
+
+  pause(): void {
+    this.#running?.cancel();
+    this.#running = null;
+  }
+
+  cancel(): void {
+    this.pause();
+    this.#remove();
+  }
+
+  /** Removes the timer from the list in constant time, by moving the last one into its slot. */
+  #remove(): void {
+    if (this.#timers[this.#position] !== this) return;
+    const last = this.#timers.pop() as PausableTimer;
+    if (last === this) return;
+    this.#timers[this.#position] = last;
+    last.#position = this.#position;
+  }
+}

@@ -1,4 +1,4 @@
-/** Derives the label that precedes the messages of a group. It must be the same in all versions. */
+/** Derives the label that prefixes a group's messages. It is part of the wire format and must not change. */
 
 import { createHash } from 'node:crypto';
 import type { GroupLabel } from '../../groups/group-messages.ts';

@@ -1,4 +1,4 @@
-/** The data of a host in its directory: the shared log, the snapshots of each group, and the known disks. */
+/** A host's data directory: the shared log, each group's snapshots, and the register of its peers' disks. */
 
 import { join } from 'node:path';
 import type { HostStorage } from '../../groups/host-storage.ts';
@@ -37,6 +37,7 @@ export class HostFiles implements HostStorage {
     const { log, files, directory } = this.#shared;
     const group = log.groups.get(name);
     if (group === undefined) return;
+    // Log the removal first. In the other order, a crash could leave a live group without its snapshot.
     await log.remove(name);
     const snapshots = snapshotDirectory(directory, group);
     for (const file of files.list(snapshots)) files.remove(join(snapshots, file));

@@ -1,4 +1,4 @@
-/** A process that takes part in many groups, with one log, one port and one connection to each other host. */
+/** Opens a host: a process that runs many Raft groups with one log, one port and shared connections. */
 
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../../../generated/vocabulary.ts';
@@ -30,13 +30,13 @@ export interface OpenHostOptions
     'id' | 'dataDir' | 'clusterToken' | 'listen' | 'tls' | 'onReachable' | 'onProblem'
   > {
   /**
-   * The addresses of the hosts, this one included, as 'host:port'. They are the members of a group, unless
-   * its options name others.
+   * The address of each host, including this one, as 'host:port' by id. These hosts are the default `members`
+   * of a group.
    */
   readonly peers: OpenNodeOptions['peers'];
   /**
-   * True if the cluster ran without this host before. It then gets parts of tables, and can be added to other
-   * groups. `peers` has this host and some of the others. Default: false.
+   * True if this host joins an existing cluster. It then receives shards of tables, and can be added to other
+   * groups. `peers` must list this host and some of the others. Default: false.
    */
   readonly joinExisting?: boolean;
 }
@@ -53,13 +53,16 @@ const openHostOptions: TypesOf<OpenHostOptions> = {
   onProblem: 'function',
 };
 
-/** Hosts and single nodes refuse each other, also with the same token. */
+/** Keeps hosts and standalone nodes from connecting to each other, even with the same cluster token. */
 const CLUSTER_SUFFIX = '/hosts';
 
 /** The options with which each host was opened. */
 export const optionsOfHosts = new WeakMap<RaftHost, Pick<OpenHostOptions, 'clusterToken' | 'dataDir'>>();
 
-/** Opens the log, and listens for other hosts. Rejects as `openNode` does. */
+/**
+ * Opens the shared log in `dataDir` and listens for other hosts. Rejects with the same errors as `openNode`.
+ * See docs/library/groups.md.
+ */
 export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   refuseOptions('openHost', options, openHostOptions);
   const { id, dataDir, joinExisting = false } = options;
@@ -78,25 +81,52 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   const labels = new LabelledCodec();
   const common = { clock, random: Math.random, onProblem };
   const link = new TcpTransport({
-    ...{ ...common, clusterId, nodeId: id as NodeId, listen, peers, screening: register },
+    ...common,
+    clusterId,
+    nodeId: id as NodeId,
+    listen,
+    peers,
+    screening: register,
     ...(options.tls === undefined ? {} : { tls: options.tls }),
     wrapCodec: (plain) => labels.wrap(plain),
   });
   const transport = new HostTransport({
-    ...{ ...common, id: id as NodeId, peers: [...peers.keys()], link, codec: labels, labelOf },
+    ...common,
+    id: id as NodeId,
+    peers: [...peers.keys()],
+    link,
+    codec: labels,
+    labelOf,
     onReachable: (peer, reachable) => {
       if (!reachable) register.noticeLost(peer);
       onReachable(peer, reachable);
     },
   });
-  const host: RaftHost = new RaftHost({
-    ...{ ...common, id, joinExisting, peers: options.peers, backgroundClock, transport },
+  const host = new RaftHost({
+    ...common,
+    id,
+    joinExisting,
+    peers: options.peers,
+    backgroundClock,
+    transport,
     storage: new HostFiles({ directory: dataDir, files, identity, log }, register),
   });
   optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
+  await start(host, { dataDir, log, register });
+  return host;
+}
+
+interface HostDisk {
+  readonly dataDir: string;
+  readonly log: SharedLog;
+  readonly register: DiskRegister;
+}
+
+/** Opens the disk before connecting, because the handshake reports its state. Closes the host on failure. */
+async function start(host: RaftHost, { dataDir, log, register }: HostDisk): Promise<void> {
   try {
     await log.open();
-    settleIdentity(dataDir, { id, initialVoters: [] });
+    settleIdentity(dataDir, { id: host.id, initialVoters: [] });
     register.open(0 as Term);
     register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
     await host.connect();
@@ -104,18 +134,20 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     await host.close();
     throw cause;
   }
-  return host;
 }
 
 /**
- * Other hosts compare the disk of this one by the records of its log. They recognize an older copy, whichever
- * groups have changed since.
+ * Reports the last record of the shared log as this disk's progress. Peers can then detect a data directory
+ * that was restored from an older copy, no matter which groups have changed since.
  */
 function progressOf({ lastRecord }: SharedLog): RegisteredProgress {
   const last = lastRecord as LogIndex;
   const configuration = simpleConfiguration([]);
   return {
-    ...{ lastLogIndex: last, lastApplied: last, commitIndex: last, followers: {} },
+    lastLogIndex: last,
+    lastApplied: last,
+    commitIndex: last,
+    followers: {},
     configuration,
     committedConfiguration: configuration,
   };

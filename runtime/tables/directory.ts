@@ -1,38 +1,40 @@
-/** What the leaders of parts need of the tables of their host. */
+/** The directory of tables, as the leaders of shards use it. `HostTables` implements it. */
 
 import type { SharedStore } from '../shared/shared-store.ts';
-import type { NewPart } from './handover-orders.ts';
 import type { HostLoad } from './host-load.ts';
-import type { PartClient } from './part-client.ts';
-import type { TableRecord } from './table-record.ts';
+import type { ShardClient } from './part-client.ts';
+import type { NewShard, TableRecord } from './table-record.ts';
 
-export interface OpenPart {
+export interface OpenShard {
   readonly store: SharedStore;
-  readonly client: PartClient;
+  readonly client: ShardClient;
 }
 
 export interface Directory {
-  /** True when the host is closed. */
+  /** True once the host is closed. */
   readonly isClosed: boolean;
-  /** The time on the clock of the host. */
+  /** The current time on the host's clock. */
   nowMs(): number;
-  /** The latest record that this host knows. */
+  /** The latest record of the table that this host has seen. It may be stale. */
   record(name: string): TableRecord | undefined;
-  /** Replaces the record by the result. Resolves with the new record, which this host then knows. */
+  /**
+   * Updates the record atomically; `next` may be called more than once. Resolves with the new record, which
+   * `record` reflects from then on.
+   */
   change(
     name: string,
     next: (record: TableRecord | undefined) => TableRecord | undefined,
   ): Promise<TableRecord | undefined>;
-  /** The hosts of the cluster, in order. */
+  /** The ids of all hosts in the cluster, sorted. */
   readonly hosts: readonly string[];
-  /** The parts of all tables on all hosts. */
+  /** The current distribution of replicas and leaders over the hosts, for all tables. */
   readonly load: HostLoad;
-  /** The writes of the last minute to each part that this host leads. */
+  /** By shard id: the number of writes in the last full minute, or 0 if this host is not the leader. */
   readonly writes: Map<number, number>;
-  /** New parts, each on `copies` hosts, with numbers that no part of any table has had. */
-  newParts(count: number, copies: number): Promise<readonly NewPart[]>;
-  /** The part, which must be one of a known record. */
-  part(id: number): Promise<OpenPart>;
-  /** Resolves with the next change of a record, or after this time. */
+  /** Allocates unused shard ids, and chooses `replicas` hosts for each of the new shards. */
+  newShards(count: number, replicas: number): Promise<readonly NewShard[]>;
+  /** The local replica of a shard, or a proxy for the remote ones. The shard must be in a known record. */
+  part(id: number): Promise<OpenShard>;
+  /** Resolves at the next change of a table record or of a local shard's state, or after `ms`. */
   changed(ms: number, signal?: AbortSignal): Promise<void>;
 }

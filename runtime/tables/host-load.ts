@@ -1,64 +1,69 @@
-/** Spreads parts and their leaders evenly over the hosts. */
+/** Balances the replicas and the leaders of shards across the hosts. */
 
-import type { PartRecord } from './table-record.ts';
+import type { ShardRecord } from './table-record.ts';
 
-type Members = Pick<PartRecord, 'members'>;
+type Members = Pick<ShardRecord, 'members'>;
 
 export class HostLoad {
-  /** The number of parts of each host, and of those that it leads. */
-  readonly #copies: Map<string, number>;
-  readonly #leads: Map<string, number>;
+  /** By host: the number of its replicas, and of the shards whose preferred leader it is. */
+  readonly #replicaCounts: Map<string, number>;
+  readonly #leaderCounts: Map<string, number>;
   readonly #isReachable: (host: string) => boolean;
 
-  constructor(hosts: readonly string[], parts: readonly Members[], isReachable = (_: string) => true) {
+  constructor(hosts: readonly string[], shards: readonly Members[], isReachable = (_: string) => true) {
     this.#isReachable = isReachable;
-    this.#copies = new Map(hosts.map((host) => [host, 0]));
-    this.#leads = new Map(this.#copies);
-    for (const part of parts) this.#add(part);
+    this.#replicaCounts = new Map(hosts.map((host) => [host, 0]));
+    this.#leaderCounts = new Map(this.#replicaCounts);
+    for (const shard of shards) this.#add(shard);
   }
 
   /**
-   * The hosts for the next new part. The first one leads. Hosts that do not answer get a copy only if there
-   * are too few others.
+   * Chooses the hosts for a new shard, preferred leader first, and counts the shard. Unreachable hosts are
+   * used only if there are too few reachable ones.
    */
-  place(copies: number): readonly string[] {
-    const hosts = this.#answeringFirst([...this.#copies.keys()].sort(by(this.#copies)));
-    const members = this.withLeader(hosts.slice(0, copies));
+  allocate(replicas: number): readonly string[] {
+    const hosts = this.#reachableFirst([...this.#replicaCounts.keys()].sort(by(this.#replicaCounts)));
+    const members = this.withLeader(hosts.slice(0, replicas));
     this.#add({ members });
     return members;
   }
 
-  /** Puts the host first that leads the fewest parts, of those that answer. */
+  /** Sorts the members so that the reachable host with the fewest leaderships comes first. */
   withLeader(members: readonly string[]): readonly string[] {
-    return this.#answeringFirst([...members].sort(by(this.#leads)));
+    return this.#reachableFirst([...members].sort(by(this.#leaderCounts)));
   }
 
   /**
-   * Other hosts for a part, or another leader: if one of its hosts has at least two parts more than a host
-   * without a copy, or leads at least two more than another of its hosts. Hosts that do not answer get no
-   * copies, because the part would then depend on all of its others.
+   * A better member list for a shard, or null. A replica moves if its host has at least two more replicas
+   * than some host outside the shard. Otherwise leadership moves if the leader has at least two more
+   * leaderships than another member. No replica moves to an unreachable host: that would cost the shard its
+   * fault tolerance.
    */
-  fairer({ members }: Members): readonly string[] | null {
-    const hosts = [...this.#copies.keys()].sort(by(this.#copies));
-    const least = hosts.find((host) => !members.includes(host) && this.#isReachable(host));
-    const most = hosts.findLast((host) => members.includes(host));
-    if (least !== undefined && most !== undefined && by(this.#copies)(most, least) >= 2)
-      return this.withLeader(members.map((host) => (host === most ? least : host)));
+  rebalanced({ members }: Members): readonly string[] | null {
+    const hosts = [...this.#replicaCounts.keys()].sort(by(this.#replicaCounts));
+    const leastLoaded = hosts.find((host) => !members.includes(host) && this.#isReachable(host));
+    const mostLoaded = hosts.findLast((host) => members.includes(host));
+    if (
+      leastLoaded !== undefined &&
+      mostLoaded !== undefined &&
+      by(this.#replicaCounts)(mostLoaded, leastLoaded) >= 2
+    )
+      return this.withLeader(members.map((host) => (host === mostLoaded ? leastLoaded : host)));
     const [leader] = members;
     const [next] = this.withLeader(members);
     if (leader === undefined || next === undefined) return null;
-    return by(this.#leads)(leader, next) < 2 ? null : this.withLeader(members);
+    return by(this.#leaderCounts)(leader, next) < 2 ? null : this.withLeader(members);
   }
 
-  #answeringFirst(hosts: readonly string[]): readonly string[] {
+  #reachableFirst(hosts: readonly string[]): readonly string[] {
     const rank = (host: string) => (this.#isReachable(host) ? 0 : 1);
     return [...hosts].sort((one, other) => rank(one) - rank(other));
   }
 
   #add({ members }: Members): void {
-    for (const host of members) this.#copies.set(host, (this.#copies.get(host) ?? 0) + 1);
+    for (const host of members) this.#replicaCounts.set(host, (this.#replicaCounts.get(host) ?? 0) + 1);
     const [leader] = members;
-    if (leader !== undefined) this.#leads.set(leader, (this.#leads.get(leader) ?? 0) + 1);
+    if (leader !== undefined) this.#leaderCounts.set(leader, (this.#leaderCounts.get(leader) ?? 0) + 1);
   }
 }
 

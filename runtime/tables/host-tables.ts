@@ -1,6 +1,6 @@
 /**
- * The tables of a host. A group of its own, the directory, has a record of each table. Each host follows the
- * records, and runs the groups of all parts that it has a copy of.
+ * The tables of one host. A dedicated Raft group, the directory, stores a record for each table. Every host
+ * watches these records, and runs a replica of each shard of which it is a member.
  */
 
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
@@ -11,28 +11,27 @@ import { invalidArgument } from '../raft/option-checks.ts';
 import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
-import { DamagedParts, problemOf } from './damaged-parts.ts';
-import type { Directory, OpenPart } from './directory.ts';
-import type { NewPart } from './handover-orders.ts';
+import { DamagedReplicas, damageProblem } from './damaged-replicas.ts';
+import type { Directory, OpenShard } from './directory.ts';
 import { HostLoad } from './host-load.ts';
-import { answerJoins, openDirectory } from './join.ts';
-import { PartClient } from './part-client.ts';
-import { servePart } from './part-job.ts';
-import { followState } from './part-state.ts';
-import { answerCalls, remoteStore } from './remote-part.ts';
-import { runningParts, type TableRecord } from './table-record.ts';
+import { openDirectory, serveJoins } from './join.ts';
+import { ShardClient } from './part-client.ts';
+import { watchState } from './part-state.ts';
+import { remoteStore, serveShardCalls } from './remote-shard.ts';
+import { runShard } from './shard-leader.ts';
+import { type NewShard, runningParts, type TableRecord } from './table-record.ts';
 
-/** The group of a part has this name, followed by the number of the part. */
+/** The name of a shard's group is this prefix followed by the shard id. */
 export const PART = `${OWN_GROUPS}part/`;
-/** A part that has handed over everything stays for this time, for hosts that do not know it yet. */
-const RETIRED_MS = 60_000;
-/** How often `allAnswer` looks. */
-const LOOK_EVERY_MS = 10;
+/** How long a shard is kept after its whole range has migrated, for hosts with a stale table record. */
+const RETENTION_MS = 60_000;
+/** How often `waitForHosts` checks the connections. */
+const POLL_INTERVAL_MS = 10;
 
-const noCopy = () => null;
+const noReplica = () => null;
 
 const tablesOfHosts = new WeakMap<RaftHost, Promise<HostTables>>();
-/** The records that each host knows, by the name of the table. A host without tables has none. */
+/** The records that each host has seen, by table name. Has no entry for a host that opened no table. */
 export const recordsOfHosts = new WeakMap<RaftHost, ReadonlyMap<string, TableRecord>>();
 
 export class HostTables implements Directory {
@@ -41,11 +40,11 @@ export class HostTables implements Directory {
   readonly #map: SharedMap<TableRecord>;
   readonly #lastIds: SharedMap<number>;
   readonly #records = new Map<string, TableRecord>();
-  /** The parts that this host has a copy of. Null: the copy is damaged, or was removed. */
-  readonly #local = new Map<number, Promise<OpenPart | null>>();
-  readonly #remote = new Map<number, OpenPart>();
-  readonly #waiting = new Set<() => void>();
-  readonly #damaged = new DamagedParts(this);
+  /** The local replicas, by shard id. Null if the replica is damaged, has stopped or was removed. */
+  readonly #local = new Map<number, Promise<OpenShard | null>>();
+  readonly #remote = new Map<number, OpenShard>();
+  readonly #waiters = new Set<() => void>();
+  readonly #damaged = new DamagedReplicas(this);
   readonly writes = new Map<number, number>();
 
   private constructor(host: RaftHost, directory: RaftNode) {
@@ -54,24 +53,24 @@ export class HostTables implements Directory {
     this.#directory = directory;
     this.#map = openMap(directory, 'tables');
     this.#lastIds = openMap(directory, 'last ids');
-    answerCalls(host.links, async (id) => {
-      const part = (await this.#local.get(id)?.catch(() => null)) ?? null;
-      if (part === null) throw new NotLeaderError(`${host.id} has no usable copy of part ${id}.`);
-      return part.store;
+    serveShardCalls(host.links, async (id) => {
+      const shard = (await this.#local.get(id)?.catch(() => null)) ?? null;
+      if (shard === null) throw new NotLeaderError(`${host.id} has no usable replica of shard ${id}.`);
+      return shard.store;
     });
-    answerJoins(host, directory);
-    // Parts that were given up while this host did not run.
+    serveJoins(host, directory);
+    // Shards may have been retired while this host was down. `#remove` keeps those that are still in use.
     for (const name of host.groupNames)
       if (name.startsWith(PART)) this.#retire(Number(name.slice(PART.length)));
   }
 
-  /** Opens the directory of the host, or returns the one that is open. */
+  /** Opens the host's directory on the first call. Later calls return the same instance. */
   static of(host: RaftHost): Promise<HostTables> {
     const known = tablesOfHosts.get(host);
     if (known !== undefined) return known;
     const opening = openDirectory(host).then((directory) => {
       const tables = new HostTables(host, directory);
-      void tables.#follow();
+      void tables.#watchRecords();
       return tables;
     });
     tablesOfHosts.set(host, opening);
@@ -100,104 +99,107 @@ export class HostTables implements Directory {
     next: (record: TableRecord | undefined) => TableRecord | undefined,
   ): Promise<TableRecord | undefined> {
     const record = await this.#map.update(name, next);
-    if (record !== undefined) this.#learn(name, record);
+    if (record !== undefined) this.#applyRecord(name, record);
     return record;
   }
 
   get load(): HostLoad {
-    return new HostLoad(this.hosts, this.#allParts(), (host) => this.#isReachable(host));
+    return new HostLoad(this.hosts, this.#allShards(), (host) => this.#isReachable(host));
   }
 
   #isReachable(host: string): boolean {
     return host === this.#host.id || this.#host.links.isReachable(host as NodeId);
   }
 
-  /** Resolves when all hosts answer, or after this time. */
-  async allAnswer(ms: number): Promise<void> {
+  /** Resolves when all hosts are reachable, or after `ms`. */
+  async waitForHosts(ms: number): Promise<void> {
     const endMs = this.nowMs() + ms;
     while (this.nowMs() < endMs && !this.hosts.every((host) => this.#isReachable(host)))
-      await this.changed(LOOK_EVERY_MS);
+      await this.changed(POLL_INTERVAL_MS);
   }
 
-  async newParts(count: number, copies: number): Promise<readonly NewPart[]> {
+  async newShards(count: number, replicas: number): Promise<readonly NewShard[]> {
     const last = (await this.#lastIds.update('part', (before = 0) => before + count)) as number;
     const { load } = this;
     return Array.from({ length: count }, (_, at) => ({
       id: last - count + 1 + at,
-      members: load.place(copies),
+      members: load.allocate(replicas),
     }));
   }
 
-  /** Throws InvalidOptionsError if a part cannot have copies on these hosts. */
-  refuseUnknown(hosts: readonly string[]): void {
-    const isGood = Array.isArray(hosts) && hosts.length > 0 && new Set(hosts).size === hosts.length;
-    if (isGood && hosts.every((host) => this.hosts.includes(host))) return;
+  /** Throws InvalidOptionsError unless `hosts` is a non-empty list of distinct hosts of the cluster. */
+  checkHosts(hosts: readonly string[]): void {
+    const isValidList = Array.isArray(hosts) && hosts.length > 0 && new Set(hosts).size === hosts.length;
+    if (isValidList && hosts.every((host) => this.hosts.includes(host))) return;
     throw invalidArgument(
-      `Cannot move the part to ${formatValue(hosts)}: the hosts are ${this.hosts.join(', ')}. Name some of them, each once.`,
+      `Cannot move the shard to ${formatValue(hosts)}: the hosts are ${this.hosts.join(', ')}. List one or more of them, without duplicates.`,
     );
   }
 
-  /** Without a good copy on this host, the other hosts answer. */
-  async part(id: number): Promise<OpenPart> {
-    return (await this.#local.get(id)) ?? this.#remotePart(id);
+  /** Falls back to the other hosts if there is no usable local replica. */
+  async part(id: number): Promise<OpenShard> {
+    return (await this.#local.get(id)) ?? this.#remoteShard(id);
   }
 
-  #remotePart(id: number): OpenPart {
+  #remoteShard(id: number): OpenShard {
     const open = this.#remote.get(id);
     if (open !== undefined) return open;
-    const { members = [] } = this.#allParts().find((part) => part.id === id) ?? {};
+    const { members = [] } = this.#allShards().find((shard) => shard.id === id) ?? {};
     const store = remoteStore(id, members, this.#host);
-    const part = { store, client: new PartClient(store) };
-    this.#remote.set(id, part);
-    return part;
+    const shard = { store, client: new ShardClient(store) };
+    this.#remote.set(id, shard);
+    return shard;
   }
 
   changed(ms: number, signal?: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const end = () => {
         timer.cancel();
-        this.#waiting.delete(end);
+        this.#waiters.delete(end);
         signal?.removeEventListener('abort', end);
         resolve();
       };
       const timer = this.#host.backgroundClock.startTimer(ms, end);
-      this.#waiting.add(end);
+      this.#waiters.add(end);
       signal?.addEventListener('abort', end);
       if (signal?.aborted === true) end();
     });
   }
 
-  /** Ends when the directory is closed. */
-  async #follow(): Promise<void> {
-    for await (const { key, value } of this.#map.watch()) if (value !== undefined) this.#learn(key, value);
+  /** Watches the table records until the directory is closed. */
+  async #watchRecords(): Promise<void> {
+    for await (const { key, value } of this.#map.watch())
+      if (value !== undefined) this.#applyRecord(key, value);
   }
 
-  #learn(name: string, record: TableRecord): void {
+  #applyRecord(name: string, record: TableRecord): void {
+    // Records arrive from the watch, from reads and from updates, so an older one may follow a newer one.
     if ((this.#records.get(name)?.version ?? 0) >= record.version) return;
     this.#records.set(name, record);
-    for (const part of runningParts(record))
-      if (part.members.includes(this.#host.id) && !this.#local.has(part.id)) this.#open(name, part, record);
+    for (const shard of runningParts(record))
+      if (shard.members.includes(this.#host.id) && !this.#local.has(shard.id))
+        this.#open(name, shard, record);
     for (const id of this.#local.keys()) if (!this.#isUsed(id)) this.#retire(id);
     for (const id of this.#remote.keys()) if (!this.#isUsed(id)) this.#remote.delete(id);
     this.#wake();
   }
 
   #wake(): void {
-    for (const wake of [...this.#waiting]) wake();
+    for (const wake of [...this.#waiters]) wake();
   }
 
-  #allParts(): readonly NewPart[] {
+  #allShards(): readonly NewShard[] {
     return [...this.#records.values()].flatMap(runningParts);
   }
 
   #isUsed(id: number): boolean {
-    return this.#allParts().some((part) => part.id === id);
+    return this.#allShards().some((shard) => shard.id === id);
   }
 
-  #open(name: string, { id, members }: NewPart, { partBytes }: TableRecord): void {
+  #open(name: string, { id, members }: NewShard, { partBytes }: TableRecord): void {
     const priorities = { [members[0] as string]: 1 };
     const onDamage = (cause: DamagedStorageError): null => {
-      this.#host.onProblem(problemOf({ name, members, host: this.#host.id }, cause));
+      this.#host.onProblem(damageProblem({ name, members, host: this.#host.id }, cause));
       void this.#damaged.replace(name, id).then(() => this.#remove(id).catch(() => undefined));
       return null;
     };
@@ -209,40 +211,44 @@ export class HostTables implements Directory {
     };
     const opening = this.#host.openOwnGroup(`${PART}${id}`, { members, priorities, onFailure }).then(
       (node) => {
+        // The preferred leader of a new shard campaigns at once instead of waiting for an election timeout.
         if (members[0] === this.#host.id && node.status().currentTerm === 0)
           node.trigger({ type: 'ElectionRequested' });
-        void servePart({ name, id, node, tables: this });
+        void runShard({ name, id, node, tables: this });
         const store = node.sharedStore;
         store.limitHistory(partBytes);
-        const client = new PartClient(store);
-        followState(store, (state) => {
-          client.learn(state);
+        const client = new ShardClient(store);
+        watchState(store, (state) => {
+          client.updateState(state);
           this.#wake();
         });
         return { store, client };
       },
       (cause: unknown) => {
         if (cause instanceof DamagedStorageError) return onDamage(cause);
-        // This host has removed the part. After a start, it learns the older records first.
-        if (cause instanceof InvalidOptionsError) return this.#readRecords().then(noCopy, noCopy);
+        // This host has already removed the shard. After a restart it replays old records, which still list
+        // the shard, so fetch the current ones.
+        if (cause instanceof InvalidOptionsError) return this.#readRecords().then(noReplica, noReplica);
         throw cause;
       },
     );
     this.#local.set(id, opening);
-    // `part` handles the error.
+    // Callers that await the shard get the error. This only prevents an unhandled rejection.
     opening.catch(() => undefined);
   }
 
-  /** Tries again later if the directory does not answer. */
+  /** Schedules the removal of a shard, and retries if the directory is unavailable. */
   #retire(id: number): void {
     const retry = () => this.isClosed || this.#retire(id);
-    this.#host.backgroundClock.startTimer(RETIRED_MS, () => void this.#remove(id).catch(retry));
+    this.#host.backgroundClock.startTimer(RETENTION_MS, () => void this.#remove(id).catch(retry));
   }
 
-  /** Reads the records first: after a start, this host may not have learned them yet. */
+  /** Deletes the local replica unless a table still uses the shard. */
   async #remove(id: number): Promise<void> {
     const name = `${PART}${id}`;
     if (!this.#host.groupNames.includes(name)) return;
+    // After a restart the local records may be stale or missing, for example while this is the only host that
+    // is up. Without a linearizable read, it would delete replicas that are in use.
     await this.#readRecords();
     if (this.#isUsed(id)) return;
     this.#local.delete(id);
@@ -250,6 +256,6 @@ export class HostTables implements Directory {
   }
 
   async #readRecords(): Promise<void> {
-    for (const [table, record] of await this.#map.entries()) this.#learn(table, record);
+    for (const [table, record] of await this.#map.entries()) this.#applyRecord(table, record);
   }
 }

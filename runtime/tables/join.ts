@@ -1,4 +1,4 @@
-/** Opens the group with the records of all tables. A host that joins later is added to its members first. */
+/** Opens the directory, the group that stores all table records, and adds hosts that join later. */
 
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
@@ -9,33 +9,34 @@ import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
 export const DIRECTORY = `${OWN_GROUPS}tables`;
 const RETRY_MS = 100;
 
-interface NewHost {
+interface JoinRequest {
   readonly id: string;
   readonly address: string;
-  /** True if another host has passed the request on. */
+  /** True if another host has forwarded the request. It is forwarded at most once. */
   readonly isPassedOn?: boolean;
 }
 
-/** Resolves when this host is a member. */
+/** Resolves once this host is a member of the directory. */
 export async function openDirectory(host: RaftHost): Promise<RaftNode> {
   const { id, joinExisting } = host;
   const directory = await host.openOwnGroup(DIRECTORY, { joinExisting });
   const isMember = () => membersOf(directory.status().configuration).some((member) => member === id);
   const pause = () => new Promise<void>((resolve) => host.backgroundClock.startTimer(RETRY_MS, resolve));
-  let asking: Promise<void> | undefined;
+  let pendingRequest: Promise<void> | undefined;
   while (joinExisting && !isMember()) {
-    // The answer is lost if the other host has no connection to this one yet.
-    asking ??= askToJoin(host).finally(() => {
-      asking = undefined;
+    // Poll the membership instead of awaiting the response, which is lost if the other host has no connection
+    // back to this one yet.
+    pendingRequest ??= requestJoin(host).finally(() => {
+      pendingRequest = undefined;
     });
-    await Promise.race([pause(), asking.then(pause)]);
+    await Promise.race([pause(), pendingRequest.then(pause)]);
   }
   return directory;
 }
 
-/** The new host may know only some of the others, and the leader of the directory may not be among them. */
-async function askToJoin({ id, peers, links }: RaftHost): Promise<void> {
-  const request: NewHost = { id, address: peers[id] ?? '' };
+/** Tries the peers in turn. A new host may not know the leader, so other hosts forward the request. */
+async function requestJoin({ id, peers, links }: RaftHost): Promise<void> {
+  const request: JoinRequest = { id, address: peers[id] ?? '' };
   for (const peer of Object.keys(peers) as NodeId[]) {
     if (peer === id || !links.isReachable(peer)) continue;
     try {
@@ -47,15 +48,16 @@ async function askToJoin({ id, peers, links }: RaftHost): Promise<void> {
   }
 }
 
-export function answerJoins({ id: ownId, links }: RaftHost, directory: RaftNode): void {
+export function serveJoins({ id: ownId, links }: RaftHost, directory: RaftNode): void {
   links.calls.handle('join', async (request) => {
-    const newHost: NewHost = JSON.parse(textOfBytes(request));
+    const newHost: JoinRequest = JSON.parse(textOfBytes(request));
     const { id, address, isPassedOn = false } = newHost;
     const { leaderId, configuration } = directory.status();
     if (leaderId !== ownId) {
-      if (leaderId === null || isPassedOn) throw new NotLeaderError(`${ownId} does not lead the directory.`);
-      const passedOn: NewHost = { ...newHost, isPassedOn: true };
-      return links.calls.call(leaderId, 'join', bytesOfText(JSON.stringify(passedOn)));
+      if (leaderId === null || isPassedOn)
+        throw new NotLeaderError(`${ownId} is not the leader of the table directory.`);
+      const forwarded: JoinRequest = { ...newHost, isPassedOn: true };
+      return links.calls.call(leaderId, 'join', bytesOfText(JSON.stringify(forwarded)));
     }
     if (!membersOf(configuration).some((member) => member === id))
       await directory.reconfigure([{ kind: 'addFutureVoter', id, address }]);

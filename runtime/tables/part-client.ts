@@ -1,64 +1,64 @@
-/** Sends the requests of a table to one of its parts. */
+/** Sends a table's requests to one shard, each guarded by the shard state that this host last saw. */
 
 import { isBytes } from '../raft/value-kinds.ts';
-import { revisionOf, type SharedStore } from '../shared/shared-store.ts';
+import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
 import type { KvAnswer, OperationAnswer } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
-import { isState, type KnownState, placeOfRow, readState, stateIn } from './part-state.ts';
+import { isState, placeOfRow, readState, type StoredState, stateIn } from './part-state.ts';
 import { includes, type Places } from './table-record.ts';
 import { WriteWindow } from './write-window.ts';
 
-export interface PartAnswer {
-  readonly answer: OperationAnswer;
-  /** The places for which the part has answered. */
-  readonly places: Places;
+export interface ShardResponse {
+  readonly response: OperationAnswer;
+  /** The key range that the shard owned when it executed the request. */
+  readonly owned: Places;
 }
 
-/** A shard owns the first key of a change, but not this one. */
+/** The shard owns the first key of a change, but not `shardKey`, which belongs to the same change. */
 export class SeparatedKeys extends Error {
-  readonly place: ByteString;
+  readonly shardKey: ByteString;
 
-  constructor(place: ByteString) {
+  constructor(shardKey: ByteString) {
     super('A shard boundary separates the keys of a change.');
-    this.place = place;
+    this.shardKey = shardKey;
   }
 }
 
-export class PartClient {
+export class ShardClient {
   readonly #store: SharedStore;
   readonly #window = new WriteWindow();
-  #known: KnownState | undefined;
-  #learning: Promise<void> | undefined;
-  #onLearned = () => {};
+  #state: StoredState | undefined;
+  #refreshing: Promise<void> | undefined;
+  #onState = () => {};
 
   constructor(store: SharedStore) {
     this.#store = store;
   }
 
-  /** Called with the states of the part in any order. The latest one stays. */
-  learn(state: KnownState | undefined): void {
-    if (state !== undefined && state.handover >= (this.#known?.handover ?? 0)) this.#known = state;
-    this.#onLearned();
+  /** Caches the shard's state. States may arrive out of order, so the one with the highest epoch wins. */
+  updateState(state: StoredState | undefined): void {
+    if (state !== undefined && state.handover >= (this.#state?.handover ?? 0)) this.#state = state;
+    this.#onState();
   }
 
-  /** Whether the part has the place, as far as this host knows. */
-  has(place: string): boolean {
-    return includes(this.#known?.places ?? null, place);
+  /** Whether the shard owns the shard key, according to the cached state. */
+  owns(shardKey: string): boolean {
+    return includes(this.#state?.places ?? null, shardKey);
   }
 
-  /** Whether the handover with this number, or a later one, has changed the places of the part. */
-  isAfter(handover: number): boolean {
-    return (this.#known?.handover ?? 0) >= handover;
+  /** Whether the cached state reflects the migration with this number, or a later one. */
+  isAfter(epoch: number): boolean {
+    return (this.#state?.handover ?? 0) >= epoch;
   }
 
-  /** Undefined if the shard does not own the shard key. With `pageBytes`, the response is a page. */
+  /** Resolves with undefined if the shard does not own `shardKey`. `pageBytes` limits the response size. */
   read(
-    place: string,
+    shardKey: string,
     request: (owned: Places, epoch: number) => RangeRequest,
     pageBytes?: number,
-  ): Promise<PartAnswer | undefined> {
-    return this.#ask(place, (isCurrent, owned, epoch) => {
+  ): Promise<ShardResponse | undefined> {
+    return this.#send(shardKey, (isCurrent, owned, epoch) => {
       const success = [request(owned, epoch)];
       const query = { kind: 'txn', comparisons: [isCurrent], success, failure: [readState] } as const;
       return pageBytes === undefined ? this.#store.read(query) : this.#store.readPage(query, pageBytes);
@@ -66,13 +66,13 @@ export class PartClient {
   }
 
   /**
-   * Applies the operation exactly once, if this shard owns all its keys. Undefined if it does not own the
-   * shard key `place`. Rejects with SeparatedKeys if it owns that one, but not all others.
+   * Applies the operation exactly once, if this shard owns all its keys. Resolves with undefined if it does
+   * not own `shardKey`. Rejects with SeparatedKeys if it owns that key but not all the others.
    *
-   * The state machine compares the key range that was checked here with its current one, in the same
-   * transaction. So no row is written outside the range, even if the shard is split meanwhile.
+   * The same transaction checks that the shard still has the key range that was used here. So no row is
+   * written outside the range, even if the shard is split concurrently.
    */
-  change(place: string, operation: Operation): Promise<PartAnswer | undefined> {
+  change(shardKey: string, operation: Operation): Promise<ShardResponse | undefined> {
     const rows = rowsIn(operation);
     const bytes = rows.reduce(
       (sum, { key, value }) => sum + key.length + (isBytes(value) ? value.length : 0),
@@ -82,43 +82,47 @@ export class PartClient {
       const check = { kind: 'txn', comparisons: [isCurrent], success: [], failure: [readState] } as const;
       const outside = rows.map(({ key }) => placeOfRow(key)).find((each) => !includes(owned, each));
       if (outside === undefined) return await this.#store.change({ ...check, success: [operation] });
-      // The shard may have grown since this host learned its range.
-      const answer = await this.#store.read(check);
-      if (answer.kind === 'txn' && answer.succeeded) throw new SeparatedKeys(outside);
-      return answer;
+      // The cached range may be stale: a merge may have extended it. Check before rejecting the change.
+      const response = await this.#store.read(check);
+      if (response.kind === 'txn' && response.succeeded) throw new SeparatedKeys(outside);
+      return response;
     };
-    return this.#window.run(bytes, () => this.#ask(place, change));
+    return this.#window.run(bytes, () => this.#send(shardKey, change));
   }
 
-  async #ask(
-    place: string,
-    ask: (isCurrent: Comparison, owned: Places, epoch: number) => Promise<KvAnswer>,
-  ): Promise<PartAnswer | undefined> {
+  /**
+   * Sends a request guarded by the cached state. If the guard fails, the response carries the current state,
+   * and the request is retried with it. Resolves with undefined if a fresh state lacks `shardKey`.
+   */
+  async #send(
+    shardKey: string,
+    send: (isCurrent: Comparison, owned: Places, epoch: number) => Promise<KvAnswer>,
+  ): Promise<ShardResponse | undefined> {
     let isFresh = false;
     for (;;) {
-      const known = this.#known;
-      if (known?.places != null && includes(known.places, place)) {
-        const answer = await ask(isState(known), known.places, known.handover);
-        revisionOf(answer);
-        const [first] = answer.kind === 'txn' ? answer.answers : [];
-        if (answer.kind === 'txn' && answer.succeeded)
-          return { answer: first as OperationAnswer, places: known.places };
-        this.learn(stateIn(first));
+      const state = this.#state;
+      if (state?.places != null && includes(state.places, shardKey)) {
+        const response = await send(isState(state), state.places, state.handover);
+        throwIfRejected(response);
+        const [first] = response.kind === 'txn' ? response.answers : [];
+        if (response.kind === 'txn' && response.succeeded)
+          return { response: first as OperationAnswer, owned: state.places };
+        this.updateState(stateIn(first));
       } else if (isFresh) return undefined;
-      else await this.#learn();
+      else await this.#refreshState();
       isFresh = true;
     }
   }
 
-  /** All requests that wait for a state share one question, and the copy of this host may know it earlier. */
-  #learn(): Promise<void> {
-    this.#learning ??= new Promise<void>((done, failed) => {
-      this.#onLearned = done;
-      this.#store.read(readState).then((answer) => this.learn(stateIn(answer)), failed);
+  /** Concurrent callers share one read. They resume earlier if the local replica reports a state first. */
+  #refreshState(): Promise<void> {
+    this.#refreshing ??= new Promise<void>((resolve, reject) => {
+      this.#onState = resolve;
+      this.#store.read(readState).then((response) => this.updateState(stateIn(response)), reject);
     }).finally(() => {
-      this.#learning = undefined;
+      this.#refreshing = undefined;
     });
-    return this.#learning;
+    return this.#refreshing;
   }
 }
 

@@ -1,11 +1,9 @@
 /**
- * The state of a part in its own store: the places for which it answers. Each command names the state that
- * its client knows, and has no effect in another one. So a part decides alone, whatever the clients
- * believe.
+ * Each shard stores the key range that it owns. A request carries the state that its client last saw, and has
+ * no effect if that state is stale. So stale routing can delay a request, but never misplace a row.
  */
 
-import type { SharedStore } from '../shared/shared-store.ts';
-import { revisionOf } from '../shared/shared-store.ts';
+import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
 import { bytesOfText, textOfBytes } from '../shared/store-keys.ts';
 import type { KeyValue, KvAnswer, TxnAnswer } from '../store/answers.ts';
 import { onlyKey, put, range } from '../store/build-requests.ts';
@@ -14,28 +12,29 @@ import type { Comparison, KeyRange, Operation, PutRequest } from '../store/reque
 import type { KeyEvent } from '../store/watch/change-reader.ts';
 import type { Places } from './table-record.ts';
 
-export interface PartState {
-  /** Null: this part answers for no places. */
+/** Stored as JSON, so the field names are fixed. */
+export interface ShardState {
+  /** The key range that the shard owns; null if it owns none. */
   readonly places: Places | null;
-  /** The number of the last handover that has changed the places. */
+  /** The shard's epoch: the number of the last migration that changed its range, initially 0. */
   readonly handover: number;
 }
 
-export interface KnownState extends PartState {
-  /** The stored bytes. */
+export interface StoredState extends ShardState {
+  /** The state as it is stored, for comparisons in transactions. */
   readonly bytes: Uint8Array;
 }
 
 const STATE = 'state' as ByteString;
-/** The key with the stamp of the latest copying into the part. It is smaller than every stamp at first. */
+/** Holds the fencing token of the latest migration into this shard. Initially it sorts before all tokens. */
 export const INCOMING = 'incoming' as ByteString;
-/** Changed when a leader begins to copy out of the part. */
+/** Written at the start of each attempt to migrate out of this shard, only to obtain a new revision. */
 export const OUTGOING = 'outgoing' as ByteString;
 const ROWS = 'row/';
 const AFTER_ROWS = 'row0';
 
-export function rowKey(place: ByteString): ByteString {
-  return (ROWS + place) as ByteString;
+export function rowKey(shardKey: ByteString): ByteString {
+  return (ROWS + shardKey) as ByteString;
 }
 
 export function placeOfRow(key: ByteString): ByteString {
@@ -46,66 +45,71 @@ export function rowsOf({ start, end }: Places): KeyRange {
   return { key: rowKey(start), rangeEnd: end === null ? (AFTER_ROWS as ByteString) : rowKey(end) };
 }
 
-/** Holds as long as the part has this state. */
-export function isState({ bytes }: Pick<KnownState, 'bytes'>): Comparison {
+/** A comparison that holds as long as the shard is in this state. */
+export function isState({ bytes }: Pick<StoredState, 'bytes'>): Comparison {
   return hasValue(STATE, bytes);
 }
 
 export function hasValue(key: ByteString, value: Uint8Array): Comparison {
-  return { ...keyRange(key), target: 'value', result: 'equal', value };
+  return { ...singleKeyRange(key), target: 'value', result: 'equal', value };
 }
 
-/** For keys whose changes do not compete. */
-function keyRange(key: ByteString): KeyRange {
+/**
+ * A single key, expressed as a range. `KeyTurns` ignores comparisons of ranges, so it does not mistake these
+ * guards for contended compare-and-swap operations.
+ */
+function singleKeyRange(key: ByteString): KeyRange {
   return { key, rangeEnd: `${key}\0` as ByteString };
 }
 
 export const readState = range(onlyKey(STATE));
 
-export function putState(state: PartState): PutRequest {
+export function putState(state: ShardState): PutRequest {
   return put(STATE, bytesOfText(JSON.stringify(state)));
 }
 
-/** Undefined if the part has no state yet. */
-export function stateIn(answer: KvAnswer | undefined): KnownState | undefined {
-  if (answer !== undefined) revisionOf(answer);
-  const bytes = answer?.kind === 'range' ? answer.kvs[0]?.value : undefined;
+/** Decodes the response to `readState`. Returns undefined if the shard is not initialized. */
+export function stateIn(response: KvAnswer | undefined): StoredState | undefined {
+  if (response !== undefined) throwIfRejected(response);
+  const bytes = response?.kind === 'range' ? response.kvs[0]?.value : undefined;
   return bytes === undefined ? undefined : knownState(bytes);
 }
 
-function knownState(bytes: Uint8Array): KnownState {
-  return { ...(JSON.parse(textOfBytes(bytes)) as PartState), bytes };
+function knownState(bytes: Uint8Array): StoredState {
+  return { ...(JSON.parse(textOfBytes(bytes)) as ShardState), bytes };
 }
 
-/** Calls `learn` with each state that the copy of this host gets. */
-export function followState(store: SharedStore, learn: (state: KnownState) => void): void {
+/** Calls `onState` with each state that the local replica applies. */
+export function watchState(store: SharedStore, onState: (state: StoredState) => void): void {
   const ignore = () => undefined;
-  // The store may use the memory of the value again.
+  // Copy the value, because the store may reuse its buffer.
   const pairs = (found: readonly KeyValue[]) => {
-    for (const { value } of found) learn(knownState(value.slice()));
+    for (const { value } of found) onState(knownState(value.slice()));
   };
   const changes = (events: readonly KeyEvent[]) => pairs(events.map(({ pair }) => pair));
   store.follow(onlyKey(STATE), { begin: ignore, pairs, end: ignore, changes });
 }
 
-/** Gives a new part its first state. Resolves with the present one. */
-export async function beginPart(store: SharedStore, places: Places | null): Promise<KnownState> {
-  const isNew: Comparison = { ...keyRange(STATE), target: 'create', result: 'equal', value: 0 };
-  const first = putState({ places, handover: 0 });
+/** Stores the initial state of a shard, unless it has one. Resolves with the current state. */
+export async function beginPart(store: SharedStore, keyRange: Places | null): Promise<StoredState> {
+  // Every new leader calls this, and so does the source of a migration. Only the first call may write, or a
+  // late one would reset the range.
+  const isNew: Comparison = { ...singleKeyRange(STATE), target: 'create', result: 'equal', value: 0 };
+  const first = putState({ places: keyRange, handover: 0 });
   const success = [first, put(INCOMING, new Uint8Array(1))];
-  const answer = await store.change({ kind: 'txn', comparisons: [isNew], success, failure: [readState] });
-  revisionOf(answer);
-  const { succeeded, answers } = answer as TxnAnswer;
-  return succeeded ? knownState(first.value) : (stateIn(answers[0]) as KnownState);
+  const response = await store.change({ kind: 'txn', comparisons: [isNew], success, failure: [readState] });
+  throwIfRejected(response);
+  const { succeeded, answers } = response as TxnAnswer;
+  return succeeded ? knownState(first.value) : (stateIn(answers[0]) as StoredState);
 }
 
-/** Carries out the operations if all comparisons hold. */
+/** Applies the operations in one transaction if all comparisons hold. */
 export async function changeIf(
   store: SharedStore,
   comparisons: readonly Comparison[],
   success: readonly Operation[],
 ): Promise<TxnAnswer> {
-  const answer = await store.change({ kind: 'txn', comparisons, success, failure: [] });
-  revisionOf(answer);
-  return answer as TxnAnswer;
+  const response = await store.change({ kind: 'txn', comparisons, success, failure: [] });
+  throwIfRejected(response);
+  return response as TxnAnswer;
 }

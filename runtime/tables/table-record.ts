@@ -1,99 +1,135 @@
-/** What all hosts know about a table: its parts, and the handovers that are under way. */
+/**
+ * The directory's record of a table: its shards and the migrations in progress. It is only a routing hint;
+ * each shard stores the key range that it owns. Records are stored as JSON, so their field names are fixed.
+ */
 
 import type { ByteString } from '../store/byte-string.ts';
 
 export interface TableRecord {
-  /** Rises with each change. */
+  /** Incremented by every update of the record. */
   readonly version: number;
   readonly splitBy: 'range' | 'hash';
-  /** Keys with the same text before the first `keepTogether` are in one part. Null: each key stands alone. */
+  /** A delimiter. Keys with the same prefix before it stay in one shard. Null: any keys may be separated. */
   readonly keepTogether: string | null;
-  /** A larger part is split. */
+  /** The size in bytes above which a shard is split. */
   readonly partBytes: number;
-  /** In the order of their first places. Together they have all places. */
-  readonly parts: readonly PartRecord[];
-  /** The number of the handover that was begun last. */
+  /** The shards, sorted by `start`. Together they cover the whole key space. */
+  readonly parts: readonly ShardRecord[];
+  /** The number of the most recently started migration. */
   readonly handovers: number;
-  /** Those that have not ended. No part is in two of them. */
-  readonly underWay: readonly Handover[];
+  /** The migrations in progress. A shard takes part in at most one. */
+  readonly underWay: readonly Migration[];
 }
 
-export interface PartRecord {
-  /** Different for all parts of all tables. */
+export interface ShardRecord {
+  /** Unique across all tables, and never reused. */
   readonly id: number;
+  /** The first shard key. The range ends where the next shard starts. */
   readonly start: ByteString;
   /**
-   * The hosts that have a copy; the first one leads if it can. They never change: a handover moves places to
-   * a part on other hosts.
+   * The hosts with a replica; the first is the preferred leader. The list never changes: a shard is moved by
+   * migrating its key range to a new shard on other hosts.
    */
   readonly members: readonly string[];
-  /** Set when the part has been small for ten minutes. */
+  /** Set once the shard has been small for ten minutes, which makes it a candidate for a merge. */
   readonly isSmall?: boolean;
 }
 
-/** Places from `start` up to, not including, `end`. Null: up to the last one. */
+/** The half-open range of shard keys [start, end). An `end` of null means no upper bound. */
 export interface Places {
   readonly start: ByteString;
   readonly end: ByteString | null;
 }
 
-/** Moves places from one part to another: to a new one, or to one beside it. */
-export interface Handover {
+/** Transfers a key range from the shard `from` to the shard `to`, which is new or adjacent. */
+export interface Migration {
+  /** Increases with each migration of the table, and becomes the epoch of both shards. */
   readonly number: number;
   readonly from: number;
   readonly to: number;
-  /** Those of the part `to`. */
+  /** The members of the shard `to`. */
   readonly members: readonly string[];
+  /** The key range to transfer. */
   readonly places: Places;
 }
 
-export function includes(places: Places | null, place: string): boolean {
-  return places !== null && place >= places.start && (places.end === null || place < places.end);
+export function includes(keyRange: Places | null, shardKey: string): boolean {
+  return (
+    keyRange !== null && shardKey >= keyRange.start && (keyRange.end === null || shardKey < keyRange.end)
+  );
 }
 
-/** The part that has the place, according to the record. It may have handed the place over since. */
-export function partAt({ parts }: TableRecord, place: string): PartRecord {
-  return parts.findLast(({ start }) => start <= place) as PartRecord;
+/** The shard that owns the shard key according to the record. A migration may have moved the key since. */
+export function shardAt({ parts: shards }: TableRecord, shardKey: string): ShardRecord {
+  return shards.findLast(({ start }) => start <= shardKey) as ShardRecord;
 }
 
-/** The places of a part; null if it has none. */
-export function placesOf({ parts }: TableRecord, id: number): Places | null {
-  const at = parts.findIndex((part) => part.id === id);
-  const part = parts[at];
-  return part === undefined ? null : { start: part.start, end: parts[at + 1]?.start ?? null };
+/** The key range of a shard according to the record; null if it has none. */
+export function keyRangeOf({ parts: shards }: TableRecord, id: number): Places | null {
+  const at = shards.findIndex((shard) => shard.id === id);
+  const shard = shards[at];
+  return shard === undefined ? null : { start: shard.start, end: shards[at + 1]?.start ?? null };
 }
 
-/** All parts whose groups must run, with their members. */
-export function runningParts({ parts, underWay }: TableRecord): readonly Omit<PartRecord, 'start'>[] {
-  const added = underWay.filter(({ to }) => !parts.some(({ id }) => id === to));
-  return [...parts, ...added.map(({ to, members }) => ({ id: to, members }))];
+/** All shards whose groups must be running: those of the table, and the new targets of migrations. */
+export function runningParts({ parts: shards, underWay }: TableRecord): readonly NewShard[] {
+  const added = underWay.filter(({ to }) => !shards.some(({ id }) => id === to));
+  return [...shards, ...added.map(({ to, members }) => ({ id: to, members }))];
 }
 
-/** Whether one of the parts gives or gets places. It can then not begin another handover. */
-export function isBusy({ underWay }: TableRecord, ...parts: readonly number[]): boolean {
-  return underWay.some(({ from, to }) => parts.includes(from) || parts.includes(to));
+/** Whether one of the shards is the source or target of a migration. If so, it cannot start another one. */
+export function isBusy({ underWay }: TableRecord, ...shards: readonly number[]): boolean {
+  return underWay.some(({ from, to }) => shards.includes(from) || shards.includes(to));
 }
 
-export type HandoverOrder = Omit<Handover, 'number'>;
+/** A migration that has not been started yet. */
+export type MigrationPlan = Omit<Migration, 'number'>;
 
-/** The parts must not be busy. */
-export function withHandover(record: TableRecord, order: HandoverOrder): TableRecord {
+/** The record with the migration started. Neither shard may be busy. */
+export function addMigration(record: TableRecord, plan: MigrationPlan): TableRecord {
   const number = record.handovers + 1;
-  const underWay = [...record.underWay, { number, ...order }];
+  const underWay = [...record.underWay, { number, ...plan }];
   return { ...record, version: record.version + 1, handovers: number, underWay };
 }
 
-/** The record after the handover. */
-export function handedOver(record: TableRecord, handover: Handover): TableRecord {
-  const { number, from, to, members, places } = handover;
-  const end = placesOf(record, from)?.end ?? null;
-  const isWhole = placesOf(record, from)?.start === places.start && end === places.end;
+/** The record with the migration completed. A source that has lost its whole range is removed. */
+export function completeMigration(record: TableRecord, migration: Migration): TableRecord {
+  const { number, from, to, members, places: keyRange } = migration;
+  const end = keyRangeOf(record, from)?.end ?? null;
+  const isWhole = keyRangeOf(record, from)?.start === keyRange.start && end === keyRange.end;
   const others = record.parts.filter(({ id }) => id !== to && !(isWhole && id === from));
   const before = record.parts.find(({ id }) => id === to);
-  const start = before === undefined || places.start < before.start ? places.start : before.start;
-  const parts = [...others, { id: to, start, members }].sort((one, other) =>
+  const start = before === undefined || keyRange.start < before.start ? keyRange.start : before.start;
+  const shards = [...others, { id: to, start, members }].sort((one, other) =>
     one.start < other.start ? -1 : 1,
   );
   const underWay = record.underWay.filter((other) => other.number !== number);
-  return { ...record, version: record.version + 1, parts, underWay };
+  return { ...record, version: record.version + 1, parts: shards, underWay };
+}
+
+/** A shard without its key range, which a new shard does not have yet. */
+export type NewShard = Omit<ShardRecord, 'start'>;
+
+/** Splits off the keys from `shardKey` upwards into a new shard. Null if a shard already starts there. */
+export function planSplit(record: TableRecord, shardKey: ByteString, added: NewShard): MigrationPlan | null {
+  const { id: from, start } = shardAt(record, shardKey);
+  const keyRange = keyRangeOf(record, from);
+  if (keyRange === null || start === shardKey) return null;
+  return { from, to: added.id, members: added.members, places: { start: shardKey, end: keyRange.end } };
+}
+
+/** Merges the shard that contains `shardKey` into its left neighbour. Null for the first shard. */
+export function planMerge(record: TableRecord, shardKey: ByteString): MigrationPlan | null {
+  const shard = shardAt(record, shardKey);
+  const before = record.parts[record.parts.indexOf(shard) - 1];
+  const keyRange = keyRangeOf(record, shard.id);
+  if (before === undefined || keyRange === null) return null;
+  return { from: shard.id, to: before.id, members: before.members, places: keyRange };
+}
+
+/** Replaces the shard that contains `shardKey` with a new one, on other hosts or with another leader. */
+export function planMove(record: TableRecord, shardKey: ByteString, added: NewShard): MigrationPlan | null {
+  const { id: from } = shardAt(record, shardKey);
+  const keyRange = keyRangeOf(record, from);
+  return keyRange && { from, to: added.id, members: added.members, places: keyRange };
 }

@@ -5,16 +5,16 @@ import type { KeyValue, RangeAnswer } from '../store/answers.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { DEFAULT_PAGE_BYTES } from '../store/page-query.ts';
-import type { PartClient } from './part-client.ts';
+import type { ShardClient } from './part-client.ts';
 import { placeOfRow, rowsOf } from './part-state.ts';
-import { keyAt, togetherWith } from './places.ts';
+import { keyAt, keyPrefix } from './shard-keys.ts';
 import type { Places, TableRecord } from './table-record.ts';
 
 const ROWS_PER_PAGE = 500;
 
-/** The revision at which a shard is read. It is valid only in that shard, and only while it owns the rows. */
+/** The revision at which a shard is being read. It is valid only for that shard, and only in that epoch. */
 interface Pinned {
-  readonly part: PartClient;
+  readonly shard: ShardClient;
   readonly epoch: number;
   readonly revision: number;
 }
@@ -37,23 +37,24 @@ export class TableScan {
     return start !== null && (this.#end === null || start < this.#end) ? start : null;
   }
 
-  /** Undefined if the shard does not own `next`. */
-  async readPage(part: PartClient): Promise<readonly KeyValue[] | undefined> {
+  /** Reads the next page. Resolves with undefined if the shard does not own `next`. */
+  async readPage(shard: ShardClient): Promise<readonly KeyValue[] | undefined> {
     const start = this.#start as ByteString;
     const request = (owned: Places, epoch: number) => {
       const pinned = this.#pinned;
-      const revision = pinned?.part === part && pinned.epoch === epoch ? pinned.revision : 0;
-      this.#pinned = { part, epoch, revision };
+      const revision = pinned?.shard === shard && pinned.epoch === epoch ? pinned.revision : 0;
+      this.#pinned = { shard, epoch, revision };
       const end = this.#end !== null && (owned.end === null || this.#end < owned.end) ? this.#end : owned.end;
       return range(rowsOf({ start, end }), { limit: ROWS_PER_PAGE, revision });
     };
     try {
-      const page = await part.read(start, request, Math.min(DEFAULT_PAGE_BYTES, this.#table.partBytes / 4));
-      return page && this.#advance(page.answer as RangeAnswer, page.places);
+      const page = await shard.read(start, request, Math.min(DEFAULT_PAGE_BYTES, this.#table.partBytes / 4));
+      return page && this.#advance(page.response as RangeAnswer, page.owned);
     } catch (cause) {
       if (!(cause instanceof StoreRefusal) || cause.refusal !== 'compacted') throw cause;
+      // The pinned revision was compacted. Continue at the current one.
       this.#pinned = null;
-      return await this.readPage(part);
+      return await this.readPage(shard);
     }
   }
 
@@ -66,12 +67,12 @@ export class TableScan {
   }
 
   /**
-   * Leaves keys that are kept together for the next page, unless they fill this one. So they are read at one
-   * revision even if the pinned one is compacted between the pages.
+   * Defers the rows with the last prefix to the next page, unless they fill this one. Keys that must stay
+   * together are then read at one revision, even if the pinned revision is compacted between two pages.
    */
   #withoutLastPrefix(rows: readonly KeyValue[]): readonly KeyValue[] {
     if (this.#table.keepTogether === null) return rows;
-    const prefixes = rows.map(({ key }) => togetherWith(this.#table, keyAt(this.#table, placeOfRow(key))));
+    const prefixes = rows.map(({ key }) => keyPrefix(this.#table, keyAt(this.#table, placeOfRow(key))));
     const count = prefixes.findLastIndex((prefix) => prefix !== prefixes.at(-1)) + 1;
     return count === 0 ? rows : rows.slice(0, count);
   }

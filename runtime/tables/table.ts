@@ -1,4 +1,4 @@
-/** A table whose parts are on different leaders. Keys are texts, and values are what JSON can express. */
+/** A sharded key-value table. Each shard is a Raft group. Keys are strings, and values are stored as JSON. */
 
 import type { RaftHost } from '../groups/raft-host.ts';
 import { RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
@@ -12,36 +12,39 @@ import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
-import { mergeOrder, moveOrder, type NewPart, splitOrder } from './handover-orders.ts';
 import { HostTables } from './host-tables.ts';
-import { type PartAnswer, type PartClient, SeparatedKeys } from './part-client.ts';
+import { SeparatedKeys, type ShardClient, type ShardResponse } from './part-client.ts';
 import { placeOfRow, readState, rowKey } from './part-state.ts';
-import { equalParts, keyAt, leastParts, placeOf, splitPlace, togetherWith } from './places.ts';
+import { keyAt, keyPrefix, minShards, shardKeyOf, splitKeyFor, withEqualRanges } from './shard-keys.ts';
 import {
-  type HandoverOrder,
+  addMigration,
   includes,
   isBusy,
-  partAt,
+  type MigrationPlan,
+  type NewShard,
+  planMerge,
+  planMove,
+  planSplit,
+  shardAt,
   type TableRecord,
-  withHandover,
 } from './table-record.ts';
 import { TableScan } from './table-scan.ts';
 
 export interface TableOptions {
   /**
-   * `range`: keys that are neighbours are in one part, so they can be read in order. `hash`: keys are spread
-   * evenly, also if new ones have similar beginnings.
+   * How keys are assigned to shards. `range`: each shard holds a contiguous key range, so keys can be scanned
+   * in order. `hash`: keys are spread evenly, even if they are sequential, but there are no range scans.
    */
   readonly splitBy: 'range' | 'hash';
   /**
-   * A delimiter, such as '/'. Keys with the same prefix before the first delimiter stay in one shard, so
-   * `changeAll` can change them together. In a table by range, this holds only for keys that contain the
-   * delimiter: use 'ann/' instead of 'ann'. Default: each key stands alone.
+   * A non-empty delimiter, such as '/'. Keys with the same prefix before the first delimiter stay in one
+   * shard, so `changeAll` can change them atomically. In a range-sharded table this holds only for keys that
+   * contain the delimiter: use 'ann/' instead of 'ann'. Default: none, so any two keys may be separated.
    */
   readonly keepTogether?: string;
-  /** The number of hosts with a copy of each part. Default: 3, or all hosts if there are fewer. */
+  /** The number of replicas of each shard, from 1 to 7, capped at the number of hosts. Default: 3. */
   readonly copies?: number;
-  /** A larger part is split. Default: 64 MiB. */
+  /** The size in bytes above which a shard is split: an integer from 4,096 to 2^40. Default: 64 MiB. */
   readonly partBytes?: number;
 }
 
@@ -53,49 +56,52 @@ const tableOptions: TypesOf<TableOptions> = {
 };
 
 export interface EntriesOptions {
-  /** The first key. Default: the first one of the table. */
+  /** The inclusive lower bound. Only for range-sharded tables. Default: the start of the table. */
   readonly from?: string;
-  /** The key after the last one. Default: all later keys. */
+  /** The exclusive upper bound. Only for range-sharded tables. Default: the end of the table. */
   readonly to?: string;
 }
 
 const entriesOptions: TypesOf<EntriesOptions> = { from: 'text', to: 'text' };
 
 export interface TableChange<Value> {
+  /** 1 to 1,024 bytes of UTF-8. */
   readonly key: string;
   /** The new value; undefined deletes the key. */
   readonly value: Value | undefined;
   /**
-   * If it is there: the changes take effect only if the key has this value. Undefined: if there is no such
-   * key.
+   * If this property is present, the changes are applied only if the key has this value. An explicit
+   * `undefined` requires that the key does not exist.
    */
   readonly expected?: Value | undefined;
 }
 
 const changeOptions: TypesOf<TableChange<unknown>> = { key: 'any', value: 'any', expected: 'any' };
 
-/** The keys are not always in one part, so they cannot be changed together. */
+/** The keys are not guaranteed to be in one shard, so they cannot be changed atomically. Nothing changed. */
 export class DifferentPartsError extends RaftError {
   override readonly name = 'DifferentPartsError';
   override readonly outcome = 'refused';
 }
 
-const DEFAULT_COPIES = 3;
-const DEFAULT_PART_BYTES = 64 * 1024 * 1024;
+const DEFAULT_REPLICAS = 3;
+const DEFAULT_SHARD_BYTES = 64 * 1024 * 1024;
 /** The changes are nested in a transaction with one operation, which checks the key range of the shard. */
 const MAX_CHANGES = MAX_OPERATIONS - 1;
 /**
- * A new table waits so long for hosts that do not answer, because those of a new cluster start at about the
- * same time.
+ * How long the creation of a table waits for unreachable hosts. The hosts of a new cluster start at slightly
+ * different times, and the late ones should get their share of the shards.
  */
-const START_MS = 1000;
-/** The pause before a request is repeated, if its place is being handed over. */
+const STARTUP_WAIT_MS = 1000;
+/** The retry interval for a request whose key is being migrated. */
 const RETRY_MS = 5;
 
 /**
- * Opens the table with this name, and makes it if there is none. Every host of the cluster must do so,
- * because each has copies of some parts. Rejects with InvalidOptionsError, also if the table has another
- * `splitBy` or `keepTogether`. `copies` and `partBytes` count only when the table is created.
+ * Opens a table, and creates it if it does not exist. Call it on every host of the cluster, because each may
+ * hold replicas. `name` has 1 to 1,024 bytes of UTF-8. `copies` and `partBytes` apply only on creation.
+ *
+ * Rejects with InvalidOptionsError if an argument is invalid, or if the table exists with a different
+ * `splitBy` or `keepTogether`. See docs/library/tables.md.
  */
 export async function openTable<Value>(
   host: RaftHost,
@@ -107,35 +113,49 @@ export async function openTable<Value>(
   if (!isName(name)) throw invalidArgument(`Cannot use ${formatValue(name)} as the name of a table.`);
   if (splitBy !== 'range' && splitBy !== 'hash')
     throw invalidArgument(`Cannot split a table by ${formatValue(splitBy)}. Choose 'range' or 'hash'.`);
-  if (keepTogether === '') throw invalidArgument('Cannot keep keys together by an empty text. Leave it out.');
+  if (keepTogether === '')
+    throw invalidArgument(
+      'Cannot use an empty string as keepTogether. Pass a delimiter, or omit the option.',
+    );
   const tables = await HostTables.of(host);
-  const record = tables.record(name) ?? (await begin(tables, tables.hosts.length, name, options));
+  const record = tables.record(name) ?? (await createTable(tables, tables.hosts.length, name, options));
   if (record.splitBy !== splitBy || record.keepTogether !== keepTogether) {
     const found = `splitBy '${record.splitBy}' and keepTogether ${formatValue(record.keepTogether)}`;
     throw invalidArgument(
-      `Cannot open the table "${name}" with these options: it has ${found}. Use the same on every host.`,
+      `Cannot open the table "${name}" with these options: it has ${found}. Use the same options on every host.`,
     );
   }
   return new Table(tables, name);
 }
 
-async function begin(
+async function createTable(
   tables: HostTables,
   hosts: number,
   name: string,
   options: TableOptions,
 ): Promise<TableRecord> {
-  const { splitBy, keepTogether = null, copies = DEFAULT_COPIES, partBytes = DEFAULT_PART_BYTES } = options;
-  await tables.allAnswer(START_MS);
-  const parts = equalParts(await tables.newParts(leastParts(options, hosts), copies));
-  const first = { version: 1, splitBy, keepTogether, partBytes, parts, handovers: 0, underWay: [] };
+  const {
+    splitBy,
+    keepTogether = null,
+    copies: replicas = DEFAULT_REPLICAS,
+    partBytes = DEFAULT_SHARD_BYTES,
+  } = options;
+  await tables.waitForHosts(STARTUP_WAIT_MS);
+  const shards = withEqualRanges(await tables.newShards(minShards(options, hosts), replicas));
+  const first = { version: 1, splitBy, keepTogether, partBytes, parts: shards, handovers: 0, underWay: [] };
+  // Several hosts may create the table at once. The first record wins, and the other shard ids stay unused.
   const record = (await tables.change(name, (known) => known ?? first)) as TableRecord;
-  // The groups of new parts elect their leaders first. A part whose hosts do not run yet is left out.
+  // Wait until the new shards have elected leaders. Failures are ignored: some hosts may not be up yet.
   await Promise.allSettled(record.parts.map(async ({ id }) => (await tables.part(id)).store.read(readState)));
   return record;
 }
 
-/** All methods reject as `propose` and `read` of a node do, and with InvalidOptionsError. */
+/**
+ * Operations on single keys are linearizable, and each change is applied exactly once. A key has 1 to 1,024
+ * bytes of UTF-8, and a call at most 4 MiB. The methods reject with InvalidOptionsError for an invalid
+ * argument, and with the errors of a node's `propose` and `read`, whose `outcome` says whether a retry is
+ * safe.
+ */
 export class Table<Value> {
   readonly name: string;
   readonly #tables: HostTables;
@@ -146,38 +166,44 @@ export class Table<Value> {
     this.name = name;
   }
 
-  /** Undefined if there is no such key. Reflects every change that was answered before this call. */
+  /** Resolves with the key's value, or undefined. Reflects every change acknowledged before this call. */
   async get(key: string): Promise<Value | undefined> {
-    const place = this.#placeOf(key);
-    const { answer } = await this.#ask(place, (part) =>
-      part.read(place, () => range(onlyKey(rowKey(place)))),
+    const shardKey = this.#shardKeyOf(key);
+    const { response } = await this.#route(shardKey, (shard) =>
+      shard.read(shardKey, () => range(onlyKey(rowKey(shardKey)))),
     );
-    const [pair] = answer.kind === 'range' ? answer.kvs : [];
+    const [pair] = response.kind === 'range' ? response.kvs : [];
     return pair && decode<Value>(pair.value);
   }
 
+  /** Creates or overwrites the key. Rejects with InvalidOptionsError if JSON cannot represent the value. */
   async set(key: string, value: Value): Promise<void> {
-    const place = this.#placeOf(key);
-    await this.#change(place, put(rowKey(place), encode(value)));
+    const shardKey = this.#shardKeyOf(key);
+    await this.#change(shardKey, put(rowKey(shardKey), encode(value)));
   }
 
   /** Resolves with true if the key existed. */
   async delete(key: string): Promise<boolean> {
-    const place = this.#placeOf(key);
-    const { answer } = await this.#change(place, deletion(rowKey(place)));
-    return answer.kind === 'deleteRange' && answer.deleted > 0;
+    const shardKey = this.#shardKeyOf(key);
+    const { response } = await this.#change(shardKey, deletion(rowKey(shardKey)));
+    return response.kind === 'deleteRange' && response.deleted > 0;
   }
 
-  /** As in maps. */
+  /**
+   * Sets the key to `next` if its value is `expected`, and resolves with whether it did. Values are compared
+   * as JSON strings. In both arguments, `undefined` means that the key does not exist.
+   */
   compareAndSet(key: string, expected: Value | undefined, next: Value | undefined): Promise<boolean> {
     return this.changeAll([{ key, expected, value: next }]);
   }
 
   /**
-   * Makes all changes together, or none. Resolves with true if all expected values were right. Rejects with
-   * DifferentPartsError if the keys are not kept together, also while they share a part: a later split would
-   * separate them. In a table by range, it also does so if a split has separated a key without the delimiter
-   * from those with it. Rejects with RequestTooLargeError above 127 changes or 4 MiB.
+   * Applies all changes atomically if all `expected` values match, and resolves with whether they did.
+   *
+   * Rejects with DifferentPartsError if the keys differ before the first `keepTogether` delimiter, even if
+   * they currently share a shard: a later split could separate them. In a range-sharded table, it also does
+   * so if a split has separated a key without the delimiter from the others. Rejects with
+   * RequestTooLargeError above 127 changes or 4 MiB, and with InvalidOptionsError if a key occurs twice.
    */
   async changeAll(changes: readonly TableChange<Value>[]): Promise<boolean> {
     if (!Array.isArray(changes))
@@ -186,25 +212,25 @@ export class Table<Value> {
     const [first] = changes;
     if (first === undefined) return true;
     if (changes.length > MAX_CHANGES) throw tooManyChanges(changes.length);
-    const place = this.#placeOf(first.key);
-    const success = changes.map(({ key, value }) => operationOn(rowKey(this.#placeOf(key)), value));
-    this.#refuseSameKeys(changes);
-    this.#refuseDifferentParts(changes);
+    const place = this.#shardKeyOf(first.key);
+    const success = changes.map(({ key, value }) => operationOn(rowKey(this.#shardKeyOf(key)), value));
+    this.#checkDistinctKeys(changes);
+    this.#checkCommonPrefix(changes);
     const comparisons = changes.flatMap((change) =>
-      'expected' in change ? [hasExpected(rowKey(this.#placeOf(change.key)), change.expected)] : [],
+      'expected' in change ? [hasExpected(rowKey(this.#shardKeyOf(change.key)), change.expected)] : [],
     );
     try {
-      const { answer } = await this.#change(place, { kind: 'txn', comparisons, success, failure: [] });
-      return (answer as TxnAnswer).succeeded;
+      const { response } = await this.#change(place, { kind: 'txn', comparisons, success, failure: [] });
+      return (response as TxnAnswer).succeeded;
     } catch (cause) {
-      throw cause instanceof SeparatedKeys ? this.#separated(place, cause.place) : cause;
+      throw cause instanceof SeparatedKeys ? this.#separated(place, cause.shardKey) : cause;
     }
   }
 
   /**
-   * The entries in the order of their keys, in a table by range. Each shard is read as it is when the loop
-   * arrives there, so changes during the loop may be missing. If the shard is split or its history is
-   * compacted meanwhile, the rest of it is read as it is then.
+   * Iterates over the entries; in a range-sharded table, in the order of their UTF-8 keys. The scan is not a
+   * snapshot of the whole table: each shard is read at the revision that is current when the scan reaches it.
+   * If the shard is split or its history is compacted meanwhile, the rest of it is read at a later revision.
    */
   async *entries(
     options: EntriesOptions = {},
@@ -214,141 +240,147 @@ export class Table<Value> {
     const { splitBy } = this.#record;
     if (splitBy === 'hash' && (from !== undefined || to !== undefined))
       throw invalidArgument(
-        `Cannot read a range of the table "${this.name}": it is split by hash, so its keys have no order. Leave out from and to.`,
+        `Cannot read a range of the table "${this.name}": it is split by hash, so its keys have no order. Omit from and to.`,
       );
     const end = to === undefined ? null : keyOfText(to);
     const scan = new TableScan(this.#record, keyOfText(from ?? ''), end);
     for (let next = scan.next; next !== null; next = scan.next) {
-      for (const { key, value } of await this.#ask(next, (part) => scan.readPage(part)))
+      for (const { key, value } of await this.#route(next, (shard) => scan.readPage(shard)))
         yield { key: keyAt(this.#record, placeOfRow(key)), value: decode(value) };
     }
   }
 
   /**
-   * The first key of each part, in order. In a table by hash, the keys have no order, and the texts no
-   * meaning.
+   * The first key of each shard, in order, as far as this host knows. In a hash-sharded table, only the
+   * length of the list is meaningful.
    */
   get parts(): readonly string[] {
     return this.#record.parts.map(({ start }) => keyAt(this.#record, start));
   }
 
   /**
-   * Splits the part that has the key: the key, and those after it, get a part of their own. Resolves when
-   * that is done, and with false if the part begins there already. Clients can read and write meanwhile.
+   * Splits the shard that contains `key`, so that a new shard starts at the key; with `keepTogether`, at its
+   * prefix, and in a hash-sharded table, at its hash slot. Resolves with true when the split is complete, or
+   * with false if a shard already starts there. Clients can read and write meanwhile.
    */
   async split(key: string): Promise<boolean> {
-    const place = splitPlace(this.#record, this.#placeOf(key));
-    const added = await this.#newPart();
-    return await this.#hand((record) => splitOrder(record, place, added));
-  }
-
-  /** Unites the part that has the key with the one before it. Resolves as `split` does. */
-  async merge(key: string): Promise<boolean> {
-    const place = this.#placeOf(key);
-    return await this.#hand((record) => mergeOrder(record, place));
+    const shardKey = splitKeyFor(this.#record, this.#shardKeyOf(key));
+    const added = await this.#newShard();
+    return await this.#migrate((record) => planSplit(record, shardKey, added));
   }
 
   /**
-   * Moves the part that has the key to other hosts. Resolves as `split` does. Rejects with
-   * InvalidOptionsError if one of them is not a host of the cluster.
+   * Merges the shard that contains `key` into the preceding one. Resolves with true when the merge is
+   * complete, or with false if there is no preceding shard.
+   */
+  async merge(key: string): Promise<boolean> {
+    const shardKey = this.#shardKeyOf(key);
+    return await this.#migrate((record) => planMerge(record, shardKey));
+  }
+
+  /**
+   * Moves the shard that contains `key` to `hosts`. Resolves with true when the move is complete, or with
+   * false if the shard is already there. Waits without a deadline for a majority of the new hosts. Rejects
+   * with InvalidOptionsError unless `hosts` lists one or more distinct hosts of the cluster.
    */
   async move(key: string, hosts: readonly string[]): Promise<boolean> {
-    const place = this.#placeOf(key);
-    const { id } = await this.#newPart();
-    this.#tables.refuseUnknown(hosts);
+    const shardKey = this.#shardKeyOf(key);
+    const { id } = await this.#newShard();
+    this.#tables.checkHosts(hosts);
     const added = { id, members: this.#tables.load.withLeader(hosts) };
-    return await this.#hand((record) => {
-      const { members } = partAt(record, place);
-      const isThere = members.length === hosts.length && members.every((host) => hosts.includes(host));
-      return isThere ? null : moveOrder(record, place, added);
+    return await this.#migrate((record) => {
+      const { members } = shardAt(record, shardKey);
+      const isAlreadyThere = members.length === hosts.length && members.every((host) => hosts.includes(host));
+      return isAlreadyThere ? null : planMove(record, shardKey, added);
     });
   }
 
-  async #newPart(): Promise<NewPart> {
-    const copies = this.#record.parts[0]?.members.length ?? 1;
-    return (await this.#tables.newParts(1, copies))[0] as NewPart;
+  async #newShard(): Promise<NewShard> {
+    const replicas = this.#record.parts[0]?.members.length ?? 1;
+    return (await this.#tables.newShards(1, replicas))[0] as NewShard;
   }
 
   get #record(): TableRecord {
     return this.#tables.record(this.name) as TableRecord;
   }
 
-  /** Begins the handover when its parts are in no other one, and waits for its end. */
-  async #hand(orderFor: (record: TableRecord) => HandoverOrder | null): Promise<boolean> {
+  /** Starts a migration as soon as both of its shards are free, and waits until it is complete. */
+  async #migrate(planFor: (record: TableRecord) => MigrationPlan | null): Promise<boolean> {
     for (;;) {
-      let order = null as HandoverOrder | null;
-      let begun = 0;
+      let plan = null as MigrationPlan | null;
+      let startedNumber = 0;
       await this.#tables.change(this.name, (known) => {
         const record = known as TableRecord;
-        order = orderFor(record);
-        const isFree = order !== null && !isBusy(record, order.from, order.to);
-        begun = isFree ? record.handovers + 1 : 0;
-        return order !== null && isFree ? withHandover(record, order) : record;
+        plan = planFor(record);
+        const isFree = plan !== null && !isBusy(record, plan.from, plan.to);
+        startedNumber = isFree ? record.handovers + 1 : 0;
+        return plan !== null && isFree ? addMigration(record, plan) : record;
       });
-      if (order === null) return false;
-      const { from, to } = order;
-      const isUnderWay = () =>
-        begun === 0
+      if (plan === null) return false;
+      const { from, to } = plan;
+      const isInProgress = () =>
+        startedNumber === 0
           ? isBusy(this.#record, from, to)
-          : this.#record.underWay.some(({ number }) => number === begun);
-      while (isUnderWay()) await this.#tables.changed(RETRY_MS);
-      if (begun !== 0) return true;
+          : this.#record.underWay.some(({ number }) => number === startedNumber);
+      while (isInProgress()) await this.#tables.changed(RETRY_MS);
+      if (startedNumber !== 0) return true;
     }
   }
 
-  #change(place: ByteString, operation: Operation): Promise<PartAnswer> {
-    return this.#ask(place, (part) => part.change(place, operation));
+  #change(shardKey: ByteString, operation: Operation): Promise<ShardResponse> {
+    return this.#route(shardKey, (shard) => shard.change(shardKey, operation));
   }
 
-  /** Asks the part that has the place, and waits while the place is being handed over. */
-  async #ask<Answer>(
-    place: ByteString,
-    ask: (part: PartClient) => Promise<Answer | undefined>,
-  ): Promise<Answer> {
+  /** Routes a request to the shard that owns the key, and retries while a migration leaves it unowned. */
+  async #route<Result>(
+    shardKey: ByteString,
+    send: (shard: ShardClient) => Promise<Result | undefined>,
+  ): Promise<Result> {
     const { requestTimeoutMs } = defaultRequestLimits;
     let deadlineMs: number | undefined;
     for (;;) {
-      for (const part of await this.#partsWith(place)) {
-        const answer = await ask(part);
-        if (answer !== undefined) return answer;
+      for (const shard of await this.#candidateShards(shardKey)) {
+        const response = await send(shard);
+        if (response !== undefined) return response;
       }
-      // Not from the call on: a change may have waited behind others.
+      // The deadline starts at the first miss, so time spent queued in the write window does not count.
       deadlineMs ??= this.#tables.nowMs() + requestTimeoutMs;
-      if (this.#tables.nowMs() > deadlineMs) throw noPart(this.name, requestTimeoutMs);
+      if (this.#tables.nowMs() > deadlineMs) throw noOwner(this.name, requestTimeoutMs);
       await this.#tables.changed(RETRY_MS);
     }
   }
 
-  /** The parts that may have the place now. */
-  async #partsWith(place: ByteString): Promise<readonly PartClient[]> {
+  /** The shards that may own the key now, in the order in which to try them. */
+  async #candidateShards(shardKey: ByteString): Promise<readonly ShardClient[]> {
     const record = this.#record;
-    const handover = record.underWay.find(({ places }) => includes(places, place));
-    const { client: from } = await this.#tables.part(partAt(record, place).id);
-    const to = handover && (await this.#tables.part(handover.to)).client;
-    if (this.#record !== record) return await this.#partsWith(place);
-    if (handover === undefined || to === undefined) return [from];
-    return from.isAfter(handover.number) || to.has(place) ? [to] : [from, to];
+    const migration = record.underWay.find(({ places: keyRange }) => includes(keyRange, shardKey));
+    const { client: from } = await this.#tables.part(shardAt(record, shardKey).id);
+    const to = migration && (await this.#tables.part(migration.to)).client;
+    // The record may have changed during the awaits, and may no longer list these shards.
+    if (this.#record !== record) return await this.#candidateShards(shardKey);
+    if (migration === undefined || to === undefined) return [from];
+    return from.isAfter(migration.number) || to.owns(shardKey) ? [to] : [from, to];
   }
 
-  #placeOf(key: string): ByteString {
-    if (isName(key)) return placeOf(this.#record, key);
+  #shardKeyOf(key: string): ByteString {
+    if (isName(key)) return shardKeyOf(this.#record, key);
     throw invalidArgument(
-      `Cannot use ${formatValue(key)} as a key of the table "${this.name}": it is a text of 1 to ${MAX_NAME_BYTES} bytes. Correct it.`,
+      `Cannot use ${formatValue(key)} as a key of the table "${this.name}": a key must be a well-formed string of 1 to ${MAX_NAME_BYTES} bytes.`,
     );
   }
 
-  #refuseSameKeys(changes: readonly TableChange<Value>[]): void {
-    const same = changes.find(({ key }, at) => changes.findIndex((change) => change.key === key) !== at);
-    if (same === undefined) return;
+  #checkDistinctKeys(changes: readonly TableChange<Value>[]): void {
+    const duplicate = changes.find(({ key }, at) => changes.findIndex((change) => change.key === key) !== at);
+    if (duplicate === undefined) return;
     throw invalidArgument(
-      `Cannot change the key ${formatValue(same.key)} twice at the same time. Leave one change out.`,
+      `Cannot change the key ${formatValue(duplicate.key)} twice in one call. Remove one of the changes.`,
     );
   }
 
   /** Other keys, such as 'user10', sort between 'user1' and 'user1:cart', and a split may fall among them. */
-  #separated(...places: readonly ByteString[]): DifferentPartsError {
+  #separated(...shardKeys: readonly ByteString[]): DifferentPartsError {
     const record = this.#record;
-    const [bare = '', other] = places.toSorted().map((place) => keyAt(record, place));
+    const [bare = '', other] = shardKeys.toSorted().map((shardKey) => keyAt(record, shardKey));
     return new DifferentPartsError(
       `Cannot change ${formatValue(bare)} and ${formatValue(other)} of "${this.name}" together: other keys sort between ` +
         `them, and the table was split there. Rename the first to ${formatValue(bare + record.keepTogether)}: keys that ` +
@@ -356,17 +388,17 @@ export class Table<Value> {
     );
   }
 
-  #refuseDifferentParts(changes: readonly TableChange<Value>[]): void {
-    const groups = new Set(changes.map(({ key }) => togetherWith(this.#record, key)));
-    if (groups.size <= 1) return;
+  #checkCommonPrefix(changes: readonly TableChange<Value>[]): void {
+    const prefixes = new Set(changes.map(({ key }) => keyPrefix(this.#record, key)));
+    if (prefixes.size <= 1) return;
     const { keepTogether } = this.#record;
     const reason =
       keepTogether === null
-        ? 'the table keeps no keys together'
+        ? 'the table has no keepTogether delimiter'
         : `they differ before the first "${keepTogether}"`;
     throw new DifferentPartsError(
-      `Cannot change these keys of "${this.name}" together: ${reason}, so they may be in different parts. Give them a ` +
-        'common beginning, or take a lock and change one after the other.',
+      `Cannot change these keys of "${this.name}" together: ${reason}, so they may be in different shards. Give them a ` +
+        'common prefix, or take a lock and change them one by one.',
     );
   }
 }
@@ -387,10 +419,10 @@ function tooManyChanges(count: number): RequestTooLargeError {
   );
 }
 
-function noPart(name: string, timeoutMs: number): RequestTimeoutError {
+function noOwner(name: string, timeoutMs: number): RequestTimeoutError {
   return new RequestTimeoutError(
-    `Cannot use the table "${name}": no part has answered for the key within ${timeoutMs} ms. Check that a majority of ` +
-      'the hosts runs and has opened the table, then try again.',
+    `Cannot use the table "${name}": no shard has served the key within ${timeoutMs} ms. Check that a majority of ` +
+      'the hosts is running and has opened the table, then try again.',
     'refused',
   );
 }

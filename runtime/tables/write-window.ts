@@ -1,13 +1,13 @@
 /**
- * Limits the changes that a host has in flight to one shard. Without it, the end of a burst would time out
- * in the queues of the replicas and be sent again, until the shard does nothing but apply duplicates.
+ * Limits the changes that a host has in flight to one shard. Without it, the tail of a burst would time out
+ * in the replicas' queues and be resent, until the shard does nothing but process duplicates.
  */
 
 import { QueueFullError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
 import { defaultRequestLimits } from '../raft/raft-node-options.ts';
 
 const MAX_IN_FLIGHT = 1024;
-/** No further change is sent while so many bytes are in flight. */
+/** No further change is sent while this many bytes are in flight. */
 const MAX_IN_FLIGHT_BYTES = 2 * 1024 * 1024;
 
 interface WaitingChange {
@@ -19,14 +19,14 @@ interface WaitingChange {
 export class WriteWindow {
   #inFlight = 0;
   #inFlightBytes = 0;
-  /** In the order of their calls. */
+  /** A FIFO queue. */
   readonly #waiting = new Set<WaitingChange>();
   #waitingBytes = 0;
 
   /** Settles as `send` does. Rejects with the outcome 'refused' if the change was never sent. */
   run<Result>(bytes: number, send: () => Promise<Result>): Promise<Result> {
     const { maxOpenRequests, maxOpenBytes, maxRequestBytes } = defaultRequestLimits;
-    // A change that is too large is refused by `send`, with the limit.
+    // An oversized change skips the queue, so that `send` rejects it at once and names the limit.
     if (this.#hasRoom || bytes > maxRequestBytes) return this.#send(bytes, send);
     const count = this.#inFlight + this.#waiting.size;
     if (count >= maxOpenRequests || this.#inFlightBytes + this.#waitingBytes + bytes > maxOpenBytes) {
@@ -50,7 +50,7 @@ export class WriteWindow {
     try {
       return await send();
     } catch (cause) {
-      // Otherwise each window of waiting changes would run into its own timeout, one after the other.
+      // Fail the queue as well. Otherwise each window of queued changes would wait for its own timeout.
       if (cause instanceof RaftError && !(cause instanceof RequestTooLargeError)) this.#refuseWaiting(cause);
       throw cause;
     } finally {

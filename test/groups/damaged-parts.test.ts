@@ -1,11 +1,11 @@
-/** When a part with a damaged copy is replaced. */
+/** When a shard with a damaged replica is replaced. */
 
 import { expect, it } from 'vitest';
-import { DamagedParts } from '../../runtime/tables/damaged-parts.ts';
+import { DamagedReplicas } from '../../runtime/tables/damaged-replicas.ts';
 import type { Directory } from '../../runtime/tables/directory.ts';
 import { PlannedTable } from './planned-table.ts';
 
-it('replaces a part with a damaged copy only when a majority of its hosts answers', async () => {
+it('replaces a shard with a damaged replica only when a majority of its hosts is reachable', async () => {
   const table = new PlannedTable(['', 'p']);
   const [before, other] = table.record.parts;
   const handovers: number[] = [];
@@ -21,7 +21,7 @@ it('replaces a part with a damaged copy only when a majority of its hosts answer
     part: async () => ({ store: { read } }),
   } as unknown as Directory;
 
-  await new DamagedParts(tables).replace('orders', 0);
+  await new DamagedReplicas(tables).replace('orders', 0);
 
   expect(handovers).toEqual([0, 0, 0, 0]);
   expect(table.record.parts).toEqual([{ ...before, id: 3 }, other]);

@@ -1,4 +1,4 @@
-/** Parts without a table, for tests of the handover. */
+/** Shards without a table, for tests of migrations. */
 
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { bytesOfText } from '../../runtime/shared/store-keys.ts';
@@ -7,21 +7,21 @@ import type { ByteString } from '../../runtime/store/byte-string.ts';
 import {
   changeIf,
   isState,
-  type KnownState,
   placeOfRow,
   readState,
   rowKey,
   rowsOf,
+  type StoredState,
   stateIn,
 } from '../../runtime/tables/part-state.ts';
-import { type Handover, includes, type Places } from '../../runtime/tables/table-record.ts';
+import { includes, type Migration, type Places } from '../../runtime/tables/table-record.ts';
 
 export const places: Places = { start: 'a' as ByteString, end: null };
-export const isOver = () => false;
+export const hasLostLeadership = () => false;
 export const pause = () => new Promise<void>((resolve) => setImmediate(resolve));
 
-export async function stateOf(store: SharedStore): Promise<KnownState> {
-  return stateIn(await store.read(readState)) as KnownState;
+export async function stateOf(store: SharedStore): Promise<StoredState> {
+  return stateIn(await store.read(readState)) as StoredState;
 }
 
 export async function rowsIn(store: SharedStore): Promise<readonly string[]> {
@@ -29,7 +29,7 @@ export async function rowsIn(store: SharedStore): Promise<readonly string[]> {
   return answer.kind === 'range' ? answer.kvs.map(({ key }) => placeOfRow(key)) : [];
 }
 
-/** Writes a row to the part that answers for it. Returns the number of parts that do. */
+/** Writes a row to the shard that owns its key. Returns the number of shards that accepted it. */
 export async function write(parts: readonly SharedStore[], place: string): Promise<number> {
   let count = 0;
   for (const store of parts) {
@@ -41,4 +41,4 @@ export async function write(parts: readonly SharedStore[], place: string): Promi
   return count;
 }
 
-export const orderOf = (number: number): Handover => ({ number, from: 1, to: 2, members: [], places });
+export const migrationOf = (number: number): Migration => ({ number, from: 1, to: 2, members: [], places });

@@ -1,4 +1,4 @@
-/** A handover of places from one part to another survives the end of its leader at any moment. */
+/** A migration between two shards survives a crash of its leader at any point. */
 
 import { EventEmitter, once } from 'node:events';
 import { expect, it } from 'vitest';
@@ -7,12 +7,12 @@ import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { textOfBytes } from '../../runtime/shared/store-keys.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
-import { handOver } from '../../runtime/tables/handover.ts';
-import { PartClient } from '../../runtime/tables/part-client.ts';
-import { beginPart, changeIf, followState, rowKey } from '../../runtime/tables/part-state.ts';
+import { migrate } from '../../runtime/tables/handover.ts';
+import { ShardClient } from '../../runtime/tables/part-client.ts';
+import { beginPart, changeIf, rowKey, watchState } from '../../runtime/tables/part-state.ts';
 import { includes } from '../../runtime/tables/table-record.ts';
 import { eventually } from '../process/eventually.ts';
-import { isOver, orderOf, pause, places, rowsIn, stateOf, write } from './handed-parts.ts';
+import { hasLostLeadership, migrationOf, pause, places, rowsIn, stateOf, write } from './handed-parts.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 function replacingChange(real: SharedStore, change: SharedStore['change']): SharedStore {
@@ -29,7 +29,7 @@ function replacing(real: SharedStore, methods: Partial<SharedStore>): SharedStor
   });
 }
 
-/** The leader of a part ends after so many of its changes, whichever part they were for. */
+/** The leader of the source crashes after this many commands, to either shard. */
 class EndingLeader {
   #changesLeft: number;
 
@@ -50,7 +50,7 @@ class EndingLeader {
 const hosts = OpenedHosts.forFile();
 let opened = 0;
 
-/** Two parts, of which the first one has all places. */
+/** Two shards. The first one owns the whole key range. */
 async function openParts(): Promise<readonly [SharedStore, SharedStore]> {
   opened += 2;
   const [[first], [second]] = await Promise.all(
@@ -80,10 +80,16 @@ it.each([
     for (let changes = 1; wasEnded; changes += 1) {
       const isBack = changes % 2 === 0;
       const [from, to] = isBack ? [parts[1], parts[0]] : parts;
-      const order = { ...orderOf(changes), places: moved };
+      const migration = { ...migrationOf(changes), places: moved };
       const ending = new EndingLeader(changes);
-      const first = { order, source: ending.store(from), target: ending.store(to), isOver, pause };
-      wasEnded = await handOver(first).then(
+      const first = {
+        migration,
+        source: ending.store(from),
+        target: ending.store(to),
+        hasLostLeadership,
+        pause,
+      };
+      wasEnded = await migrate(first).then(
         () => false,
         () => true,
       );
@@ -92,7 +98,7 @@ it.each([
       if (answering === 1 && !written.includes(place)) written.push(place);
 
       expect(answering).toBeLessThanOrEqual(1);
-      expect(await handOver({ order, source: from, target: to, isOver, pause })).toBe(true);
+      expect(await migrate({ migration, source: from, target: to, hasLostLeadership, pause })).toBe(true);
       const after = isBack ? [places, null] : [kept, moved];
       expect([(await stateOf(parts[0])).places, (await stateOf(parts[1])).places]).toEqual(after);
       const isIn = (part: number) => (row: string) => includes(after[part] ?? null, row);
@@ -110,10 +116,10 @@ it('succeeds if two leaders run it at the same time, while clients write', async
   const parts = await openParts();
   const written: string[] = [];
   let number = 1;
-  // Each attempt ends that of the other leader, until the former one learns that it no longer leads.
+  // Each attempt fences the other leader's, until the former leader learns that it was deposed.
   const until = async (source: SharedStore, target: SharedStore, attempts = Number.POSITIVE_INFINITY) => {
     for (let left = attempts; left > 0; left -= 1)
-      if (await handOver({ order: orderOf(number), source, target, isOver, pause })) return;
+      if (await migrate({ migration: migrationOf(number), source, target, hasLostLeadership, pause })) return;
   };
 
   for (; number <= 6; number += 1) {
@@ -152,10 +158,16 @@ it('cannot be disturbed by an earlier leader that was paused while it copied', a
     }
     return target.change(command);
   });
-  const earlier = handOver({ order: orderOf(1), source, target: slowTarget, isOver, pause });
+  const earlier = migrate({
+    migration: migrationOf(1),
+    source,
+    target: slowTarget,
+    hasLostLeadership,
+    pause,
+  });
   await paused;
 
-  expect(await handOver({ order: orderOf(1), source, target, isOver, pause })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), source, target, hasLostLeadership, pause })).toBe(true);
   await changeIf(target, [], [deletion(rowKey('row 299' as ByteString))]);
   events.emit('resumed');
   await earlier;
@@ -175,18 +187,18 @@ async function writeRows(store: SharedStore, rows: readonly (readonly [place: st
 const manyRows = (name: string, count: number) =>
   Array.from({ length: count }, (_, at) => [`${name} ${String(at).padStart(4, '0')}`, 1] as const);
 
-it('lets writers wait for one command of each part', async () => {
+it('lets writers wait for one command on each shard', async () => {
   const [source, target] = await openParts();
   await writeRows(source, manyRows('row', 1100));
   const sealed = JSON.stringify({ places: null, handover: 1 });
-  /** The commands since the old part was told to give up its places. */
+  /** The commands since the source was asked to seal. */
   const commands: string[] = [];
   const deleted: number[] = [];
   const noting = (name: string, store: SharedStore) =>
     replacingChange(store, async (command) => {
       const [first] = command.kind === 'txn' ? command.success : [];
       const isSeal = name === 'source' && first?.kind === 'put' && textOfBytes(first.value) === sealed;
-      // The last writes before.
+      // The last writes before the seal.
       if (isSeal) await writeRows(source, manyRows('last', 150));
       if (isSeal || commands.length > 0) commands.push(name);
       const answer = await store.change(command);
@@ -194,9 +206,9 @@ it('lets writers wait for one command of each part', async () => {
       if (result?.kind === 'deleteRange' && name === 'source') deleted.push(result.deleted);
       return answer;
     });
-  const run = { order: orderOf(1), isOver, pause };
+  const run = { migration: migrationOf(1), hasLostLeadership, pause };
 
-  expect(await handOver({ ...run, source: noting('source', source), target: noting('target', target) })).toBe(
+  expect(await migrate({ ...run, source: noting('source', source), target: noting('target', target) })).toBe(
     true,
   );
 
@@ -227,7 +239,9 @@ it.each([
     return await target.change(command).finally(() => writes.open--);
   });
 
-  expect(await handOver({ order: orderOf(1), isOver, pause, source, target: busy })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), hasLostLeadership, pause, source, target: busy })).toBe(
+    true,
+  );
 
   expect(writes.most).toBe(most);
   expect(await rowsIn(target)).toHaveLength(rows.length);
@@ -241,23 +255,23 @@ it('copies values that are too large for one command together', async () => {
   ] as const;
   for (const row of rows) await writeRows(source, [row]);
 
-  expect(await handOver({ order: orderOf(1), source, target, isOver, pause })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), source, target, hasLostLeadership, pause })).toBe(true);
 
   expect([await rowsIn(source), await rowsIn(target)]).toEqual([[], rows.map(([place]) => place)]);
 });
 
-it('needs no question when the copy of the host knows that the new part has the places', async () => {
+it('needs no extra read if the local replica knows that the target owns the range', async () => {
   const [source, target] = await openParts();
-  const client = new PartClient(replacing(target, { read: () => new Promise(() => undefined) }));
+  const client = new ShardClient(replacing(target, { read: () => new Promise(() => undefined) }));
   let known = 0;
-  followState(target, (state) => {
-    client.learn(state);
+  watchState(target, (state) => {
+    client.updateState(state);
     known += 1;
   });
   await eventually('the host knows the first state', () => known === 1);
   const answer = client.change('row', put(rowKey('row' as ByteString), new Uint8Array(1)));
 
-  expect(await handOver({ order: orderOf(1), source, target, isOver, pause })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), source, target, hasLostLeadership, pause })).toBe(true);
 
-  expect(await answer).toMatchObject({ answer: { kind: 'put' }, places });
+  expect(await answer).toMatchObject({ response: { kind: 'put' }, owned: places });
 });

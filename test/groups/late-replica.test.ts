@@ -1,16 +1,16 @@
-/** One replica of a part applies the log late while the places of the part are handed over. */
+/** One replica of a shard lags in applying the log while the shard's key range migrates. */
 
 import { expect, it } from 'vitest';
 import type { SlicedWork } from '../../runtime/raft/state-machine.ts';
 import { bytesOfText, textOfBytes } from '../../runtime/shared/store-keys.ts';
 import { deletion, onlyKey, range } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
-import { handOver } from '../../runtime/tables/handover.ts';
-import { PartClient } from '../../runtime/tables/part-client.ts';
+import { migrate } from '../../runtime/tables/handover.ts';
+import { ShardClient } from '../../runtime/tables/part-client.ts';
 import { beginPart, rowKey } from '../../runtime/tables/part-state.ts';
 import { eventually } from '../process/eventually.ts';
 import { Journal } from '../process/opened-nodes.ts';
-import { isOver, orderOf, pause, places, rowsIn, write } from './handed-parts.ts';
+import { hasLostLeadership, migrationOf, pause, places, rowsIn, write } from './handed-parts.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 /** A replica with this machine applies nothing after the command 'wait' until it is released. */
@@ -26,7 +26,7 @@ class LateMachine extends Journal {
 
 const row = rowKey('row' as ByteString);
 
-/** Two parts, of which the first one has all places. Its replica on h3 is late. */
+/** Two shards. The first one owns the whole key range, and its replica on h3 lags. */
 async function openParts() {
   const hosts = await OpenedHosts.open();
   const late = new LateMachine();
@@ -42,14 +42,14 @@ async function openParts() {
   return { leader, late, source: leader.sharedStore, behind: behind.sharedStore, target: second.sharedStore };
 }
 
-it('a replica that applies the sealing late answers for no place', async () => {
+it('a replica that applies the seal late serves no key', async () => {
   const { leader, late, source, behind, target } = await openParts();
   expect(await write([source], 'row')).toBe(1);
-  const client = new PartClient(behind);
-  expect(await client.read('row', () => range(onlyKey(row)))).toMatchObject({ places });
+  const client = new ShardClient(behind);
+  expect(await client.read('row', () => range(onlyKey(row)))).toMatchObject({ owned: places });
   await leader.propose(bytesOfText('wait'));
 
-  expect(await handOver({ order: orderOf(1), source, target, isOver, pause })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), source, target, hasLostLeadership, pause })).toBe(true);
 
   const answers = [client.read('row', () => range(onlyKey(row))), client.change('row', deletion(row))];
   late.isReleased = true;

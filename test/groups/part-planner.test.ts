@@ -1,4 +1,4 @@
-/** When parts are split, united and moved by themselves. */
+/** When shards are split, merged and moved automatically. */
 
 import { expect, it } from 'vitest';
 import { HostLoad } from '../../runtime/tables/host-load.ts';
@@ -7,7 +7,7 @@ import { PlannedTable } from './planned-table.ts';
 const letters = 'abcdefghijklmnopqrst';
 const anyLetter = (at: number) => letters[(at * 7) % letters.length] as string;
 
-it('splits a part that gets most writes of its host, at their middle', async () => {
+it('splits a shard that gets most writes of its host, at their median key', async () => {
   const table = new PlannedTable(['']);
 
   await table.minutes(3, 90_000, anyLetter);
@@ -17,7 +17,7 @@ it('splits a part that gets most writes of its host, at their middle', async () 
   expect(table.starts).toEqual(['', 'k']);
 });
 
-it('does not split a part for few writes, or for keys that are added at the end', async () => {
+it('does not split a shard for few writes, or for keys that are added at the end', async () => {
   const idle = new PlannedTable(['']);
   const log = new PlannedTable(['']);
 
@@ -27,7 +27,7 @@ it('does not split a part for few writes, or for keys that are added at the end'
   expect([idle.starts, log.starts]).toEqual([[''], ['']]);
 });
 
-it('unites neighbours that have been small for ten minutes', async () => {
+it('merges neighbours that have been small for ten minutes', async () => {
   const table = new PlannedTable(['', 'd', 'h', 'p']);
   table.sizes.set('d', 20);
 
@@ -43,7 +43,7 @@ it('unites neighbours that have been small for ten minutes', async () => {
   expect(table.starts).toEqual(['']);
 });
 
-it('does not unite the first parts of a table by hash', async () => {
+it('does not merge the initial shards of a hash-sharded table', async () => {
   const starts = Array.from({ length: 9 }, (_, at) => (at === 0 ? '' : `${at}`));
   const table = new PlannedTable(starts, { splitBy: 'hash' });
 
@@ -52,7 +52,7 @@ it('does not unite the first parts of a table by hash', async () => {
   expect(table.starts).toEqual(starts);
 });
 
-it('spreads parts and leaders over a host that was added', async () => {
+it('spreads replicas and leaders to a host that was added', async () => {
   const starts = Array.from({ length: 8 }, (_, at) => (at === 0 ? '' : `${at}`));
   const table = new PlannedTable(starts, { splitBy: 'hash' });
   expect(table.record.parts.map(({ members }) => members[0]).sort()).toEqual([
@@ -77,7 +77,7 @@ it('spreads parts and leaders over a host that was added', async () => {
   expect(counts).toEqual(counts.map(() => ({ copies: 6, leads: 2 })));
 });
 
-it('moves no copies to a host that does not answer', async () => {
+it('moves no replicas to an unreachable host', async () => {
   const table = new PlannedTable(['', 'd', 'h', 'p'], { splitBy: 'hash' });
   table.hosts = ['h1', 'h2', 'h3', 'h4'];
   table.down = ['h4'];
@@ -87,21 +87,22 @@ it('moves no copies to a host that does not answer', async () => {
   expect(table.record.parts.filter(({ members }) => members.includes('h4'))).toEqual([]);
 });
 
-it('puts new parts only on hosts that answer, if they are enough', () => {
+it('puts new shards only on reachable hosts, if there are enough', () => {
   const load = (...down: readonly string[]) =>
     new HostLoad(['h1', 'h2', 'h3', 'h4'], [], (host) => !down.includes(host));
 
-  const places = (hosts: HostLoad) => [hosts.place(3), hosts.place(3)].map((members) => members.toSorted());
+  const places = (hosts: HostLoad) =>
+    [hosts.allocate(3), hosts.allocate(3)].map((members) => members.toSorted());
   expect(places(load('h1'))).toEqual([
     ['h2', 'h3', 'h4'],
     ['h2', 'h3', 'h4'],
   ]);
-  const [leader, ...others] = load('h1', 'h3').place(3);
+  const [leader, ...others] = load('h1', 'h3').allocate(3);
   expect(['h2', 'h4']).toContain(leader);
   expect(others).toContain('h1');
 });
 
-it('gives no part to a leader that does not answer', () => {
+it('does not choose an unreachable host as the leader', () => {
   const parts = [
     ['h1', 'h2'],
     ['h1', 'h2'],
@@ -109,6 +110,6 @@ it('gives no part to a leader that does not answer', () => {
   ].map((members) => ({ members }));
   const load = (down: string) => new HostLoad(['h1', 'h2'], parts, (host) => host !== down);
 
-  expect(load('').fairer({ members: ['h1', 'h2'] })).toEqual(['h2', 'h1']);
-  expect(load('h2').fairer({ members: ['h1', 'h2'] })).toBeNull();
+  expect(load('').rebalanced({ members: ['h1', 'h2'] })).toEqual(['h2', 'h1']);
+  expect(load('h2').rebalanced({ members: ['h1', 'h2'] })).toBeNull();
 });

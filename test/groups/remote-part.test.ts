@@ -1,9 +1,9 @@
-/** A part that this host has no copy of. */
+/** A shard without a replica on this host. */
 
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { NoLeaderError, NotLeaderError, OutcomeUnknownError } from '../../runtime/raft/errors.ts';
-import { type Links, remoteStore } from '../../runtime/tables/remote-part.ts';
+import { type Links, remoteStore } from '../../runtime/tables/remote-shard.ts';
 
 type Answer = () => Promise<Uint8Array>;
 
@@ -17,7 +17,7 @@ const fails: Answer = async () => {
   throw new OutcomeUnknownError('No answer.');
 };
 
-/** The hosts with a copy, by their names. */
+/** The hosts with a replica, by id. */
 function partOn(hosts: Readonly<Record<string, Answer>>) {
   const asked: string[] = [];
   const call = (host: string) => {
@@ -30,7 +30,7 @@ function partOn(hosts: Readonly<Record<string, Answer>>) {
   return { asked, clock, ask: () => store.relay('command', new Uint8Array(1)) };
 }
 
-it('asks another host if one does not answer, and then begins with that one', async () => {
+it('tries another host if one does not respond, and then prefers that one', async () => {
   const { asked, clock, ask } = partOn({ h1: hangs, h2: refuses, h3: answers });
 
   const first = ask();
@@ -41,7 +41,7 @@ it('asks another host if one does not answer, and then begins with that one', as
   expect(asked).toEqual(['h1', 'h2', 'h3', 'h3']);
 });
 
-it('asks no other host while the first one responds to other calls', async () => {
+it('tries no other host while the first one responds to other calls', async () => {
   let calls = 0;
   const { asked, clock, ask } = partOn({ h1: () => (calls++ === 0 ? hangs() : answers()), h2: answers });
 

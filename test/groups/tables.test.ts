@@ -112,7 +112,7 @@ describe('a table', () => {
     const four = await openTable<number>(await hosts.join('h2'), 'orders', { splitBy: 'range' });
     await four.set('pear', 3);
     expect(hosts.problems.join()).toContain(
-      'damagedPart: h1 has a damaged copy of a part of the table "orders"',
+      'damagedPart: h1 has a damaged replica of a shard of the table "orders"',
     );
     const isRemoved = () => !hosts.host('h1').groupNames.some((name) => damaged.includes(name));
     await eventually('the damaged copy is deleted', isRemoved);

@@ -1,4 +1,4 @@
-/** The store of a part that this host has no copy of. Each request goes to a host that has one. */
+/** A proxy for the store of a shard without a local replica. It forwards each request to a member. */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
 import type { HostTransport } from '../groups/host-transport.ts';
@@ -22,35 +22,35 @@ interface CallingHost {
 
 type StoreCall = 'command' | 'query';
 
-/** The number of the part. */
-const HEAD_BYTES = 8;
+/** Each call starts with the shard id, as a 64-bit float. */
+const HEADER_BYTES = 8;
 
 export function remoteStore(id: number, members: readonly string[], host: CallingHost): SharedStore {
-  const part = new RemotePart(id, members as readonly NodeId[], host);
-  const ask = (kind: StoreCall) => (bytes: Uint8Array) => part.ask(kind, bytes);
-  // Only the hosts with a copy follow changes.
+  const shard = new RemoteShard(id, members as readonly NodeId[], host);
+  const send = (kind: StoreCall) => (bytes: Uint8Array) => shard.send(kind, bytes);
+  // The local store stays empty: changes can be watched only on a host with a replica.
   const machine = { localStore: new KeyValueMachine(), watchStore: () => undefined };
-  return new SharedStore({ clock: host.clock, machine, propose: ask('command'), read: ask('query') });
+  return new SharedStore({ clock: host.clock, machine, propose: send('command'), read: send('query') });
 }
 
-/** Answers the calls of other hosts. `storeOf` rejects if this host has no copy. */
-export function answerCalls({ calls }: Links, storeOf: (id: number) => Promise<SharedStore>): void {
+/** Serves the requests that other hosts forward. `storeOf` rejects if there is no local replica. */
+export function serveShardCalls({ calls }: Links, storeOf: (id: number) => Promise<SharedStore>): void {
   for (const kind of ['command', 'query'] as const)
     calls.handle(kind, async (call) => {
       const view = new DataView(call.buffer, call.byteOffset, call.length);
       const store = await storeOf(view.getFloat64(0));
-      return await store.relay(kind, call.subarray(HEAD_BYTES));
+      return await store.relay(kind, call.subarray(HEADER_BYTES));
     });
 }
 
-/** The next host is asked when one has refused, or has not answered for so long. */
-const PATIENCE_MS = 1000;
-/** A large call gets a millisecond more for each so many bytes. */
+/** The request goes to the next member if one rejects it, or is silent for this long. */
+const HEDGE_DELAY_MS = 1000;
+/** The delay grows with the size of the request, by one millisecond per this many bytes. */
 const BYTES_PER_MS = 1000;
 
-class RemotePart {
+class RemoteShard {
   readonly #id: number;
-  /** The one that has answered last is the first. */
+  /** The member that responded most recently comes first. */
   #members: readonly NodeId[];
   readonly #links: Links;
   readonly #clock: Clock;
@@ -64,52 +64,53 @@ class RemotePart {
     this.#clock = clock;
   }
 
-  /** Several hosts may get the same command. Its session lets it take effect once. */
-  ask(kind: StoreCall, bytes: Uint8Array): Promise<Uint8Array> {
-    const call = new Uint8Array(HEAD_BYTES + bytes.length);
+  /** Several members may receive the same command. Its client session ensures that it is applied once. */
+  send(kind: StoreCall, bytes: Uint8Array): Promise<Uint8Array> {
+    const call = new Uint8Array(HEADER_BYTES + bytes.length);
     new DataView(call.buffer).setFloat64(0, this.#id);
-    call.set(bytes, HEAD_BYTES);
-    const waiting = this.#members.filter((member) => this.#links.isReachable(member));
-    let open = 0;
+    call.set(bytes, HEADER_BYTES);
+    const untried = this.#members.filter((member) => this.#links.isReachable(member));
+    let inFlight = 0;
     let unknown: OutcomeUnknownError | undefined;
     let overLimit: RaftError | undefined;
     return new Promise((resolve, reject) => {
-      const askNext = () => {
+      const tryNext = () => {
         timer.cancel();
-        const member = waiting.shift();
-        if (member === undefined) return open === 0 && reject(unknown ?? overLimit ?? this.#noLeader());
-        open += 1;
+        const member = untried.shift();
+        // If one member may have applied the command, the outcome is unknown, whatever the others reported.
+        if (member === undefined) return inFlight === 0 && reject(unknown ?? overLimit ?? this.#noLeader());
+        inFlight += 1;
         waitFor(member);
         return this.#links.calls.call(member, kind, call).then(
-          (answer) => {
+          (response) => {
             timer.cancel();
             this.#responses.set(member, (this.#responses.get(member) ?? 0) + 1);
             this.#members = [member, ...this.#members.filter((other) => other !== member)];
-            resolve(answer);
+            resolve(response);
           },
           (cause) => {
-            open -= 1;
+            inFlight -= 1;
             if (kind === 'command' && cause instanceof OutcomeUnknownError) unknown = cause;
             if (cause instanceof RequestTooLargeError || cause instanceof QueueFullError) overLimit = cause;
-            askNext();
+            tryNext();
           },
         );
       };
-      // A host that responds to other calls is only busy. Asking the next one, too, would multiply the load.
+      // A host that still responds to other calls is merely busy. Hedging would only multiply the load.
       const waitFor = (member: NodeId) => {
         const before = this.#responses.get(member);
-        timer = this.#clock.startTimer(PATIENCE_MS + Math.floor(call.length / BYTES_PER_MS), () =>
-          this.#responses.get(member) === before ? askNext() : waitFor(member),
+        timer = this.#clock.startTimer(HEDGE_DELAY_MS + Math.floor(call.length / BYTES_PER_MS), () =>
+          this.#responses.get(member) === before ? tryNext() : waitFor(member),
         );
       };
       let timer: RunningTimer = { cancel: () => undefined };
-      askNext();
+      tryNext();
     });
   }
 
   #noLeader(): NoLeaderError {
     return new NoLeaderError(
-      `None of the hosts ${this.#members.toSorted().join(', ')} can serve the shard. Check that a majority of them runs, then try again.`,
+      `None of the hosts ${this.#members.toSorted().join(', ')} can serve the shard. Check that a majority of them is running, then try again.`,
     );
   }
 }

@@ -1,0 +1,83 @@
+/**
+ * Decides from its size and write rate when a shard should be split or merged. It reads no clock and does no
+ * I/O: the caller passes in the current statistics.
+ */
+
+import type { ByteString } from '../store/byte-string.ts';
+import type { TableRecord } from './table-record.ts';
+
+export interface ShardStats {
+  readonly atMs: number;
+  readonly bytes: number;
+  /** The store's revision, which counts the writes. */
+  readonly revision: number;
+}
+
+const MINUTE_MS = 60_000;
+const SMALL_FOR_MS = 10 * MINUTE_MS;
+/** A shard is small below this fraction of the split thresholds, so a merged one is far from a split. */
+const SMALL_SHARE = 1 / 8;
+/** The writes per minute from which a shard counts as hot. A host can handle many times more. */
+const HOT_WRITES = 60_000;
+/** A hot shard is split only if each half would get at least this share of the writes. */
+const MIN_SHARE = 1 / 4;
+
+export class ShardPlanner {
+  /** The number of writes in the last full minute. */
+  writes = 0;
+  /** Whether the shard should be split because of its size. */
+  isLarge = false;
+  /** The statistics at the start of the current minute. */
+  #minuteStart: ShardStats | null = null;
+  #smallSinceMs: number | null = null;
+  #noSplitUntilMs = Number.NEGATIVE_INFINITY;
+  /** The median key of the writes, as sampled a minute ago. */
+  #median: ByteString | undefined;
+
+  /** Call about once a second. Returns true if a minute has just ended. */
+  observe(now: ShardStats, { partBytes }: Pick<TableRecord, 'partBytes'>): boolean {
+    this.#minuteStart ??= now;
+    const hasMinuteEnded = now.atMs - this.#minuteStart.atMs >= MINUTE_MS;
+    this.isLarge = now.bytes > partBytes && now.atMs >= this.#noSplitUntilMs;
+    if (hasMinuteEnded) {
+      this.writes = now.revision - this.#minuteStart.revision;
+      this.#minuteStart = now;
+    }
+    const isSmall = now.bytes < partBytes * SMALL_SHARE && this.writes < HOT_WRITES * SMALL_SHARE;
+    this.#smallSinceMs = isSmall ? (this.#smallSinceMs ?? now.atMs) : null;
+    return hasMinuteEnded;
+  }
+
+  /** Suspends splits by size for a minute. Call when the shard has no valid split key. */
+  postponeSplit(atMs: number): void {
+    this.#noSplitUntilMs = atMs + MINUTE_MS;
+  }
+
+  /** Whether the shard has been small for ten minutes. */
+  isSmall(atMs: number): boolean {
+    return this.#smallSinceMs !== null && atMs - this.#smallSinceMs >= SMALL_FOR_MS;
+  }
+
+  /**
+   * The shard key at which to split a hot shard, or undefined. Call once a minute, with the total writes to
+   * all shards that this host leads, and the keys of the latest writes. The previous minute's median is used
+   * only if it also divides the current writes. So a shard with sequential inserts, which a split would not
+   * relieve, stays whole.
+   */
+  hotSplitKey(hostWrites: number, latest: () => readonly ByteString[]): ByteString | undefined {
+    const before = this.#median;
+    this.#median = undefined;
+    if (this.writes < HOT_WRITES || this.writes <= hostWrites / 2) return undefined;
+    const shardKeys = latest().toSorted();
+    this.#median = shardKeys[Math.floor(shardKeys.length / 2)];
+    if (before === undefined) return undefined;
+    const share = shardKeys.filter((shardKey) => shardKey < before).length / shardKeys.length;
+    return share >= MIN_SHARE && share <= 1 - MIN_SHARE ? before : undefined;
+  }
+}
+
+/** Whether the shard and its left neighbour are both small, and the table has more than `minShards`. */
+export function canMerge({ parts: shards }: TableRecord, id: number, minShards: number): boolean {
+  const at = shards.findIndex((shard) => shard.id === id);
+  return shards.length > minShards && shards[at]?.isSmall === true && shards[at - 1]?.isSmall === true;
+}

@@ -1,6 +1,6 @@
 /**
- * What the storage of a replica has acknowledged as durable. The invariants take this for its disk, and the
- * storage must return all of it when it is opened again.
+ * Tracks what a replica's storage has acknowledged as durable. The invariants treat this as the replica's
+ * disk, and the storage must return all of it when it is reopened.
  */
 
 import {
@@ -29,15 +29,15 @@ export class AcknowledgedDisk implements DiskView {
   snapshot: SnapshotMetadata | null = null;
   logStart = nowhere;
   changes = 0;
-  /** True if the group is refused as damaged when it is opened. */
+  /** If true, opening the group fails with DamagedStorageError. */
   isDamaged = false;
   readonly #fail: (seen: string) => void;
   #held = MemoryLog.of({ log: [], snapshot: null });
-  /** A write without an answer may have replaced the entries from this index on. */
+  /** An unacknowledged write may have replaced the entries from this index on. */
   #uncertainFrom = Number.POSITIVE_INFINITY;
   /**
-   * Each entry that was given to the storage, and the copy that the storage has. The server gets only the
-   * former: the invariants compare entries by identity, and keep them after their file is gone.
+   * Each written entry, with the copy that the storage received. The server only ever gets the original,
+   * because the invariants compare entries by identity, and keep them after their file is deleted.
    */
   readonly #written = new Map<string, { readonly entry: LogEntry; stored: LogEntry }>();
 
@@ -49,13 +49,14 @@ export class AcknowledgedDisk implements DiskView {
     return this.#held.entries;
   }
 
-  /** The same storage, with checks. */
+  /** Wraps the storage, to record and check what it acknowledges. */
   watch(storage: Storage, life: Life): Storage {
     return {
       open: async () => {
         if (this.isDamaged) throw new DamagedStorageError(damage);
         const image = await storage.open().catch((cause: unknown) => {
-          if (cause instanceof DamagedStorageError) this.#fail(`A healthy disk is refused. ${cause.message}`);
+          if (cause instanceof DamagedStorageError)
+            this.#fail(`A healthy disk fails to open. ${cause.message}`);
           throw cause;
         });
         return life.isAlive ? this.#reopen(image) : image;
@@ -81,9 +82,9 @@ export class AcknowledgedDisk implements DiskView {
     };
   }
 
-  /** Returns the copies of the entries for the storage. */
+  /** Returns copies of the entries, to be passed to the storage. */
   #begin({ logStart, entries }: SaveBatch): readonly LogEntry[] {
-    // A server may read any entry of its log from the disk, also after the shared log has moved it.
+    // Any entry must still be readable from the disk, even after a compaction of the shared log moved it.
     if (logStart !== null) for (const entry of this.log) this.#readBack(entry);
     const added = netEntries(entries);
     this.#uncertainFrom = logStart?.keepsRest === false ? 0 : (added[0]?.index ?? Number.POSITIVE_INFINITY);
@@ -103,7 +104,7 @@ export class AcknowledgedDisk implements DiskView {
     for (const entry of netEntries(entries)) this.#held.put(entry);
   }
 
-  /** The invariants check the term and the vote. */
+  /** Checks that no acknowledged entry or snapshot was lost. The invariants check the term and the vote. */
   #reopen(image: DiskImage): DiskImage {
     const { currentTerm, votedFor, snapshot } = image;
     const start = snapshot ? { index: snapshot.lastIncludedIndex, term: snapshot.lastIncludedTerm } : nowhere;

@@ -1,4 +1,4 @@
-/** Programs that use locks, `whileLeading` and maps in the groups, so seldom that the groups rest between. */
+/** Clients that use locks, `whileLeading` and maps, rarely enough for their groups to quiesce in between. */
 
 import type { Leadership } from '../../../../runtime/raft/leadership/job-run.ts';
 import { openMap } from '../../../../runtime/shared/maps/shared-map.ts';
@@ -9,10 +9,10 @@ import type { HostProgram } from './host-program.ts';
 import type { PlannedGroup } from './hosts-plan.ts';
 import type { Workload } from './workload.ts';
 
-const MOST_THINK_TICKS = 5000;
-/** The least time limit of a lock, and the default. The second is renewed only after seconds. */
+const MAX_THINK_TICKS = 5000;
+/** The minimum TTL of a lock, and the default. With the default, renewals are seconds apart. */
 export const LOCK_TTLS_MS = [1200, 10_000] as const;
-/** A job asks so often whether it is still the only one. */
+/** How often a job checks that it is still the only holder. */
 const ACT_TICKS = 100;
 
 interface Job {
@@ -34,19 +34,19 @@ export class GroupClients {
       const fail = (id: string, host: string | null, seen: string) =>
         world.fail(id, host, `${group.name}: ${seen}`);
       this.#checks.set(group.name, new LockCheck({ fail }));
-      const thinkTicks = group.use === 'rivals' ? MOST_THINK_TICKS / 10 : MOST_THINK_TICKS;
+      const thinkTicks = group.use === 'rivals' ? MAX_THINK_TICKS / 10 : MAX_THINK_TICKS;
       workload.repeat(group.name, thinkTicks, (program, random) => this.#use(group, program, random));
     }
   }
 
-  /** Holds a lock for longer than its time limit. Resolves with true if it was held all the time. */
+  /** Holds a lock for longer than its TTL. Resolves with true if it was never lost. */
   async keepLock(name: string, program: HostProgram): Promise<boolean> {
     const [, ttlMs] = LOCK_TTLS_MS;
     const outcome = await this.#lock(this.#jobIn(name, program, 1.2 * ttlMs), ttlMs);
     return typeof outcome !== 'string' && outcome.result;
   }
 
-  /** Resolves with the entries of the maps of this host; null without an answer. */
+  /** Reads the maps of all groups on this host. Resolves with null if the call fails. */
   async readMaps(program: HostProgram): Promise<unknown> {
     const nodes = [...program.nodes].sort(([one], [other]) => (one < other ? -1 : 1));
     const read = () =>
@@ -74,7 +74,7 @@ export class GroupClients {
     return job.program.call('lock', request);
   }
 
-  /** A job on a follower may wait for ever, so its call is not awaited. Its group then does not rest. */
+  /** The job is not awaited, because on a follower it may wait forever. Its group then never quiesces. */
   #lead(job: Job, mayWait: boolean): void {
     const { node, program } = job;
     void program.call('whileLeading', async () => {
@@ -84,7 +84,7 @@ export class GroupClients {
     });
   }
 
-  /** Resolves with true if the job was the holder all the time. */
+  /** Resolves with true if the job held the lock or the leadership throughout. */
   async #work({ program, check, ticks }: Job, held: Leadership): Promise<boolean> {
     const { timeline } = this.#workload.world;
     const holder = { id: program.host.id };

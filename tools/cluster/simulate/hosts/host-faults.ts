@@ -1,20 +1,20 @@
-/** Carries out the scheduled faults of a run with hosts, and ends them. */
+/** Injects the scheduled faults of a run with hosts, and heals them. */
 
 import { PART } from '../../../../runtime/tables/host-tables.ts';
 import type { HostFault } from './hosts-plan.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 
-/** A host that has too few effects crashes after this time. */
-const MOST_CRASH_TICKS = 100;
-/** A fault waits for one of so many steps of a handover, but not for longer than this. */
-const HANDOVER_STEPS = 4;
-const MOST_WAIT_TICKS = 1000;
+/** A crash waits for a number of effects. If the host performs too few, it crashes after this time. */
+const MAX_CRASH_TICKS = 100;
+/** A fault that targets a migration waits for one of the next few steps, but at most MAX_WAIT_TICKS. */
+const MIGRATION_STEPS = 4;
+const MAX_WAIT_TICKS = 1000;
 
 export class HostFaults {
   readonly #dependencies: HostDependencies;
-  /** For each fault that lasts, the function that ends it. */
-  readonly #lasting = new Set<() => void>();
-  /** The faults that wait for a handover, with the number of its steps that they let pass. */
+  /** For each active fault, the function that heals it. */
+  readonly #active = new Set<() => void>();
+  /** The faults that are waiting for a migration, with the number of steps that each still skips. */
   readonly #waiting = new Map<HostFault, number>();
 
   constructor(dependencies: HostDependencies) {
@@ -23,8 +23,8 @@ export class HostFaults {
     for (const fault of plan.schedule) timeline.at(fault.atTick, null, () => this.#schedule(fault));
   }
 
-  /** Called within the step of a server. The faults that have waited for it begin after that step. */
-  noticeHandoverStep(): void {
+  /** Called inside a server's step. The faults that were waiting for it start after that step. */
+  onMigrationStep(): void {
     for (const [fault, steps] of this.#waiting) {
       if (steps > 0) this.#waiting.set(fault, steps - 1);
       else this.#endWait(fault, 0);
@@ -33,30 +33,30 @@ export class HostFaults {
 
   #schedule(fault: HostFault): void {
     if (!fault.aimsAtHandover || this.#dependencies.world.plan.table === null) return this.begin(fault);
-    this.#waiting.set(fault, fault.sides % HANDOVER_STEPS);
-    this.#endWait(fault, MOST_WAIT_TICKS);
+    this.#waiting.set(fault, fault.sides % MIGRATION_STEPS);
+    this.#endWait(fault, MAX_WAIT_TICKS);
   }
 
   #endWait(fault: HostFault, ticks: number): void {
     const { timeline } = this.#dependencies.world;
-    timeline.after(ticks, null, () => this.#waiting.delete(fault) && this.begin(this.#aimed(fault)));
+    timeline.after(ticks, null, () => this.#waiting.delete(fault) && this.begin(this.#retarget(fault)));
   }
 
   begin(fault: HostFault): void {
     const { world } = this.#dependencies;
     world.note('fault', { ...fault }, `${fault.kind} of h${fault.server + 1} for ${fault.ticks} ms`);
-    const undo = this.#carryOut(fault);
-    const end = () => this.#lasting.delete(end) && undo();
-    this.#lasting.add(end);
+    const undo = this.#inject(fault);
+    const end = () => this.#active.delete(end) && undo();
+    this.#active.add(end);
     world.timeline.after(fault.ticks, null, end);
   }
 
-  /** Ends all faults, also those that happen by chance, and starts all hosts. */
+  /** Heals all faults, including the random ones, and starts all hosts. */
   heal(): void {
     const { world, hosts } = this.#dependencies;
     world.healed = true;
     this.#waiting.clear();
-    for (const end of this.#lasting) end();
+    for (const end of this.#active) end();
     for (const host of hosts) {
       host.resumeNow();
       host.start();
@@ -64,8 +64,8 @@ export class HostFaults {
     }
   }
 
-  /** Returns the function that ends the fault. */
-  #carryOut(fault: HostFault): () => void {
+  /** Returns the function that heals the fault. */
+  #inject(fault: HostFault): () => void {
     const { world, hosts, cuts } = this.#dependencies;
     const host = hosts[fault.server] as SimulatedHost;
     switch (fault.kind) {
@@ -103,7 +103,7 @@ export class HostFaults {
       return () => host.program === program && host.crash();
     });
     const crashAll = () => crashes.map((crash) => crash());
-    timeline.after(Math.min(ticks, MOST_CRASH_TICKS), null, crashAll);
+    timeline.after(Math.min(ticks, MAX_CRASH_TICKS), null, crashAll);
     return () => {
       crashAll();
       for (const host of hosts) host.start();
@@ -112,16 +112,17 @@ export class HostFaults {
 
   #damage(host: SimulatedHost, { effects }: HostFault): () => void {
     host.crash();
-    const parts = host.replicas.filter(({ name }) => name.startsWith(PART));
-    const part = parts.at(-1 - (effects % parts.length));
-    if (part !== undefined) part.disk.isDamaged = true;
+    const shards = host.replicas.filter(({ name }) => name.startsWith(PART));
+    const shard = shards.at(-1 - (effects % shards.length));
+    if (shard !== undefined) shard.disk.isDamaged = true;
     return () => host.start();
   }
 
-  #aimed(fault: HostFault): HostFault {
+  /** Redirects the fault to the host that is running a migration, if there is one. */
+  #retarget(fault: HostFault): HostFault {
     const { hosts, groups } = this.#dependencies;
-    const [handover] = hosts.flatMap(({ program }) => program?.record?.underWay ?? []);
-    const replicas = groups.byName.get(`${PART}${handover?.from}`)?.replicas ?? [];
+    const [migration] = hosts.flatMap(({ program }) => program?.record?.underWay ?? []);
+    const replicas = groups.byName.get(`${PART}${migration?.from}`)?.replicas ?? [];
     const server = replicas.findIndex(({ role }) => role.startsWith('leader'));
     if (server === -1) return fault;
     return { ...fault, server, other: fault.other === server ? fault.server : fault.other };

@@ -1,4 +1,4 @@
-/** The program in the process of a host. It opens the groups and the table of the plan. */
+/** The application that runs on a simulated host. It opens the groups and the table of the plan. */
 
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { InvalidOptionsError, RaftError, RequestTooLargeError } from '../../../../runtime/raft/errors.ts';
@@ -18,7 +18,7 @@ import type { Fit } from './table-data.ts';
 
 const TABLE = 'registers';
 const RETRY_TICKS = 100;
-/** The errors that name a documented limit. */
+/** The errors that report a documented limit. */
 const limitErrors = [RequestTooLargeError, InvalidOptionsError, DifferentPartsError];
 
 /** A `refused` call never takes effect, and an `unknown` one may. */
@@ -31,78 +31,85 @@ export class HostProgram {
   readonly nodes = new Map<string, RaftNode>();
   /** True while no fault affects the calls. They must then succeed, or be refused for a limit. */
   isUndisturbed = false;
-  /** Null until it is open. */
+  /** Null until the table is open. */
   table: Table<string> | null = null;
   #tables: HostTables | null = null;
   readonly #world: World<HostsPlan>;
-  /** For each call without an answer: what it does, by the function that ends it. */
-  readonly #open = new Map<(outcome: 'unknown') => void, string>();
-  /** Groups are opened and closed one after the other. */
-  #turn: Promise<unknown>;
+  /** The description of each pending call, keyed by the function that resolves it. */
+  readonly #pending = new Map<(outcome: 'unknown') => void, string>();
+  /** The tail of the queue in which groups are opened and closed, one at a time. */
+  #queue: Promise<unknown>;
 
   /** `start` opens the log and connects the host. */
   constructor(world: World<HostsPlan>, host: RaftHost, life: Life, start: () => Promise<void>) {
     this.#world = world;
     this.host = host;
     this.life = life;
-    this.#turn = this.call('start', start);
+    this.#queue = this.call('start', start);
     const { table } = world.plan;
-    if (table !== null) void this.#turn.then(() => this.#openTable(table.options));
+    if (table !== null) void this.#queue.then(() => this.#openTable(table.options));
     this.openGroups();
   }
 
-  /** The latest record of the table that this host knows. */
+  /** The latest table record that this host has seen. */
   get record(): TableRecord | undefined {
     return this.#tables?.record(TABLE);
   }
 
-  /** What the calls without an answer do. */
+  /** The descriptions of the pending calls. */
   get openCalls(): readonly string[] {
-    return [...this.#open.values()];
+    return [...this.#pending.values()];
   }
 
   /**
-   * Makes a call in this process. Its outcome is unknown if the process ends first. `fit` says whether it
-   * keeps the documented limits.
+   * Makes a call in this process. Its outcome is unknown if the process dies first. `fit` says whether the
+   * call is within the documented limits.
    */
-  call<Result>(what: string, make: () => Promise<Result>, fit: Fit = 'within'): Promise<CallOutcome<Result>> {
+  call<Result>(
+    description: string,
+    make: () => Promise<Result>,
+    fit: Fit = 'within',
+  ): Promise<CallOutcome<Result>> {
     return new Promise((resolve) => {
       if (!this.life.isAlive) return resolve('refused');
       const { isUndisturbed } = this;
-      this.#open.set(resolve, what);
-      const end = (outcome: CallOutcome<Result>, mistake: string | null) => {
-        if (!this.#open.delete(resolve)) return;
-        if (mistake !== null) this.#world.fail('answer', this.host.id, `${what}: ${mistake}`);
+      this.#pending.set(resolve, description);
+      const end = (outcome: CallOutcome<Result>, violation: string | null) => {
+        if (!this.#pending.delete(resolve)) return;
+        if (violation !== null) this.#world.fail('answer', this.host.id, `${description}: ${violation}`);
         resolve(outcome);
       };
       const succeed = (result: Result) =>
-        end({ result }, fit === 'beyond' ? 'It exceeds a limit, and succeeds.' : null);
+        end({ result }, fit === 'beyond' ? 'It succeeded although it exceeds a limit.' : null);
       const fail = (cause: unknown) => {
         if (!(cause instanceof RaftError)) return end('unknown', String(cause));
         const isRefused = cause.outcome === 'refused' || cause instanceof InvalidOptionsError;
         const isLimit = limitErrors.some((kind) => cause instanceof kind);
-        const isRight = !isUndisturbed || (isLimit && fit !== 'within');
-        return end(isRefused ? 'refused' : 'unknown', isRight ? null : `Without a fault: ${cause}`);
+        const isExpected = !isUndisturbed || (isLimit && fit !== 'within');
+        return end(
+          isRefused ? 'refused' : 'unknown',
+          isExpected ? null : `It failed without a fault: ${cause}`,
+        );
       };
       this.#world.timeline.after(0, this.life, () => make().then(succeed, fail));
     });
   }
 
-  /** Never resolves after a crash, and not during a pause. */
+  /** Never resolves after a crash, and does not resolve while the process is paused. */
   sleep(ticks: number): Promise<void> {
     return new Promise((resolve) => this.#world.timeline.after(ticks, this.life, resolve));
   }
 
   /** Called when the process has ended. */
   end(): void {
-    for (const resolve of this.#open.keys()) resolve('unknown');
-    this.#open.clear();
+    for (const resolve of this.#pending.keys()) resolve('unknown');
+    this.#pending.clear();
   }
 
   openGroups(): void {
     for (const { name, members } of this.#world.plan.groups) {
       if (!members.includes(this.host.id)) continue;
-      this.#inTurn(`open ${name}`, async () => {
+      this.#enqueue(`open ${name}`, async () => {
         if (!this.nodes.has(name)) this.nodes.set(name, await this.host.openGroup(name, { members }));
       });
     }
@@ -110,7 +117,7 @@ export class HostProgram {
 
   closeGroups(): void {
     for (const { name } of this.#world.plan.groups) {
-      this.#inTurn(`close ${name}`, async () => {
+      this.#enqueue(`close ${name}`, async () => {
         const node = this.nodes.get(name);
         this.nodes.delete(name);
         await node?.close();
@@ -118,8 +125,8 @@ export class HostProgram {
     }
   }
 
-  #inTurn(what: string, work: () => Promise<void>): void {
-    this.#turn = this.#turn.then(() => this.call(what, work));
+  #enqueue(description: string, work: () => Promise<void>): void {
+    this.#queue = this.#queue.then(() => this.call(description, work));
   }
 
   async #openTable(options: TableOptions): Promise<void> {

@@ -1,4 +1,6 @@
-/** Runs one seed with hosts: faults while groups and a table are used, and then their recovery. */
+/**
+ * Runs one seed with hosts: injects faults while clients use groups and a table, then checks the recovery.
+ */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -12,19 +14,19 @@ import { GroupClients } from './group-clients.ts';
 import { HostFaults } from './host-faults.ts';
 import type { HostProgram } from './host-program.ts';
 import type { HostsPlan } from './hosts-plan.ts';
-import { PartOwners } from './part-owners.ts';
 import { Recovery } from './recovery.ts';
+import { ShardOwners } from './shard-owners.ts';
 import { type HostDependencies, SimulatedHost } from './simulated-host.ts';
 import { TableClients } from './table-clients.ts';
 import { WatchedGroups } from './watched-groups.ts';
 import { Workload } from './workload.ts';
 
 const LEADER_TICKS = 40 * defaultTimers.electionTimeoutMs;
-/** A group that has no work left needs two looks of its host, and a few more if a member was late. */
-const REST_TICKS = 4000;
-/** A part is removed a minute after it was given up, and the planner may move parts meanwhile. */
+/** An idle group quiesces after two checks by its host, or a few more if a member was lagging. */
+const QUIESCE_TICKS = 4000;
+/** A shard is removed a minute after it was retired, and the planner may move further shards meanwhile. */
 const REMOVAL_TICKS = 600_000;
-const LOOK_TICKS = 50;
+const POLL_TICKS = 50;
 
 export interface HostsOutcome extends Omit<Outcome, 'history'> {
   readonly history: readonly unknown[];
@@ -32,11 +34,11 @@ export interface HostsOutcome extends Omit<Outcome, 'history'> {
 
 export interface HostsOptions {
   readonly trace?: TraceSink;
-  /** The group whose steps the trace has. Default: the directory of tables, or the first group. */
+  /** The group whose steps are traced. Default: the table directory, or else the first group. */
   readonly tracedGroup?: string | null;
 }
 
-/** Never rejects. An exception, or a rejection that no code handles, is a failure of the run. */
+/** Never rejects. An exception or an unhandled rejection counts as a failure of the run. */
 export async function simulateHosts(plan: HostsPlan, options: HostsOptions = {}): Promise<HostsOutcome> {
   const world = new World(plan, options.trace ?? null);
   const fail = (cause: unknown) =>
@@ -50,7 +52,7 @@ export async function simulateHosts(plan: HostsPlan, options: HostsOptions = {})
   await nextTurn();
   process.off('unhandledRejection', fail);
   const { failure, timeline } = world;
-  return { seed: plan.seed, failure, ticks: timeline.tick, ...run.figures() };
+  return { seed: plan.seed, failure, ticks: timeline.tick, ...run.stats() };
 }
 
 class HostsRun {
@@ -66,7 +68,7 @@ class HostsRun {
   constructor(world: World<HostsPlan>, tracedGroup: string) {
     const { plan } = world;
     const hosts = this.#hosts;
-    const owners = new PartOwners(world);
+    const owners = new ShardOwners(world);
     const groups = new WatchedGroups({ world, hosts, tracedGroup, onGroup: (group) => owners.follow(group) });
     const dependencies: HostDependencies = {
       world,
@@ -81,7 +83,7 @@ class HostsRun {
     this.#groups = groups;
     this.#workload = workload;
     this.#faults = new HostFaults(dependencies);
-    owners.onStep = () => this.#faults.noticeHandoverStep();
+    owners.onStep = () => this.#faults.onMigrationStep();
     this.#recovery = new Recovery(dependencies);
     this.#groupClients = new GroupClients(workload);
     this.#tableClients = plan.table && new TableClients(workload, plan.table, owners);
@@ -97,7 +99,7 @@ class HostsRun {
     await this.#advance(plan.ticks);
     if (plan.outageTicks > 0) await this.#outage();
     await this.#recover();
-    await this.#breakRestingLeader();
+    await this.#failQuiescedLeader();
     await this.#recover();
     await this.#useAgain();
     if (plan.awaitsRemoval)
@@ -107,7 +109,7 @@ class HostsRun {
     if (refutation !== null) this.#world.fail('I15', null, refutation);
   }
 
-  figures() {
+  stats() {
     return { ...this.#groups.totals(), history: this.#tableClients?.history ?? [] };
   }
 
@@ -124,23 +126,27 @@ class HostsRun {
     this.#faults.heal();
     await this.#await('L1', LEADER_TICKS, () => recovery.missingLeader(null));
     await this.#await('L2', workTicks, () => recovery.missingWork());
-    await this.#await('rest', workTicks + REST_TICKS, () => recovery.missingWork() ?? recovery.missingRest());
-    await this.#await('memory', REST_TICKS, () => recovery.missingCompaction());
+    await this.#await(
+      'rest',
+      workTicks + QUIESCE_TICKS,
+      () => recovery.missingWork() ?? recovery.missingQuiescence(),
+    );
+    await this.#await('memory', QUIESCE_TICKS, () => recovery.missingCompaction());
   }
 
-  /** No client uses the groups, so only the hosts can notice the fault. */
-  async #breakRestingLeader(): Promise<void> {
+  /** Fails the leader of a quiesced group. No client is active, so the hosts must detect it themselves. */
+  async #failQuiescedLeader(): Promise<void> {
     const { faultAtRest, groups } = this.#world.plan;
     const replicas = this.#groups.byName.get(groups[0]?.name ?? '')?.replicas ?? [];
     const host = this.#hosts[replicas.findIndex(isLeader)];
     if (host === undefined) return;
     this.#faults.begin({ ...faultAtRest, server: host.number, ticks: 2 * LEADER_TICKS });
-    await this.#advance(4 * LOOK_TICKS);
+    await this.#advance(4 * POLL_TICKS);
     const broken = faultAtRest.kind === 'closedGroups' ? null : host;
     await this.#await('L1', LEADER_TICKS, () => this.#recovery.missingLeader(broken));
   }
 
-  /** Without faults, calls succeed, and a lock lasts for as long as its job runs. */
+  /** Without faults, calls must succeed, and a lock must be held for as long as its job runs. */
   async #useAgain(): Promise<void> {
     const { groups, undisturbedTicks } = this.#world.plan;
     if (this.#world.failure !== null) return;
@@ -151,18 +157,18 @@ class HostsRun {
     const locked = groups.find(({ use }) => use === 'locks');
     const program = this.#programs.find(({ host }) => host.id === locked?.members[0]);
     if (locked === undefined || program === undefined) return;
-    const problem = `A job in ${locked.name} does not get or keep its lock without any fault.`;
+    const problem = `A job in ${locked.name} fails to acquire or keep its lock although there is no fault.`;
     if (!(await this.#finish(this.#groupClients.keepLock(locked.name, program), problem)))
       this.#world.fail('use', program.host.id, problem);
   }
 
-  /** All hosts stop in order, and start again. Each must then read the same data as before. */
+  /** Restarts all hosts gracefully. Each must then read the same data as before. */
   async #restart(): Promise<void> {
     const before = await this.#readAll();
     await this.#finish(Promise.all(this.#hosts.map((host) => host.stop())), 'A host does not close.');
     await this.#recover();
     if (!isDeepStrictEqual(await this.#readAll(), before))
-      this.#world.fail('restart', null, 'The data differs after an orderly restart of all hosts.');
+      this.#world.fail('restart', null, 'The data differs after a graceful restart of all hosts.');
   }
 
   async #readAll(): Promise<unknown> {
@@ -178,7 +184,7 @@ class HostsRun {
     return this.#hosts.flatMap(({ program }) => program ?? []);
   }
 
-  /** Runs until the work is done. Undefined if the run has failed. */
+  /** Advances the simulation until `work` resolves. Resolves with undefined if the run has failed. */
   async #finish<Result>(work: Promise<Result>, problem: string): Promise<Result | undefined> {
     const results: Result[] = [];
     void work.then((result) => results.push(result));
@@ -186,13 +192,13 @@ class HostsRun {
     return results[0];
   }
 
-  /** Runs until nothing is missing. If that takes more than `mostTicks`, the check `id` has failed. */
-  async #await(id: string, mostTicks: number, missing: () => string | null): Promise<void> {
-    for (let ticks = 0; this.#world.failure === null; ticks += LOOK_TICKS) {
-      await this.#advance(LOOK_TICKS);
+  /** Advances the simulation until `missing` returns null. Fails the check `id` after `maxTicks`. */
+  async #await(id: string, maxTicks: number, missing: () => string | null): Promise<void> {
+    for (let ticks = 0; this.#world.failure === null; ticks += POLL_TICKS) {
+      await this.#advance(POLL_TICKS);
       const problem = missing();
       if (problem === null) return;
-      if (ticks >= mostTicks) this.#world.fail(id, null, `After ${mostTicks} ms: ${problem}`);
+      if (ticks >= maxTicks) this.#world.fail(id, null, `After ${maxTicks} ms: ${problem}`);
     }
   }
 
@@ -202,7 +208,7 @@ class HostsRun {
     const hasFailed = () => world.failure !== null;
     for (const endTick = timeline.tick + ticks; timeline.tick < endTick && !hasFailed(); ) {
       const ends = timeline.isIdle || (await timeline.finishTick(plan.eagerTurns, hasFailed));
-      if (!ends) world.fail('livelock', null, 'The tick does not end: its tasks cause more and more tasks.');
+      if (!ends) world.fail('livelock', null, 'The tick does not end: its tasks keep scheduling new tasks.');
       timeline.nextTick();
     }
   }

@@ -1,4 +1,7 @@
-/** Draws the plan of a run with hosts from its seed: groups, a table, their use, and the faults. */
+/**
+ * Derives the plan of a run with hosts from its seed: the groups, the table, the workload and the faults. The
+ * plan is written to traces, so its field names are fixed.
+ */
 
 import type { BatchLimits, CompactionLimits, FlowLimits } from '../../../../generated/vocabulary.ts';
 import type { TableOptions } from '../../../../runtime/tables/table.ts';
@@ -9,9 +12,9 @@ import type { FaultRates, PlanLimits } from '../plan.ts';
 import type { BasicPlan } from '../world.ts';
 
 /**
- * `crash`: the system closes the connections of the process. `powerLoss`: the other hosts hear nothing.
- * `closedGroups`: the program closes its groups, and the host goes on. `damage`: a crash, after which the copy
- * of a part cannot be read.
+ * `crash`: the operating system closes the process's connections. `powerLoss`: the other hosts get no signal.
+ * `closedGroups`: the application closes its groups while the host keeps running. `damage`: a crash, after
+ * which one replica of a shard is unreadable.
  */
 const faultKinds = [
   'crash',
@@ -25,52 +28,52 @@ const faultKinds = [
   'damage',
 ] as const;
 
-/** `server` and `other` are the numbers of hosts. Each kind uses only some of the fields. */
+/** `server` and `other` are indexes of hosts. Each kind of fault uses only some of the fields. */
 export interface HostFault extends Cut {
-  /** The position in the schedule as it was drawn. */
+  /** The position in the original schedule, before `--only` filters it. */
   readonly number: number;
   readonly atTick: number;
   readonly kind: (typeof faultKinds)[number];
-  /** The fault waits for one of the next steps of a handover, and affects the host that runs it. */
+  /** If true, the fault waits for one of the next steps of a migration, and hits the host that runs it. */
   readonly aimsAtHandover: boolean;
   /** The duration. For a crash, the time until the host starts again. */
   readonly ticks: number;
-  /** For a crash, the number of effects that are still carried out. */
+  /** For a crash, the number of effects that the host still performs before it. */
   readonly effects: number;
 }
 
 export interface PlannedGroup {
   readonly name: string;
   readonly members: readonly string[];
-  /** Its programs use locks, a map, nothing, or `whileLeading`: on the leader, or as `rivals` on all members. */
+  /** What its clients use. `jobs` calls `whileLeading` only on the leader, and `rivals` on all members. */
   readonly use: 'locks' | 'jobs' | 'rivals' | 'map' | 'idle';
 }
 
 export interface TablePlan {
   readonly options: TableOptions;
   readonly clients: number;
-  /** The number of beginnings of keys. Keys with the same one are kept together. */
+  /** The number of key prefixes. Keys with the same prefix stay in one shard. */
   readonly families: number;
   /** The number of keys that a `changeAll` changes. */
   readonly width: number;
   /** The mean size of large values. */
   readonly valueBytes: number;
-  /** The number of writes of that size that a burst makes at once. */
+  /** The number of concurrent writes of that size in a burst. */
   readonly burstWrites: number;
-  /** Maximum ticks between two calls of a client, and between two orders of the operator. */
+  /** The maximum ticks between two calls of a client, and between two splits, merges or moves. */
   readonly mostThinkTicks: number;
   readonly mostOperatorTicks: number;
 }
 
 export interface HostsPlan extends BasicPlan {
-  /** Faults begin until this tick. */
+  /** No fault starts after this tick. */
   readonly ticks: number;
   readonly hosts: readonly string[];
-  /** The tick at which the last host joins the others; null if it is there from the beginning. */
+  /** The tick at which the last host joins the cluster; null if it is a founding member. */
   readonly joinTick: number | null;
   readonly groups: readonly PlannedGroup[];
   readonly table: TablePlan | null;
-  /** The table is used for this time, and then not for the same time, in turn. Its groups then rest. */
+  /** Busy and idle periods of this length alternate, so that the table's groups quiesce in between. */
   readonly busyTicks: number;
   /** Options of each group. */
   readonly groupLimits: {
@@ -84,21 +87,21 @@ export interface HostsPlan extends BasicPlan {
     readonly spareBytes: number;
     readonly recordBytes: number;
   };
-  /** True if a cut loses packets. Otherwise they arrive when it ends, as with TCP. */
+  /** True if a partition drops packets. Otherwise they are delivered when it heals, as with TCP. */
   readonly cutsLosePackets: boolean;
-  /** The time of a packet when the faults have ended. */
+  /** The network latency once the faults are healed. */
   readonly usualDelayTicks: number;
   readonly eagerTurns: boolean;
   readonly schedule: readonly HostFault[];
-  /** After the other faults all hosts crash, and only one of them runs for this time. 0 in most seeds. */
+  /** After the other faults all hosts crash, and only one of them is up for this long. 0 in most seeds. */
   readonly outageTicks: number;
-  /** The time that hosts may need to end their work when the faults have ended, and then to rest. */
+  /** How long the hosts may take to finish their work once the faults are healed, and again to quiesce. */
   readonly workTicks: number;
-  /** At the end, clients make calls without any fault for this time. */
+  /** The length of the final phase, in which clients make calls without any fault. */
   readonly undisturbedTicks: number;
-  /** This fault affects a leader when all groups rest, and lasts until the others have replaced it. */
+  /** Hits a leader while all groups are quiesced, and lasts until the others have replaced it. */
   readonly faultAtRest: HostFault;
-  /** True if the run lasts until the parts that were given up are removed. */
+  /** True if the run continues until all retired shards are removed. */
   readonly awaitsRemoval: boolean;
 }
 
@@ -111,7 +114,10 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
   const table = hasTable ? drawTable(random.fork('table'), limits) : null;
   const schedule = drawSchedule(random.fork('schedule'), hosts.length, ticks);
   return {
-    ...{ seed, ticks, hosts, onlyHarm: limits.onlyHarm ?? false },
+    seed,
+    ticks,
+    hosts,
+    onlyHarm: limits.onlyHarm ?? false,
     joinTick: joins ? random.fork('join').below(ticks) : null,
     groups: drawGroups(random.fork('groups'), joins ? hosts.slice(0, -1) : hosts, hasTable ? 2 : 6),
     table,
@@ -123,7 +129,7 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
     faultRates: drawFaultRates(random.fork('luck')),
     schedule: schedule.filter(({ number }) => limits.only?.includes(number) ?? true),
     outageTicks: random.chance(0.1) ? random.between(55_000, 65_000) : 0,
-    // Each lock of a host that has crashed must expire, and a damaged part may wait a minute for its turn.
+    // The locks of crashed hosts must expire, and the repair of a shard may be queued for a minute.
     workTicks: 120_000,
     undisturbedTicks: Math.ceil(ticks / 10),
     faultAtRest: {
@@ -135,10 +141,9 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
   };
 }
 
-/** Most limits are near the size of a value, so that one value, or a few, exceed them. */
+/** Most limits are close to the size of a value, so that one or a few values exceed them. */
 function drawLimits(random: SeededRandom, valueBytes: number): Pick<HostsPlan, 'groupLimits' | 'logLimits'> {
-  const near = (least: number, factors: readonly number[]) =>
-    Math.max(least, valueBytes) * random.pick(factors);
+  const near = (min: number, factors: readonly number[]) => Math.max(min, valueBytes) * random.pick(factors);
   return {
     groupLimits: {
       compactionLimits: {
@@ -158,21 +163,25 @@ function drawLimits(random: SeededRandom, valueBytes: number): Pick<HostsPlan, '
   };
 }
 
-function drawGroups(random: SeededRandom, hosts: readonly string[], most: number): readonly PlannedGroup[] {
-  return Array.from({ length: random.between(most / 2, most) }, (_, at) => {
+function drawGroups(
+  random: SeededRandom,
+  hosts: readonly string[],
+  maxCount: number,
+): readonly PlannedGroup[] {
+  return Array.from({ length: random.between(maxCount / 2, maxCount) }, (_, at) => {
     const use = random.pick(['locks', 'locks', 'jobs', 'rivals', 'map', 'idle'] as const);
-    const members = random.chance(0.5) ? hosts : someOf(random, hosts, 3);
+    const members = random.chance(0.5) ? hosts : sample(random, hosts, 3);
     return { name: `${use}-${at + 1}`, members, use };
   });
 }
 
-/** So many of the items, in a random order; all if there are fewer. */
-export function someOf<Item>(random: SeededRandom, items: readonly Item[], count: number): readonly Item[] {
+/** A random sample of `count` items, in random order; all of them if there are fewer. */
+export function sample<Item>(random: SeededRandom, items: readonly Item[], count: number): readonly Item[] {
   const left = [...items];
   return items.slice(0, count).flatMap(() => left.splice(random.below(left.length), 1));
 }
 
-/** Wide registers need several writes of a handover, and several answers of `entries`. */
+/** Registers with many keys span several writes of a migration, and several pages of a scan. */
 function drawTable(random: SeededRandom, limits: PlanLimits): TablePlan {
   const clients = random.between(2, 6);
   return {
@@ -191,10 +200,13 @@ function drawTable(random: SeededRandom, limits: PlanLimits): TablePlan {
   };
 }
 
-/** Each rate is 0 in some seeds. The clocks keep within the drift that locks allow. */
+/** Each rate is 0 in some seeds. Clock drift stays within the bound that locks assume. */
 function drawFaultRates(random: SeededRandom): FaultRates {
   return {
-    ...{ duplicate: 0, mostEchoTicks: 0, reorder: 0, stale: 0 },
+    duplicate: 0,
+    mostEchoTicks: 0,
+    reorder: 0,
+    stale: 0,
     drop: random.pick([0, 0, 0.002, 0.03]),
     mostDelayTicks: random.pick([1, 5, 40]),
     mostWriteTicks: random.pick([0, 3, 20, 80]),
@@ -204,25 +216,31 @@ function drawFaultRates(random: SeededRandom): FaultRates {
   };
 }
 
-/** Each kind is off in two of five seeds. Only one host has damage, so each part keeps a majority. */
+/**
+ * Each kind of fault is disabled in 40 % of the seeds, and `damage` in 80 %. Only one host is ever damaged,
+ * so every shard keeps a majority.
+ */
 function drawSchedule(random: SeededRandom, hosts: number, ticks: number): readonly HostFault[] {
   const kinds = faultKinds.filter((kind) => random.chance(kind === 'damage' ? 0.2 : 0.6));
-  const mostGapTicks = random.pick([1500, 4000, 10_000]);
+  const maxGapTicks = random.pick([1500, 4000, 10_000]);
   const damaged = { server: random.below(hosts), aimsAtHandover: false };
   const faults: HostFault[] = [];
-  for (let atTick = random.below(mostGapTicks); atTick < ticks && kinds.length > 0; ) {
+  for (let atTick = random.below(maxGapTicks); atTick < ticks && kinds.length > 0; ) {
     const fault = { ...drawFault(random, hosts), number: faults.length, atTick, kind: random.pick(kinds) };
     faults.push(fault.kind === 'damage' ? { ...fault, ...damaged } : fault);
-    atTick += random.between(1, mostGapTicks);
+    atTick += random.between(1, maxGapTicks);
   }
   return faults;
 }
 
-/** The durations are around an election timeout, and around the silence that closes a connection. */
+/** The durations straddle the election timeout, and the timeout that closes a silent connection. */
 function drawFault(random: SeededRandom, hosts: number): HostFault {
   const server = random.below(hosts);
   return {
-    ...{ number: 0, atTick: 0, kind: 'crash', server },
+    number: 0,
+    atTick: 0,
+    kind: 'crash',
+    server,
     other: (server + random.between(1, hosts - 1)) % hosts,
     aimsAtHandover: random.chance(0.5),
     ticks: random.between(1, random.pick([300, 1500, 1500, 9000])),

@@ -1,4 +1,4 @@
-/** What must hold soon after the faults have ended. Each method says what is missing, or returns null. */
+/** Liveness checks for the time after the faults are healed. Each method returns what is missing, or null. */
 
 import { isMajority, type NodeId } from '../../../../generated/vocabulary.ts';
 import { PART } from '../../../../runtime/tables/host-tables.ts';
@@ -7,9 +7,9 @@ import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 import type { WatchedGroup } from './watched-groups.ts';
 
-/** The history of a shard may have this size, or `partBytes` if that is less, or the size of its rows. */
+/** A shard's history is limited to this or `partBytes`, whichever is less, unless its rows are larger. */
 const HISTORY_BYTES = 8 * 1024 * 1024;
-/** For the state of the shard, and for memory that is allocated in chunks. */
+/** An allowance for the shard's state, and for memory that is allocated in chunks. */
 const SPARE_BYTES = 128 * 1024;
 
 export class Recovery {
@@ -19,17 +19,17 @@ export class Recovery {
     this.#dependencies = dependencies;
   }
 
-  /** All groups but the parts that the table has given up. */
+  /** All groups except retired shards. */
   get usedGroups(): readonly WatchedGroup[] {
     const { groups } = this.#dependencies;
     const record = this.#record;
-    const parts = (record === undefined ? [] : runningParts(record)).map(({ id }) => `${PART}${id}`);
-    return [...groups.byName.values()].filter(({ name }) => !name.startsWith(PART) || parts.includes(name));
+    const shards = (record === undefined ? [] : runningParts(record)).map(({ id }) => `${PART}${id}`);
+    return [...groups.byName.values()].filter(({ name }) => !name.startsWith(PART) || shards.includes(name));
   }
 
   /**
-   * Each group has a leader that a majority follows, and no other server leads. A host that is
-   * still broken counts only for the latter, unless it is paused.
+   * Each group has a leader that a majority follows, and no other server is in the leader role. The `broken`
+   * host need not follow, but must step down unless it is paused.
    */
   missingLeader(broken: SimulatedHost | null): string | null {
     for (const { name, replicas } of this.usedGroups) {
@@ -42,48 +42,47 @@ export class Recovery {
         continue;
       }
       if (leader.id === broken?.id)
-        return `${leader.id} is cut off, and takes itself for the leader of ${name}.`;
-      if (second !== undefined)
-        return `${leader.id} and ${second.id} take themselves for leaders of ${name}.`;
+        return `${leader.id} is cut off, but still acts as the leader of ${name}.`;
+      if (second !== undefined) return `${leader.id} and ${second.id} both act as the leader of ${name}.`;
       const followers = replicas.filter(({ running, state }) => running && state.leaderId === leader.id);
       if (!canElect(leader, followers)) return `No majority follows ${leader.id} in ${name}.`;
     }
     return null;
   }
 
-  /** All calls are answered, all handovers have ended, and all members have applied the whole log. */
+  /** All calls have returned, all migrations are complete, and all members have applied the whole log. */
   missingWork(): string | null {
     const { hosts } = this.#dependencies;
     for (const { id, program } of hosts) {
       const [call] = program?.openCalls ?? [];
-      if (call !== undefined) return `${id} has not answered a call: ${call}.`;
-      if (program?.record?.version !== this.#record?.version) return `${id} has an old record of the table.`;
+      if (call !== undefined) return `${id} still has a pending call: ${call}.`;
+      if (program?.record?.version !== this.#record?.version) return `${id} has a stale table record.`;
     }
-    const [handover] = this.#record?.underWay ?? [];
-    if (handover !== undefined) return `A handover does not end: ${JSON.stringify(handover)}.`;
+    const [migration] = this.#record?.underWay ?? [];
+    if (migration !== undefined) return `A migration does not complete: ${JSON.stringify(migration)}.`;
     for (const { name, replicas } of this.usedGroups) {
       const leader = replicas.find(isLeader);
       if (leader === undefined) return `${name} has no leader.`;
       const [learner] = leader.state.configuration.futureVoters;
       if (learner !== undefined) return `${learner} does not become a voter of ${name}.`;
       const members = replicas.filter(({ id }) => leader.state.followers.has(id));
-      const late = members.find(
+      const lagging = members.find(
         ({ running, state }) => !running || state.lastApplied < lastIndexOf(leader.state),
       );
-      if (late !== undefined) return `${late.id} has not applied the log of ${name}.`;
+      if (lagging !== undefined) return `${lagging.id} has not applied the log of ${name}.`;
     }
     return null;
   }
 
-  /** All groups rest, but those in which a job waits for leadership. */
-  missingRest(): string | null {
+  /** All groups are quiesced, except those in which a job is waiting for leadership. */
+  missingQuiescence(): string | null {
     const { hosts } = this.#dependencies;
     for (const { name, replicas } of this.usedGroups) {
       if (hosts.some(({ program }) => program?.nodes.get(name)?.hasLeaderJobs)) continue;
       const awake = hosts.find(
         ({ number, program }) => replicas[number]?.running && !program?.host.isResting(name),
       );
-      if (awake !== undefined) return `${name} does not rest on ${awake.id}.`;
+      if (awake !== undefined) return `${name} is not quiesced on ${awake.id}.`;
     }
     return null;
   }
@@ -104,16 +103,16 @@ export class Recovery {
     return null;
   }
 
-  /** No host keeps a part that the table has given up. */
+  /** No host still has a replica of a retired shard. */
   missingRemoval(): string | null {
     const used = this.usedGroups.map(({ name }) => name);
     const kept = this.#dependencies.hosts
       .flatMap(({ replicas }) => replicas)
       .find(({ name }) => !used.includes(name));
-    return kept === undefined ? null : `${kept.id} keeps ${kept.name}, which the table has given up.`;
+    return kept === undefined ? null : `${kept.id} still has ${kept.name}, which is retired.`;
   }
 
-  /** The latest one that a host knows. */
+  /** The latest table record that any host has seen. */
   get #record(): TableRecord | undefined {
     const records = this.#dependencies.hosts.flatMap(({ program }) => program?.record ?? []);
     return records.sort((one, other) => other.version - one.version)[0];

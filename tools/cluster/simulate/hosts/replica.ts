@@ -1,4 +1,4 @@
-/** The copy of one group on one host: its disk, and its server while the group is open there. */
+/** The replica of one group on one host: its disk, and its server while the group is open there. */
 
 import type { Server } from '../../../../generated/server/role.ts';
 import {
@@ -32,7 +32,7 @@ interface ReplicaDependencies {
   readonly onStep: () => void;
 }
 
-/** A server that is down has no limits that a check reads. */
+/** Placeholders: no check reads the limits of a server that is down. */
 const noLimits = {
   batchLimits: { maxBatchBytes: 1, maxBatchEntries: 1 },
   flowLimits: { maxInFlightMessages: 1, maxInFlightBytes: 1, maxUncommittedBytes: 1 },
@@ -48,8 +48,8 @@ export class Replica implements WatchedServer {
   role = 'unseen';
   readonly #voters: readonly NodeId[];
   readonly #dependencies: ReplicaDependencies;
-  /** Stands for the present opening of the group. Null while it is closed. */
-  #opening: object | null = null;
+  /** Identifies the current incarnation of the replica. Null while the group is closed. */
+  #incarnation: object | null = null;
 
   constructor(host: ReplicaHost, voters: readonly string[], dependencies: ReplicaDependencies) {
     this.id = host.id;
@@ -64,19 +64,19 @@ export class Replica implements WatchedServer {
   }
 
   get running(): boolean {
-    return this.#opening !== null && this.role !== 'booting';
+    return this.#incarnation !== null && this.role !== 'booting';
   }
 
-  /** Called when the group is opened. Returns the storage with checks. */
+  /** Called when the group is opened. Returns the storage, wrapped with checks. */
   open(storage: Storage, life: Life): Storage {
     if (life.isAlive) {
-      this.#opening = storage;
+      this.#incarnation = storage;
       this.role = 'booting';
     }
     return this.disk.watch(storage, life);
   }
 
-  /** The core for the next opening. */
+  /** The Raft core for the next incarnation. */
   core(): ServerCore {
     const { trace } = this.#dependencies;
     return observedCore(this.#observer(), trace?.coreOf() ?? generatedCore);
@@ -84,10 +84,10 @@ export class Replica implements WatchedServer {
 
   /** Called when the group is closed, or its host has crashed. */
   end(): void {
-    if (this.#opening === null) return;
+    if (this.#incarnation === null) return;
     const { watch, trace } = this.#dependencies;
     if (this.running) trace?.add({ kind: 'crash', server: this.id, text: 'stops' });
-    this.#opening = null;
+    this.#incarnation = null;
     this.role = 'down';
     this.state = this.#stateOnDisk();
     watch.onStep(this, null);
@@ -95,11 +95,11 @@ export class Replica implements WatchedServer {
 
   #observer(): CoreObserver {
     const { watch, onStep } = this.#dependencies;
-    let opening: object | null = null;
+    let incarnation: object | null = null;
     return {
       isAlive: () => {
-        opening ??= this.#opening;
-        return opening !== null && opening === this.#opening;
+        incarnation ??= this.#incarnation;
+        return incarnation !== null && incarnation === this.#incarnation;
       },
       onBoot: (server: Server) => {
         this.state = server;

@@ -1,4 +1,6 @@
-/** The files of a host, for one of its processes. Syncs take time, and a power loss drops unsynced data. */
+/**
+ * The file system as one process of a host sees it. Syncs take time, and a power loss drops unsynced data.
+ */
 
 import { basename, dirname } from 'node:path';
 import { SECTOR_BYTES } from '../../../../runtime/node/storage/sectors.ts';
@@ -17,15 +19,15 @@ interface Unsynced {
 }
 
 export class SimulatedFiles extends MemoryFileSystem {
-  /** No sync ends before this tick. */
+  /** No sync completes before this tick. */
   stalledUntilTick = 0;
   readonly #world: World<BasicPlan>;
   readonly #life: Life;
   readonly #random: SeededRandom;
   readonly #unsynced: Map<MemoryFile, Unsynced>;
-  /** The content of each directory at its last sync, by path. */
+  /** The directory entries as of each directory's last sync, by path. */
   readonly #syncedNames: Map<string, MemoryFile>;
-  /** The names at the end of the process. Its code runs on for a while, and may still change `names`. */
+  /** The directory entries when the process died. Its code runs on briefly, and may still change `names`. */
   #lastNames: ReadonlyMap<string, MemoryFile> = new Map();
 
   /** `before`: the files of the previous process, whose unsynced writes may still be in the page cache. */
@@ -41,12 +43,12 @@ export class SimulatedFiles extends MemoryFileSystem {
 
   /** Called when the process ends. */
   end(hasPower: boolean): void {
-    // The lock names the process of the simulator, which still runs.
+    // Drop the lock files: they name the simulator's own process, which is still alive.
     const names = [...(hasPower ? this.names : this.#losePower())];
     this.#lastNames = new Map(names.filter(([path]) => !isLock(path)));
   }
 
-  /** Loses unsynced sectors and names, as many as the plan says. Returns the names that are left. */
+  /** Drops unsynced sectors and directory entries, at the plan's rate. Returns the surviving entries. */
   #losePower(): ReadonlyMap<string, MemoryFile> {
     const { lostWrites } = this.#world.plan.faultRates;
     const drawLoss = () => ({ all: 1, none: 0, any: this.#random.pick([0, 0.02, 0.5, 1]) })[lostWrites];
@@ -60,7 +62,7 @@ export class SimulatedFiles extends MemoryFileSystem {
     return this.#syncedNames;
   }
 
-  /** Like that of a file, the name of a directory is durable only after a sync of its parent. */
+  /** As with a file, a new directory is durable only after its parent is synced. */
   override makeDirectory(path = DATA_DIRECTORY): void {
     if (!this.names.has(path)) this.names.set(path, { bytes: Buffer.alloc(0) });
   }
@@ -96,7 +98,9 @@ export class SimulatedFiles extends MemoryFileSystem {
     return this.#later(() => this.flushDirectorySync(directory));
   }
 
-  /** Never settles after a crash, which can happen before the sync, and between the sync and its answer. */
+  /**
+   * Never settles after a crash, which can strike before the sync, or between the sync and its completion.
+   */
   #later(sync: () => void): Promise<void> {
     const { plan, healed, timeline } = this.#world;
     const stalledTicks = Math.max(0, this.stalledUntilTick - timeline.tick);
@@ -132,10 +136,10 @@ function isLock(path: string): boolean {
   return /^(lock|claim)-/.test(basename(path));
 }
 
-/** The memory behind each file that has grown. It is zero after the end of the file. */
+/** The backing buffer of each file that has grown. It is zero beyond the end of the file. */
 const spareRoom = new WeakMap<Buffer, Buffer>();
 
-/** Appends zeros. It doubles the memory, so that a large file is not copied with each write. */
+/** Appends zeros. The capacity doubles, so that a large file is not copied on every write. */
 function extended(bytes: Buffer, byteLength: number): Buffer {
   const known = spareRoom.get(bytes) ?? bytes;
   const room = known.length >= byteLength ? known : Buffer.concat([bytes], byteLength + bytes.length);

@@ -5,7 +5,11 @@ import type { NodeId } from '../../../../generated/vocabulary.ts';
 import { HostClock } from '../../../../runtime/groups/host-clock.ts';
 import type { HostStorage } from '../../../../runtime/groups/host-storage.ts';
 import { HostTransport } from '../../../../runtime/groups/host-transport.ts';
-import { type RaftHostDependencies, type OpenGroupOptions, RaftHost } from '../../../../runtime/groups/raft-host.ts';
+import {
+  type OpenGroupOptions,
+  RaftHost,
+  type RaftHostDependencies,
+} from '../../../../runtime/groups/raft-host.ts';
 import type { DiskRegister } from '../../../../runtime/node/disks/disk-register.ts';
 import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
 import { HostFiles } from '../../../../runtime/node/hosts/host-files.ts';
@@ -20,22 +24,22 @@ import { ClockFault, SimulatedClock } from '../simulated-clock.ts';
 import type { World } from '../world.ts';
 import { HostProgram } from './host-program.ts';
 import type { HostsPlan } from './hosts-plan.ts';
-import type { PartOwners } from './part-owners.ts';
 import type { Replica } from './replica.ts';
+import type { ShardOwners } from './shard-owners.ts';
 import { DATA_DIRECTORY, SimulatedFiles } from './simulated-files.ts';
 import { type LinkEnd, SimulatedLink } from './simulated-link.ts';
 import type { WatchedGroups } from './watched-groups.ts';
 
-/** The collaborators that all hosts of a run share. */
+/** The dependencies that all hosts of a run share. */
 export interface HostDependencies {
   readonly world: World<HostsPlan>;
   readonly cuts: Cuts;
   readonly hosts: readonly SimulatedHost[];
   readonly groups: WatchedGroups;
-  readonly owners: PartOwners;
+  readonly owners: ShardOwners;
 }
 
-/** Hosts do not compare their disks here. */
+/** The simulation does not check the identities of disks. */
 const noRegister = { close: async () => undefined } as DiskRegister;
 
 export class SimulatedHost extends PausableProcess implements LinkEnd {
@@ -47,7 +51,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
   link: SimulatedLink | null = null;
   /** Null while the process is down. */
   program: HostProgram | null = null;
-  /** Those of the latest process. Null before the first start. */
+  /** The files of the latest process. Null before the first start. */
   files: SimulatedFiles | null = null;
   #groupNames: () => readonly string[] = () => [];
   readonly #dependencies: HostDependencies;
@@ -62,13 +66,13 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     this.clockFault = new ClockFault(1 + plan.faultRates.mostDrift * random.fork(this.id).pick([-1, 1]));
   }
 
-  /** Its copies of groups that it has data of. */
+  /** The replicas for which this host has data. */
   get replicas(): readonly Replica[] {
     const names = this.#groupNames();
     return this.#dependencies.groups.replicasOn(this.number).filter(({ name }) => names.includes(name));
   }
 
-  /** Whether the cluster runs without this host at first. */
+  /** Whether this host joins the cluster after its start. */
   get joinsLater(): boolean {
     const { joinTick, hosts } = this.#dependencies.world.plan;
     return joinTick !== null && this.number === hosts.length - 1;
@@ -82,30 +86,30 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     this.hasPower = true;
     const life = new Life(this.#lives, this, () => this.crash());
     const onSend = (label: number, ...sent: Parameters<SimulatedLink['send']>) =>
-      groups.noticeSend({ host: this.number, label }, ...sent);
+      groups.onSend({ host: this.number, label }, ...sent);
     const link = new SimulatedLink({ world, cuts, ends: hosts, onSend }, this, life);
-    const parts = this.#partsOf(life, link);
-    const { log, storage } = this.#storageOf(life, parts.clock);
-    const host = new WatchedHost({ ...parts, storage }, (name, options) =>
+    const environment = this.#environmentOf(life, link);
+    const { log, storage } = this.#storageOf(life, environment.clock);
+    const host = new WatchedHost({ ...environment, storage }, (name, options) =>
       this.#watched(name, options, life),
     );
     this.program = new HostProgram(world, host, life, async () => {
       await log.open().catch((cause: unknown) => {
-        if (life.isAlive) world.fail('storage', this.id, `A healthy disk is refused. ${String(cause)}`);
+        if (life.isAlive) world.fail('storage', this.id, `A healthy disk fails to open. ${String(cause)}`);
       });
       if (life.isAlive) this.link = link;
       await host.connect();
     });
   }
 
-  /** Closes the host in order, and then ends the process. */
+  /** Closes the host gracefully, and then ends the process. */
   async stop(): Promise<void> {
     const { program } = this;
     await program?.call('close', () => program.host.close());
     this.crash();
   }
 
-  /** Ends the process at once, also between two effects. */
+  /** Kills the process immediately, even between two effects of one step. */
   crash(): void {
     const { program } = this;
     const { hosts, cuts, groups } = this.#dependencies;
@@ -121,7 +125,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     program.end();
   }
 
-  #partsOf(life: Life, link: SimulatedLink): Omit<RaftHostDependencies, 'storage'> {
+  #environmentOf(life: Life, link: SimulatedLink): Omit<RaftHostDependencies, 'storage'> {
     const { world, hosts } = this.#dependencies;
     const stream = world.random.fork(`${this.id}/${life.number}`);
     const backgroundClock = new SimulatedClock(world, life, this.clockFault, stream.fork('timers'));
@@ -144,7 +148,7 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
     };
   }
 
-  /** As `openHost` makes it. */
+  /** Builds the storage as `openHost` does, but on simulated files. */
   #storageOf(life: Life, { turnEnd: clock }: HostClock) {
     const { world, groups, owners } = this.#dependencies;
     const files = new SimulatedFiles(
@@ -154,34 +158,34 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
       this.files,
     );
     const identity = { clusterId: 'simulated', nodeId: this.id };
-    const place = { directory: DATA_DIRECTORY, files };
+    const location = { directory: DATA_DIRECTORY, files };
     const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
-    // The choice of synchronous writes depends on the real clock.
+    // Synchronous writes are disabled, because the choice to use them depends on the real clock.
     const log = new SharedLog({
       ...identity,
-      ...place,
+      ...location,
       ...world.plan.logLimits,
       codec,
       clock,
       synchronousBytes: 0,
     });
-    const shipped = new HostFiles({ ...place, identity, log }, noRegister);
+    const hostFiles = new HostFiles({ ...location, identity, log }, noRegister);
     const replicaOf = (name: string) => groups.byName.get(name)?.replicas[this.number] as Replica;
     const storage: HostStorage = {
-      groupNames: () => shipped.groupNames(),
-      initialVotersOf: (name) => shipped.initialVotersOf(name),
+      groupNames: () => hostFiles.groupNames(),
+      initialVotersOf: (name) => hostFiles.initialVotersOf(name),
       storageOf: (name, initialVoters, onClosed) => {
         const end = () => {
           if (life.isAlive) replicaOf(name).end();
           onClosed();
         };
-        return replicaOf(name).open(shipped.storageOf(name, initialVoters, end), life);
+        return replicaOf(name).open(hostFiles.storageOf(name, initialVoters, end), life);
       },
       remove: (name) => {
-        if (life.isAlive) owners.refuteRemoval(replicaOf(name));
-        return shipped.remove(name);
+        if (life.isAlive) owners.checkRemoval(replicaOf(name));
+        return hostFiles.remove(name);
       },
-      close: () => shipped.close(),
+      close: () => hostFiles.close(),
     };
     this.files = files;
     this.#groupNames = storage.groupNames;
@@ -200,12 +204,12 @@ export class SimulatedHost extends PausableProcess implements LinkEnd {
 
 type Adapt = (name: string, options: OpenGroupOptions) => OpenGroupOptions;
 
-/** Gives options of the simulation to each group, also to those of tables. */
+/** Injects the simulation's options into every group, including those of tables. */
 class WatchedHost extends RaftHost {
   readonly #adapt: Adapt;
 
-  constructor(parts: RaftHostDependencies, adapt: Adapt) {
-    super(parts);
+  constructor(environment: RaftHostDependencies, adapt: Adapt) {
+    super(environment);
     this.#adapt = adapt;
   }
 

@@ -1,6 +1,6 @@
 /**
- * The connections of a host between two crashes, as `TcpTransport` has them: each host dials each other one,
- * and sends on that connection, in order. It learns of a cut or a paused peer only from the silence.
+ * The connections of one process of a host, modelled on `TcpTransport`: each host dials every other one and
+ * sends on that connection, in order. It detects a partition or a paused peer only by a timeout.
  */
 
 import { ByteWriter } from '../../../../generated/messages/byte-writer.ts';
@@ -18,7 +18,7 @@ import type { World } from '../world.ts';
 import type { HostsPlan } from './hosts-plan.ts';
 
 const { probeMs, silenceMs, minBackoffMs, maxBackoffMs } = DEFAULT_LIMITS;
-/** TCP sends a lost packet again after this time. */
+/** TCP's retransmission timeout. */
 const RESEND_TICKS = 200;
 
 /** A machine as the network sees it. */
@@ -26,7 +26,7 @@ export interface LinkEnd {
   readonly number: number;
   readonly id: NodeId;
   readonly isPaused: boolean;
-  /** Without power, it does not refuse the packets of old connections. */
+  /** A machine without power does not reset old connections. */
   readonly hasPower: boolean;
   /** Null while its process is down. */
   readonly link: SimulatedLink | null;
@@ -42,18 +42,18 @@ export interface LinkDependencies {
 
 interface Sent {
   readonly bytes: Uint8Array;
-  /** The receiver gets these objects: the invariants would compare copies byte by byte, in each step. */
+  /** The receiver gets these very objects. The invariants would compare copies byte by byte at every step. */
   readonly entries: readonly LogEntry[];
 }
 
 interface Connection {
   readonly end: LinkEnd;
-  /** The life of the other host that has accepted the connection. */
+  /** The link of the peer's process that accepted the connection. */
   readonly receiver: SimulatedLink;
   heardTick: number;
   /** The messages since the last flush. */
   unsent: Sent[];
-  /** The oldest one is the first. */
+  /** Oldest first. */
   inFlight: { readonly atTick: number; readonly messages: readonly Sent[] }[];
 }
 
@@ -66,7 +66,7 @@ export class SimulatedLink implements Transport {
   readonly #life: Life;
   readonly #random: SeededRandom;
   readonly #open = new Map<NodeId, Connection>();
-  /** The latest connection to each host, also if it is closed: its packets may still arrive. */
+  /** The latest connection to each host, even if it is closed: its packets may still arrive. */
   readonly #latest = new Map<NodeId, Connection>();
   #events: TransportEvents | null = null;
 
@@ -91,7 +91,7 @@ export class SimulatedLink implements Transport {
     onSend(this.labels.label.group, to, message);
     const connection = this.#open.get(to);
     if (connection === undefined) return;
-    // The contract of transports allows a loss, and a full queue causes one.
+    // The Transport contract allows lost messages, and a full send queue does lose them.
     if (!world.healed && this.#random.chance(world.plan.faultRates.drop)) return;
     this.#writer.reset();
     this.#codec.encodePeerMessage(message, this.#writer);
@@ -120,7 +120,7 @@ export class SimulatedLink implements Transport {
     this.#events = null;
   }
 
-  /** The connection is reset, and its packets are lost. This host notices it a little later. */
+  /** Resets the connection and drops its packets. This host notices after one network delay. */
   lose(peer: NodeId): void {
     const connection = this.#open.get(peer);
     if (connection === undefined) return;
@@ -157,7 +157,7 @@ export class SimulatedLink implements Transport {
     });
   }
 
-  /** Returns true if there is a connection afterwards. A host that accepts one dials back at once. */
+  /** Returns true if the connection is established. A host that accepts one dials back at once. */
   #connect(end: LinkEnd): boolean {
     const { link: receiver } = end;
     if (this.#open.has(end.id)) return true;
@@ -179,10 +179,10 @@ export class SimulatedLink implements Transport {
     this.#after(probeMs, () => {
       const { end, receiver } = connection;
       if (this.#open.get(end.id) !== connection) return;
-      const isAnswered = this.#hasPath(end) && end.hasPower;
-      if (isAnswered && end.link !== receiver) return this.#close(connection);
+      const isReachable = this.#hasPath(end) && end.hasPower;
+      if (isReachable && end.link !== receiver) return this.#close(connection);
       const wasPaused = timeline.tick - dueTick > probeMs;
-      if (wasPaused || (isAnswered && !end.isPaused)) connection.heardTick = timeline.tick;
+      if (wasPaused || (isReachable && !end.isPaused)) connection.heardTick = timeline.tick;
       if (timeline.tick - connection.heardTick > silenceMs) this.#close(connection);
       else this.#probe(connection);
     });

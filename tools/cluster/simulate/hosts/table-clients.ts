@@ -1,4 +1,4 @@
-/** Clients of the table, and their history. */
+/** The clients of the table, and the history of their calls for the linearizability check. */
 
 import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
 import { DEFAULT_PAGE_BYTES } from '../../../../runtime/store/page-query.ts';
@@ -8,22 +8,22 @@ import { type CasRegisterInput, casRegister, type RegisterOutput } from '../../.
 import { type Operation, UNKNOWN } from '../../../judge/operation.ts';
 import { refuteOperations } from '../history.ts';
 import type { HostProgram } from './host-program.ts';
-import { someOf, type TablePlan } from './hosts-plan.ts';
-import type { PartOwners } from './part-owners.ts';
+import { sample, type TablePlan } from './hosts-plan.ts';
+import type { ShardOwners } from './shard-owners.ts';
 import {
   compareKeys,
   drawRegisters,
   fitOf,
   invalidKeys,
-  MOST_BYTES,
-  MOST_CHANGES,
+  MAX_CALL_BYTES,
+  MAX_CHANGES,
   type Register,
   registerOf,
   Values,
 } from './table-data.ts';
 import type { Workload } from './workload.ts';
 
-/** After so many times `valueBytes`, clients write only small values, so that a run stays short. */
+/** The budget for large values, in multiples of `valueBytes`. It keeps a run short. */
 const LARGE_VALUES = 150;
 
 interface Caller {
@@ -37,7 +37,7 @@ interface Change {
   /** The length of each value; null deletes the keys. */
   readonly length: number | null;
   readonly compares?: boolean;
-  /** Further keys, with which the call must be refused. */
+  /** Extra keys that put the call over the limit, so that it must be rejected. */
   readonly surplus?: readonly string[];
 }
 
@@ -45,16 +45,16 @@ export class TableClients {
   readonly history: Operation<CasRegisterInput, RegisterOutput>[] = [];
   readonly #workload: Workload;
   readonly #plan: TablePlan;
-  readonly #owners: PartOwners;
+  readonly #owners: ShardOwners;
   readonly #registers: readonly Register[];
-  /** The keys of bursts. */
+  /** The keys that bursts write. */
   readonly #burst: readonly Register[];
   readonly #values = new Values();
   #bytesLeft: number;
-  /** Counts calls and answers. A call writes its own number, so all values differ. */
-  #moment = 0;
+  /** A logical clock of calls and responses. A write stores its own timestamp, so all values are distinct. */
+  #timestamp = 0;
 
-  constructor(workload: Workload, plan: TablePlan, owners: PartOwners) {
+  constructor(workload: Workload, plan: TablePlan, owners: ShardOwners) {
     const random = workload.world.random.fork('keys');
     this.#workload = workload;
     this.#plan = plan;
@@ -65,9 +65,9 @@ export class TableClients {
     this.#bytesLeft = LARGE_VALUES * plan.valueBytes;
     for (let client = 0; client < plan.clients; client += 1)
       this.#repeat(client, plan.mostThinkTicks, (caller) => this.#use(caller));
-    this.#repeat(plan.clients, plan.mostOperatorTicks, (caller) => this.#changeParts(caller));
+    this.#repeat(plan.clients, plan.mostOperatorTicks, (caller) => this.#reshard(caller));
     if (plan.clients > 0 && plan.burstWrites > 0)
-      this.#repeat(plan.clients + 1, workload.world.plan.ticks / 2, (caller) => this.#writeAtOnce(caller));
+      this.#repeat(plan.clients + 1, workload.world.plan.ticks / 2, (caller) => this.#writeBurst(caller));
   }
 
   /** Returns why the history is not linearizable, or null. */
@@ -75,13 +75,13 @@ export class TableClients {
     return refuteOperations(this.history, casRegister());
   }
 
-  /** Reads the whole table. Resolves with the number of each key's value; null without an answer. */
+  /** Reads the whole table. Resolves with the number of each key's value, or with null if the scan fails. */
   readAll(program: HostProgram): Promise<ReadonlyMap<string, number | null> | null> {
     return this.#scan({ client: -1, program, table: program.table as Table<string> }, {});
   }
 
-  #repeat(client: number, mostThinkTicks: number, act: (caller: Caller) => Promise<unknown>): void {
-    this.#workload.repeat(`client/${client}`, mostThinkTicks, async (program, random) => {
+  #repeat(client: number, maxThinkTicks: number, act: (caller: Caller) => Promise<unknown>): void {
+    this.#workload.repeat(`client/${client}`, maxThinkTicks, async (program, random) => {
       const { table } = program;
       if (table !== null && this.#workload.isBusyTime) await act({ client, program, table, random });
     });
@@ -91,9 +91,9 @@ export class TableClients {
     return random.pick(random.pick(this.#registers).keys);
   }
 
-  #changeParts({ program, table, random }: Caller): Promise<unknown> {
+  #reshard({ program, table, random }: Caller): Promise<unknown> {
     const key = this.#drawKey(random);
-    const hosts = someOf(random, this.#workload.world.plan.hosts, 3);
+    const hosts = sample(random, this.#workload.world.plan.hosts, 3);
     const kind = random.pick(['split', 'split', 'merge', 'merge', 'move'] as const);
     return program.call(`${kind} ${key}`, () =>
       kind === 'move' ? table.move(key, hosts) : table[kind](key),
@@ -121,8 +121,8 @@ export class TableClients {
   #drawLength(random: SeededRandom): number {
     const { valueBytes } = this.#plan;
     if (this.#bytesLeft <= 0 || random.chance(0.7)) return 0;
-    const isAtLimit = this.#bytesLeft > MOST_BYTES && random.chance(0.02);
-    const length = isAtLimit ? MOST_BYTES - random.between(-8, 200) : random.below(2 * valueBytes);
+    const isAtLimit = this.#bytesLeft > MAX_CALL_BYTES && random.chance(0.02);
+    const length = isAtLimit ? MAX_CALL_BYTES - random.between(-8, 200) : random.below(2 * valueBytes);
     this.#bytesLeft -= length;
     return length;
   }
@@ -131,19 +131,20 @@ export class TableClients {
     const { random } = caller;
     if (random.chance(0.5)) return this.#change(caller, registerOf(random.pick(invalidKeys)), { length: 0 });
     const prefix = `${register.keys.at(-1)}`.slice(0, 50);
-    const count = MOST_CHANGES - register.keys.length + random.pick([1, 100]);
+    const count = MAX_CHANGES - register.keys.length + random.pick([1, 100]);
     const surplus = Array.from({ length: count }, (_, at) => `${prefix} surplus ${at}`);
     return this.#change(caller, register, { length: 0, surplus });
   }
 
   /**
-   * Many writes in one turn. If values are very large, one is near the limit: a host sends the others a few
-   * at a time. They are deleted afterwards, so the live data is small again.
+   * Issues many writes at once. If values are very large, one is close to the request limit, so that the
+   * write window holds the others back. The keys are deleted afterwards, so the live data is small again.
    */
-  async #writeAtOnce(caller: Caller): Promise<void> {
+  async #writeBurst(caller: Caller): Promise<void> {
     const { valueBytes } = this.#plan;
-    const largest = LARGE_VALUES * valueBytes > MOST_BYTES ? caller.random.pick(this.#burst) : null;
-    const lengthOf = (register: Register) => (register === largest ? MOST_BYTES - valueBytes : valueBytes);
+    const largest = LARGE_VALUES * valueBytes > MAX_CALL_BYTES ? caller.random.pick(this.#burst) : null;
+    const lengthOf = (register: Register) =>
+      register === largest ? MAX_CALL_BYTES - valueBytes : valueBytes;
     await Promise.all(
       this.#burst.map((register) => this.#change(caller, register, { length: lengthOf(register) })),
     );
@@ -163,11 +164,11 @@ export class TableClients {
     const { name: key, latest: expected } = register;
     const call = this.#now();
     const value = length === null ? undefined : this.#values.make(call, length);
-    const keys = [...someOf(random, register.keys, register.keys.length), ...surplus];
+    const keys = [...sample(random, register.keys, register.keys.length), ...surplus];
     const changes = keys.map((each) => ({ key: each, value, ...(compares && { expected }) }));
-    const what = `change ${keys.length} keys like ${JSON.stringify(key.slice(0, 50))} to ${length} bytes`;
-    const outcome = await program.call(what, () => write(table, changes), fitOf(register, changes));
-    // A refused call is not in the history, so no read may see its value.
+    const description = `change ${keys.length} keys like ${JSON.stringify(key.slice(0, 50))} to ${length} bytes`;
+    const outcome = await program.call(description, () => write(table, changes), fitOf(register, changes));
+    // A refused call is left out of the history, so the check fails if any read sees its value.
     if (outcome === 'refused') return;
     const to = value === undefined ? null : call;
     const input: CasRegisterInput = compares
@@ -201,7 +202,7 @@ export class TableClients {
             'changeAll',
             `${register.name} has the values ${seen.map((value) => this.#values.numberOf(value))}.`,
           );
-        // A key that is missing counts as a read, too, so the history shows if a scan is not complete.
+        // A missing key also counts as a read, so that the history reveals an incomplete scan.
         for (const value of seen) this.#recordRead({ client, call }, register, value);
         allowedKeys.push(...keys.filter((key) => values.has(key)));
       }
@@ -214,11 +215,11 @@ export class TableClients {
     return new Map(outcome.result.map(([key, value]) => [key, this.#values.numberOf(value)]));
   }
 
-  /** True if the rows of a family always fit into one page of a scan, which has a quarter of `partBytes`. */
+  /** True if the rows with one prefix always fit into a page of a scan, at most a quarter of `partBytes`. */
   get #familyFitsPage(): boolean {
     const { width, valueBytes, options } = this.#plan;
-    const mostValueBytes = LARGE_VALUES * valueBytes > MOST_BYTES ? MOST_BYTES : 2 * valueBytes;
-    const familyBytes = 2 * mostValueBytes + MAX_NAME_BYTES + 100 * (width + 1);
+    const maxValueBytes = LARGE_VALUES * valueBytes > MAX_CALL_BYTES ? MAX_CALL_BYTES : 2 * valueBytes;
+    const familyBytes = 2 * maxValueBytes + MAX_NAME_BYTES + 100 * (width + 1);
     return familyBytes <= Math.min(DEFAULT_PAGE_BYTES, (options.partBytes ?? Number.POSITIVE_INFINITY) / 4);
   }
 
@@ -230,12 +231,12 @@ export class TableClients {
   }
 
   #now(): number {
-    this.#moment += 1;
-    return this.#moment;
+    this.#timestamp += 1;
+    return this.#timestamp;
   }
 }
 
-/** Uses the simplest method for the changes. Resolves with false if a comparison has failed. */
+/** Applies the changes with the simplest method that fits. Resolves with false if a comparison failed. */
 async function write(table: Table<string>, changes: readonly TableChange<string>[]): Promise<boolean> {
   const [change] = changes;
   if (change === undefined || changes.length > 1) return await table.changeAll(changes);

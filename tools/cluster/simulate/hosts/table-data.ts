@@ -1,4 +1,4 @@
-/** Awkward keys, and values of all sizes, for the clients of the table. */
+/** Edge-case keys, and values of all sizes, for the clients of the table. */
 
 import { defaultRequestLimits } from '../../../../runtime/raft/raft-node-options.ts';
 import { MAX_NAME_BYTES } from '../../../../runtime/shared/store-keys.ts';
@@ -7,14 +7,14 @@ import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import type { TablePlan } from './hosts-plan.ts';
 
 /** The documented limits of a call. */
-export const MOST_BYTES = defaultRequestLimits.maxRequestBytes;
-export const MOST_CHANGES = 127;
-/** Up to so many bytes of a call may be needed for its encoding, and as many for each change. */
+export const MAX_CALL_BYTES = defaultRequestLimits.maxRequestBytes;
+export const MAX_CHANGES = 127;
+/** An upper bound for the encoding overhead of a call, and again for that of each change. */
 const ENVELOPE_BYTES = 256;
 
 /**
- * Beginnings of keys. Many are prefixes of the next ones, which continue with characters around the
- * delimiters. UTF-8 and UTF-16 sort the last two differently.
+ * Key prefixes, called families. Many are prefixes of the following ones, which continue with characters that
+ * sort next to the delimiters. UTF-8 and UTF-16 order the last two differently.
  */
 const families = ['', 'user', 'user1', 'user10', 'user1;', 'é', 'é\0', 'é!', 'éé', '\uffff', '😀'];
 
@@ -26,7 +26,7 @@ export interface Register {
   readonly keys: readonly string[];
   /** The keys, in groups that are always in one shard. */
   readonly inseparable: readonly (readonly string[])[];
-  /** The value that a client has written or read last. The next `compareAndSet` expects it. */
+  /** The value that a client last wrote or read. The next `compareAndSet` expects it. */
   latest: string | undefined;
 }
 
@@ -34,7 +34,10 @@ export function registerOf(...keys: readonly string[]): Register {
   return { name: keys[0] as string, keys, inseparable: [keys], latest: undefined };
 }
 
-/** Each family has two registers: one key, and several keys. One of these often lacks the delimiter. */
+/**
+ * Each family has two registers: one with a single key, and one with several. In the latter, one key often
+ * lacks the delimiter.
+ */
 export function drawRegisters(random: SeededRandom, plan: TablePlan): readonly Register[] {
   const first = random.between(0, families.length - plan.families);
   return families.slice(first, first + plan.families).flatMap((family) => {
@@ -52,23 +55,23 @@ export function drawRegisters(random: SeededRandom, plan: TablePlan): readonly R
   });
 }
 
-/** The order of `entries`. */
+/** The order in which `entries` returns keys. */
 export function compareKeys(one: string, other: string): number {
   return Buffer.compare(Buffer.from(one), Buffer.from(other));
 }
 
-/** Values that differ from each other. Each begins with its number, which stands for it in the history. */
+/** Generates distinct values. Each starts with a number that represents it in the history. */
 export class Values {
   readonly #lengths = new Map<number, number>();
 
-  /** It has at least `length` characters. */
+  /** Returns a value of at least `length` characters. */
   make(number: number, length: number): string {
     const value = `${number} `.padEnd(length, 'x');
     this.#lengths.set(number, value.length);
     return value;
   }
 
-  /** NaN if no client has made this value. */
+  /** NaN if no client generated this value. */
   numberOf(value: string | undefined): number | null {
     if (value === undefined) return null;
     const number = Number.parseInt(value, 10);
@@ -76,16 +79,16 @@ export class Values {
   }
 }
 
-/** `near`: the encoding, or the boundaries of shards, decide whether the call is within the limits. */
+/** `near`: whether the call is within the limits depends on its encoding or on the shard boundaries. */
 export type Fit = 'within' | 'near' | 'beyond';
 
 export function fitOf({ inseparable }: Register, changes: readonly TableChange<string>[]): Fit {
-  if (changes.length > MOST_CHANGES || changes.some(({ key }) => invalidKeys.includes(key))) return 'beyond';
-  let [least, most] = [0, ENVELOPE_BYTES];
+  if (changes.length > MAX_CHANGES || changes.some(({ key }) => invalidKeys.includes(key))) return 'beyond';
+  let [minBytes, maxBytes] = [0, ENVELOPE_BYTES];
   for (const { key, value = '', expected = '' } of changes) {
-    least += Buffer.byteLength(key) + value.length + expected.length;
-    most += 2 * Buffer.byteLength(key) + value.length + expected.length + ENVELOPE_BYTES;
+    minBytes += Buffer.byteLength(key) + value.length + expected.length;
+    maxBytes += 2 * Buffer.byteLength(key) + value.length + expected.length + ENVELOPE_BYTES;
   }
-  if (least > MOST_BYTES) return 'beyond';
-  return most > MOST_BYTES || inseparable.length > 1 ? 'near' : 'within';
+  if (minBytes > MAX_CALL_BYTES) return 'beyond';
+  return maxBytes > MAX_CALL_BYTES || inseparable.length > 1 ? 'near' : 'within';
 }

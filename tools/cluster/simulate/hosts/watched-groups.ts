@@ -1,4 +1,4 @@
-/** The groups of a run. Each is checked as a cluster of its own, with all invariants after every step. */
+/** The groups of a run. Each is checked as a separate cluster, against all invariants after every step. */
 
 import type { LogEntry, NodeId, PeerMessage } from '../../../../generated/vocabulary.ts';
 import { labelOf } from '../../../../runtime/node/hosts/group-label.ts';
@@ -11,7 +11,7 @@ import { Replica, type ReplicaHost } from './replica.ts';
 export class WatchedGroup {
   readonly name: string;
   readonly watch: ClusterWatch;
-  /** One for each host, member or not. */
+  /** One for each host, whether or not it is a member. */
   readonly replicas: readonly Replica[];
   /** Called with each entry, after the step that commits it. */
   onCommit: (entry: LogEntry) => void = () => undefined;
@@ -23,14 +23,14 @@ export class WatchedGroup {
     this.name = name;
     this.watch = new ClusterWatch({ plan, timeline, fail });
     const trace = name === tracedGroup ? world.trace : null;
-    const dependencies = { world, name, watch: this.watch, trace, onStep: () => this.#noticeCommits() };
+    const dependencies = { world, name, watch: this.watch, trace, onStep: () => this.#reportCommits() };
     this.replicas = hosts.map(
       (host) => new Replica(host, voters.includes(host.id) ? voters : [], dependencies),
     );
     for (const replica of this.replicas) this.watch.add(replica);
   }
 
-  #noticeCommits(): void {
+  #reportCommits(): void {
     const { committed } = this.watch;
     for (const { entry } of committed.slice(this.#committedCount)) this.onCommit(entry);
     this.#committedCount = committed.length;
@@ -54,7 +54,7 @@ export class WatchedGroups {
     this.#dependencies = dependencies;
   }
 
-  /** The voters count only for a new group. */
+  /** Returns the group with this name. `voters` is used only if it is new. */
   named(name: string, voters: readonly string[]): WatchedGroup {
     const known = this.byName.get(name);
     if (known !== undefined) return known;
@@ -65,22 +65,22 @@ export class WatchedGroups {
     return group;
   }
 
-  /** The copies of all groups on a host, with those that it has no data of. */
+  /** The replicas of all groups on a host, including those for which it has no data. */
   replicasOn(host: number): readonly Replica[] {
     return [...this.byName.values()].map(({ replicas }) => replicas[host] as Replica);
   }
 
-  noticeSend(sender: { readonly host: number; readonly label: number }, to: NodeId, message: PeerMessage) {
+  onSend(sender: { readonly host: number; readonly label: number }, to: NodeId, message: PeerMessage) {
     if (message.type === 'ForwardRequest' || message.type === 'ForwardResponse') return;
     const group = this.#byLabel.get(sender.label);
     group?.watch.onSend(group.replicas[sender.host] as Replica, to, message);
   }
 
-  /** The figures of all groups together. */
+  /** The statistics, summed over all groups. */
   totals() {
     const watches = [...this.byName.values()].map(({ watch }) => watch);
-    const sum = (figure: (watch: ClusterWatch) => number) =>
-      watches.reduce((total, watch) => total + figure(watch), 0);
+    const sum = (statistic: (watch: ClusterWatch) => number) =>
+      watches.reduce((total, watch) => total + statistic(watch), 0);
     return {
       steps: sum(({ steps }) => steps),
       commands: sum(({ committed }) => committed.filter(({ entry }) => entry.kind === 'command').length),

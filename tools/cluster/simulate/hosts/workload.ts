@@ -1,4 +1,4 @@
-/** Lets clients act again and again, in the processes of the hosts. */
+/** Runs the clients in a loop, inside the processes of the hosts. */
 
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import type { World } from '../world.ts';
@@ -9,12 +9,12 @@ import type { SimulatedHost } from './simulated-host.ts';
 type Act = (program: HostProgram, random: SeededRandom) => Promise<unknown>;
 
 interface Pace {
-  readonly mostThinkTicks: number;
+  readonly maxThinkTicks: number;
   readonly endTick: number;
 }
 
-/** A client leaves a call open after this time, and makes the next one. */
-const PATIENCE_TICKS = 1500;
+/** After this time a client stops waiting for a call, and makes the next one. */
+const CALL_TIMEOUT_TICKS = 1500;
 
 export class Workload {
   readonly world: World<HostsPlan>;
@@ -27,31 +27,31 @@ export class Workload {
     this.#hosts = hosts;
   }
 
-  /** False in the times in which the table is not used. */
+  /** False during the table's idle periods. */
   get isBusyTime(): boolean {
     const { timeline, plan } = this.world;
     return timeline.tick >= plan.ticks || Math.floor(timeline.tick / plan.busyTicks) % 2 === 0;
   }
 
-  /** Each time on another host. `name` names the stream of random numbers. */
-  repeat(name: string, mostThinkTicks: number, act: Act): void {
+  /** Registers a client that acts on a random host each time. `name` selects its stream of random numbers. */
+  repeat(name: string, maxThinkTicks: number, act: Act): void {
     const random = this.world.random.fork(name);
-    this.#clients.push((endTick) => this.#repeat(random, { mostThinkTicks, endTick }, act));
+    this.#clients.push((endTick) => this.#repeat(random, { maxThinkTicks, endTick }, act));
   }
 
-  /** Lets all clients act for this time. */
+  /** Runs all clients for this many ticks. */
   start(ticks: number): void {
     for (const client of this.#clients) void client(this.world.timeline.tick + ticks);
   }
 
-  async #repeat(random: SeededRandom, { mostThinkTicks, endTick }: Pace, act: Act): Promise<void> {
+  async #repeat(random: SeededRandom, { maxThinkTicks, endTick }: Pace, act: Act): Promise<void> {
     const { timeline } = this.world;
     const sleep = (ticks: number) => new Promise<void>((resolve) => timeline.after(ticks, null, resolve));
     for (;;) {
-      await sleep(random.between(1, mostThinkTicks));
+      await sleep(random.between(1, maxThinkTicks));
       if (timeline.tick >= endTick) return;
       const { program } = random.pick(this.#hosts);
-      if (program !== null) await Promise.race([act(program, random), sleep(PATIENCE_TICKS)]);
+      if (program !== null) await Promise.race([act(program, random), sleep(CALL_TIMEOUT_TICKS)]);
     }
   }
 }

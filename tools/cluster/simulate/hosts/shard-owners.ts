@@ -1,6 +1,6 @@
 /**
- * Checks that at most one part answers for a place. It applies the committed entries of each part to a store
- * of its own, so it knows the state of the part before any server acts on it.
+ * Checks that at most one shard owns each key. It applies every shard's committed entries to a private store,
+ * so it knows the shard's state before any server acts on it.
  */
 
 import { absentMachine } from '../../../../runtime/raft/absent-machine.ts';
@@ -19,21 +19,21 @@ import type { Replica } from './replica.ts';
 import type { WatchedGroup } from './watched-groups.ts';
 
 const stateQuery = encodeRequest(readState);
-const stampQuery = encodeRequest(range(onlyKey(INCOMING)));
+const tokenQuery = encodeRequest(range(onlyKey(INCOMING)));
 const rowsQuery = encodeRequest(range(rowsOf({ start: '' as ByteString, end: null })));
-/** The memory of a row beside its key and value, at most. */
+/** An upper bound for the memory usage of a row without its key and value. */
 const ROW_BYTES = 200;
 
-export class PartOwners {
-  /** Called when a step of a handover is committed: a part has a new state, or a new stamp. */
+export class ShardOwners {
+  /** Called when a step of a migration is committed: a shard has a new state or a new fencing token. */
   onStep: () => void = () => undefined;
-  /** Counts these steps, and compactions. After either, a scan goes on at a later revision. */
+  /** Counts these steps, and compactions. After either, a scan may continue at a later revision. */
   interruptions = 0;
   readonly #world: World<HostsPlan>;
-  /** Answers a query to the committed state of a part, by the name of its group. */
+  /** By group name: a function that queries the shard's committed state. */
   readonly #readers = new Map<string, (query: Uint8Array) => KvAnswer | undefined>();
-  /** By the name of the group. Parts without places are left out. */
-  readonly #places = new Map<string, Places>();
+  /** The owned key ranges, by group name. Shards without a range are omitted. */
+  readonly #ranges = new Map<string, Places>();
 
   constructor(world: World<HostsPlan>) {
     this.#world = world;
@@ -54,40 +54,42 @@ export class PartOwners {
       const { firstWatchable } = machine.localStore.watchers;
       machine.apply(command);
       if (machine.localStore.watchers.firstWatchable !== firstWatchable) this.interruptions += 1;
-      const [state, stamp] = [read(stateQuery), read(stampQuery)];
-      const revision = Math.max(changedAt(state), changedAt(stamp));
+      const [state, token] = [read(stateQuery), read(tokenQuery)];
+      const revision = Math.max(changedAt(state), changedAt(token));
       if (revision === stepRevision) return;
       stepRevision = revision;
       this.interruptions += 1;
-      this.#take(group.name, stateIn(state)?.places ?? null);
+      this.#setRange(group.name, stateIn(state)?.places ?? null);
       this.onStep();
     };
   }
 
-  /** The size of the rows that the part has now. Undefined for other groups. */
+  /** The current size of a shard's rows. Undefined for a group that is not a shard. */
   liveBytesOf(name: string): number | undefined {
     const rows = this.#readers.get(name)?.(rowsQuery);
     if (rows?.kind !== 'range') return undefined;
     return rows.kvs.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0);
   }
 
-  refuteRemoval({ name, id }: Replica): void {
-    if (!this.#places.has(name)) return;
-    this.#world.fail('removal', id, `${name} is deleted, although it answers for places.`);
+  checkRemoval({ name, id }: Replica): void {
+    if (!this.#ranges.has(name)) return;
+    this.#world.fail('removal', id, `${name} is deleted although it owns a key range.`);
   }
 
-  #take(name: string, places: Places | null): void {
-    this.#places.delete(name);
-    if (places === null) return;
-    for (const [other, owned] of this.#places) {
-      const shared = [owned.start, places.start].find((at) => includes(owned, at) && includes(places, at));
+  #setRange(name: string, keyRange: Places | null): void {
+    this.#ranges.delete(name);
+    if (keyRange === null) return;
+    for (const [other, owned] of this.#ranges) {
+      const shared = [owned.start, keyRange.start].find(
+        (at) => includes(owned, at) && includes(keyRange, at),
+      );
       if (shared !== undefined)
-        this.#world.fail('two parts', null, `${other} and ${name} answer for ${JSON.stringify(shared)}.`);
+        this.#world.fail('two parts', null, `${other} and ${name} both own ${JSON.stringify(shared)}.`);
     }
-    this.#places.set(name, places);
+    this.#ranges.set(name, keyRange);
   }
 }
 
-function changedAt(answer: KvAnswer | undefined): number {
-  return answer?.kind === 'range' ? (answer.kvs[0]?.modRevision ?? 0) : 0;
+function changedAt(response: KvAnswer | undefined): number {
+  return response?.kind === 'range' ? (response.kvs[0]?.modRevision ?? 0) : 0;
 }

@@ -80,17 +80,22 @@ const projects = [
  * started last. Projects start in the order of their names.
  */
 const longFiles = [
-  ...['variants/variants', 'model/server/graphs', 'inspect/spec-watch', 'project/new-projects'],
-  ...['packaging/packed-package', 'model/server/cluster-sizes', 'simulate/injected-bugs'],
-  ...['verify/self-check', 'generator/single-mistakes', 'inspect/variants-differ', 'mutate/explored-bugs'],
-  ...['simulate/hosts', 'explore/closed', 'mutate/layers', 'model/server/random-walks', 'search/search'],
-  ...[
-    'simulate/sample',
-    'simulate/new-messages',
-    'trace/simulated',
-    'storage/log-damage',
-    'contracts/storage',
-  ],
+  'variants/variants',
+  'model/server/graphs',
+  'inspect/spec-watch',
+  'project/new-projects',
+  'packaging/packed-package',
+  'model/server/cluster-sizes',
+  'simulate/injected-bugs',
+  'verify/self-check',
+  'generator/single-mistakes',
+  'inspect/variants-differ',
+  'mutate/explored-bugs',
+  'simulate/hosts',
+  'explore/closed',
+  'simulate/sample',
+  'contracts/storage',
+  'api/kv-responses',
 ];
 
 /** Files that are not listed keep their order behind the others. */

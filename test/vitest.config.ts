@@ -43,7 +43,12 @@ const projects = [
       'test/fuzz/**/*.test.ts',
       'test/auth/{new-passwords,signing-key}.test.ts',
       'test/groups/{handover,hosts,resting-groups,snapshot-turns,table-limits,tables}.test.ts',
-      'test/storage/{format-5,lock-namespaces,random-restarts,released-cluster,shared-log-sizes}.test.ts',
+      'test/storage/{format-5,lock-namespaces,released-cluster,shared-log-sizes,writer-limits}.test.ts',
+      // These try damage at every byte, or a crash at every step.
+      'test/storage/{log-damage,snapshot-crash,snapshot-damage,torn-write,vote-damage}.test.ts',
+      'test/storage/{random-restarts,shared-log}.test.ts',
+      'test/kv/{slices,snapshot-damage}.test.ts',
+      'test/runtime/packed-files.test.ts',
     ],
     setupFiles: pacedClock,
   },
@@ -52,8 +57,9 @@ const projects = [
     include: [
       'test/{bench,inspect,judge,operation,packaging,project,system,terminal,trace}/**/*.test.ts',
       'test/{explore,mutate,search,simulate,variants,verify}/**/*.test.ts',
-      'test/generator/single-mistakes.test.ts',
-      'test/model/server/{cluster-sizes,path-to-target}.test.ts',
+      'test/generator/{labyrinth,many-guards,refused-children,single-mistakes}.test.ts',
+      'test/model/server/{cluster-sizes,path-to-target,random-walks}.test.ts',
+      'test/model/explore.test.ts',
     ],
     globalSetup: bundledThread,
     setupFiles: pacedClock,
@@ -74,17 +80,22 @@ const projects = [
  * started last. Projects start in the order of their names.
  */
 const longFiles = [
-  ...['variants/variants', 'model/server/graphs', 'inspect/spec-watch', 'project/new-projects'],
-  ...['packaging/packed-package', 'model/server/cluster-sizes', 'simulate/injected-bugs'],
-  ...['verify/self-check', 'generator/single-mistakes', 'inspect/variants-differ', 'mutate/explored-bugs'],
-  ...['simulate/hosts', 'explore/closed', 'mutate/layers', 'model/server/random-walks', 'search/search'],
-  ...[
-    'simulate/sample',
-    'simulate/new-messages',
-    'trace/simulated',
-    'storage/log-damage',
-    'contracts/storage',
-  ],
+  'variants/variants',
+  'model/server/graphs',
+  'inspect/spec-watch',
+  'project/new-projects',
+  'packaging/packed-package',
+  'model/server/cluster-sizes',
+  'simulate/injected-bugs',
+  'verify/self-check',
+  'generator/single-mistakes',
+  'inspect/variants-differ',
+  'mutate/explored-bugs',
+  'simulate/hosts',
+  'explore/closed',
+  'simulate/sample',
+  'contracts/storage',
+  'api/kv-responses',
 ];
 
 /** Files that are not listed keep their order behind the others. */

@@ -1,13 +1,15 @@
-/** The state machine of a node that was opened without one: it takes no commands and has no state. */
+/**
+ * The placeholder for a node that was opened without a state machine. It is stateless and rejects commands.
+ */
 
 import type { InvalidOptionsError } from './errors.ts';
 import { invalidArgument } from './option-checks.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from './state-machine.ts';
 
-/** The only snapshot. Any other one belongs to a state machine, and must not be replaced. */
+/** Its only valid snapshot. Any other was written by a real state machine and must not be overwritten. */
 const SNAPSHOT = Uint8Array.of(0);
 
-/** The error keeps the log and the snapshots of another state machine from being dropped. */
+/** Failing protects the log and the snapshots of a real state machine from being discarded. */
 function noMachine(what: string): InvalidOptionsError {
   return invalidArgument(
     `Cannot ${what}: this server was opened without a state machine. Pass \`stateMachine\`, the same on every server.`,

@@ -34,7 +34,7 @@ export interface BootDependencies {
   readonly watch: MachineWatch;
   readonly onAnswer: (answer: Answer) => void;
   readonly onSentAhead: (to: NodeId, message: ServerMessage) => void;
-  /** Gives an event to the core. */
+  /** Delivers an event to the core. */
   readonly onEvent: (event: ServerEvent | Timeout) => void;
   /** Stops the node. */
   readonly onFailure: (cause: unknown) => void;
@@ -58,8 +58,8 @@ export function bootServer(dependencies: BootDependencies, image: DiskImage) {
     retryLater: (retry: () => void) => void clock.startTimer(settings.timers.electionTimeoutMs, retry),
     onDiskFull: (isFull: boolean) => {
       onEvent({ type: isFull ? 'DiskFilled' : 'DiskFreed' });
-      if (isFull) disk.noticeFull('entries');
-      else disk.noticeRoom('entries');
+      if (isFull) disk.reportFull('entries');
+      else disk.reportSpace('entries');
     },
   };
   const { isMidCommand } = machine;
@@ -87,18 +87,18 @@ class Recovery {
   #goal: RecoveryGoal;
   #isDone: boolean;
 
-  /** To be called when the server has just started. */
+  /** Call this right after the server has started. */
   constructor(state: ServerState) {
     this.#goal = recoveryGoal(state);
     this.#isDone = hasRecovered(state, this.#goal);
   }
 
-  /** False while answers from the state machine could be older than answers before the restart. */
+  /** False while the state machine could return older data than it did before the restart. */
   get isDone(): boolean {
     return this.#isDone;
   }
 
-  /** To be called after each step, with its event. */
+  /** Call this after each step, with the event of that step. */
   observe(state: ServerState, event: ServerEvent | Timeout): void {
     if (this.#isDone) return;
     if ('leaderCommit' in event) this.#goal = goalAfterRequest(this.#goal, event);

@@ -1,10 +1,10 @@
-/** CRC-32 (IEEE 802.3) in plain JavaScript, for environments without zlib and for short pieces. */
+/** CRC-32 (IEEE 802.3) in plain JavaScript, for environments without zlib and for short inputs. */
 
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 
 const STRIDE = 8;
 
-/** At 256 * n + byte: the remainder of a byte that n other bytes follow. So eight bytes are one step. */
+/** Slicing-by-8 table: entry 256 * n + byte is the remainder of that byte followed by n zero bytes. */
 const TABLE = new Int32Array(256 * STRIDE);
 for (let byte = 0; byte < 256; byte++) {
   let remainder = byte;
@@ -12,12 +12,12 @@ for (let byte = 0; byte < 256; byte++) {
     remainder = remainder & 1 ? (remainder >>> 1) ^ 0xedb8_8320 : remainder >>> 1;
   TABLE[byte] = remainder;
 }
-for (let place = 256; place < TABLE.length; place++) {
-  const before = TABLE[place - 256] as number;
-  TABLE[place] = (before >>> 8) ^ (TABLE[before & 0xff] as number);
+for (let index = 256; index < TABLE.length; index++) {
+  const before = TABLE[index - 256] as number;
+  TABLE[index] = (before >>> 8) ^ (TABLE[before & 0xff] as number);
 }
 
-/** The remainder of the lowest byte of `value`, which `after` other bytes follow. */
+/** The remainder of the lowest byte of `value`, followed by `after` zero bytes. */
 const remainderOf = (value: number, after: number) => TABLE[256 * after + (value & 0xff)] as number;
 
 const integerAt = (bytes: Uint8Array, at: number) =>

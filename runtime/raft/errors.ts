@@ -1,9 +1,9 @@
-/** The errors of raftchart, except those of the storage and of sessions. */
+/** The errors of raftchart. Storage and session errors are defined beside their code. */
 
 import type { BrokenInvariant, NodeId, Refusal } from '../../generated/vocabulary.ts';
 import { formatBytes, formatThrown } from './format-value.ts';
 
-/** 'refused': the command never takes effect, so a retry is safe. 'unknown': it may take effect. */
+/** 'refused': the command will never take effect, so it is safe to retry. 'unknown': it may take effect. */
 export type Outcome = 'refused' | 'unknown';
 
 /**
@@ -12,7 +12,7 @@ export type Outcome = 'refused' | 'unknown';
  */
 export abstract class RaftError extends Error {
   abstract override readonly name: string;
-  /** Set if the error is the answer to a request. */
+  /** Set if the error is the result of a request. */
   readonly outcome: Outcome | undefined;
 
   constructor(message: string, options: { readonly cause?: unknown; readonly outcome?: Outcome } = {}) {
@@ -21,15 +21,15 @@ export abstract class RaftError extends Error {
   }
 }
 
-/** This server does not lead, and does not forward the request. */
+/** This server is not the leader and does not forward the request. */
 export class NotLeaderError extends RaftError {
   override readonly name = 'NotLeaderError';
   override readonly outcome = 'refused';
 }
 
 /**
- * The disk of this server is full. The command is not forwarded, because this server could not save and apply
- * it.
+ * This server's disk is full. The command is not forwarded either, because this server could not persist and
+ * apply it.
  */
 export class NoRoomError extends RaftError {
   override readonly name = 'NoRoomError';
@@ -42,13 +42,13 @@ export class NoRoomError extends RaftError {
   }
 }
 
-/** The change of members was refused, and nothing was changed. `reason` says why. */
+/** The membership change was rejected and had no effect. `reason` says why. */
 export class ReconfigurationRefusedError extends RaftError {
   override readonly name = 'ReconfigurationRefusedError';
   readonly reason: Refusal;
 
   constructor(reason: Refusal) {
-    super(`Cannot change the members: ${refusalTexts[reason]}`, { outcome: 'refused' });
+    super(`Cannot change the members: ${refusalMessages[reason]}`, { outcome: 'refused' });
     this.reason = reason;
   }
 }
@@ -59,12 +59,12 @@ export class TransferRefusedError extends RaftError {
   readonly reason: Refusal;
 
   constructor(reason: Refusal) {
-    super(`Cannot transfer leadership: ${refusalTexts[reason]}`, { outcome: 'refused' });
+    super(`Cannot transfer leadership: ${refusalMessages[reason]}`, { outcome: 'refused' });
     this.reason = reason;
   }
 }
 
-const refusalTexts: Readonly<Record<Refusal, string>> = {
+const refusalMessages: Readonly<Record<Refusal, string>> = {
   notLeader: 'this server no longer leads. Ask the leader.',
   diskFull: 'the disk of this server is full. Make room, then try again.',
   changeUnderWay: 'another change is not committed yet. Wait until it is, then try again.',
@@ -84,14 +84,14 @@ export class NoLeaderError extends RaftError {
   override readonly outcome = 'refused';
 }
 
-/** Leadership or a connection was lost before the command was answered. The command may take effect. */
+/** Leadership or the connection was lost before the command completed. It may still take effect. */
 export class OutcomeUnknownError extends RaftError {
   override readonly name = 'OutcomeUnknownError';
   override readonly outcome = 'unknown';
 }
 
 /**
- * The deadline passed after the request was proposed or forwarded. A command may take effect; a query has no
+ * The request timed out after it was proposed or forwarded. A command may still take effect; a query has no
  * effect.
  */
 export class RequestTimeoutError extends RaftError {
@@ -101,13 +101,13 @@ export class RequestTimeoutError extends RaftError {
   }
 }
 
-/** Too many requests or bytes are open. */
+/** Too many requests, or too many bytes, are pending. */
 export class QueueFullError extends RaftError {
   override readonly name = 'QueueFullError';
   override readonly outcome = 'refused';
 }
 
-/** A command without bytes. The log uses empty entries for other purposes. */
+/** The command is empty. Empty log entries are reserved for internal use. */
 export class EmptyCommandError extends RaftError {
   override readonly name = 'EmptyCommandError';
   constructor() {
@@ -120,27 +120,27 @@ export class EmptyCommandError extends RaftError {
   }
 }
 
-/** The request is larger than the limit. */
+/** The request exceeds the size limit. */
 export class RequestTooLargeError extends RaftError {
   override readonly name = 'RequestTooLargeError';
   override readonly outcome = 'refused';
 }
 
 /**
- * The command took effect, but its answer is too large to send from one server to another. The outcome is
- * 'unknown' because a retry would apply the command again.
+ * The command took effect, but its result is too large for the leader to send to the forwarding server. The
+ * outcome is 'unknown' because a retry would apply the command again.
  */
 export class AnswerTooLargeError extends RaftError {
   override readonly name = 'AnswerTooLargeError';
   override readonly outcome = 'unknown';
 }
 
-/** The node was stopped, or has stopped itself; `cause` is the reason. */
+/** The node was stopped, or stopped itself after a fatal error, which is the `cause`. */
 export class NodeStoppedError extends RaftError {
   override readonly name = 'NodeStoppedError';
 }
 
-/** The reason with which the signal of a job is aborted when its server may no longer lead. */
+/** The abort reason of a leader job's signal: its server may no longer be the leader. */
 export class LeadershipLostError extends RaftError {
   override readonly name = 'LeadershipLostError';
   constructor() {
@@ -150,7 +150,7 @@ export class LeadershipLostError extends RaftError {
   }
 }
 
-/** The reason with which the signal of a lock is aborted when another process may have the lock. */
+/** The abort reason of a lock's signal: another process may now hold the lock. */
 export class LockLostError extends RaftError {
   override readonly name = 'LockLostError';
   constructor(lock: string, cause?: unknown) {
@@ -162,12 +162,12 @@ export class LockLostError extends RaftError {
   }
 }
 
-/** An invariant of Raft is broken. The node has stopped. Find the reason before you start it again. */
+/** A Raft invariant was violated and the node has stopped. Find the cause before you restart it. */
 export class BrokenInvariantError extends RaftError {
   override readonly name = 'BrokenInvariantError';
 }
 
-/** The error with which a node stops when its core has found a broken invariant. */
+/** Creates the error that stops a node whose core has detected an invariant violation. */
 export function invariantError(id: NodeId, broken: BrokenInvariant): BrokenInvariantError {
   return new BrokenInvariantError(
     `Server ${id} found a broken invariant of Raft: ${broken}. Do not restart it. Keep its data directory and its log, and ` +
@@ -180,15 +180,15 @@ export class InvalidOptionsError extends RaftError {
   override readonly name = 'InvalidOptionsError';
 }
 
-/** The position of damage in a snapshot, the expected content and the actual content. */
+/** Where a snapshot is corrupt, what was expected there, and what was found. */
 export interface SnapshotDamage {
-  /** Bytes from the start of the snapshot. */
+  /** The byte offset from the start of the snapshot. */
   readonly offset: number;
   readonly expected: string;
   readonly actual: string;
 }
 
-/** The bytes are not a complete snapshot of this state machine. The state machine keeps its state. */
+/** The snapshot is corrupt, truncated, or from another state machine. The current state is unchanged. */
 export class DamagedSnapshotError extends RaftError {
   override readonly name = 'DamagedSnapshotError';
   readonly offset: number;
@@ -210,8 +210,7 @@ export class DamagedSnapshotError extends RaftError {
 }
 
 /**
- * The state machine did not answer a query. Nothing else is affected. `cause` is the thrown error, if there
- * is one.
+ * The state machine failed to run a query. Nothing else is affected. `cause` is the error it threw, if any.
  */
 export class QueryFailedError extends RaftError {
   override readonly name = 'QueryFailedError';
@@ -232,7 +231,7 @@ export class QueryFailedError extends RaftError {
  */
 export class UnusableAnswerError extends RaftError {
   override readonly name = 'UnusableAnswerError';
-  /** `returned`: the type of the returned value, if it is known here. */
+  /** `returned` describes the type of the return value, if this server knows it. */
   constructor(returned?: string) {
     const instead = returned === undefined ? '' : `, but ${returned}`;
     super(
@@ -249,8 +248,8 @@ export interface RefusedEntry {
 }
 
 /**
- * The state machine threw an error when it applied a command. The server stops before that entry, as does
- * every server with the same code. `cause` is the thrown error.
+ * The state machine threw while applying a command. The server stops at that entry, as does every server that
+ * runs the same code. `cause` is the error it threw.
  */
 export class CommandFailedError extends RaftError {
   override readonly name = 'CommandFailedError';
@@ -267,14 +266,14 @@ export class CommandFailedError extends RaftError {
   }
 }
 
-/** The state machine did not return a snapshot. The log is not compacted. */
+/** The state machine failed to take a snapshot, so the log is not compacted. */
 export class SnapshotRefusedError extends RaftError {
   override readonly name = 'SnapshotRefusedError';
 }
 
 /**
- * The state machine could not restore a snapshot. Its server stops, or does not start, because the log no
- * longer has the entries that the snapshot replaces. `cause` is the thrown error.
+ * The state machine failed to restore a snapshot. The server stops, or does not start, because the log no
+ * longer has the entries that the snapshot covers. `cause` is the error it threw.
  */
 export class RestoreFailedError extends RaftError {
   override readonly name = 'RestoreFailedError';

@@ -1,4 +1,4 @@
-/** Formats values of users for messages: on one line, shortened, and without control characters. */
+/** Formats user-supplied values for messages: on one line, truncated, and without control characters. */
 
 import { readUtf8 } from '../../generated/messages/utf8.ts';
 import { isError, kindOf } from './value-kinds.ts';
@@ -6,13 +6,10 @@ import { isError, kindOf } from './value-kinds.ts';
 const MAX_TEXT_LENGTH = 300;
 const MAX_TEXT_BYTES = 80;
 const MAX_HEX_BYTES = 32;
-/**
- * Characters that JSON does not escape: control characters, line ends, and marks that change the direction of
- * text.
- */
+/** Characters that JSON leaves unescaped: C1 controls, line separators, and bidirectional marks. */
 const unprintable = /[\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
 
-/** Formats a value as in source code. Texts are in quotes, to distinguish '400' from 400. */
+/** Formats a value as in source code. Strings are quoted, to distinguish '400' from 400. */
 export function formatValue(value: unknown): string {
   if (typeof value === 'string' && value.length > MAX_TEXT_LENGTH)
     return `${JSON.stringify(value.slice(0, MAX_TEXT_LENGTH))}… (${value.length} characters)`;
@@ -20,7 +17,7 @@ export function formatValue(value: unknown): string {
   return Array.isArray(value) ? `[${value.map(formatValue).join(', ')}]` : String(value);
 }
 
-/** In quotes. Different texts have different results. */
+/** Quotes and escapes a string. Distinct strings give distinct results. */
 export function quoted(text: string): string {
   return JSON.stringify(text).replace(
     unprintable,
@@ -28,7 +25,7 @@ export function quoted(text: string): string {
   );
 }
 
-/** Text as text, other bytes in hexadecimal, and the number of bytes. */
+/** Formats bytes as a string if they are text, otherwise in hexadecimal, followed by their length. */
 export function formatBytes(bytes: Uint8Array): string {
   const text = textAtStart(bytes);
   const isWhole = bytes.length <= (text === null ? MAX_HEX_BYTES : MAX_TEXT_BYTES);
@@ -36,7 +33,7 @@ export function formatBytes(bytes: Uint8Array): string {
   return `${shown}${isWhole ? '' : '…'} (${bytes.length} ${bytes.length === 1 ? 'byte' : 'bytes'})`;
 }
 
-/** Formats an error of user code, which may be any value. */
+/** Formats whatever user code threw, which need not be an Error. */
 export function formatThrown(thrown: unknown): string {
   const text = textOf(thrown);
   const shortened = text.length <= MAX_TEXT_LENGTH ? text : `${text.slice(0, MAX_TEXT_LENGTH)}…`;
@@ -51,7 +48,7 @@ function textOf(thrown: unknown): string {
   }
 }
 
-/** Null if the bytes are not text. A character that is cut off is left out. */
+/** Decodes a prefix of the bytes, ending at a character boundary. Returns null if they are not text. */
 function textAtStart(bytes: Uint8Array): string | null {
   let end = Math.min(bytes.length, MAX_TEXT_BYTES);
   while (end < bytes.length && end > 0 && isContinuation(bytes[end])) end -= 1;

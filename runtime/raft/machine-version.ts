@@ -1,13 +1,13 @@
-/** The version of a replicated state machine, which changes with the log. */
+/** The machine version: the version of a replicated state machine, which log entries raise. */
 
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { RaftError } from './errors.ts';
 
-/** A state machine that gets the versions in the log. */
+/** A state machine that tracks the machine version in the log. */
 export interface VersionedMachine {
-  /** The version in force. Default: 1. */
+  /** The active version. Default: 1. */
   readonly version?: number;
-  /** Takes the next version from the command of a configuration entry. Throws OutdatedProgramError. */
+  /** Activates the version in the command of a configuration entry. Throws OutdatedProgramError. */
   applyVersion?(command: Uint8Array): void;
 }
 
@@ -23,15 +23,15 @@ export function encodeVersion(version: number): Uint8Array {
   return bytes;
 }
 
-/** Infinity if a later version of raftchart has written it. */
+/** Returns Infinity for an unknown encoding, which a later release of raftchart must have written. */
 export function decodeVersion(bytes: Uint8Array): number {
   if (bytes.length !== VERSION_BYTES) return Number.POSITIVE_INFINITY;
   return new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
 }
 
 /**
- * The cluster uses a later version of the state machine than this program supports. The server stops before
- * the first command of that version.
+ * The cluster uses a later machine version than this binary supports. The server stops before the first
+ * command of that version, because applying it with the old code would make this replica diverge.
  */
 export class OutdatedProgramError extends RaftError {
   override readonly name = 'OutdatedProgramError';

@@ -1,6 +1,6 @@
 /**
- * One server of the core, without I/O: the caller delivers messages, completes writes and lets timers expire.
- * For conformance suites, and for stepping through the protocol.
+ * The core of one server, without I/O: the caller delivers messages, completes writes and fires timers. For
+ * conformance suites, and for stepping through the protocol.
  */
 
 import type { Server, StepEffects, Timeout, TimerName } from '../../generated/server/role.ts';
@@ -27,10 +27,10 @@ import { atLeast, numbersAs, refuseOptions, type TypesOf, withDefaults } from '.
 import { MemoryLog } from './storage/memory-log.ts';
 import type { DiskImage } from './storage/storage.ts';
 
-/** Default: a new server that knows no members, without limits. */
+/** By default, a new server with no members and no limits. */
 export interface ManualServerOptions extends Partial<Omit<BootImage, 'id'>> {
   readonly id: string;
-  /** A shorter form of `configuration`, without addresses. */
+  /** Shorthand for a `configuration` without addresses. */
   readonly voters?: readonly string[];
 }
 
@@ -81,21 +81,21 @@ const manualServerOptions: TypesOf<ManualServerOptions> = {
 
 /** The core calls the methods of `StepEffects`; the caller uses the others. */
 export class ManualServer implements StepEffects {
-  /** The state of the server. Every step changes it in place. */
+  /** The state of the server. Every step mutates it in place. */
   readonly server: Server;
   /** Sent messages that `takeSent` has not returned yet, oldest first. */
   sent: SentMessage[] = [];
-  /** The entries that the state machine was given, in order. */
+  /** The entries passed to the state machine, in order. */
   readonly applied: LogEntry[] = [];
-  /** The answers to clients and operators, in order. */
+  /** The responses to clients and operators, in order. */
   readonly answers: Answer[] = [];
   /** The running timers: 'electionTimeout', or 'probeRetry/n2' for a timer of a follower. */
   readonly timers = new Set<string>();
-  /** Positions in `branches` that the last step took, except those of the charts of followers. */
+  /** The transitions that the last step took, as indexes into `branches`. Excludes the follower charts. */
   branchesTaken: number[] = [];
-  /** True: entries count as applied only after `completeApply`. */
+  /** If true, entries count as applied only after `completeApply`. */
   machineLags = false;
-  /** Not null: the server has stopped because of it. */
+  /** The invariant violation that stopped the server, if any. */
   brokenInvariant: BrokenInvariant | null = null;
   private readonly saves: OrderedSaves;
   private readonly writes: Write[] = [];
@@ -120,7 +120,7 @@ export class ManualServer implements StepEffects {
     this.endWrites();
   }
 
-  /** Gives an event to the core: a message, a request of a client, a timeout. */
+  /** Delivers an event to the core: a message, a client request or a timeout. */
   step(event: ServerEvent | Timeout): void {
     this.branchesTaken = [];
     step(this.server, event, this);
@@ -128,7 +128,7 @@ export class ManualServer implements StepEffects {
     if (!this.machineLags) this.completeApply();
   }
 
-  /** Lets a timer expire, named as in `timers`. Without effect if it is not running. */
+  /** Fires a timer, named as in `timers`. Has no effect if it is not running. */
   timeOut(timer: string): void {
     const [name, follower] = timer.split('/');
     this.timers.delete(timer);
@@ -144,8 +144,8 @@ export class ManualServer implements StepEffects {
   }
 
   /**
-   * Completes the oldest write: sends the messages that waited for it, and tells the core. False if no write
-   * was pending.
+   * Completes the oldest write: sends the messages that waited for it and notifies the core. Returns false if
+   * no write was pending.
    */
   completeWrite(): boolean {
     const write = this.writes.shift();
@@ -159,7 +159,7 @@ export class ManualServer implements StepEffects {
     return true;
   }
 
-  /** Tells the core that all its entries are applied. False if it knew. */
+  /** Notifies the core that all its entries are applied. Returns false if none were outstanding. */
   completeApply(): boolean {
     const { lastApplied, applyingIndex: index } = this.server;
     if (lastApplied === index) return false;
@@ -168,7 +168,9 @@ export class ManualServer implements StepEffects {
     return true;
   }
 
-  /** Completes the snapshot that is being taken or received, and tells the core. False if there is none. */
+  /**
+   * Completes the snapshot being taken or received, and notifies the core. Returns false if there is none.
+   */
   completeSnapshot(): boolean {
     const snapshot = this.unsavedSnapshot;
     if (snapshot === null) return false;
@@ -202,7 +204,7 @@ export class ManualServer implements StepEffects {
     this.saves.saveLogStart({ index, term, keepsRest });
   }
 
-  /** The snapshot has one byte, without a meaning. */
+  /** The snapshot is a single placeholder byte. */
   takeSnapshot(metadata: SnapshotMetadata): void {
     this.unsavedSnapshot = { ...metadata, bytes: 1 };
   }

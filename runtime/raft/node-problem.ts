@@ -1,17 +1,19 @@
-/** Problems of one server that it reports: with user code, or with its disk. The server goes on. */
+/** Non-fatal problems that a server reports about user code or its disk. */
 
 import { ignoreRejection } from './effects/machine-answer.ts';
 import { formatThrown } from './format-value.ts';
 
 export interface NodeProblem {
   /**
-   * `slowStateMachine`: the state machine has blocked the event loop, so votes and heartbeats were late.
-   * `snapshotRefused`: the state machine did not return a snapshot, so the log cannot be compacted.
-   * `incompleteStateMachine`: it has only one half of an optional feature, such as snapshot() without restore().
-   * `commandSkipped`: a committed command was written for another kind of state machine.
-   * `callbackFailed`: a callback has thrown, or its promise has rejected.
-   * `diskFull`: the disk lacks space for entries or for a snapshot. `diskHasRoom`: it has space again.
-   * `damagedPart`: a host cannot read its replica of a shard and replaces it, or the replica has stopped itself.
+   * - `slowStateMachine`: the state machine blocked the event loop, which delayed votes and heartbeats.
+   * - `snapshotRefused`: the state machine failed to take a snapshot, so the log cannot be compacted.
+   * - `incompleteStateMachine`: it implements half of an optional feature, such as snapshot() without
+   *   restore().
+   * - `commandSkipped`: a committed command was written for another kind of state machine.
+   * - `callbackFailed`: a callback threw, or its promise rejected.
+   * - `diskFull`: there is no disk space for entries or a snapshot. `diskHasRoom`: there is space again.
+   * - `damagedPart`: a host cannot read its replica of a shard and replaces it, or the replica stopped
+   *   itself.
    */
   readonly kind:
     | 'slowStateMachine'
@@ -22,7 +24,7 @@ export interface NodeProblem {
     | 'diskFull'
     | 'diskHasRoom'
     | 'damagedPart';
-  /** The problem is not about another server. */
+  /** Always null, because these problems do not concern a peer. */
   readonly peer: null;
   /** One or two sentences: what happened, and what to do. */
   readonly detail: string;
@@ -31,8 +33,8 @@ export interface NodeProblem {
 export type ReportProblem = (problem: NodeProblem) => void;
 
 /**
- * The same function, but it never throws, and its promise never rejects: both errors are reported. `name` is
- * the name of the option. Errors of `report` itself are lost.
+ * Wraps a callback so that exceptions and rejections are reported instead of propagated. `name` is the name
+ * of the option. Errors from `report` itself are lost.
  */
 export function guardedCallback<Arguments extends readonly unknown[]>(
   name: string,

@@ -1,4 +1,4 @@
-/** The status of a node at one moment. Later steps do not change it. */
+/** A point-in-time copy of a node's status. */
 
 import type { ServerRole } from '../../generated/server/role.ts';
 import {
@@ -18,7 +18,7 @@ export interface FollowerStatus {
   readonly progress: FollowerRole;
   readonly nextIndex: LogIndex;
   readonly matchIndex: LogIndex;
-  /** Messages with entries that the follower has not acknowledged. */
+  /** Messages with entries that the follower has not acknowledged yet. */
   readonly inFlightMessages: number;
   /** Bytes of the commands in these messages. */
   readonly inFlightBytes: number;
@@ -44,8 +44,8 @@ export interface NodeStatus {
   readonly commitIndex: LogIndex;
   readonly lastApplied: LogIndex;
   /**
-   * False after a start until the state machine has everything that it had before, and that the cluster had
-   * committed. This needs a leader. Until then, local reads ask the leader.
+   * False after a start until the state machine has reapplied everything that it had applied before and that
+   * the cluster had committed. This requires a leader. Until then, local reads go through the leader.
    */
   readonly hasRecovered: boolean;
   /** The last entry in the newest snapshot on the disk; 0 without a snapshot. */
@@ -54,19 +54,19 @@ export interface NodeStatus {
   readonly firstLogIndex: LogIndex;
   readonly lastLogIndex: LogIndex;
   readonly durableIndex: LogIndex;
-  /** The disk lacks space for the entries or the snapshot of the leader. See the problem `diskFull`. */
+  /** There is no disk space for entries or for the leader's snapshot. See the problem `diskFull`. */
   readonly diskIsFull: boolean;
-  /** The latest configuration in the log, which is in force. */
+  /** The active configuration: the latest one in the log, committed or not. */
   readonly configuration: Configuration;
   /** The latest configuration that this server knows to be committed. */
   readonly committedConfiguration: Configuration;
-  /** By id; empty on a server that does not lead. */
+  /** Keyed by id. Empty unless this server is the leader. */
   readonly followers: Readonly<Record<string, FollowerStatus>>;
   /** Bytes of the commands that a leader has appended and not committed; 0 on other servers. */
   readonly uncommittedBytes: number;
-  /** Requests without an answer. */
+  /** The number of pending requests. */
   readonly openRequests: number;
-  /** The version of the state machine that the applied part of the log has: see `machineVersion`. */
+  /** The machine version as of `lastApplied`. See the option `machineVersion`. */
   readonly machineVersion: number;
   /** The running timers of the chart: 'electionTimeout', or 'probeRetry/n2' for a timer of a follower. */
   readonly timers: readonly string[];

@@ -1,4 +1,4 @@
-/** Refuses options that do not exist, and values of a wrong type. */
+/** Validates options: rejects unknown names and values of the wrong type. */
 
 import { closestName } from './closest-name.ts';
 import { InvalidOptionsError } from './errors.ts';
@@ -12,13 +12,13 @@ export interface Range {
   readonly whole: boolean;
 }
 
-/** Any number from `least` on, also a fraction or Infinity. */
+/** Any number >= `least`, including fractions and Infinity. */
 export const atLeast = (least: number): Range => ({ least, most: Number.POSITIVE_INFINITY, whole: false });
 
 /**
- * The values that an option accepts: a number, a value of a certain type, or an object of further options.
- * `any`: the option has a check of its own. `unlisted`: the same, for options that no message suggests, such
- * as deprecated ones.
+ * What an option accepts: a number in a range, a value of some type, or nested options. An `any` option is
+ * validated elsewhere. So is an `unlisted` one, which messages never suggest, for example because it is
+ * deprecated.
  */
 export type OptionType = Range | keyof typeof valueTypes | 'any' | 'unlisted' | OptionGroup;
 
@@ -30,12 +30,12 @@ interface OptionGroup {
 
 export type OptionTypes = Readonly<Record<string, OptionType>>;
 
-/** An object of options that accept any number of at least 0, under the names of the given ones. */
+/** Nested options with the same keys as `numbers`, each accepting any number >= 0. */
 export const numbersAs = (numbers: object): OptionGroup => ({
   options: Object.fromEntries(Object.keys(numbers).map((name) => [name, atLeast(0)])),
 });
 
-/** One type for each option of an interface. It does not compile if an option is missing. */
+/** One type for each option of an interface. A missing option is a compile error. */
 export type TypesOf<Options> = { readonly [Name in keyof Required<Options>]: OptionType };
 
 const MAX_SHORT_LENGTH = 4;
@@ -49,29 +49,28 @@ const valueTypes = {
   text: { description: 'a text', accepts: (value: unknown) => typeof value === 'string' },
 } as const;
 
-/** The options of a call, and the object of options in which the check is now. */
-interface Place {
+/** The position of the validator within the options of a call. */
+interface Scope {
   readonly call: string;
   /** All options of the call. */
   readonly root: OptionTypes;
-  /** The names that lead to the object: [] or ['timers']. */
+  /** The path to the current object: [] or ['timers']. */
   readonly path: readonly string[];
 }
 
 /**
- * Throws InvalidOptionsError. `call`: what the program has called. Options that are undefined count as left
- * out. An option may be inherited or a getter. Symbols, and inherited properties that are no options, are
- * ignored.
+ * Throws InvalidOptionsError. `call` is the name of the function, for the message. An undefined option counts
+ * as omitted. Options may be inherited or getters. Symbols and unknown inherited properties are ignored.
  */
 export function refuseOptions<Options extends object>(
   call: string,
   given: unknown,
   types: TypesOf<Options>,
 ): void {
-  refuseGroup({ call, root: types as OptionTypes, path: [] }, given, types as OptionTypes);
+  validateGroup({ call, root: types as OptionTypes, path: [] }, given, types as OptionTypes);
 }
 
-/** The options as plain objects, for another thread. Inherited ones and getters are among them. */
+/** Copies options into plain objects for another thread, including inherited ones and getters. */
 export function copyOptions<Options extends object>(given: Options, types: TypesOf<Options>): Options {
   const names = Object.keys(types) as (keyof Options & string)[];
   const copies = names.map((name) => {
@@ -82,7 +81,7 @@ export function copyOptions<Options extends object>(given: Options, types: Types
   return Object.fromEntries(copies.filter(([, value]) => value !== undefined)) as unknown as Options;
 }
 
-/** The given options, and the defaults of those that are left out or undefined. */
+/** Fills in the defaults for options that are omitted or undefined. */
 export function withDefaults<Options extends object>(
   defaults: Options,
   given: Partial<Options> | null | undefined,
@@ -91,84 +90,84 @@ export function withDefaults<Options extends object>(
   return Object.fromEntries(names.map((name) => [name, given?.[name] ?? defaults[name]])) as Options;
 }
 
-function refuseGroup(place: Place, given: unknown, types: OptionTypes): void {
-  const { call, path } = place;
+function validateGroup(scope: Scope, given: unknown, types: OptionTypes): void {
+  const { call, path } = scope;
   if (!isObject(given)) {
     const what = path.length === 0 ? `the options of ${call}` : path.join('.');
     throw invalidArgument(
-      `Cannot use ${shown(given)} as ${what}: it is not an object of options. Correct it.`,
+      `Cannot use ${describe(given)} as ${what}: it is not an object of options. Correct it.`,
     );
   }
   const unknown = Object.keys(given).find(
-    (name) => !Object.hasOwn(types, name) && !isNoOption(optionIn(given, name), place, types),
+    (name) => !Object.hasOwn(types, name) && !isIgnored(optionIn(given, name), scope, types),
   );
-  if (unknown !== undefined) throw unknownOption(place, unknown, types);
+  if (unknown !== undefined) throw unknownOption(scope, unknown, types);
   for (const [name, type] of Object.entries(types)) {
     const value = optionIn(given, name);
-    if (value !== undefined) refuseValue(place, name, type, value);
+    if (value !== undefined) validateValue(scope, name, type, value);
   }
 }
 
 /**
- * An object in the options, such as the one with the files of a certificate, may have methods of the program.
- * Where all options are data, a function is not a misspelled one.
+ * Whether to ignore an unknown property. A nested object, such as the one with the certificate files, may
+ * have methods of its own. If none of its options is a function, a function cannot be a misspelled option.
  */
-function isNoOption(value: unknown, { path }: Place, types: OptionTypes): boolean {
+function isIgnored(value: unknown, { path }: Scope, types: OptionTypes): boolean {
   if (typeof value !== 'function') return value === undefined;
   return path.length > 0 && !Object.values(types).includes('function');
 }
 
 const optionIn = (options: object, name: string): unknown => Reflect.get(options, name);
 
-function refuseValue(place: Place, name: string, type: OptionType, value: unknown): void {
+function validateValue(scope: Scope, name: string, type: OptionType, value: unknown): void {
   if (type === 'any' || type === 'unlisted') return;
-  const path = [...place.path, name];
+  const path = [...scope.path, name];
   if (typeof type === 'object' && 'least' in type)
-    return refuseNumber(path.length === 1 ? `${place.call}.${name}` : path.join('.'), value, type);
+    return validateNumber(path.length === 1 ? `${scope.call}.${name}` : path.join('.'), value, type);
   if (value === null) return;
-  const inner = { ...place, path };
-  if (typeof type === 'string') return refuseType(inner, type, value);
-  if (type.isList !== true) return refuseGroup(inner, value, type.options);
-  refuseType(inner, 'list', value);
-  for (const element of value as Iterable<unknown>) refuseGroup(inner, element, type.options);
+  const inner = { ...scope, path };
+  if (typeof type === 'string') return validateType(inner, type, value);
+  if (type.isList !== true) return validateGroup(inner, value, type.options);
+  validateType(inner, 'list', value);
+  for (const element of value as Iterable<unknown>) validateGroup(inner, element, type.options);
 }
 
-function refuseType({ call, path }: Place, type: keyof typeof valueTypes, value: unknown): void {
+function validateType({ call, path }: Scope, type: keyof typeof valueTypes, value: unknown): void {
   const { accepts, description } = valueTypes[type];
   if (accepts(value)) return;
   const option = `${path.join('.')} of ${call}`;
   throw invalidArgument(
-    `Cannot use ${shown(value)} as ${option}: it is ${description}. Correct it, or leave it out.`,
+    `Cannot use ${describe(value)} as ${option}: it is ${description}. Correct it, or leave it out.`,
   );
 }
 
 /** Throws InvalidOptionsError. */
-export function refuseNumber(option: string, value: unknown, { least, most, whole }: Range): void {
-  const isFit = typeof value === 'number' && value >= least && value <= most;
-  if (isFit && (!whole || Number.isInteger(value))) return;
+export function validateNumber(option: string, value: unknown, { least, most, whole }: Range): void {
+  const isInRange = typeof value === 'number' && value >= least && value <= most;
+  if (isInRange && (!whole || Number.isInteger(value))) return;
   const kind = whole ? 'whole number' : 'number';
   const range = most === Number.POSITIVE_INFINITY ? `of at least ${least}` : `from ${least} to ${most}`;
   throw invalidArgument(
-    `Cannot use ${shown(value)} as ${option}: it is a ${kind} ${range}. Correct it, or leave it out.`,
+    `Cannot use ${describe(value)} as ${option}: it is a ${kind} ${range}. Correct it, or leave it out.`,
   );
 }
 
-function unknownOption({ call, root, path }: Place, name: string, types: OptionTypes): InvalidOptionsError {
+function unknownOption({ call, root, path }: Scope, name: string, types: OptionTypes): InvalidOptionsError {
   const option = `${[...path, name].join('.')} of ${call}`;
   const advice = adviceFor(name, path, { root, types });
   return invalidArgument(`Cannot use the option ${option}: there is none of this name. ${advice}`);
 }
 
-/** Names the option that was probably meant, and its place if it is another one. */
+/** Suggests the option that was probably meant, with its path if it belongs elsewhere. */
 function adviceFor(
   name: string,
   path: readonly string[],
   { root, types }: { readonly root: OptionTypes; readonly types: OptionTypes },
 ): string {
-  const places = [...pathsIn(types, path), ...pathsIn(root, [])];
-  const lastOf = (place: readonly string[]) => place.at(-1) ?? '';
-  const closest = similarName(name, places.map(lastOf));
-  const meant = places.find((place) => lastOf(place) === closest);
+  const paths = [...pathsIn(types, path), ...pathsIn(root, [])];
+  const lastOf = (candidate: readonly string[]) => candidate.at(-1) ?? '';
+  const closest = similarName(name, paths.map(lastOf));
+  const meant = paths.find((candidate) => lastOf(candidate) === closest);
   if (meant === undefined) return `The options are ${listed(types).join(', ')}.`;
   const groups = meant.slice(0, -1);
   if (groups.join('.') === path.join('.')) return `Did you mean ${closest}?`;
@@ -177,17 +176,18 @@ function adviceFor(
   return `Did you mean ${meant.join('.')}? Write it as ${example}.`;
 }
 
-/** An option with the given word in it, such as `certFile` for `cert`, or one with a similar spelling. */
+/** Finds an option that contains the given word, such as `certFile` for `cert`, or is spelled similarly. */
 function similarName(given: string, known: readonly string[]): string | undefined {
-  const hasWord = (name: string) => name.split(/(?=[A-Z])/).some((word) => isSameText(word, given));
+  const hasWord = (name: string) => name.split(/(?=[A-Z])/).some((word) => equalsIgnoringCase(word, given));
   const closest = closestName(given, known) ?? '';
-  if (isSameText(closest, given)) return closest;
-  // With two changes, almost any short name is another one.
-  const isLikely = given.length > MAX_SHORT_LENGTH || isSameText(closest.slice(0, 1), given.slice(0, 1));
+  if (equalsIgnoringCase(closest, given)) return closest;
+  // Almost any two short names are within an edit distance of 2.
+  const isLikely =
+    given.length > MAX_SHORT_LENGTH || equalsIgnoringCase(closest.slice(0, 1), given.slice(0, 1));
   return known.find(hasWord) ?? (isLikely && closest !== '' ? closest : undefined);
 }
 
-const isSameText = (one: string, other: string) => one.toLowerCase() === other.toLowerCase();
+const equalsIgnoringCase = (one: string, other: string) => one.toLowerCase() === other.toLowerCase();
 
 function pathsIn(types: OptionTypes, path: readonly string[]): (readonly string[])[] {
   const own = listed(types).map((name) => [...path, name]);
@@ -203,10 +203,10 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-/** Objects and functions by their type, because their texts say little. */
-function shown(value: unknown): string {
+/** Describes objects and functions by type, because their string forms are not helpful. */
+function describe(value: unknown): string {
   return isObject(value) || typeof value === 'function' ? kindOf(value) : formatValue(value);
 }
 
-/** The error for a wrong argument of a call, which had no effect. */
+/** Creates the error for an invalid argument. The call had no effect. */
 export const invalidArgument = (message: string) => new InvalidOptionsError(message, { outcome: 'refused' });

@@ -10,7 +10,7 @@ import type {
 import type { TimerLengths } from './effects/chart-timers.ts';
 import { InvalidOptionsError } from './errors.ts';
 import { formatValue } from './format-value.ts';
-import { type Range, refuseNumber, type TypesOf } from './option-checks.ts';
+import { type Range, type TypesOf, validateNumber } from './option-checks.ts';
 import type { LeaseReads } from './requests/lease-reads.ts';
 import type { RequestLimits } from './requests/request-limits.ts';
 
@@ -58,7 +58,7 @@ const requestRanges: TypesOf<RequestLimits> = {
 
 const leaseRanges = { clockDrift: { least: 0, most: 0.5, whole: false } } satisfies TypesOf<LeaseReads>;
 
-/** The versions of a state machine, as the log has them. */
+/** A machine version is stored in the log as a uint32. */
 export const versionRange = counted(1, 2 ** 32 - 1);
 
 /** The options of a node that are groups of numbers. */
@@ -71,9 +71,9 @@ export const numericOptions = {
   leaseReads: { options: leaseRanges },
 } as const;
 
-/** Throws InvalidOptionsError. Lease reads have no default, because every server must have the same limit. */
-export function refuseDrift({ clockDrift }: LeaseReads): void {
-  refuseNumber('leaseReads.clockDrift', clockDrift, leaseRanges.clockDrift);
+/** Throws InvalidOptionsError. `clockDrift` has no default, because all servers must agree on it. */
+export function validateDrift({ clockDrift }: LeaseReads): void {
+  validateNumber('leaseReads.clockDrift', clockDrift, leaseRanges.clockDrift);
 }
 
 /** Throws InvalidOptionsError. */

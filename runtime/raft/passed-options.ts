@@ -1,4 +1,4 @@
-/** Options that the functions which open a node give to it unchanged. */
+/** Options that the functions which open a node pass through unchanged. */
 
 /** The options that `openNode` and `openGroup` pass on to RaftNode. */
 export const commonOptions = [
@@ -13,7 +13,7 @@ export const commonOptions = [
   'core',
 ] as const;
 
-/** The named options, without those that are undefined or null. */
+/** Picks the named options, omitting those that are undefined or null. */
 export function definedOptions<Options extends object, Name extends keyof Options>(
   options: Options,
   names: readonly Name[],

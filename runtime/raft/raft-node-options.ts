@@ -1,4 +1,4 @@
-/** The options of a node: their defaults and their checks. */
+/** The options of a node, with their defaults and validation. */
 
 import { isWellFormedText, utf8Length } from '../../generated/messages/utf8.ts';
 import {
@@ -22,8 +22,8 @@ import {
   MAX_TIMER_MS,
   numericOptions,
   preferredServers,
-  refuseDrift,
   refuseTimers,
+  validateDrift,
   versionRange,
 } from './option-ranges.ts';
 import { type LeaseReads, leaseLimitsOf } from './requests/lease-reads.ts';
@@ -47,8 +47,8 @@ const triggers: readonly NodeTrigger['type'][] = [
   'CompactionRequested',
 ];
 
-/** Throws InvalidOptionsError. The core stops the server if it gets something else than an event. */
-export function refuseTrigger(event: unknown): void {
+/** Throws InvalidOptionsError. An invalid event that reached the core would stop the server. */
+export function validateTrigger(event: unknown): void {
   const type: unknown = Object(event).type;
   if ((triggers as readonly unknown[]).includes(type)) return;
   throw new InvalidOptionsError(
@@ -59,7 +59,7 @@ export function refuseTrigger(event: unknown): void {
 
 export interface CloseOptions {
   /**
-   * Transfers leadership before this server stops, so that the others need no election timeout. Default:
+   * Transfers leadership before stopping, so that the others need not wait for an election timeout. Default:
    * false.
    */
   readonly handOver?: boolean;
@@ -81,7 +81,7 @@ export interface RaftNodeOptions {
    * the leader.
    */
   readonly voters: readonly string[];
-  /** The addresses of the voters. The node passes them to the transport without reading them. */
+  /** The addresses of the voters. They are opaque to the node, which passes them to the transport. */
   readonly addresses?: Readonly<Record<string, string>>;
   readonly storage: Storage;
   readonly transport: Transport;
@@ -89,37 +89,37 @@ export interface RaftNodeOptions {
   readonly random: Random;
   readonly stateMachine: StateMachine;
   /**
-   * The latest version that `stateMachine` supports; its `onVersion` gets the version in force. Increase it
-   * with each program that applies commands differently, or has new ones. Default: 1.
+   * The latest version that `stateMachine` supports; its `onVersion` receives the active one. Increase it in
+   * each release that adds commands or applies them differently. Default: 1.
    */
   readonly machineVersion?: number;
-  /** Milliseconds. Default: elections after 400 to 800 without a heartbeat, a heartbeat every 50. */
+  /** In ms. Default: an election after 400 to 800 ms without a heartbeat, and a heartbeat every 50 ms. */
   readonly timers?: Partial<TimerLengths>;
   /** Default: 256 KiB and 4096 entries in one message. */
   readonly batchLimits?: Partial<BatchLimits>;
   /** Default: 256 messages and 8 MiB in flight to each follower, and 64 MiB uncommitted. */
   readonly flowLimits?: Partial<FlowLimits>;
-  /** When a snapshot replaces the beginning of the log, if `stateMachine` supports snapshots. */
+  /** When to take a snapshot and compact the log, if `stateMachine` supports snapshots. */
   readonly compactionLimits?: Partial<CompactionLimits>;
   /**
-   * Leadership priority per server, as integers, the same on every server. The highest is preferred; unlisted
-   * servers have 0. A leader transfers leadership to a server of higher priority when that server can lead.
-   * Default: no preference, and an elected leader stays.
+   * An integer leadership priority per server; the map must be the same on every server. The highest is
+   * preferred, and unlisted servers have 0. A leader transfers leadership to a server with a higher priority
+   * once that server is eligible. Default: no preference, so an elected leader stays.
    */
   readonly priorities?: Readonly<Record<string, number>>;
   readonly requestLimits?: Partial<RequestLimits>;
-  /** Reads by lease, the same on every server: see LeaseReads. Default: every read asks a majority. */
+  /** Enables lease reads. Must be the same on every server: see LeaseReads. Default: ReadIndex. */
   readonly leaseReads?: LeaseReads;
   /** Called with the new leader, or with null when this server no longer knows a leader. */
   readonly onLeader?: (leaderId: NodeId | null) => void;
   /**
-   * Called once if the node stops itself, because its disk has failed or an invariant is broken. End the
-   * process then, with an exit code other than 0.
+   * Called once if the node stops itself, because its disk failed or an invariant was violated. The process
+   * should then exit with a non-zero code.
    */
   readonly onFailure?: (reason: NodeStoppedError) => void;
   /**
-   * Called when the state machine blocks the event loop or does not return a snapshot, and when a callback
-   * throws. The server goes on.
+   * Called for non-fatal problems, such as a state machine that blocks the event loop or fails to take a
+   * snapshot, or a callback that throws.
    */
   readonly onProblem?: ReportProblem;
   /** For tools such as openTrace: replaces the generated core. */
@@ -144,7 +144,7 @@ const raftNodeOptions: TypesOf<RaftNodeOptions> = {
   core: 'object',
 };
 
-/** The machine of the program, and perhaps more that is replicated with it. */
+/** The application's state machine, possibly combined with built-in ones. */
 export type ExtendedMachine = StateMachine & WatchedMachine & VersionedMachine;
 
 export type RaftNodeSettings = Readonly<ReturnType<typeof checkedOptions>>;
@@ -156,8 +156,8 @@ export const defaultTimers: TimerLengths = {
   heartbeatIntervalMs: 50,
 };
 const defaultBatchLimits: BatchLimits = {
-  // A connection with 1 MB/s transfers a batch well within an election timeout. A larger batch would delay
-  // heartbeats for too long.
+  // At 1 MB/s, a batch takes well under an election timeout to send. A larger one would delay heartbeats for
+  // too long.
   maxBatchBytes: MEBIBYTE / 4,
   maxBatchEntries: 4096,
 };
@@ -182,12 +182,12 @@ export const defaultRequestLimits: RequestLimits = {
 /** Fills in the defaults. Throws InvalidOptionsError. */
 export function checkedOptions(options: RaftNodeOptions) {
   refuseOptions('RaftNode', options, raftNodeOptions);
-  refuseVoters(options.voters);
+  validateVoters(options.voters);
   const configuration = configurationOf(options);
   const onProblem = guardedCallback('onProblem', options.onProblem);
   const timers = withDefaults(defaultTimers, options.timers);
   refuseTimers(timers);
-  if (options.leaseReads) refuseDrift(options.leaseReads);
+  if (options.leaseReads) validateDrift(options.leaseReads);
   const settings = {
     id: options.id as NodeId,
     configuration,
@@ -208,8 +208,8 @@ export function checkedOptions(options: RaftNodeOptions) {
     onProblem,
     core: options.core ?? generatedCore,
   };
-  refuseNonVoter(settings.id, configuration);
-  refuseStateMachine(options.stateMachine);
+  validateOwnId(settings.id, configuration);
+  validateStateMachine(options.stateMachine);
   return settings;
 }
 
@@ -225,14 +225,14 @@ function configurationOf({ voters, addresses }: RaftNodeOptions): Configuration 
 }
 
 /** Throws InvalidOptionsError if the state machine has no snapshots. */
-export function refuseCompaction({ id, stateMachine }: RaftNodeSettings): void {
+export function assertCanCompact({ id, stateMachine }: RaftNodeSettings): void {
   if (hasSnapshots(stateMachine)) return;
   throw new InvalidOptionsError(
     `Cannot compact the log of ${id}: its state machine has no snapshots. Add snapshot() and restore() to it.`,
   );
 }
 
-/** Whether the state machine has snapshots. `machine` is unchecked: see refuseStateMachine. */
+/** Whether the state machine supports snapshots. `machine` may not have been validated yet. */
 function hasSnapshots(machine: unknown): boolean {
   const { snapshot, restore }: Partial<StateMachine> = Object(machine);
   return snapshot !== undefined && restore !== undefined;
@@ -245,27 +245,27 @@ function compactionLimitsOf({ stateMachine, compactionLimits }: RaftNodeOptions)
   return { ...limits, maxEntries: Number.MAX_SAFE_INTEGER, maxBytes: Number.MAX_SAFE_INTEGER };
 }
 
-/** The limit of the codec for messages between servers. */
+/** The limit of the peer message codec. */
 const MAX_NAME_BYTES = 64;
 
-/** Throws InvalidOptionsError if the name is not valid for a server, or for `what`. */
+/** Throws InvalidOptionsError if the name is invalid. `what` is the kind of thing that it names. */
 export function refuseName(name: unknown, what = 'server'): void {
-  const complaint = complaintOfName(name);
-  if (complaint === null) return;
+  const problem = nameProblem(name);
+  if (problem === null) return;
   throw new InvalidOptionsError(
     `Cannot use ${formatValue(name)} as the name of a ${what}: a name is a text of 1 to ${MAX_NAME_BYTES} bytes of ` +
-      `UTF-8, and this one ${complaint}. Choose another name.`,
+      `UTF-8, and this one ${problem}. Choose another name.`,
   );
 }
 
-function complaintOfName(name: unknown): string | null {
+function nameProblem(name: unknown): string | null {
   if (typeof name !== 'string') return 'is not a text';
   if (!isWellFormedText(name)) return 'contains half of a surrogate pair, which UTF-8 cannot encode';
   const bytes = utf8Length(name);
   return bytes >= 1 && bytes <= MAX_NAME_BYTES ? null : `has ${bytes}`;
 }
 
-function refuseVoters(voters: unknown): void {
+function validateVoters(voters: unknown): void {
   if (!Array.isArray(voters)) {
     throw new InvalidOptionsError(
       `Cannot use ${formatValue(voters)} as the voters of a cluster: the voters are a list of names. List all ` +
@@ -273,18 +273,18 @@ function refuseVoters(voters: unknown): void {
     );
   }
   for (const name of voters) refuseName(name);
-  const twice = voters.find((name, position) => voters.indexOf(name) !== position);
-  if (twice === undefined) return;
+  const duplicate = voters.find((name, position) => voters.indexOf(name) !== position);
+  if (duplicate === undefined) return;
   throw new InvalidOptionsError(
-    `Cannot list the voter "${twice}" twice: a server has one vote. Delete one of them, or correct its name.`,
+    `Cannot list the voter "${duplicate}" duplicate: a server has one vote. Delete one of them, or correct its name.`,
   );
 }
 
 /**
- * Without this check, the first command would stop every server, at each start again. A class passed instead
- * of an instance has an `apply` as well, because every function has one.
+ * Without this check, the first command would stop every server, and again after each restart. A class passed
+ * instead of an instance also has an `apply`, inherited from Function.prototype.
  */
-function refuseStateMachine(machine: unknown): void {
+function validateStateMachine(machine: unknown): void {
   const { apply, applyInSlices }: Partial<StateMachine> = Object(machine);
   const canApply = typeof apply === 'function' && apply !== Function.prototype.apply;
   if (canApply || typeof applyInSlices === 'function') return;
@@ -294,7 +294,7 @@ function refuseStateMachine(machine: unknown): void {
   );
 }
 
-function refuseNonVoter(id: NodeId, { voters }: Configuration): void {
+function validateOwnId(id: NodeId, { voters }: Configuration): void {
   if (voters.includes(id) || voters.length === 0) return;
   throw new InvalidOptionsError(
     `Cannot create server ${formatValue(id)}: it is not one of the voters (${voters.join(', ')}). Add it to ` +

@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-/** A server: it gives events to the generated core, one at a time, and carries out the effects in order. */
+/** A Raft server: feeds events to the generated core one at a time, and executes its effects in order. */
 
 import type { Timeout } from '../../generated/server/role.ts';
 import type { Answer, NodeId, PeerMessage, ServerEvent, Term } from '../../generated/vocabulary.ts';
@@ -16,6 +16,7 @@ import { encodeVersion } from './machine-version.ts';
 import { type NodeStatus, statusOf } from './node-status.ts';
 import { refuseOptions } from './option-checks.ts';
 import {
+  assertCanCompact,
   type CloseOptions,
   checkedOptions,
   closeOptions,
@@ -23,12 +24,11 @@ import {
   type NodeTrigger,
   type RaftNodeOptions,
   type RaftNodeSettings,
-  refuseCompaction,
-  refuseTrigger,
+  validateTrigger,
 } from './raft-node-options.ts';
 import type { AnswerCallbacks, Cancellation, ClientRequest, RequestKind } from './requests/client-request.ts';
 import { ForwardHandler } from './requests/forward-handler.ts';
-import { errorAtEnd, OpenRequests } from './requests/open-requests.ts';
+import { errorOnStop, OpenRequests } from './requests/open-requests.ts';
 import { OperatorRequests } from './requests/operator-requests.ts';
 import { RequestBatcher } from './requests/request-batcher.ts';
 import { RequestForwarder } from './requests/request-forwarder.ts';
@@ -55,7 +55,7 @@ export class RaftServer {
   protected running: RunningServer | null = null;
   protected stopReason: NodeStoppedError | null = null;
   private queue: ClientRequest[] = [];
-  private turnIsPlanned = false;
+  private turnIsScheduled = false;
   private isStepping = false;
   private knownLeader: NodeId | null = null;
   private readonly turn = () => this.endTurn();
@@ -63,8 +63,8 @@ export class RaftServer {
   private readonly onFailure = (cause: unknown) => this.fail(cause);
 
   /**
-   * Throws InvalidOptionsError. Nothing happens before start(). `extend` returns the machine that is
-   * replicated.
+   * Throws InvalidOptionsError. Nothing happens before start(). `extend` can wrap the state machine in the
+   * one that is actually replicated.
    */
   constructor(options: RaftNodeOptions, extend = (machine: StateMachine): ExtendedMachine => machine) {
     const settings = checkedOptions(options);
@@ -72,7 +72,7 @@ export class RaftServer {
     const { clock, timers, requestLimits, stateMachine } = this.settings;
     this.requests = new OpenRequests(clock, requestLimits);
     this.watch = new MachineWatch(this.settings);
-    // Without `...this.settings`: V8 would give these objects a hidden class for each group, and read them slowly.
+    // No `...this.settings` here: V8 would give these objects a hidden class per group, which is slow.
     this.machine = new MachineScheduler({
       stateMachine,
       clock,
@@ -86,7 +86,7 @@ export class RaftServer {
       requests: this.requests,
       retryMs: timers.heartbeatIntervalMs,
       enqueue: (requests: readonly ClientRequest[]) => this.enqueue(requests),
-      planTurn: () => this.planTurn(),
+      scheduleTurn: () => this.scheduleTurn(),
       handle: this.onEvent,
       answerQuery: this.machine.answerQuery.bind(this.machine),
     };
@@ -107,9 +107,9 @@ export class RaftServer {
   }
 
   /**
-   * Reads the disk, connects to the other servers, and becomes a follower. Can be called once. Rejects with
-   * the errors of storage and transport, and with NodeStoppedError if the server is stopped meanwhile. After
-   * an error, call stop().
+   * Loads the state from disk, connects to the peers, and starts as a follower. Call it only once. Rejects
+   * with storage and transport errors, or with NodeStoppedError if the server is stopped meanwhile. After an
+   * error, call stop().
    */
   start(): Promise<void> {
     if (this.starting !== null || this.stopReason !== null) {
@@ -121,34 +121,32 @@ export class RaftServer {
   }
 
   /**
-   * Puts a command into the replicated log. Resolves with the state machine's answer when the command is
-   * committed and this server has applied it. Any server may be asked. Do not change the bytes afterwards:
-   * the server keeps them. Rejects with a RaftError: after the outcome 'refused' the command can never take
-   * effect, after 'unknown' it may.
+   * Appends a command to the replicated log. Resolves with the state machine's result once the command is
+   * committed and applied on this server. Works on any server: a follower forwards it. Do not modify the
+   * bytes afterwards, because the server keeps them. Rejects with a RaftError: if its outcome is 'refused'
+   * the command will never take effect; if it is 'unknown' it may.
    */
   propose(command: Uint8Array): Promise<Uint8Array> {
     return this.submit('command', command);
   }
 
-  /** @internal As {@link propose}, for callers that need no promise. Throws what the state machine throws. */
+  /** @internal Like {@link propose}, with callbacks. Throws whatever the state machine throws. */
   proposeFor(command: Uint8Array, callbacks: AnswerCallbacks): void {
     this.submitFor('command', command, callbacks);
   }
 
   /**
-   * Queries the state machine. The answer reflects every command that was answered before this call
-   * (linearizable). After `signal` has aborted, the query is dropped before its next slice, and rejects with
-   * RequestTimeoutError.
+   * Runs a linearizable query: the result reflects every command that completed before this call. If `signal`
+   * is aborted, the query is dropped before its next slice and rejects with RequestTimeoutError.
    */
   read(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
     return this.submit('query', query, signal);
   }
 
   /**
-   * Queries the state machine of this server, without a message to the others. The answer may be old, but
-   * never older than that of an earlier local read. After a restart this needs the leader once: until this
-   * server has applied its log again (`hasRecovered` in the status), this is the same as `read`. Rejects as
-   * `read` does.
+   * Queries this server's state machine without contacting the others. The result may be stale, but is never
+   * older than that of an earlier local read. To keep that guarantee across a restart, this behaves like
+   * `read` until the server has reapplied its log (`hasRecovered` in the status). Rejects as `read` does.
    */
   readLocal(query: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
     const running = this.running;
@@ -163,10 +161,11 @@ export class RaftServer {
   }
 
   /**
-   * Changes the members of the cluster: all changes together, or none. Ask the leader. Resolves when the new
-   * configuration is committed and in force alone. A server that has lost its disk joins under a new id,
-   * because it has forgotten its votes. Rejects with NotLeaderError or ReconfigurationRefusedError if nothing
-   * was changed, and with OutcomeUnknownError or RequestTimeoutError if the members may change.
+   * Changes the cluster membership, applying all changes or none. Call it on the leader. Resolves when the
+   * new configuration is committed and joint consensus has ended. A server that has lost its disk must rejoin
+   * under a new id, because it has forgotten its votes. Rejects with NotLeaderError or
+   * ReconfigurationRefusedError if nothing changed, and with OutcomeUnknownError or RequestTimeoutError if
+   * the change may still happen.
    */
   reconfigure(changes: readonly RequestedChange[]): Promise<void> {
     if (this.running === null) return Promise.reject(this.stopped());
@@ -174,8 +173,8 @@ export class RaftServer {
   }
 
   /**
-   * @internal Raises the version of the state machine, on the leader. `supporters` are the members whose
-   * programs support it. Rejects as `reconfigure` does.
+   * @internal Raises the machine version. Call it on the leader. `supporters` are the members whose binaries
+   *   support it. Rejects as `reconfigure` does.
    */
   raiseMachineVersion(version: number, supporters: readonly NodeId[]): Promise<void> {
     if (this.running === null) return Promise.reject(this.stopped());
@@ -183,9 +182,9 @@ export class RaftServer {
   }
 
   /**
-   * Transfers leadership to the voter `target`, or (null) to the most up-to-date one. Ask the leader.
-   * Resolves when this server no longer leads; `onLeader` names the next leader. Rejects with NotLeaderError,
-   * TransferRefusedError (this server goes on leading) or RequestTimeoutError.
+   * Transfers leadership to the voter `target`, or to the most up-to-date voter if it is null. Call it on the
+   * leader. Resolves when this server has stepped down; `onLeader` reports the next leader. Rejects with
+   * NotLeaderError, TransferRefusedError (this server remains the leader) or RequestTimeoutError.
    */
   transferLeadership(target: string | null): Promise<void> {
     if (this.running === null) return Promise.reject(this.stopped());
@@ -193,11 +192,11 @@ export class RaftServer {
   }
 
   /**
-   * Runs the job while this server leads: on one server of the cluster at a time, if the program of every
-   * server calls this. Resolves with the result of the job. If leadership is lost, the job is told by its
-   * signal, and runs again when this server leads again. Rejects with the error of the job, after which
-   * another server leads. Resolves with undefined if the node is stopped, and rejects with NodeStoppedError
-   * if it has stopped itself. See docs/library/leader-election.md.
+   * Runs the job while this server is the leader. If every server calls this, the job runs on one of them at
+   * a time. Resolves with the job's result. If leadership is lost, the job's signal is aborted, and the job
+   * runs again when this server regains it. If the job throws, this rejects with its error and leadership is
+   * transferred. Resolves with undefined if the node is stopped, and rejects with NodeStoppedError if it
+   * stopped itself. See docs/library/leader-election.md.
    */
   whileLeading<Result>(
     job: LeaderJob<Result>,
@@ -208,8 +207,8 @@ export class RaftServer {
   }
 
   /**
-   * The leader that this server knows, and then each change. A slow reader misses changes, but never the
-   * latest one. Ends when the node is stopped.
+   * Yields the current leader and then each change. A slow consumer skips intermediate changes, but always
+   * sees the latest one. Ends when the node is stopped.
    */
   leaders(): AsyncIterableIterator<KnownLeader> {
     return this.leaderChanges[Symbol.asyncIterator]();
@@ -224,7 +223,7 @@ export class RaftServer {
     });
   }
 
-  /** @internal True from the call of `stop` on, and if the server has stopped itself. */
+  /** @internal True once `stop` has been called, or the server has stopped itself. */
   get isStopped(): boolean {
     return this.stopReason !== null;
   }
@@ -255,7 +254,7 @@ export class RaftServer {
     return this.running !== null && this.settings.transport.isReachable(id as NodeId);
   }
 
-  /** Stops the server and answers open requests. Settles when storage and transport are closed. */
+  /** Stops the server and fails pending requests. Settles when storage and transport are closed. */
   async stop(): Promise<void> {
     this.end(new NodeStoppedError(`Server ${this.settings.id} was stopped. Ask another one.`));
     await this.starting?.catch(() => undefined);
@@ -267,9 +266,9 @@ export class RaftServer {
   }
 
   /**
-   * Ends the jobs of `whileLeading`, and then stops the server. Their signals are aborted, and they keep
-   * their leadership until they have ended, or `timeoutMs` has passed. With `handOver`, another server leads
-   * before this one stops, if one can within that time. Rejects with the errors of stop().
+   * Stops the server gracefully. Aborts the signals of the `whileLeading` jobs, which keep their leadership
+   * until they end or `timeoutMs` passes. With `handOver`, it then transfers leadership, if that is possible
+   * within the same time. Rejects with the errors of stop().
    */
   async close(options: CloseOptions = {}): Promise<void> {
     refuseOptions('close', options, closeOptions);
@@ -288,12 +287,12 @@ export class RaftServer {
 
   /** Triggers an election, a heartbeat or a compaction. */
   trigger(event: NodeTrigger): void {
-    refuseTrigger(event);
-    if (event.type === 'CompactionRequested') refuseCompaction(this.settings);
+    validateTrigger(event);
+    if (event.type === 'CompactionRequested') assertCanCompact(this.settings);
     this.handle(event);
   }
 
-  /** @internal Stops the node as after a failure, because the other servers must not rely on it. */
+  /** @internal Stops the node as if it had failed, so that its peers do not rely on it. */
   stopWith(cause: RaftError): void {
     this.fail(cause);
   }
@@ -301,9 +300,9 @@ export class RaftServer {
   private async open(): Promise<void> {
     const { storage, transport } = this.settings;
     const image = await storage.open();
-    this.refuseIfStopped();
+    this.throwIfStopped();
     if (image.snapshot !== null) await restoreStateMachine(this.settings, image.snapshot);
-    this.refuseIfStopped();
+    this.throwIfStopped();
     await transport.start({
       onMessage: (message) => this.receive(message),
       onReachable: (peer, reachable) => {
@@ -311,11 +310,11 @@ export class RaftServer {
         if (!reachable) this.handle({ type: 'PeerUnreachable', peer });
       },
     });
-    this.refuseIfStopped();
+    this.throwIfStopped();
     this.boot(image);
   }
 
-  /** Lets another server lead, if this one leads and another one can. Never rejects. */
+  /** Transfers leadership if this server is the leader and another is eligible. Never rejects. */
   private handOver(): Promise<void> {
     return this.transferLeadership(null).catch(() => undefined);
   }
@@ -334,7 +333,7 @@ export class RaftServer {
     this.jobs.observe();
   }
 
-  private refuseIfStopped(): void {
+  private throwIfStopped(): void {
     if (this.stopReason !== null) throw this.stopped();
   }
 
@@ -349,7 +348,7 @@ export class RaftServer {
     const onSentAhead = this.forwardHandler.noticeSend.bind(this.forwardHandler);
     const dependencies = { settings, machine, watch, onAnswer, onSentAhead, onEvent, onFailure };
     this.running = bootServer(dependencies, image);
-    this.planTurn();
+    this.scheduleTurn();
   }
 
   protected submit(kind: RequestKind, payload: Uint8Array, signal?: Cancellation): Promise<Uint8Array> {
@@ -362,12 +361,10 @@ export class RaftServer {
     const admitted = refusal ?? this.requests.admit(kind, payload, true, callbacks);
     if (admitted instanceof RaftError) return callbacks.failed(admitted);
     this.queue.push(admitted);
-    this.planTurn();
+    this.scheduleTurn();
   }
 
-  /**
-   * The state machine may refuse a command. `admit` refuses values that are not bytes, and empty commands.
-   */
+  /** Lets the state machine reject a command. Empty commands and non-bytes are left to `admit`. */
   private proposalError(command: Uint8Array): RaftError | null {
     const { stateMachine } = this.settings;
     if (stateMachine.proposalError === undefined || !isBytes(command) || command.length === 0) return null;
@@ -386,12 +383,12 @@ export class RaftServer {
 
   private enqueue(requests: readonly ClientRequest[]): void {
     for (const request of requests) this.queue.push(request);
-    this.planTurn();
+    this.scheduleTurn();
   }
 
   private handle(event: ServerEvent | Timeout): void {
     if (this.running === null) return;
-    // A callback of the present step has caused the event. The step ends first.
+    // The core is not reentrant. A callback of the current step caused this event, so finish the step first.
     if (this.isStepping) return this.settings.clock.defer(() => this.handle(event));
     const { server, effects, recovery } = this.running;
     this.isStepping = true;
@@ -405,14 +402,18 @@ export class RaftServer {
     this.isStepping = false;
     if (this.running === null) return;
     this.leaderChanges.observe(server);
-    if (server.leaderId !== this.knownLeader) this.noticeLeader(server.leaderId);
-    this.planTurn();
+    if (server.leaderId !== this.knownLeader) this.onLeaderChange(server.leaderId);
+    this.scheduleTurn();
     this.advanceMachine();
-    // The signals of jobs are aborted before the messages of this step are sent.
+    // Abort the jobs before this step's messages are flushed. One of them may be a vote or a TimeoutNow that
+    // lets another server start the same job.
     this.observeJobs();
   }
 
-  /** Calls the state machine, which never happens within a step. */
+  /**
+   * Runs the state machine, which never happens within a step. Snapshots go first: one that the step
+   * requested must capture the state at its index, before further entries are applied.
+   */
   private advanceMachine(): void {
     this.running?.snapshots.advance();
     if (this.running !== null) this.machine.advance();
@@ -423,21 +424,21 @@ export class RaftServer {
     return leaderId !== null && (leaderId === this.id || this.isReachable(leaderId));
   }
 
-  private noticeLeader(leaderId: NodeId | null): void {
+  private onLeaderChange(leaderId: NodeId | null): void {
     this.knownLeader = leaderId;
     if (leaderId !== null) this.forwarder.onLeader();
     this.settings.onLeader(leaderId);
   }
 
-  private planTurn(): void {
-    if (this.turnIsPlanned) return;
-    this.turnIsPlanned = true;
+  private scheduleTurn(): void {
+    if (this.turnIsScheduled) return;
+    this.turnIsScheduled = true;
     this.settings.clock.defer(this.turn);
   }
 
-  /** All requests since the last turn become one proposal, one write, and one frame per server. */
+  /** Batches all requests since the last turn into one proposal, one write, and one frame per peer. */
   private endTurn(): void {
-    this.turnIsPlanned = false;
+    this.turnIsScheduled = false;
     this.machine.beginTurn();
     if (this.running === null) return;
     const requests = this.queue;
@@ -453,7 +454,7 @@ export class RaftServer {
     const text = isError(cause) ? cause.message : formatThrown(cause);
     const reason = new NodeStoppedError(`Server ${id} has stopped itself: ${text}`, { cause });
     this.end(reason);
-    // The other servers stop forwarding requests to this one.
+    // Disconnect, so that the peers stop forwarding requests to this server.
     transport.stop().then(
       () => onFailure(reason),
       () => onFailure(reason),
@@ -471,12 +472,12 @@ export class RaftServer {
     sends.stop();
     timers.close();
     this.machine.stop();
-    this.requests.failAll((request) => errorAtEnd(request, reason));
+    this.requests.failAll((request) => errorOnStop(request, reason));
     this.operatorRequests.failAll(
       () => new OutcomeUnknownError(`${reason.message} The change or transfer may still happen.`),
     );
     this.forwarder.stop();
-    // Tells the servers that have forwarded requests that a retry is safe.
+    // Send the failures of forwarded requests, so that their senders learn which are safe to retry.
     this.forwardHandler.release();
     this.settings.transport.flush();
   }

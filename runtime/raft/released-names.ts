@@ -1,4 +1,4 @@
-/** Names of the first release that have been replaced. Programs that use them keep working. */
+/** Deprecated aliases for names of the first release, so that programs which use them keep working. */
 
 import type {
   AppliedSinceSnapshot,

@@ -5,15 +5,15 @@ import { start, step } from '../../generated/server/step.ts';
 import type { ServerEvent, ServerState } from '../../generated/vocabulary.ts';
 
 /**
- * The functions `start` and `step` of the generated code. A tracer or a simulator gives a node its own core,
- * which calls these functions and records their input and output. It may wrap `effects`.
+ * The `start` and `step` functions of the generated code. A tracer or a simulator passes a node its own core,
+ * which calls them and records their input and output. It may wrap `effects`.
  */
 export interface ServerCore {
-  /** Called once per start of a server, with the state on its disk. */
+  /** Called each time a server starts, with the state loaded from its disk. */
   start(state: ServerState, effects: StepEffects): Server;
-  /** Called once per event. `server` is the object that `start` has returned; `step` changes it in place. */
+  /** Called once per event. `server` is the object that `start` returned; `step` mutates it in place. */
   step(server: Server, event: ServerEvent | Timeout, effects: StepEffects): void;
-  /** Called before `start` if the server is in a group of a host. A core that wraps another one passes it on. */
+  /** Called before `start` if the server belongs to a group of a host. A wrapper must forward the call. */
   setGroup?(name: string): void;
 }
 

@@ -1,12 +1,12 @@
-/** A hash of the state of a server. Servers with equal hashes behave the same. */
+/** A hash of a server's state. Servers with equal hashes behave identically. */
 
 import type { ServerState } from '../../generated/vocabulary.ts';
 import { Fingerprint } from './fingerprint.ts';
 import { isBytes, isMap, isSet } from './value-kinds.ts';
 
 /**
- * 16 hexadecimal digits, the same in every run and on every machine. The order in which maps and sets were
- * filled does not matter. The hash of a running server includes its role.
+ * Returns 16 hexadecimal digits, stable across runs and machines. The insertion order of maps and sets does
+ * not matter. The hash of a running server includes its role.
  */
 export function stateHash(state: Readonly<ServerState>): string {
   const text = canonicalText(state);
@@ -15,7 +15,7 @@ export function stateHash(state: Readonly<ServerState>): string {
   return [high, low].map((lane) => (lane >>> 0).toString(16).padStart(8, '0')).join('');
 }
 
-/** Two values have the same text exactly if they are equal. */
+/** Two values have the same canonical string if and only if they are equal. */
 function canonicalText(value: unknown): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'undefined';
   if (isBytes(value)) return `<${value.join()}>`;

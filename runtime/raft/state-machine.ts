@@ -1,145 +1,142 @@
-/**
- * The contract of a replicated state machine, and of its snapshots, which replace the beginning of the log.
- */
+/** The contract of a replicated state machine and its snapshots. */
 
 import type { RaftError } from './errors.ts';
 
 /**
  * A deterministic state machine: every server applies the same commands in the same order. @paper §2
  *
- * All methods are synchronous, and the node makes one call at a time. `apply` should not throw for any input:
- * every server stops before an entry whose command throws, and again after each restart, until the code is
- * corrected. If a command is not valid, return an answer that says so, in your own encoding. If a `query`
- * throws, only that query fails. docs/library/nodes.md says what a node does about a state machine that
- * breaks this contract.
+ * All methods are synchronous, and the node makes one call at a time. `apply` should never throw: if it does,
+ * every server stops at that entry, and again after each restart, until the code is fixed. For an invalid
+ * command, return an error result in your own encoding. If `query` throws, only that query fails.
+ * docs/library/nodes.md describes how a node handles a state machine that breaks this contract.
  *
- * Equal sequences of commands must give equal answers and equal states on every server. Use no clock, no
- * randomness, and no iteration order that depends on anything but the commands.
+ * The same sequence of commands must produce the same results and the same state on every server. Do not use
+ * clocks, randomness, or an iteration order that depends on anything but the commands.
  *
  * Implement both `snapshot` and `restore`, or neither. Without them the log is never compacted, and a server
- * can only catch up by applying every command since the first.
+ * can only catch up by replaying it from the beginning.
  */
 export interface StateMachine {
   /**
-   * True: the node copies neither commands nor answers, which saves time if there are many small ones. A
-   * command is then a view of the log itself: the servers diverge if the machine changes it, keeps a
-   * reference to it after it has answered, or reads other parts of its buffer. The machine must never change
-   * an answer later. Default: false.
+   * If true, the node copies neither commands nor results, which is faster for many small ones. A command is
+   * then a view into the log itself: the replicas diverge if the state machine modifies it, keeps a reference
+   * to it after returning, or reads other parts of its buffer. The state machine must never modify a result
+   * that it has returned. Default: false.
    */
   readonly sharesBuffers?: boolean;
 
   /**
-   * Applies one committed command and returns the answer for the client.
+   * Applies one committed command and returns the result for the client.
    *
-   * Called in the order of the log, exactly once per entry in the lifetime of an instance. A new instance
-   * starts empty and gets the log from its beginning; after a restore it gets the entries after the snapshot.
-   * Entries without a command are left out.
+   * Called in log order, exactly once per entry in the lifetime of an instance. A new instance starts empty
+   * and receives the log from the beginning, or, after a restore, the entries that follow the snapshot.
+   * Entries without a command are skipped.
    *
-   * The node applies many commands in slices of a few milliseconds, and answers other requests between them.
-   * It cannot interrupt a command: a leader that needs an election timeout for one command loses its
-   * leadership. The node reports a machine that blocks it for more than 20 ms.
+   * The node applies commands in time slices of a few milliseconds and handles other work in between. It
+   * cannot interrupt a command, so a leader that spends an election timeout on one loses leadership. The node
+   * reports a state machine that blocks it for more than 20 ms.
    *
-   * @param command Borrowed: the machine copies what it keeps, and does not change it.
-   * @returns Owned by the caller. Later calls do not change it.
+   * @param command Borrowed: copy what you keep, and do not modify it.
+   * @returns Owned by the caller. Later calls must not modify it.
    */
   apply(command: Uint8Array): Uint8Array;
 
   /**
-   * Optional: the state machines of all members support this version, so commands may use it from now on.
-   * It is 1 before the first call. See `machineVersion`.
+   * Optional. Announces that all members support this version, so commands may use it from now on. The
+   * version is 1 until the first call. See `machineVersion`.
    *
-   * Called between two commands, the same two on every server, and after a restore, with the version of the
-   * snapshot. So `apply` may depend on the version.
+   * Called at the same log position on every server, and after a restore with the version of the snapshot. So
+   * `apply` may safely depend on the version.
    */
   onVersion?(version: number): void;
 
   /**
-   * Optional: refuses a command before it is proposed. Called by the server that a client asks, with at least
-   * one byte. The command is not in the log yet, so the answer may only depend on its bytes.
+   * Optional. Validates a command before it is proposed. Called on the server that receives it from the
+   * client, never with an empty command. The command is not in the log yet, so the decision must depend only
+   * on its bytes.
    *
    * @returns The error for the client, or null to propose the command.
    */
   proposalError?(command: Uint8Array): RaftError | null;
 
   /**
-   * Evaluates a request on the state after the last applied command, and changes nothing.
+   * Runs a read-only request against the state after the last applied command.
    *
-   * The caller makes sure that the state is recent enough: before a linearizable read it waits until
-   * everything that was committed when the read arrived is applied. @thesis §6.4
+   * The node ensures that the state is recent enough: before a linearizable read, it waits until everything
+   * that was committed when the read arrived has been applied. @thesis §6.4
    *
    * @param request Borrowed, as in {@link apply}.
-   * @returns Owned by the caller. Later calls do not change it.
+   * @returns Owned by the caller. Later calls must not modify it.
    */
   query(request: Uint8Array): Uint8Array;
 
   /**
-   * Optional: {@link apply} for commands that may take more than a few milliseconds. If a machine has this
-   * method, the node never calls `apply`.
+   * Optional. Replaces {@link apply} for state machines whose commands may take more than a few milliseconds.
+   * If it exists, the node never calls `apply`.
    *
-   * If it returns work, it has not changed the state yet: only {@link SlicedWork.next} does. The node answers
-   * earlier commands first, and may query that state and take a snapshot of it.
+   * If it returns work, it must not have changed the state yet; only {@link SlicedWork.next} may. The node
+   * first responds to earlier commands, and may query that state and take a snapshot of it.
    *
-   * From the first `next` to the answer, no other command, query or snapshot begins. Queries in slices,
-   * snapshots and sinks that began earlier continue between two calls of `next`, and a sink may begin. The
-   * command does not change the results of those queries and snapshots.
+   * From the first `next` until the result, no other command, query or snapshot starts. Sliced queries,
+   * snapshots and sinks that started earlier continue between calls of `next`, and a new sink may start. The
+   * command must not affect the results of those queries and snapshots.
    *
-   * Abandoned work leaves the state half changed. The node then uses only a sink of this machine, which
-   * replaces the state when it is finished.
+   * Abandoned work may leave the state partly changed. The node then uses only a sink of this state machine,
+   * which replaces the state when it finishes.
    *
-   * @returns The answer, or the work that leads to it.
+   * @returns The result, or the work that produces it.
    */
   applyInSlices?(command: Uint8Array): Uint8Array | SlicedWork;
 
   /**
-   * Optional: {@link query} for requests that may take more than a few milliseconds. If a machine has this
-   * method, the node never calls `query`.
+   * Optional. Replaces {@link query} for state machines whose queries may take more than a few milliseconds.
+   * If it exists, the node never calls `query`.
    *
-   * Several queries may be unfinished at a time. Meanwhile, commands are applied, and a snapshot may replace
-   * the state. Neither changes the answer, which reflects the state at the time of this call.
+   * Several queries may be in progress at once. Meanwhile, commands are applied, and a snapshot may replace
+   * the state. Neither may affect the result, which reflects the state at the time of this call.
    *
-   * @returns The answer, or the work that leads to it.
+   * @returns The result, or the work that produces it.
    */
   queryInSlices?(request: Uint8Array): Uint8Array | SlicedWork;
 
   /**
-   * Begins a snapshot of the state after the last applied command. @paper §7
+   * Starts a snapshot of the state after the last applied command. @paper §7
    *
-   * Returns within a bounded time, however large the state is: {@link SnapshotSource.next} does the work, and
-   * commands are applied between its calls. They do not change the snapshot. Several snapshots may be open at
-   * a time.
+   * Must return in bounded time, regardless of the size of the state: {@link SnapshotSource.next} does the
+   * work. Commands are applied between its calls and must not affect the snapshot. Several snapshots may be
+   * open at once.
    *
-   * A snapshot contains everything that determines later answers. Servers with equal states have snapshots
-   * with equal bytes, however they reached that state, so that replicas can be compared.
+   * A snapshot contains everything that determines later results. Equal states give identical bytes, no
+   * matter how they were reached, so that replicas can be compared.
    *
-   * @returns The caller must close it: an open snapshot may keep memory that the machine would have freed.
+   * @returns A source that the caller must close, because an open snapshot may pin memory.
    */
   snapshot?(): SnapshotSource;
 
   /**
-   * Begins to restore a snapshot, which arrives in pieces. @paper §7
+   * Starts restoring a snapshot, which arrives in chunks. @paper §7
    *
-   * The machine keeps its old state, answers queries and may apply commands until {@link
-   * SnapshotSink.finish}. A sink that is neither finished nor abandoned only costs the memory of its pieces.
-   * If several sinks are finished, the last one decides the state.
+   * Until {@link SnapshotSink.finish}, the state machine keeps its old state, serves queries and may apply
+   * commands. A sink that is neither finished nor abandoned costs only the memory of its chunks. If several
+   * sinks finish, the last one wins.
    */
   restore?(): SnapshotSink;
 }
 
-/** A command or a query that is answered in slices. Between them the server votes and sends heartbeats. */
+/** A command or query that runs in time slices. Between them, the server votes and sends heartbeats. */
 export interface SlicedWork {
   /**
-   * Works for one or two milliseconds.
+   * Does one or two milliseconds of work. Not called again once it has returned a result.
    *
-   * @returns The answer when the work is finished, otherwise null. Owned by the caller. Not called again
-   *   after an answer.
+   * @returns The result, owned by the caller, or null if the work is not finished.
    */
   next(): Uint8Array | null;
 
-  /** Frees the resources of the work. Called instead of `next` when the answer is no longer needed. */
+  /** Releases the work's resources. Called instead of `next` when the result is no longer needed. */
   abandon(): void;
 }
 
-/** Whether the returned value is work, not an answer. */
+/** Whether a return value is sliced work rather than a result. */
 export function isSlicedWork(begun: unknown): begun is SlicedWork {
   return typeof begun === 'object' && begun !== null && 'next' in begun && typeof begun.next === 'function';
 }
@@ -147,47 +144,46 @@ export function isSlicedWork(begun: unknown): begun is SlicedWork {
 /** A snapshot of a state, read once from start to end. */
 export interface SnapshotSource {
   /**
-   * The next piece, or null after the last one, and then always null.
+   * Returns the next chunk, or null after the last one and on every later call.
    *
-   * Each call takes one or two milliseconds, so that the server can vote and send heartbeats in between. A
-   * piece has at most about 256 KiB, and may be empty if that time was not enough for one: only null is the
-   * end.
+   * Each call should take one or two milliseconds, so that the server can vote and send heartbeats in
+   * between. A chunk has at most about 256 KiB. It may be empty if the time ran out; only null marks the end.
    *
-   * @returns Owned by the caller. Later calls do not change it.
+   * @returns Owned by the caller. Later calls must not modify it.
    */
   next(): Uint8Array | null;
 
   /**
-   * Frees the resources of the snapshot. May be called before the end, after it, and repeatedly. Afterwards
-   * `next` returns null.
+   * Releases the snapshot's resources. May be called at any time, and repeatedly. Afterwards `next` returns
+   * null.
    */
   close(): void;
 }
 
-/** Restores a state from the pieces of a snapshot. */
+/** Restores a state from the chunks of a snapshot. */
 export interface SnapshotSink {
   /**
-   * Takes the next bytes, in the order of the source. A piece may be cut anywhere, and may be empty.
+   * Consumes the next bytes of the snapshot. Chunks may be split anywhere, and may be empty.
    *
-   * After it has thrown, every later `write` and `finish` throws the same error.
+   * Once it has thrown, every later `write` and `finish` throws the same error.
    *
-   * @param piece Borrowed: the sink copies what it keeps, and does not change it.
-   * @throws DamagedSnapshotError if the bytes are not from a snapshot of such a machine, at the latest when
-   *   the damaged part is complete. The machine keeps its old state.
+   * @param piece Borrowed: copy what you keep, and do not modify it.
+   * @throws DamagedSnapshotError if the bytes are not from a snapshot of this kind of state machine, at the
+   *   latest when the corrupt section is complete. The old state is kept.
    */
   write(piece: Uint8Array): void;
 
   /**
-   * Replaces the state of the machine, after the last piece was written. The machine then answers everything
-   * as the machine of the snapshot would. Open snapshots of the old state do not change.
+   * Replaces the state, after the last chunk was written. The state machine then behaves exactly like the one
+   * that took the snapshot. Open snapshots of the old state are unaffected.
    *
-   * Returns within a bounded time: {@link write} has done the work.
+   * Must return in bounded time: {@link write} has done the work.
    *
-   * @throws DamagedSnapshotError if the snapshot is not complete, and after {@link finish} or {@link
-   *   abandon}. The machine keeps its state.
+   * @throws DamagedSnapshotError if the snapshot is incomplete, or the sink was already finished or
+   *   abandoned. The state is unchanged.
    */
   finish(): void;
 
-  /** Discards the pieces: the machine keeps its old state. Without effect after `finish`. */
+  /** Discards the chunks and keeps the old state. Has no effect after `finish`. */
   abandon(): void;
 }

@@ -1,6 +1,6 @@
 /**
- * Tells the type of a value from any realm. Jest runs code in a context of node:vm, where the errors and
- * buffers of Node's own modules are not instances of the global `Error` and `Uint8Array`.
+ * Type checks that work across realms. Jest runs code in a node:vm context, where errors and buffers from
+ * Node's own modules are not instances of the global `Error` and `Uint8Array`.
  */
 
 export { isBytes } from '../../generated/messages/field-checks.ts';

@@ -17,7 +17,7 @@ export interface Clock {
 /** Uniform in [0, 1). */
 export type Random = () => number;
 
-/** Resolves when the work has ended, or when the time is over. The promise must not reject. */
+/** Resolves when `work` completes or the timeout expires. `work` must not reject. */
 export function settledWithin(clock: Clock, timeoutMs: number, work: Promise<unknown>): Promise<void> {
   return new Promise((resolve) => {
     const deadline = clock.startTimer(timeoutMs, resolve);

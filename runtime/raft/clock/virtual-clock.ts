@@ -1,4 +1,4 @@
-/** A clock that only `advance` moves: for tests, simulation and the browser. */
+/** A clock that advances only on request, for tests, simulation and the browser. */
 
 import type { Clock, RunningTimer } from './clock.ts';
 
@@ -39,7 +39,7 @@ export class VirtualClock implements Clock {
     this.deferred.push(task);
   }
 
-  /** Runs deferred tasks, and the tasks that they defer, until none is left. Time does not pass. */
+  /** Runs deferred tasks, including those that they defer, until none is left. Time does not advance. */
   runDeferred(): void {
     while (this.deferred.length > 0) {
       const tasks = this.deferred;

@@ -83,8 +83,8 @@ export class ChartTimers {
 const NOT_RUNNING = Number.POSITIVE_INFINITY;
 
 /**
- * One timer of a chart. A restart only changes the deadline: the timer of the clock continues, and is set
- * again when it fires too early.
+ * One timer of a chart. Restarting it only moves the deadline. The underlying clock timer keeps running, and
+ * is re-armed if it fires before the deadline.
  */
 class ChartTimer {
   readonly #clock: Clock;
@@ -113,7 +113,7 @@ class ChartTimer {
     this.#deadlineMs = NOT_RUNNING;
   }
 
-  /** Cancels it, and the timer of the clock. Not to be started again. */
+  /** Also cancels the underlying clock timer. Do not start it again. */
   close(): void {
     this.cancel();
     this.#alarm?.cancel();
@@ -124,8 +124,8 @@ class ChartTimer {
     this.#alarmMs = this.#deadlineMs;
     const delayMs = Math.max(0, this.#deadlineMs - this.#clock.nowMs());
     this.#alarm = this.#clock.startTimer(delayMs, () => {
-      // If the process was paused, the heartbeats that have arrived meanwhile are handled first: they may
-      // restart this timer.
+      // After a process pause, handle the queued heartbeats first. They may restart this timer, which avoids
+      // a needless election.
       this.#clock.defer(() => this.#ring());
     });
   }
@@ -140,11 +140,9 @@ class ChartTimer {
   }
 }
 
-/**
- * All timers of one chart. `delays` are their lengths, as its setup() declares them; `lengthMs` converts them.
- */
+/** All timers of one chart. `delays` come from the chart's setup(); `lengthMs` converts them to ms. */
 export class TimersOfChart<Name extends string> {
-  /** Not a Map: with many groups in a process, its table is rarely in a cache. */
+  /** Not a Map: with many groups in a process, its hash table would usually miss the CPU cache. */
   readonly #timers: Partial<Record<Name, ChartTimer>> = {};
   readonly #delays: Readonly<Record<Name, number>>;
   readonly #lengthMs: (delay: number, timer: Name) => number;
@@ -160,7 +158,7 @@ export class TimersOfChart<Name extends string> {
     for (const name of this.#names) this.#timers[name] = new ChartTimer(clock, () => expire(name));
   }
 
-  /** In the order of the chart. */
+  /** In declaration order. */
   get running(): readonly Name[] {
     return this.#names.filter((name) => this.#timers[name]?.isRunning);
   }
@@ -173,7 +171,7 @@ export class TimersOfChart<Name extends string> {
     this.#timers[timer]?.cancel();
   }
 
-  /** Cancels all timers. None must be started again. */
+  /** Cancels all timers. Do not start them again. */
   close(): void {
     for (const name of this.#names) this.#timers[name]?.close();
   }

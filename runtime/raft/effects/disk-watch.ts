@@ -1,4 +1,4 @@
-/** Reports that the disk of a server is full, and that it has room again. */
+/** Reports when a server's disk fills up and when space is available again. */
 
 import type { ReportProblem } from '../node-problem.ts';
 import { describeNeed } from '../storage/space-need.ts';
@@ -10,7 +10,7 @@ export interface DiskWatchDependencies {
   readonly onProblem: ReportProblem;
 }
 
-/** The data that does not fit: entries, a snapshot of this server, or the one that its leader sends. */
+/** The write that did not fit: log entries, a local snapshot, or a snapshot from the leader. */
 type Refused = 'entries' | 'ownSnapshot' | 'receivedSnapshot';
 
 const consequences: Readonly<Record<Refused, string>> = {
@@ -27,13 +27,13 @@ export class DiskWatch {
     this.#dependencies = dependencies;
   }
 
-  /** Whether the server cannot follow its leader, because its disk is full. */
+  /** Whether a full disk prevents the server from replicating the leader's log. */
   get isFull(): boolean {
     return this.#refused.has('entries') || this.#refused.has('receivedSnapshot');
   }
 
-  /** Reports a full disk once, until there is room. */
-  noticeFull(refused: Refused): void {
+  /** Reports a full disk once per kind of write, until space is available again. */
+  reportFull(refused: Refused): void {
     if (this.#refused.has(refused)) return;
     this.#refused.add(refused);
     const { id, storage, onProblem } = this.#dependencies;
@@ -46,7 +46,7 @@ export class DiskWatch {
     onProblem({ kind: 'diskFull', peer: null, detail });
   }
 
-  noticeRoom(...refused: readonly Refused[]): void {
+  reportSpace(...refused: readonly Refused[]): void {
     const had = refused.filter((each) => this.#refused.delete(each));
     if (had.length === 0 || this.#refused.size > 0) return;
     const { id, onProblem } = this.#dependencies;

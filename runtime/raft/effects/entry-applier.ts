@@ -1,6 +1,5 @@
 /**
- * Applies committed entries, in slices if they take long. Between slices the server answers votes and
- * heartbeats.
+ * Applies committed entries in time slices, so that the server can handle votes and heartbeats in between.
  */
 
 import type { EntriesApplied, LogEntry, LogIndex } from '../../../generated/vocabulary.ts';
@@ -18,13 +17,13 @@ export interface EntryApplierDependencies {
   readonly stateMachine: StateMachine & VersionedMachine;
   readonly clock: Clock;
   readonly watch: MachineWatch;
-  /** Whether a client waits for any answer. */
+  /** Whether any client is waiting for a response. */
   readonly isAwaited: () => boolean;
-  /** Gives the event to the core, before any other event. */
+  /** Delivers the event to the core, ahead of any other event. */
   readonly onApplied: (event: EntriesApplied) => void;
   /**
-   * Stops the node before the entry at which the state machine threw. `cause` is a CommandFailedError, or an
-   * OutdatedProgramError.
+   * Stops the node without applying the entry on which the state machine threw. `cause` is a
+   * CommandFailedError or an OutdatedProgramError.
    */
   readonly onFailure: (cause: unknown) => void;
 }
@@ -34,21 +33,21 @@ const noResult = new Uint8Array(0);
 export class EntryApplier {
   readonly #dependencies: EntryApplierDependencies;
   readonly #budget: TurnBudget;
-  /** In the order of the effects. The first `appliedOfFirst` entries of the first list are applied. */
+  /** The queued batches, in effect order. The first `appliedOfFirst` entries of the first one are done. */
   #waiting: (readonly LogEntry[])[] = [];
   #appliedOfFirst = 0;
   /** The work for the next entry, if its command is applied in slices. */
   #work: SlicedWork | null = null;
   #workHasBegun = false;
   #isApplying = false;
-  /** The present slice has called the state machine. */
+  /** Whether the current slice has called the state machine. */
   #hasRunCommand = false;
-  #isPlanned = false;
-  /** The answers of the last slice. The core orders the answers to clients when it gets EntriesApplied. */
+  #isScheduled = false;
+  /** The results of the last slice. The core responds to the clients when it receives EntriesApplied. */
   #results: MachineAnswer[] = [];
   #lastIndex = 0 as LogIndex;
   readonly #next = () => {
-    this.#isPlanned = false;
+    this.#isScheduled = false;
     this.#budget.begin();
     this.advance();
   };
@@ -58,51 +57,51 @@ export class EntryApplier {
     this.#budget = new TurnBudget(dependencies.clock);
   }
 
-  /** True while a command is half done. The state machine must not get other calls then. */
+  /** True while a command is partly applied. No other call may reach the state machine meanwhile. */
   get isMidCommand(): boolean {
     return this.#isApplying || this.#workHasBegun;
   }
 
-  /** The entries are applied after the present step. */
+  /** Queues the entries. They are applied after the current step. */
   order(entries: readonly LogEntry[]): void {
     this.#waiting.push(entries);
   }
 
-  /** Drops entries that are not applied: a snapshot replaces them, or the node stops. */
+  /** Drops unapplied entries, because a snapshot supersedes them or the node is stopping. */
   forget(): void {
     this.#waiting = [];
     this.#appliedOfFirst = 0;
     if (!this.#isApplying) this.#abandonWork();
   }
 
-  /** To be called at the start of a turn of the event loop. */
+  /** Call this at the start of each event loop turn. */
   beginTurn(): void {
     this.#budget.begin();
   }
 
-  /** To be called after each step. Continues by itself if one slice is not enough. */
+  /** Call this after each step. Reschedules itself if one slice is not enough. */
   advance(): void {
-    if (this.#isPlanned || this.#isApplying || this.#waiting.length === 0) return;
-    if (this.#budget.isSpent()) return this.#plan();
+    if (this.#isScheduled || this.#isApplying || this.#waiting.length === 0) return;
+    if (this.#budget.isSpent()) return this.#schedule();
     const failure = this.#applySlice();
     if (failure !== null) this.forget();
-    if (this.#waiting.length > 0) this.#plan();
+    if (this.#waiting.length > 0) this.#schedule();
     if (this.#results.length > 0)
       this.#dependencies.onApplied({ type: 'EntriesApplied', index: this.#lastIndex });
     if (failure !== null) this.#dependencies.onFailure(failure);
   }
 
-  /** The answer of the state machine to the command at this index, which must be in the last slice. */
+  /** The result of the command at this index, which must belong to the last slice. */
   resultAt(index: number): MachineAnswer {
     return this.#results[this.#results.length - 1 - (this.#lastIndex - index)] as MachineAnswer;
   }
 
-  #plan(): void {
-    this.#isPlanned = true;
+  #schedule(): void {
+    this.#isScheduled = true;
     this.#dependencies.clock.defer(this.#next);
   }
 
-  /** Returns the error if the state machine has thrown. */
+  /** Returns the error if the state machine threw. */
   #applySlice(): RaftError | null {
     const { clock, watch } = this.#dependencies;
     const beganMs = this.#budget.lastReadMs;
@@ -131,11 +130,11 @@ export class EntryApplier {
     return `the commands of the entries ${this.#lastIndex - length + 1} to ${this.#lastIndex}`;
   }
 
-  /** False: the command continues in the next slice. Throws CommandFailedError and OutdatedProgramError. */
+  /** Returns false if the command needs another slice. Throws CommandFailedError or OutdatedProgramError. */
   #applyNext(): boolean {
     const entries = this.#waiting[0] as readonly LogEntry[];
     const entry = entries[this.#appliedOfFirst] as LogEntry;
-    const result = entry.kind === 'command' ? this.#resultOf(entry) : this.#passOver(entry);
+    const result = entry.kind === 'command' ? this.#resultOf(entry) : this.#applyNonCommand(entry);
     if (result === null || this.#waiting[0] !== entries) return false;
     this.#results.push(result);
     this.#lastIndex = entry.index;
@@ -146,8 +145,8 @@ export class EntryApplier {
     return true;
   }
 
-  /** The entry has no command. It may raise the version of the state machine. */
-  #passOver(entry: LogEntry): MachineAnswer {
+  /** Applies an entry without a command. Such an entry may raise the machine version. */
+  #applyNonCommand(entry: LogEntry): MachineAnswer {
     if (!raisesVersion(entry)) return noResult;
     const { index, command } = entry;
     try {
@@ -158,7 +157,7 @@ export class EntryApplier {
     return noResult;
   }
 
-  /** Null: the command is not finished. */
+  /** Returns null if the command has not finished. */
   #resultOf({ index, command }: LogEntry): MachineAnswer | null {
     this.#hasRunCommand = true;
     let returned: unknown;
@@ -176,9 +175,9 @@ export class EntryApplier {
   }
 
   /**
-   * The state machine gets a copy, unless it has `sharesBuffers`. The bytes of the entry are also sent to the
-   * disk and to other servers, and share a buffer with other entries. A machine that changes them would make
-   * the servers diverge.
+   * Passes the state machine a copy, unless it sets `sharesBuffers`. The entry's bytes are also written to
+   * disk and sent to peers, and share a buffer with other entries, so mutating them would make the replicas
+   * diverge.
    */
   #beginCommand(command: Uint8Array): unknown {
     const { stateMachine } = this.#dependencies;
@@ -187,11 +186,12 @@ export class EntryApplier {
     const begun = stateMachine.applyInSlices(given);
     if (!isSlicedWork(begun)) return begun;
     this.#work = begun;
-    // The core first gets EntriesApplied for the earlier commands, while the state is still theirs.
+    // Report the earlier commands first. EntriesApplied can trigger a snapshot or a read, which must not see
+    // the partial effects of this command.
     return this.#results.length > 0 ? null : this.#workOn(begun);
   }
 
-  /** Null: the work is not finished. */
+  /** Returns null if the work has not finished. */
   #workOn(work: SlicedWork): unknown {
     this.#workHasBegun = true;
     do {
@@ -214,9 +214,7 @@ export class EntryApplier {
 
 /** Small, because newly allocated memory costs more than the copy. */
 const CHUNK_BYTES = 8192;
-/**
- * A shorter command is cheaper in an array of its own, and a longer one would waste a large part of a chunk.
- */
+/** Shorter commands are cheaper in their own array; longer ones would waste much of a chunk. */
 const MIN_SHARED_BYTES = 65;
 const MAX_SHARED_BYTES = 1024;
 
@@ -242,5 +240,5 @@ class CommandCopier {
   }
 }
 
-/** All servers of a process share it: with many groups, the buffer of each would rarely be in a cache. */
+/** Shared by all servers in the process: with many groups, a buffer per server would miss the CPU cache. */
 const copier = new CommandCopier();

@@ -1,4 +1,4 @@
-/** Calls the snapshot methods of state machines, and turns every failure into one kind of error. */
+/** Wraps the snapshot methods of a state machine and normalizes their errors. */
 
 import type { NodeId, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../clock/clock.ts';
@@ -11,7 +11,7 @@ import { ignoreRejection } from './machine-answer.ts';
 import type { Stopwatch } from './machine-watch.ts';
 import { TurnBudget } from './turn-budget.ts';
 
-/** Larger pieces of a snapshot are cut to this size, so that each write takes little time. */
+/** Larger snapshot chunks are split to this size, to keep each write short. */
 const MAX_PIECE_BYTES = 256 * 1024;
 
 /** Begins a snapshot. This function and `next` throw only SnapshotRefusedError; `close` never throws. */
@@ -29,7 +29,7 @@ export function takeSnapshot(machine: StateMachine, watch: Stopwatch): SnapshotS
   };
   const source: unknown = attempt('snapshot()', () => machine.snapshot?.());
   if (!hasMethod(source, 'next')) return refuse('snapshot() has returned no source with next()', source);
-  const draw = (): Uint8Array | null => {
+  const readChunk = (): Uint8Array | null => {
     const piece: unknown = attempt('next() of a snapshot', () => source.next());
     if (piece === null || isBytes(piece)) return piece;
     return refuse('next() of a snapshot has returned neither a Uint8Array nor null', piece);
@@ -37,19 +37,19 @@ export function takeSnapshot(machine: StateMachine, watch: Stopwatch): SnapshotS
   let rest: Uint8Array = new Uint8Array(0);
   return {
     next: () => {
-      const drawn = rest.length > 0 ? rest : draw();
-      if (drawn === null) return null;
-      rest = drawn.subarray(MAX_PIECE_BYTES);
-      return drawn.subarray(0, MAX_PIECE_BYTES);
+      const chunk = rest.length > 0 ? rest : readChunk();
+      if (chunk === null) return null;
+      rest = chunk.subarray(MAX_PIECE_BYTES);
+      return chunk.subarray(0, MAX_PIECE_BYTES);
     },
     close: () => quietly(() => (source as Partial<SnapshotSource>).close?.()),
   };
 }
 
 /**
- * Begins to restore a snapshot. This function, `write` and `finish` pass on errors of raftchart, like
- * DamagedSnapshotError, and throw RestoreFailedError for all others; `abandon` never throws. `onLate` is
- * called if one of them returned a promise that rejects.
+ * Starts restoring a snapshot. This function, `write` and `finish` rethrow a RaftError such as
+ * DamagedSnapshotError, and wrap any other error in RestoreFailedError; `abandon` never throws. `onLate` is
+ * called if one of them returned a promise that later rejects.
  */
 export function beginRestore(
   machine: StateMachine,
@@ -102,7 +102,7 @@ function hasMethod<Name extends string>(
   return typeof value === 'object' && value !== null && typeof Reflect.get(value, name) === 'function';
 }
 
-/** The size of the pieces that a leader sends, so that each call of the state machine is short. */
+/** The same chunk size as a leader sends. It keeps each call to the state machine short. */
 const PIECE_BYTES = 256 * 1024;
 
 export interface RestoreDependencies {
@@ -113,8 +113,8 @@ export interface RestoreDependencies {
 }
 
 /**
- * Restores the newest snapshot on the disk. Rejects with InvalidOptionsError if the state machine has no
- * restore(), with DamagedSnapshotError, RestoreFailedError and the errors of the storage.
+ * Restores the latest snapshot on disk. Rejects with InvalidOptionsError if the state machine has no
+ * restore(), or with DamagedSnapshotError, RestoreFailedError or a storage error.
  */
 export async function restoreStateMachine(
   dependencies: RestoreDependencies,
@@ -126,7 +126,7 @@ export async function restoreStateMachine(
       `Cannot start server ${id}: its disk has a snapshot, but its state machine has no restore(). Add it.`,
     );
   }
-  // Not measured: no other server depends on a server that is starting.
+  // Not timed: no peer depends on a server that is still starting.
   const watch: Stopwatch = { time: (_call, run) => run() };
   const late: unknown[] = [];
   const sink = beginRestore(stateMachine, watch, (cause) => late.push(cause));

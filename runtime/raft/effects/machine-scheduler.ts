@@ -1,6 +1,5 @@
 /**
- * Shares the time of the event loop between commands and queries of the state machine. No query begins while
- * a command is half done.
+ * Divides event loop time between commands and queries. No query starts while a command is partly applied.
  */
 
 import type { LogEntry, LogIndex } from '../../../generated/vocabulary.ts';
@@ -30,14 +29,12 @@ export class MachineScheduler {
     this.#applier.forget();
   }
 
-  /**
-   * The answer of the state machine to the command at this index, which must be in the last EntriesApplied.
-   */
+  /** The result of the command at this index, which the last EntriesApplied must cover. */
   resultAt(index: number): MachineAnswer {
     return this.#applier.resultAt(index);
   }
 
-  /** Queues a query. The log is applied up to `index`, as the query requires. */
+  /** Queues a query. The log has been applied up to its read index, `index`. */
   answerQuery(query: QueryRequest, index: LogIndex): void {
     this.#queries.add(query, index);
   }
@@ -47,7 +44,7 @@ export class MachineScheduler {
     this.#queries.beginTurn();
   }
 
-  /** To be called after each step. Queries come first, because the next command may take long. */
+  /** Call this after each step. Queries run first, because the next command may be slow. */
   advance(): void {
     this.#queries.advance();
     this.#applier.advance();

@@ -1,6 +1,6 @@
 /**
- * Reports a state machine that blocks the event loop or skips a command: at the first time, and then at most
- * once a minute.
+ * Reports a state machine that blocks the event loop or skips a command. The first occurrence is reported
+ * immediately, later ones at most once a minute.
  */
 
 import type { Clock, RunningTimer } from '../clock/clock.ts';
@@ -14,21 +14,21 @@ const REPORT_INTERVAL_MS = 60_000;
 export interface MachineWatchDependencies {
   readonly clock: Clock;
   readonly onProblem: ReportProblem;
-  /** Default: all time is that of the state machine of the program. */
+  /** By default, all time is attributed to the application's state machine. */
   readonly stateMachine?: WatchedMachine;
 }
 
-/** What a node knows about the state machine of the program, if that is not the only one. */
+/** Extra information for a node that runs built-in state machines beside the application's. */
 export interface WatchedMachine {
   /** Default: true. */
   readonly hasMachine?: boolean;
-  /** The time that other machines have used. Default: 0. */
+  /** The total time spent in the built-in state machines. Default: 0. */
   readonly storeMs?: number;
-  /** Called before the first command. Throws InvalidOptionsError if the disk is not for this machine. */
+  /** Called before the first command. Throws InvalidOptionsError if the data is another state machine's. */
   checkStart?(image: DiskImage, report: ReportProblem): void;
   /**
-   * Why the machine has not understood a command, judging by its answer; null if it has. Throws if
-   * the whole log is for another machine.
+   * Returns the reason if the result shows that the state machine could not decode the command, otherwise
+   * null. Throws if the whole log was written for another state machine.
    */
   misreadingOf?(command: Uint8Array, answer: Uint8Array): string | null;
 }
@@ -46,7 +46,7 @@ interface SlowCall {
 
 export class MachineWatch implements Stopwatch {
   readonly #dependencies: MachineWatchDependencies;
-  /** Runs after each report. The next report waits for its end. */
+  /** The rate limit: started by each report, and no report is made until it fires. */
   #pause: RunningTimer | null = null;
   /** Since the last report. */
   #slowCount = 0;
@@ -69,7 +69,7 @@ export class MachineWatch implements Stopwatch {
     }
   }
 
-  /** The node has called state machines for `totalMs`. The time of its own store is not reported. */
+  /** Records `totalMs` spent in state machines. Time in the built-in store is not counted. */
   note(totalMs: number, callOf: () => string): void {
     const { hasMachine = true, storeMs = 0 } = this.#dependencies.stateMachine ?? {};
     const tookMs = totalMs - (storeMs - this.#storeMs);
@@ -80,7 +80,7 @@ export class MachineWatch implements Stopwatch {
     if (this.#pause === null) this.#report();
   }
 
-  /** The server goes on, because otherwise one invalid command of a client would stop every server. */
+  /** Reports a skipped command. The server keeps running, or one invalid command could stop the cluster. */
   noteAnswer(index: number, command: Uint8Array, answer: Uint8Array): void {
     const { clock, onProblem, stateMachine } = this.#dependencies;
     const reason = stateMachine?.misreadingOf?.(command, answer) ?? null;
@@ -98,7 +98,7 @@ export class MachineWatch implements Stopwatch {
   stop(): void {
     this.#pause?.cancel();
     this.#pause = null;
-    if (this.#slowest !== null) this.#say(this.#slowest);
+    if (this.#slowest !== null) this.#emit(this.#slowest);
   }
 
   #report(): void {
@@ -106,18 +106,18 @@ export class MachineWatch implements Stopwatch {
     const slowest = this.#slowest;
     if (slowest === null) return;
     this.#pause = this.#dependencies.clock.startTimer(REPORT_INTERVAL_MS, () => this.#report());
-    this.#say(slowest);
+    this.#emit(slowest);
   }
 
-  #say({ call, tookMs }: SlowCall): void {
+  #emit({ call, tookMs }: SlowCall): void {
     const often = this.#slowCount === 1 ? '' : `, the longest of ${this.#slowCount} times`;
     this.#slowest = null;
     this.#slowCount = 0;
     const detail =
       `The state machine has blocked the event loop for ${Math.round(tookMs)} ms in ${call}${often}. Votes, heartbeats ` +
       'and clients wait meanwhile, and a leader that is silent for too long is replaced. Let the state machine do ' +
-      'less at a time, or give it applyInSlices() and queryInSlices(). If it does little, the machine is overloaded, and ' +
-      'the process had to wait for a processor.';
+      'less at a time, or give it applyInSlices() and queryInSlices(). If it does little, the host is overloaded, and ' +
+      'the process had to wait for a CPU.';
     this.#dependencies.onProblem({ kind: 'slowStateMachine', peer: null, detail });
   }
 }

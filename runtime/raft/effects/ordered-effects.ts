@@ -1,6 +1,6 @@
 /**
- * Carries out the effects of a step in their order. `send` waits until all earlier writes are durable;
- * `sendAhead` and `sendPiece` do not.
+ * Executes the effects of a step in order. `send` waits until all earlier writes are durable; `sendAhead` and
+ * `sendPiece` do not.
  */
 
 import type { StepEffects } from '../../../generated/server/role.ts';
@@ -21,12 +21,12 @@ import type { DiskImage, Storage } from '../storage/storage.ts';
 import { DiskFullError } from '../storage/storage-errors.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { MachineScheduler } from './machine-scheduler.ts';
-import { type HeldSend, hasOrders, type OrderedBatch, OrderedSaves } from './ordered-saves.ts';
+import { type HeldSend, hasWrites, type OrderedBatch, OrderedSaves } from './ordered-saves.ts';
 import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
 
 /**
- * The receivers of effects. The methods for saved entries, for a full or failed disk, and for a retry are
- * also called after the step that ordered the effect; all others are called within it.
+ * Callbacks for effects. Those for saved entries, a full or failed disk, and retries may also run after the
+ * step that emitted the effect; all others run within it.
  */
 export interface EffectHandlers {
   onAnswer(answer: Answer): void;
@@ -42,7 +42,7 @@ export interface EffectHandlers {
   onStorageFailure(cause: unknown): void;
   /** Calls `retry` once, after a delay. */
   retryLater(retry: () => void): void;
-  /** The disk is full (true), or has space again and has written the pending entries (false). */
+  /** The disk is full (true), or has space again and the pending entries are written (false). */
   onDiskFull(isFull: boolean): void;
 }
 
@@ -64,11 +64,11 @@ export class OrderedEffects implements StepEffects {
   readonly #saves: OrderedSaves;
   readonly #snapshots: SnapshotCoordinator;
   readonly #applier: MachineScheduler;
-  /** Messages that wait for the present write. */
+  /** Messages that wait for the write in progress. */
   #held: HeldSend[] = [];
   #writing = false;
   #stopped = false;
-  /** The core was told that the disk is full. */
+  /** Whether the core has been notified that the disk is full. */
   #isFull = false;
   /** The oldest batch could not be written, because the disk is full. */
   #isWaitingForSpace = false;
@@ -108,7 +108,7 @@ export class OrderedEffects implements StepEffects {
     this.#snapshots.save();
   }
 
-  /** The snapshot contains the entries that are not applied yet. */
+  /** The snapshot already covers the queued entries. Applying them on top of it would apply them twice. */
   restore(): void {
     this.#applier.forget();
     this.#snapshots.restore();
@@ -123,12 +123,20 @@ export class OrderedEffects implements StepEffects {
     this.#handlers.onConfiguration(configuration);
   }
 
+  /**
+   * Holds the message until all earlier writes are durable. Otherwise a server could grant a vote or
+   * acknowledge entries, crash, and forget them: it could vote twice in a term, or lose a committed entry.
+   */
   send(to: NodeId, message: ServerMessage): void {
     if (!this.#saves.isEmpty) this.#saves.hold(to, message);
     else if (this.#writing) this.#held.push({ to, message });
     else this.#transport.send(to, message);
   }
 
+  /**
+   * Sends without waiting for the disk, so that a leader writes and replicates in parallel. This is safe
+   * because it counts itself towards a quorum only after EntriesSaved. @thesis §10.2.1
+   */
   sendAhead(to: NodeId, message: ServerMessage): void {
     this.#transport.send(to, message);
     this.#handlers.onSentAhead(to, message);
@@ -149,8 +157,9 @@ export class OrderedEffects implements StepEffects {
   took(): void {}
 
   /**
-   * Ends a turn: sends the messages, and writes everything that was ordered. If a write is in progress, all
-   * later orders go into the next one.
+   * Ends a turn: flushes messages and writes all pending saves. Saves that arrive during a write are batched
+   * into the next one. Only one write is in flight at a time, so a crash cannot keep a later one without the
+   * earlier.
    */
   flush(): void {
     if (this.#stopped) return;
@@ -169,10 +178,10 @@ export class OrderedEffects implements StepEffects {
     this.#snapshots.stop();
   }
 
-  /** Only new entries need space: a server with a full disk still votes and answers. @thesis §10.2.1 */
+  /** Only new entries need space, so a server with a full disk still votes and responds. @thesis §10.2.1 */
   #writeWithoutSpace(): void {
     const ordered = this.#saves.nextWithoutSpace();
-    if (hasOrders(ordered.batch)) return this.#beginWrite(ordered);
+    if (hasWrites(ordered.batch)) return this.#beginWrite(ordered);
     this.#release(ordered.held);
     this.#transport.flush();
   }
@@ -200,8 +209,8 @@ export class OrderedEffects implements StepEffects {
   }
 
   /**
-   * A full disk keeps its contents, and the batch is written when there is space. The disk has failed if it
-   * refuses a write that needs no space.
+   * A full disk is recoverable: its contents are intact, and the batch is retried once there is space. If a
+   * write that needs no space fails, the disk has failed.
    */
   #failWrite(ordered: OrderedBatch, cause: unknown): void {
     const needsRoom = ordered.batch.entries.length > 0 || ordered.batch.logStart?.keepsRest === false;
@@ -220,7 +229,7 @@ export class OrderedEffects implements StepEffects {
     this.#handlers.retryLater(() => this.#retryWrites());
   }
 
-  /** Writes the pending batches first: only if that succeeds, the disk has space again. */
+  /** Retries the pending batches first. The disk counts as having space only if they succeed. */
   #retryWrites(): void {
     if (this.#stopped) return;
     this.#isWaitingForSpace = false;
@@ -233,7 +242,7 @@ export class OrderedEffects implements StepEffects {
     this.#handlers.onDiskFull(false);
   }
 
-  /** An error of the disk stops the node, even if it is about a snapshot that is no longer needed. */
+  /** Any disk error stops the node, even one that concerns an obsolete snapshot. */
   #diskHasSpace(): boolean {
     try {
       return this.#storage.hasRoom();
@@ -262,6 +271,10 @@ export class OrderedEffects implements StepEffects {
     for (const { to, message } of held) this.#transport.send(to, message);
   }
 
+  /**
+   * A failed write is fatal. After a failed fsync the contents of the disk are unknown, and a retry could
+   * succeed without the data. The held messages are dropped, since they would acknowledge that data.
+   */
   #fail(cause: unknown): void {
     if (this.#stopped) return;
     this.stop();

@@ -1,4 +1,4 @@
-/** The writes that were ordered and have not begun, in batches that keep their order. */
+/** The queue of writes that have not started, grouped into batches that preserve their order. */
 
 import type {
   EntriesSaved,
@@ -25,7 +25,7 @@ export interface OrderedBatch {
   readonly held: HeldSend[];
 }
 
-/** A batch that is not complete. */
+/** A batch that still accepts writes. */
 interface Draft {
   termAndVote: SaveBatch['termAndVote'];
   logStart: LogStart | null;
@@ -33,19 +33,19 @@ interface Draft {
   held: HeldSend[];
 }
 
-export const hasOrders = ({ termAndVote, logStart, entries }: SaveBatch): boolean =>
+export const hasWrites = ({ termAndVote, logStart, entries }: SaveBatch): boolean =>
   termAndVote !== null || logStart !== null || entries.length > 0;
 
 const emptyDraft = (): Draft => ({ termAndVote: null, logStart: null, entries: [], held: [] });
 
 export class OrderedSaves {
   /**
-   * Complete batches. A log start after entries begins a new batch, because a batch carries out its log start
-   * first.
+   * Sealed batches. A log start that follows entries opens a new batch, because storage applies a batch's log
+   * start before its entries.
    */
-  #ended: OrderedBatch[] = [];
+  #sealed: OrderedBatch[] = [];
   #draft = emptyDraft();
-  /** The state of the disk after all writes that were ordered so far. */
+  /** The state that the disk will have once all queued writes are done. */
   readonly #last: { index: LogIndex; term: Term; currentTerm: Term };
 
   constructor(image: DiskImage) {
@@ -59,7 +59,7 @@ export class OrderedSaves {
   }
 
   get isEmpty(): boolean {
-    return this.#ended.length === 0 && !hasOrders(this.#draft);
+    return this.#sealed.length === 0 && !hasWrites(this.#draft);
   }
 
   saveTermAndVote(currentTerm: Term, votedFor: NodeId | null): void {
@@ -77,46 +77,44 @@ export class OrderedSaves {
 
   saveLogStart(start: LogStart): void {
     const { logStart, entries } = this.#draft;
-    if (entries.length > 0 || (logStart !== null && !(logStart.keepsRest && start.keepsRest))) this.#end();
+    if (entries.length > 0 || (logStart !== null && !(logStart.keepsRest && start.keepsRest))) this.#seal();
     this.#draft.logStart = start;
     if (start.keepsRest && start.index <= this.#last.index) return;
     this.#last.index = start.index;
     this.#last.term = start.term;
   }
 
-  /**
-   * Sends the message when every write that was ordered before it is durable. At least one must be pending.
-   */
+  /** Holds the message until every write queued before it is durable. At least one must be pending. */
   hold(to: NodeId, message: ServerMessage): void {
-    const last = hasOrders(this.#draft) ? this.#draft : (this.#ended.at(-1) ?? this.#draft);
+    const last = hasWrites(this.#draft) ? this.#draft : (this.#sealed.at(-1) ?? this.#draft);
     last.held.push({ to, message });
   }
 
   /** Returns the oldest batch; at least one must be pending. */
   next(): OrderedBatch {
-    if (this.#ended.length === 0) this.#end();
-    return this.#ended.shift() as OrderedBatch;
+    if (this.#sealed.length === 0) this.#seal();
+    return this.#sealed.shift() as OrderedBatch;
   }
 
-  /** Puts back a batch that could not be written. It includes the messages that were held for it since. */
+  /** Requeues a batch that could not be written, with the messages that were held for it meanwhile. */
   putBack(ordered: OrderedBatch): void {
-    this.#ended.unshift(ordered);
+    this.#sealed.unshift(ordered);
   }
 
   /**
-   * Returns the writes that need no space, ahead of the entries that wait for it: term and vote, a later log
-   * start, and the messages that do not depend on the waiting entries. All other messages are dropped, as the
-   * network might drop them: the other servers ask again. The batch may be empty.
+   * Lets whatever needs no disk space overtake the blocked entries: term and vote, log compaction, and
+   * messages that do not depend on those entries. Other messages would acknowledge entries that are not
+   * durable, so they are dropped, which is as safe as packet loss: peers retry. The batch may be empty.
    */
   nextWithoutSpace(): OrderedBatch {
-    if (hasOrders(this.#draft)) this.#end();
-    const waiting = this.#ended;
+    if (hasWrites(this.#draft)) this.#seal();
+    const waiting = this.#sealed;
     const settled = settledIndex(waiting);
     const saved: EntriesSaved = { type: 'EntriesSaved', ...this.#last };
-    this.#ended = withoutSettled(waiting, settled);
+    this.#sealed = withoutSettled(waiting, settled);
     // When the last batch is durable, all are.
-    const last = this.#ended.pop();
-    if (last !== undefined) this.#ended.push({ ...last, saved });
+    const last = this.#sealed.pop();
+    if (last !== undefined) this.#sealed.push({ ...last, saved });
 
     const starts = waiting.map(({ batch }) => batch.logStart);
     const batch: SaveBatch = {
@@ -127,27 +125,27 @@ export class OrderedSaves {
     const held = waiting.flatMap((ordered) => ordered.held);
     return {
       batch,
-      // It confirms no entries.
+      // Index 0, because this write makes no entries durable.
       saved: { ...saved, index: 0 as LogIndex, term: 0 as Term },
       held: held.filter(({ message }) => claimedIndex(message) <= settled),
     };
   }
 
-  #end(): void {
+  #seal(): void {
     const { termAndVote, logStart, entries, held } = this.#draft;
     const { index, term, currentTerm } = this.#last;
     const batch = { termAndVote, logStart, entries };
-    this.#ended.push({ batch, saved: { type: 'EntriesSaved', index, term, currentTerm }, held });
+    this.#sealed.push({ batch, saved: { type: 'EntriesSaved', index, term, currentTerm }, held });
     this.#draft = emptyDraft();
   }
 }
 
-/** Only the latest order counts. */
+/** The last write wins. */
 function latest<Order>(orders: readonly (Order | null)[]): Order | null {
   return orders.findLast((order) => order !== null) ?? null;
 }
 
-/** Up to this index, the log on the disk is as it will be after all pending writes. */
+/** The highest index up to which no pending write changes the log on disk. */
 function settledIndex(waiting: readonly OrderedBatch[]): number {
   if (waiting.some(({ batch }) => batch.logStart?.keepsRest === false)) return 0;
   const firsts = waiting.flatMap(({ batch }) => batch.entries.map((order) => order[0] as LogEntry));
@@ -155,14 +153,14 @@ function settledIndex(waiting: readonly OrderedBatch[]): number {
 }
 
 /**
- * Returns the orders that must wait for space. Those before a new beginning of the log are dropped, because
- * it would delete them at once.
+ * Returns the writes that must wait for space. Writes that precede a log reset are dropped, because the reset
+ * would delete them anyway.
  */
 function withoutSettled(waiting: readonly OrderedBatch[], settled: number): OrderedBatch[] {
-  const anew = waiting.findLastIndex(({ batch }) => batch.logStart?.keepsRest === false);
-  return waiting.slice(Math.max(0, anew)).flatMap(({ batch: { logStart, entries }, saved }) => {
+  const lastReset = waiting.findLastIndex(({ batch }) => batch.logStart?.keepsRest === false);
+  return waiting.slice(Math.max(0, lastReset)).flatMap(({ batch: { logStart, entries }, saved }) => {
     const isSettled = logStart !== null && logStart.index <= settled;
     const batch = { termAndVote: null, logStart: isSettled ? null : logStart, entries };
-    return hasOrders(batch) ? [{ batch, saved, held: [] }] : [];
+    return hasWrites(batch) ? [{ batch, saved, held: [] }] : [];
   });
 }

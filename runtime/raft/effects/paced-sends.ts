@@ -1,6 +1,6 @@
 /**
- * Sends messages to the other servers. Old entries are read from the disk for that. If a slow follower needs
- * many, they are sent in slices, so that the event loop is not blocked.
+ * Sends messages to peers. A lagging follower may need many old entries from disk; those are sent in time
+ * slices, so that the reads do not block the event loop.
  */
 
 import { LogRecord, type NodeId, type PeerMessage } from '../../../generated/vocabulary.ts';
@@ -11,14 +11,14 @@ import { TurnBudget } from './turn-budget.ts';
 export interface PacedSendsDependencies {
   readonly transport: Pick<Transport, 'send' | 'flush'>;
   readonly clock: Clock;
-  /** Stops the node: an entry cannot be read. `send` throws the error itself. */
+  /** Stops the node if a deferred send cannot read an entry. A direct `send` throws instead. */
   readonly onFailure: (cause: unknown) => void;
 }
 
 export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
   readonly #dependencies: PacedSendsDependencies;
   readonly #budget: TurnBudget;
-  /** In order, by receiver. All later messages to a receiver wait, too. */
+  /** A queue per peer. Once one message is queued, later ones queue behind it to preserve the order. */
   readonly #waiting = new Map<NodeId, PeerMessage[]>();
 
   constructor(dependencies: PacedSendsDependencies) {
@@ -31,12 +31,12 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
     if (waiting !== undefined) waiting.push(message);
     else if (!needsDisk(message) || !this.#budget.isSpent()) this.#dependencies.transport.send(to, message);
     else {
-      if (this.#waiting.size === 0) this.#plan();
+      if (this.#waiting.size === 0) this.#schedule();
       this.#waiting.set(to, [message]);
     }
   }
 
-  /** To be called at the end of each turn of the event loop. */
+  /** Call this at the end of each event loop turn. */
   flush(): void {
     this.#budget.begin();
     this.#dependencies.transport.flush();
@@ -47,7 +47,7 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
     this.#waiting.clear();
   }
 
-  #plan(): void {
+  #schedule(): void {
     this.#dependencies.clock.defer(() => {
       try {
         this.#sendSlice();
@@ -67,7 +67,7 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
       if (messages.length === 0) this.#waiting.delete(to);
     }
     this.flush();
-    if (this.#waiting.size > 0) this.#plan();
+    if (this.#waiting.size > 0) this.#schedule();
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Runs queries, in slices of a few milliseconds for all of them together. Between slices the server handles
+ * Runs queries in time slices of a few milliseconds, shared by all of them. Between slices the server handles
  * votes, heartbeats and commands.
  */
 
@@ -18,11 +18,11 @@ export interface QueryRunnerDependencies {
   readonly stateMachine: StateMachine;
   readonly clock: Clock;
   readonly watch: MachineWatch;
-  /** True while a command is half done: then no query begins. */
+  /** True while a command is partly applied. No query starts meanwhile. */
   readonly isMidCommand: () => boolean;
 }
 
-/** What a query needs of its request. */
+/** The members of a client request that the query runner uses. */
 export interface QueryRequest {
   readonly payload: Uint8Array;
   readonly isAnswered: boolean;
@@ -34,26 +34,26 @@ export interface QueryRequest {
 
 interface Query {
   readonly request: QueryRequest;
-  /** The answer must reflect the log up to this index. */
+  /** The read index: the result must reflect the log up to here. */
   readonly index: LogIndex;
 }
 
-interface BegunQuery extends Query {
+interface RunningQuery extends Query {
   readonly work: SlicedWork;
 }
 
 export class QueryRunner {
   readonly #dependencies: QueryRunnerDependencies;
   readonly #budget: TurnBudget;
-  /** Queries that have not begun, oldest first, from position `nextWaiting` on. */
+  /** Queries that have not started, oldest first, beginning at `nextWaiting`. */
   #waiting: Query[] = [];
   #nextWaiting = 0;
-  /** Queries in slices. They take turns. */
-  #begun: BegunQuery[] = [];
+  /** Sliced queries in progress, served round-robin. */
+  #running: RunningQuery[] = [];
   #isRunning = false;
-  #isPlanned = false;
+  #isScheduled = false;
   readonly #next = () => {
-    this.#isPlanned = false;
+    this.#isScheduled = false;
     this.#budget.begin();
     this.advance();
   };
@@ -63,38 +63,38 @@ export class QueryRunner {
     this.#budget = new TurnBudget(dependencies.clock);
   }
 
-  /** The log is applied as far as the query requires. `advance` runs the query. */
+  /** Queues a query whose read index has been applied. `advance` runs it. */
   add(request: QueryRequest, index: LogIndex): void {
     request.startQuery();
     this.#waiting.push({ request, index });
   }
 
-  /** To be called at the start of a turn of the event loop. */
+  /** Call this at the start of each event loop turn. */
   beginTurn(): void {
     this.#budget.begin();
   }
 
-  /** To be called after each step, never within one. Continues by itself if one slice is not enough. */
+  /** Call this after each step, never within one. Reschedules itself if one slice is not enough. */
   advance(): void {
-    if (this.#isPlanned || this.#isRunning || !this.#hasWork()) return;
+    if (this.#isScheduled || this.#isRunning || !this.#hasWork()) return;
     if (!this.#budget.isSpent()) this.#runSlice();
     if (!this.#hasWork()) return;
-    this.#isPlanned = true;
+    this.#isScheduled = true;
     this.#dependencies.clock.defer(this.#next);
   }
 
-  /** The caller answers the open requests. */
+  /** Drops all queries. The caller must fail their requests. */
   stop(): void {
-    const begun = this.#begun;
+    const begun = this.#running;
     this.#waiting = [];
     this.#nextWaiting = 0;
-    this.#begun = [];
+    this.#running = [];
     for (const { work } of begun) quietly(() => work.abandon());
   }
 
   #hasWork(): boolean {
     return (
-      this.#begun.length > 0 ||
+      this.#running.length > 0 ||
       (this.#nextWaiting < this.#waiting.length && !this.#dependencies.isMidCommand())
     );
   }
@@ -110,7 +110,7 @@ export class QueryRunner {
       this.#workOnNext();
     } while (
       this.#hasWork() &&
-      !((this.#begun.length > 0 || shouldReadClock(count)) && this.#budget.isSpent())
+      !((this.#running.length > 0 || shouldReadClock(count)) && this.#budget.isSpent())
     );
     this.#isRunning = false;
     watch.note(clock.nowMs() - beganMs, () =>
@@ -133,10 +133,10 @@ export class QueryRunner {
     try {
       if (stateMachine.queryInSlices === undefined) return this.#answer(query, stateMachine.query(payload));
       const begun = stateMachine.queryInSlices(payload);
-      if (isSlicedWork(begun)) this.#begun.push({ ...query, work: begun });
+      if (isSlicedWork(begun)) this.#running.push({ ...query, work: begun });
       else this.#answer(query, begun);
     } catch (cause) {
-      refuse(query, cause);
+      failQuery(query, cause);
     }
   }
 
@@ -148,7 +148,7 @@ export class QueryRunner {
 
   /** Runs one slice of the query that has waited longest. */
   #workOnNext(): void {
-    const query = this.#begun.shift();
+    const query = this.#running.shift();
     if (query === undefined) return;
     const { request, work } = query;
     request.dropIfCancelled?.();
@@ -158,14 +158,14 @@ export class QueryRunner {
         const answered = work.next();
         if (answered !== null) return this.#answer(query, answered);
       } catch (cause) {
-        refuse(query, cause);
+        failQuery(query, cause);
       }
     }
     if (request.isAnswered) quietly(() => work.abandon());
-    else this.#begun.push(query);
+    else this.#running.push(query);
   }
 }
 
-function refuse({ request }: Query, cause: unknown): void {
+function failQuery({ request }: Query, cause: unknown): void {
   request.fail(new QueryFailedError(`has thrown ${formatThrown(cause)}`, cause));
 }

@@ -1,6 +1,6 @@
 /**
- * Writes snapshots to the disk, one at a time: those of the own state machine and those that a leader sends.
- * The core decides when to take, send and restore a snapshot.
+ * Writes snapshots to disk, one at a time, whether taken locally or received from the leader. The core
+ * decides when to take, send and restore one.
  */
 
 import type {
@@ -20,7 +20,7 @@ import { beginRestore, takeSnapshot } from './guarded-snapshots.ts';
 import type { MachineWatch } from './machine-watch.ts';
 import { SnapshotJob } from './snapshot-job.ts';
 
-/** The pause after each burst of an own snapshot. So it takes a tenth of the time of the event loop. */
+/** The pause after each burst of a local snapshot. It limits the snapshot to a tenth of the event loop. */
 const PAUSE_MS = 8;
 
 export interface SnapshotCoordinatorDependencies {
@@ -30,10 +30,10 @@ export interface SnapshotCoordinatorDependencies {
   readonly clock: Clock;
   readonly onProblem: ReportProblem;
   /** Default: a full disk is not reported. */
-  readonly disk?: Pick<DiskWatch, 'noticeFull' | 'noticeRoom'>;
-  /** True while a command is half done: then no snapshot can begin. */
+  readonly disk?: Pick<DiskWatch, 'reportFull' | 'reportSpace'>;
+  /** True while a command is partly applied. No snapshot can start meanwhile. */
   readonly isMidCommand: () => boolean;
-  /** Gives an event to the core. */
+  /** Delivers an event to the core. */
   readonly onEvent: (event: SnapshotSaved | SnapshotFailed | CompactionRequested) => void;
   /** Stops the node: the disk has failed, or a snapshot is damaged. */
   readonly onFailure: (cause: unknown) => void;
@@ -44,13 +44,13 @@ export class SnapshotCoordinator {
   /** The newest snapshot on the disk, which readSnapshot reads. */
   #committed: SnapshotMetadata | null;
   #job: SnapshotJob | null = null;
-  /** Begins when the present job is committed. */
+  /** Starts once the current job is committed. */
   #waiting: SnapshotJob | null = null;
-  /** The snapshot that the core has ordered. It begins after the step. */
-  #ordered: SnapshotMetadata | null = null;
-  /** True if a command was half done when the snapshot should have begun. */
-  #orderIsLate = false;
-  /** The core has ordered to restore the snapshot of the job. It is restored after the step. */
+  /** The snapshot that the core has requested. It starts after the step. */
+  #requested: SnapshotMetadata | null = null;
+  /** Whether a command was partly applied when the snapshot should have started. */
+  #requestIsStale = false;
+  /** Whether the core has asked to restore the current job's snapshot, which happens after the step. */
   #isRestoring = false;
   #hasWork = false;
   #stopped = false;
@@ -61,8 +61,8 @@ export class SnapshotCoordinator {
   }
 
   take(metadata: SnapshotMetadata): void {
-    this.#ordered = metadata;
-    this.#orderIsLate = false;
+    this.#requested = metadata;
+    this.#requestIsStale = false;
   }
 
   receive(metadata: SnapshotMetadata, offset: number, data: Uint8Array): void {
@@ -85,10 +85,10 @@ export class SnapshotCoordinator {
     this.#isRestoring = true;
   }
 
-  /** To be called after each step, before other calls of the state machine. */
+  /** Call this after each step, before any other call to the state machine. */
   advance(): void {
     if (this.#isRestoring) this.#restoreNow();
-    if (this.#ordered !== null) this.#takeOrdered(this.#ordered);
+    if (this.#requested !== null) this.#takeRequested(this.#requested);
     if (!this.#hasWork) return;
     this.#hasWork = false;
     this.#work();
@@ -104,28 +104,31 @@ export class SnapshotCoordinator {
   }
 
   /**
-   * A command that was half done has changed the state since the order. The core then orders another
-   * snapshot.
+   * If a command was in progress, the state has moved past `lastIncludedIndex`. A snapshot with that index
+   * would make a restart apply the command twice, so the request fails and the core issues a new one.
    */
-  #takeOrdered(metadata: SnapshotMetadata): void {
+  #takeRequested(metadata: SnapshotMetadata): void {
     const { isMidCommand, stateMachine, watch, onEvent } = this.#dependencies;
     if (isMidCommand()) {
-      this.#orderIsLate = true;
+      this.#requestIsStale = true;
       return;
     }
-    this.#ordered = null;
-    if (this.#orderIsLate) {
+    this.#requested = null;
+    if (this.#requestIsStale) {
       onEvent({ type: 'SnapshotFailed', lastIncludedIndex: metadata.lastIncludedIndex });
       return onEvent({ type: 'CompactionRequested' });
     }
     try {
       this.#begin(new SnapshotJob(metadata, { source: takeSnapshot(stateMachine, watch) }));
     } catch (cause) {
-      this.#refuse(metadata, cause);
+      this.#reportFailure(metadata, cause);
     }
   }
 
-  /** Null if this is not the newest snapshot on the disk. */
+  /**
+   * Returns null unless this is the latest snapshot on disk. A commit in progress may replace it at any
+   * moment, and the follower would then receive chunks of two different snapshots.
+   */
   read(
     { lastIncludedIndex, lastIncludedTerm }: SnapshotMetadata,
     offset: number,
@@ -133,9 +136,9 @@ export class SnapshotCoordinator {
   ): Uint8Array | null {
     const committed = this.#committed;
     const job = this.#job;
-    const isIt =
+    const isLatest =
       committed?.lastIncludedIndex === lastIncludedIndex && committed.lastIncludedTerm === lastIncludedTerm;
-    if (!isIt || job?.isCommitting === true) return null;
+    if (!isLatest || job?.isCommitting === true) return null;
     try {
       return this.#dependencies.storage.readSnapshot(offset, byteCount);
     } catch (cause) {
@@ -147,7 +150,7 @@ export class SnapshotCoordinator {
   /** Discards snapshots that are not committed. */
   stop(): void {
     this.#stopped = true;
-    this.#ordered = null;
+    this.#requested = null;
     this.#isRestoring = false;
     this.#job?.discard();
     this.#waiting?.discard();
@@ -155,9 +158,9 @@ export class SnapshotCoordinator {
     this.#waiting = null;
   }
 
-  /** Replaces the present job, unless it is being committed: then the new job waits. */
+  /** Replaces the current job. A commit cannot be cancelled, so during one the new job waits. */
   #begin(job: SnapshotJob): void {
-    this.#ordered = null;
+    this.#requested = null;
     this.#waiting?.discard();
     this.#waiting = job;
     if (this.#job !== null && !this.#job.isCommitting) {
@@ -195,26 +198,26 @@ export class SnapshotCoordinator {
   #end(job: SnapshotJob, metadata: SnapshotMetadata): void {
     if (this.#stopped) return;
     this.#committed = metadata;
-    this.#dependencies.disk?.noticeRoom('ownSnapshot', 'receivedSnapshot');
+    this.#dependencies.disk?.reportSpace('ownSnapshot', 'receivedSnapshot');
     this.#dependencies.onEvent({ type: 'SnapshotSaved', snapshot: metadata });
-    this.#leave(job);
+    this.#finishJob(job);
   }
 
   /**
-   * If the disk is full or the state machine refused, the log is not compacted and the server goes on. Every
-   * other error stops the node.
+   * If the disk is full or the state machine cannot take a snapshot, the server keeps running without
+   * compacting its log. Any other error stops the node.
    */
   #giveUp(job: SnapshotJob, cause: unknown): void {
     if (this.#stopped) return;
     if (!(cause instanceof DiskFullError || cause instanceof SnapshotRefusedError)) return this.#fail(cause);
-    this.#leave(job);
+    this.#finishJob(job);
     if (cause instanceof DiskFullError)
-      this.#dependencies.disk?.noticeFull(job.isReceived ? 'receivedSnapshot' : 'ownSnapshot');
-    this.#refuse(job.metadata, cause);
+      this.#dependencies.disk?.reportFull(job.isReceived ? 'receivedSnapshot' : 'ownSnapshot');
+    this.#reportFailure(job.metadata, cause);
   }
 
-  /** Reports a refusal of the state machine. */
-  #refuse({ lastIncludedIndex }: SnapshotMetadata, cause: unknown): void {
+  /** Notifies the core, and reports a problem if the state machine was the cause. */
+  #reportFailure({ lastIncludedIndex }: SnapshotMetadata, cause: unknown): void {
     if (cause instanceof SnapshotRefusedError) {
       const detail =
         `The state machine did not return a snapshot at entry ${lastIncludedIndex}: ${cause.message}. The server goes ` +
@@ -224,7 +227,7 @@ export class SnapshotCoordinator {
     this.#dependencies.onEvent({ type: 'SnapshotFailed', lastIncludedIndex });
   }
 
-  #leave(job: SnapshotJob): void {
+  #finishJob(job: SnapshotJob): void {
     job.discard();
     if (this.#job === job) this.#job = null;
     this.#work();

@@ -4,29 +4,27 @@ import type { SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import type { SnapshotSink, SnapshotSource } from '../state-machine.ts';
 import type { SnapshotWriter, Storage } from '../storage/storage.ts';
 
-/**
- * The pieces come from the state machine, or from a leader. Pieces of a leader also go to the state machine.
- */
+/** Chunks come from the state machine, or from the leader, in which case they also feed a restore. */
 export type JobKind = { readonly source: SnapshotSource } | { readonly openSink: () => SnapshotSink };
 
 /** Called after a step of the job. */
 export interface JobCalls {
-  /** A piece is written. The job may have more. `isBurst`: continue after a pause. */
+  /** A chunk was written, and more may follow. If `isBurst`, pause before the next one. */
   appended(isBurst: boolean): void;
   /** The snapshot is durable. */
   committed(metadata: SnapshotMetadata): void;
   failed(cause: unknown): void;
 }
 
-/** An own snapshot pauses after so many bytes, which take about a millisecond. */
+/** A local snapshot pauses after this many bytes, which take about a millisecond to write. */
 const BURST_BYTES = 256 * 1024;
 
 export class SnapshotJob {
   readonly metadata: SnapshotMetadata;
-  /** A call of the storage is in progress. */
+  /** Whether a storage call is in progress. */
   isBusy = false;
   isCommitting = false;
-  /** Own bytes that were written without a pause. */
+  /** Bytes of a local snapshot written since the last pause. */
   #unpausedBytes = 0;
   readonly #kind: JobKind;
   #writer: SnapshotWriter | null = null;
@@ -46,7 +44,7 @@ export class SnapshotJob {
     return 'openSink' in this.#kind;
   }
 
-  /** Adds a piece from the leader. */
+  /** Queues a chunk from the leader. */
   give(piece: Uint8Array): void {
     this.#pieces.push(piece);
   }
@@ -55,14 +53,12 @@ export class SnapshotJob {
     this.#hasEnded = true;
   }
 
-  /** Replaces the state of the state machine. Throws as `finish` of beginRestore does. */
+  /** Replaces the state of the state machine. For errors, see `beginRestore`. */
   restore(): void {
     this.#sink?.finish();
   }
 
-  /**
-   * Writes the next piece, or commits the snapshot. Throws the errors of the storage and the state machine.
-   */
+  /** Writes the next chunk, or commits the snapshot. Throws storage and state machine errors. */
   advance(storage: Storage, calls: JobCalls): void {
     this.#writer ??= storage.createSnapshot(this.metadata);
     const piece = this.#nextPiece();
@@ -79,7 +75,7 @@ export class SnapshotJob {
     if (!this.isCommitting) this.#writer?.discard();
   }
 
-  /** Null if no piece is available now. */
+  /** Returns null if no chunk is available yet. */
   #nextPiece(): Uint8Array | null {
     if ('source' in this.#kind) {
       const piece = this.#kind.source.next();
@@ -104,7 +100,7 @@ export class SnapshotJob {
     );
   }
 
-  /** A snapshot from the leader is urgent. An own one is not, and clients need the disk and the processor. */
+  /** Only local snapshots are throttled, to leave disk and CPU to clients. One from the leader is urgent. */
   #isBurst(bytes: number): boolean {
     if (!('source' in this.#kind)) return false;
     this.#unpausedBytes += bytes;

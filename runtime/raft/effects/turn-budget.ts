@@ -1,4 +1,4 @@
-/** The time that one kind of work may take in a turn of the event loop: applying entries, or old messages. */
+/** The time budget per event loop turn for one kind of work, such as applying entries or catch-up sends. */
 
 import type { Clock } from '../clock/clock.ts';
 
@@ -16,12 +16,12 @@ export class TurnBudget {
     this.#clock = clock;
   }
 
-  /** To be called at the start of a turn of the event loop. */
+  /** Call this at the start of each event loop turn. */
   begin(): void {
     this.#endMs = null;
   }
 
-  /** The time begins with the first call in a turn. */
+  /** The first call in a turn starts the budget. */
   isSpent(): boolean {
     this.lastReadMs = this.#clock.nowMs();
     this.#endMs ??= this.lastReadMs + SLICE_MS;
@@ -30,7 +30,7 @@ export class TurnBudget {
 }
 
 /**
- * Whether to read the clock after `count` calls: always after the first ones, to notice slow calls, and then
- * rarely, because the clock costs more than a quick call.
+ * Whether to read the clock after `count` calls: often at first, to notice slow calls, then rarely, because
+ * reading it costs more than a fast call.
  */
 export const shouldReadClock = (count: number): boolean => (count & (count - 1)) === 0 || count % 64 === 0;

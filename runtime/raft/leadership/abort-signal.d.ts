@@ -1,4 +1,4 @@
-/** AbortSignal exists in Node and in every browser, but only the types of either of them declare it. */
+/** AbortSignal exists in Node and in every browser, but this code uses neither's type declarations. */
 
 interface AbortSignal {
   readonly aborted: boolean;

@@ -1,18 +1,18 @@
-/** Refuses wrong arguments of a call that runs a job, before the call has an effect on other processes. */
+/** Validates the arguments of a call that runs a job, before the call can affect other processes. */
 
 import { invalidArgument } from '../option-checks.ts';
 import { kindOf } from '../value-kinds.ts';
 
-/** Throws InvalidOptionsError. `call`: what the program has called. */
+/** Throws InvalidOptionsError. `call` is the name of the method, for the message. */
 export function refuseJob(call: string, job: unknown): void {
   if (typeof job === 'function') return;
   throw invalidArgument(`Cannot run ${call}: the job is ${kindOf(job)}. Pass a function.`);
 }
 
-/** Throws InvalidOptionsError. A signal may be left out. */
+/** Throws InvalidOptionsError. The signal is optional. */
 export function refuseSignal(call: string, signal: unknown): void {
-  const isFit = typeof (signal as AbortSignal | undefined)?.addEventListener === 'function';
-  if (isFit || signal === undefined || signal === null) return;
+  const isSignal = typeof (signal as AbortSignal | undefined)?.addEventListener === 'function';
+  if (isSignal || signal === undefined || signal === null) return;
   throw invalidArgument(
     `Cannot run ${call}: its signal is ${kindOf(signal)}. Pass the signal of an AbortController.`,
   );

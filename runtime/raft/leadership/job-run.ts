@@ -1,42 +1,42 @@
-/** One run of a job that only one process may run at a time, until the job has ended. */
+/** One run of a job that only one process may run at a time. */
 
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { RaftError } from '../errors.ts';
 
-/** What a job gets when this server leads. */
+/** The argument of a leader job. */
 export interface Leadership {
   /**
-   * An integer that is greater than the token of every earlier run, on any server. A resource that refuses
-   * tokens smaller than the greatest that it has seen is safe from jobs that continue too long.
+   * The fencing token: an integer greater than the token of every earlier run, on any server. A resource that
+   * rejects tokens below the highest it has seen is safe from a job that outlives its leadership.
    */
   readonly token: number;
-  /** Aborted when this server may no longer lead, and when the node is closed. The job should end then. */
+  /** Aborted when this server may have lost leadership, or the node is closed. The job should then end. */
   readonly signal: AbortSignal;
   /**
-   * True while no other server can lead. It compares the clock at the time of the call, so it is right also
-   * directly after the process was stopped or its event loop was blocked.
+   * True while no other server can be the leader. It reads the clock on each call, so it is correct even
+   * right after a process pause or a blocked event loop, when `signal` has not been aborted yet.
    */
   readonly isHeld: () => boolean;
 }
 
 export interface JobRunDependencies {
   readonly clock: Clock;
-  /** The time at which another process may run the job. */
+  /** When the lease expires. From then on, another process may run the job. */
   readonly endMs: () => number;
-  /** Called at that time, or earlier if a step ends the leadership. */
+  /** Called when the lease expires, or earlier if a step ends the leadership. */
   readonly onEnded: () => void;
 }
 
-/** The clock of Node accepts no delay above 24 days, and the time of a job may have no end. */
+/** Caps the timer: Node accepts no delay above 24 days, and a lease may be unlimited. */
 const LONGEST_ALARM_MS = 1000;
 
 /**
- * The function that returns the end of a job's time, by the `isHeld` of the job. It is no property of
- * `Leadership`, because programs get that object.
+ * Maps a job's `isHeld` to the function that returns its lease expiry. Kept out of `Leadership`, which is
+ * public API.
  */
 const endTimes = new WeakMap<() => boolean, () => number>();
 
-/** The time at which another process may run the job. For jobs that run in another thread than their node. */
+/** When the job's lease expires. For jobs that run in a different thread from their node. */
 export function endMsOf({ isHeld }: Pick<Leadership, 'isHeld'>): number {
   return endTimes.get(isHeld)?.() ?? Number.NEGATIVE_INFINITY;
 }
@@ -67,7 +67,7 @@ export class JobRun {
     return this.#controller.signal.aborted;
   }
 
-  /** To be called after each step of the core, because a step may end the leadership before its time. */
+  /** Call this after each step of the core, because a step may end leadership before the lease expires. */
   check(): void {
     if (this.#isLost || this.#hasEnded) return;
     if (this.#isHeld()) this.#watchClock();
@@ -80,7 +80,7 @@ export class JobRun {
     this.abort(reason);
   }
 
-  /** Asks the job to end. This server goes on leading. */
+  /** Asks the job to end. This server remains the leader. */
   abort(reason: RaftError): void {
     if (!this.isAborted) this.#controller.abort(reason);
   }
@@ -91,12 +91,19 @@ export class JobRun {
     this.#alarm?.cancel();
   }
 
+  /**
+   * Reads the clock instead of relying on the timer: after a process pause the job can resume before the
+   * timer fires, while another server is already running it.
+   */
   #isHeld(): boolean {
     const { clock, endMs } = this.#dependencies;
     return !this.#isLost && clock.nowMs() < endMs();
   }
 
-  /** The end moves, mostly to a later time: then the timer is set again when it fires. */
+  /**
+   * Arms a timer for the lease expiry. Renewals usually extend the lease; the timer is then re-armed on
+   * firing.
+   */
   #watchClock(): void {
     const { clock, endMs } = this.#dependencies;
     const nowMs = clock.nowMs();
@@ -111,7 +118,7 @@ export class JobRun {
   }
 }
 
-/** What a job of the program has returned or thrown. */
+/** What a job returned or threw. */
 export type JobOutcome = { readonly result: unknown } | { readonly error: unknown };
 
 export async function outcomeOf(run: () => unknown): Promise<JobOutcome> {

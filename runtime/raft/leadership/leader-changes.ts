@@ -1,4 +1,4 @@
-/** The leaders that a server has heard of, as an async iterator. */
+/** An async iterator over the leader changes that a server observes. */
 
 import type { NodeId, ServerState, Term } from '../../../generated/vocabulary.ts';
 
@@ -12,10 +12,10 @@ export interface KnownLeader {
 export class LeaderChanges {
   #latest: KnownLeader | null = null;
   #hasEnded = false;
-  /** The iterators that have returned the latest change. */
+  /** Wakes the iterators that have already yielded the latest change. */
   #waiting: (() => void)[] = [];
 
-  /** To be called after each step of the core. */
+  /** Call this after each step of the core. */
   observe({ leaderId, currentTerm: term }: Pick<ServerState, 'leaderId' | 'currentTerm'>): void {
     const latest = this.#latest;
     if (leaderId === (latest?.leaderId ?? null) && (leaderId === null || term === latest?.term)) return;
@@ -28,7 +28,7 @@ export class LeaderChanges {
     this.#wake();
   }
 
-  /** A slow reader misses changes, but never the latest one. */
+  /** A slow consumer skips intermediate changes, but always sees the latest one. */
   async *[Symbol.asyncIterator](): AsyncGenerator<KnownLeader, void, undefined> {
     let seen: KnownLeader | null = null;
     while (!this.#hasEnded) {

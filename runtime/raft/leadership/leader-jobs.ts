@@ -1,10 +1,10 @@
-/** The jobs that run while this server leads. */
+/** The jobs that run while this server is the leader. */
 
 import type { Answer, ClientProposal, HeartbeatRequested, Term } from '../../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { TimerLengths } from '../effects/chart-timers.ts';
 import { LeadershipLostError, type NodeStoppedError } from '../errors.ts';
-import { atLeast, refuseNumber, refuseOptions, type TypesOf } from '../option-checks.ts';
+import { atLeast, refuseOptions, type TypesOf, validateNumber } from '../option-checks.ts';
 import { refuseJob } from './job-arguments.ts';
 import { type JobOutcome, JobRun, type Leadership, outcomeOf } from './job-run.ts';
 import { LeaderLease, type LeaderLeaseDependencies } from './leader-lease.ts';
@@ -13,9 +13,9 @@ export type LeaderJob<Result> = (leadership: Leadership) => Result | PromiseLike
 
 export interface WhileLeadingOptions {
   /**
-   * The job loses its leadership if the event loop of its process is blocked for so long. At least three
-   * heartbeat intervals. Without this option, it loses its leadership a little before the other servers can
-   * elect another leader: after 0.9 election timeouts.
+   * The job loses leadership if its event loop is blocked for this long. At least three heartbeat intervals.
+   * By default it loses leadership shortly before the other servers can elect a new leader: after 0.9
+   * election timeouts.
    */
   readonly maxBlockedMs?: number;
 }
@@ -23,8 +23,8 @@ export interface WhileLeadingOptions {
 /** For a job that runs in another thread. */
 export interface RemoteJobOptions extends WhileLeadingOptions {
   /**
-   * Gets the time at which the leadership may end: after each step of the core, before its messages are sent.
-   * Returns the time at which the job loses it, which may be earlier.
+   * Receives the lease expiry after each step of the core, before that step's messages are sent. Returns when
+   * the job loses leadership, which may be earlier.
    */
   readonly limitEnd?: (endMs: number) => number;
 }
@@ -38,13 +38,13 @@ export interface LeaderJobsDependencies extends LeaderLeaseDependencies {
   readonly clock: Clock;
   readonly timers: TimerLengths;
   readonly handle: (event: ClientProposal | HeartbeatRequested) => void;
-  /** Returns a token that no other request has. */
+  /** Returns a unique request token. */
   readonly nextToken: () => number;
-  /** Transfers the leadership to another server, if one can take it. */
+  /** Transfers leadership to another server, if one is eligible. */
   readonly handOver: () => void;
 }
 
-/** A committed entry of this server, made for one run of a job. Its index is the token of the run. */
+/** An empty entry that this server committed for one run of a job. Its index is the fencing token. */
 interface Claim {
   readonly term: Term;
   readonly index: number;
@@ -57,7 +57,7 @@ interface Call {
   readonly limitEnd: (endMs: number) => number;
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: unknown) => void;
-  /** The term in which a claim was proposed and not answered yet; null if there is none. */
+  /** The term of the claim that is in flight, or null if there is none. */
   proposedIn: Term | null;
   /** Null until the run can begin. */
   claim: Claim | null;
@@ -65,20 +65,20 @@ interface Call {
 }
 
 const noCommand: readonly Uint8Array[] = [new Uint8Array(0)];
-/** A server that leads for so many election timeouts and cannot run its jobs lets another one lead. */
+/** A leader that cannot run its jobs for this many election timeouts transfers leadership. */
 const TIMEOUTS_WITHOUT_RUN = 2;
 
 export class LeaderJobs {
   readonly #dependencies: LeaderJobsDependencies;
   readonly #lease: LeaderLease;
   readonly #calls = new Set<Call>();
-  /** By the token of the proposal. */
+  /** Keyed by the request token of the proposal. */
   readonly #proposed = new Map<number, Call>();
   #nextTick: RunningTimer | null = null;
-  #tickIsPlanned = false;
-  /** Since when this server leads although it cannot run its jobs; null if it can. */
-  #uselessSinceMs: number | null = null;
-  /** Set when the node is closed: no run begins any more. */
+  #tickIsScheduled = false;
+  /** Since when this leader has been unable to run its jobs, or null if it can run them. */
+  #stalledSinceMs: number | null = null;
+  /** Set when the node is closed. No run starts after that. */
   #closing: NodeStoppedError | null = null;
   /** Set when the node has stopped itself. */
   #failure: NodeStoppedError | null = null;
@@ -91,22 +91,30 @@ export class LeaderJobs {
   }
 
   /**
-   * Throws InvalidOptionsError if the job or `maxBlockedMs` is wrong. Rejects with it if an option does not
-   * exist.
+   * Throws InvalidOptionsError if the job or `maxBlockedMs` is invalid, and rejects with it if an option is
+   * unknown.
    */
   run<Result>(job: LeaderJob<Result>, options: RemoteJobOptions): Promise<Result | undefined> {
     refuseJob('whileLeading', job);
     const { maxBlockedMs = Number.POSITIVE_INFINITY, limitEnd = (endMs) => endMs } = options;
-    refuseNumber('whileLeading.maxBlockedMs', maxBlockedMs, {
+    validateNumber('whileLeading.maxBlockedMs', maxBlockedMs, {
       ...jobOptions.maxBlockedMs,
       least: 3 * this.#dependencies.timers.heartbeatIntervalMs,
     });
     return new Promise((resolve, reject) => {
       refuseOptions('whileLeading', options, jobOptions);
       if (this.#closing !== null) return resolve(undefined);
-      const isDone = resolve as (result: unknown) => void;
-      const state = { proposedIn: null, claim: null, run: null };
-      this.#calls.add({ job, maxBlockedMs, limitEnd, resolve: isDone, reject, ...state });
+      const resolveUnknown = resolve as (result: unknown) => void;
+      this.#calls.add({
+        job,
+        maxBlockedMs,
+        limitEnd,
+        resolve: resolveUnknown,
+        reject,
+        proposedIn: null,
+        claim: null,
+        run: null,
+      });
       this.observe();
     });
   }
@@ -116,16 +124,16 @@ export class LeaderJobs {
     return this.#calls.size > 0;
   }
 
-  /** To be called after each step of the core. */
+  /** Call this after each step of the core. */
   observe(): void {
     if (this.#calls.size === 0) return;
     this.#lease.observe();
     const { term } = this.#lease;
     for (const call of this.#calls) this.#advance(call, term);
-    if (term !== null && this.#nextTick === null) this.#planTick();
+    if (term !== null && this.#nextTick === null) this.#scheduleTick();
   }
 
-  /** False if the answer is not for a claim. */
+  /** Handles the core's response to a claim. Returns false if it is for another request. */
   answer(answer: Answer): boolean {
     const call = this.#proposed.get(answer.token);
     if (call === undefined) return false;
@@ -136,7 +144,7 @@ export class LeaderJobs {
     return true;
   }
 
-  /** Asks all jobs to end, and begins no other one. Resolves when they have ended. */
+  /** Asks all jobs to end and starts no new ones. Resolves when they have ended. */
   close(reason: NodeStoppedError): Promise<void> {
     this.#closing ??= reason;
     const ended = new Promise<void>((resolve) => this.#onAllEnded.push(resolve));
@@ -160,6 +168,7 @@ export class LeaderJobs {
     if (call.run !== null) return call.run.check();
     if (call.claim === null) return;
     const { claim } = call;
+    // A claim from an earlier term is stale: another leader may have issued a higher fencing token since.
     if (claim.term !== term) call.claim = null;
     else if (this.#endMs(call, claim.term) > this.#dependencies.clock.nowMs()) void this.#begin(call, claim);
   }
@@ -180,7 +189,7 @@ export class LeaderJobs {
     run.end();
     call.run = null;
     if (this.#closing !== null) return this.#settle(call, run.isAborted ? withoutError(outcome) : outcome);
-    // The job runs again when this server leads again.
+    // The job runs again when this server regains leadership.
     if (run.isLost) return this.observe();
     this.#settle(call, outcome);
     if ('error' in outcome) this.#dependencies.handOver();
@@ -198,30 +207,33 @@ export class LeaderJobs {
     if (this.#calls.size === 0) for (const resolve of this.#onAllEnded.splice(0)) resolve();
   }
 
-  #planTick(): void {
-    if (this.#tickIsPlanned) return;
-    this.#tickIsPlanned = true;
+  #scheduleTick(): void {
+    if (this.#tickIsScheduled) return;
+    this.#tickIsScheduled = true;
     this.#dependencies.clock.defer(() => {
-      this.#tickIsPlanned = false;
+      this.#tickIsScheduled = false;
       if (this.#nextTick === null) this.#tick();
     });
   }
 
-  /** Runs once per heartbeat interval while this server leads and has jobs. */
+  /** Runs once per heartbeat interval while this server is the leader and has jobs. */
   #tick(): void {
     this.#nextTick = null;
     const { clock, timers } = this.#dependencies;
     if (this.#calls.size === 0 || this.#lease.term === null) {
-      this.#uselessSinceMs = null;
+      this.#stalledSinceMs = null;
       return;
     }
     this.#nextTick = clock.startTimer(timers.heartbeatIntervalMs, () => this.#tick());
     this.#lease.renew();
     for (const call of this.#calls) this.#propose(call);
-    this.#letAnotherLead();
+    this.#handOverIfStalled();
   }
 
-  /** The entry gives the run its token. It also shows that this server has applied all earlier commands. */
+  /**
+   * Proposes a claim. Each run needs its own, because two runs in one term must not share a fencing token.
+   * Once it is applied, so are all earlier commands, and the job sees what its predecessor wrote.
+   */
   #propose(call: Call): void {
     const { nextToken, handle } = this.#dependencies;
     const { term } = this.#lease;
@@ -234,22 +246,22 @@ export class LeaderJobs {
   }
 
   /**
-   * A job that does not end after its signal was aborted cannot run again here. After a transfer that failed,
-   * this server has no lease any more.
+   * Transfers leadership if jobs cannot run here: a job has ignored its abort signal and is still running, or
+   * a failed transfer has revoked the lease for the rest of the term.
    */
-  #letAnotherLead(): void {
+  #handOverIfStalled(): void {
     const { clock, timers, handOver } = this.#dependencies;
-    const isUseless = this.#lease.isRevoked || [...this.#calls].some(({ run }) => run?.isLost);
-    if (!isUseless) this.#uselessSinceMs = null;
-    else if (this.#uselessSinceMs === null) this.#uselessSinceMs = clock.nowMs();
-    else if (clock.nowMs() - this.#uselessSinceMs >= TIMEOUTS_WITHOUT_RUN * timers.electionTimeoutMs) {
-      this.#uselessSinceMs = null;
+    const isStalled = this.#lease.isRevoked || [...this.#calls].some(({ run }) => run?.isLost);
+    if (!isStalled) this.#stalledSinceMs = null;
+    else if (this.#stalledSinceMs === null) this.#stalledSinceMs = clock.nowMs();
+    else if (clock.nowMs() - this.#stalledSinceMs >= TIMEOUTS_WITHOUT_RUN * timers.electionTimeoutMs) {
+      this.#stalledSinceMs = null;
       handOver();
     }
   }
 }
 
-/** The error is probably the reason of the signal, or follows from it. */
+/** Drops the error of an aborted job, which is most likely the abort reason or a consequence of it. */
 function withoutError(outcome: JobOutcome): JobOutcome {
   return 'error' in outcome ? { result: undefined } : outcome;
 }

@@ -1,4 +1,4 @@
-/** Renews the lease of the leader while jobs need it, and tells for how long this server is sure to lead. */
+/** Renews the leader lease while jobs need it, and computes when it expires. */
 
 import type { Server } from '../../../generated/server/role.ts';
 import {
@@ -13,36 +13,41 @@ import type { Clock } from '../clock/clock.ts';
 
 export interface LeaderLeaseDependencies {
   readonly clock: Clock;
-  /** Null while the server does not run. */
+  /** Null while the server is not running. */
   readonly server: () => Server | null;
   readonly handle: (event: HeartbeatRequested) => void;
 }
 
 export class LeaderLease {
   readonly #dependencies: LeaderLeaseDependencies;
-  /** The oldest round that a majority has not confirmed; null if there is none. */
+  /** The oldest heartbeat round that a majority has not acknowledged, or null. */
   #pending: LeaseRound | null = null;
-  /** The latest round that a majority has confirmed; null if there is none. */
+  /** The latest heartbeat round that a majority has acknowledged, or null. */
   #confirmed: LeaseRound | null = null;
 
   constructor(dependencies: LeaderLeaseDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /** The term in which this server leads; null if it does not. */
+  /** The current term if this server is the leader, otherwise null. */
   get term(): Term | null {
     const server = this.#dependencies.server();
     return server === null ? null : ledTerm(server);
   }
 
-  /** True if this server has told another one to take over. It gets no lease in this term any more. */
+  /**
+   * True once this server has told another to take over. That server can win an election without waiting for
+   * a timeout, so no lease is valid for the rest of the term, even if the transfer seems to have failed.
+   */
   get isRevoked(): boolean {
     return this.#dependencies.server()?.leaseIsRevoked === true;
   }
 
-  /** Begins a round of heartbeats. The server must lead. */
+  /** Starts a heartbeat round. The server must be the leader. */
   renew(): void {
     const { clock, server, handle } = this.#dependencies;
+    // The lease counts from before the send. A follower restarts its election timer on receipt, so a lease
+    // counted from the acknowledgement could outlast that timer and overlap with a new leader.
     const beganMs = clock.nowMs();
     handle({ type: 'HeartbeatRequested', atMs: beganMs });
     const leader = server();
@@ -51,7 +56,7 @@ export class LeaderLease {
     this.observe();
   }
 
-  /** To be called after each step of the core. */
+  /** Call this after each step of the core. */
   observe(): void {
     const server = this.#dependencies.server();
     const pending = this.#pending;
@@ -62,8 +67,8 @@ export class LeaderLease {
   }
 
   /**
-   * The time at which the leadership of that term may end, but at most `maxBlockedMs` after the last
-   * confirmed round began. In the past if it may have ended already.
+   * When the lease for `term` expires, but no later than `maxBlockedMs` after the last acknowledged round
+   * started. In the past if leadership may already have ended.
    */
   endMs(term: Term, maxBlockedMs: number): number {
     const server = this.#dependencies.server();

@@ -1,42 +1,39 @@
-/**
- * One request of a client: a command for the log, or a query. Only this class changes the request's state.
- */
+/** A client request: a command for the log, or a query. Only this class changes its state. */
 
 import type { LogIndex } from '../../../generated/vocabulary.ts';
 import type { MachineAnswer } from '../effects/machine-answer.ts';
 import { type RaftError, RequestTimeoutError, UnusableAnswerError } from '../errors.ts';
 
-/** `readIndex`: another server has a query, and asks up to which index it must have applied its log. */
+/** `readIndex`: a follower has a query, and asks for the index that it must apply before running it. */
 export type RequestKind = 'command' | 'query' | 'readIndex';
 
-/** An AbortSignal, or something cheaper. It is polled. */
+/** An AbortSignal, or a cheaper stand-in. It is polled. */
 export interface Cancellation {
   readonly aborted: boolean;
 }
 
-/** One error for all requests, because their callers have left and its stack trace is expensive. */
+/** Shared by all cancelled requests: their callers are gone, and capturing a stack trace is expensive. */
 const cancelled = new RequestTimeoutError('The request was dropped: its caller has cancelled it.', 'refused');
 
-/**
- * Called once, with the answer: for a caller in this process, or for the server that forwarded the request.
- */
+/** Exactly one of these is called, once. The caller is local, or is the server that forwarded the request. */
 export interface AnswerCallbacks {
-  /** `index`: of the command's entry, or of the last entry that the query had to see. */
+  /** `index` is the command's log index, or the query's read index. */
   done(result: Uint8Array, index: LogIndex): void;
-  /** `index`: of the command's entry, if the command took effect nevertheless. */
+  /** `index` is the command's log index, if the command took effect despite the error. */
   failed(error: RaftError, index?: LogIndex): void;
   readonly signal?: Cancellation | undefined;
 }
 
 /**
- * - `queued`: this server proposes the command, or starts the read, at the end of the turn.
- * - `proposed`: the core of this server has the request.
- * - `waitingForLeader`: this server does not lead, and no other server has the request.
+ * - `queued`: this server will propose the command, or start the read, at the end of the turn.
+ * - `proposed`: the request was passed to this server's core.
+ * - `waitingForLeader`: this server is not the leader, and has not forwarded the request.
  * - `forwarded`: the request was sent to the leader.
- * - `waitingToApply`: the leader has answered; this server has not applied its log up to the answer's index.
- * - `querying`: the state machine of this server has the query.
- * - `timedOut`: the client has an error; the core still has the request, which counts against the limits.
- * - `answered`: the end.
+ * - `waitingToApply`: the leader has responded, but this server has not yet applied that index.
+ * - `querying`: the query is queued for, or running in, the local state machine.
+ * - `timedOut`: the client got an error, but the core still holds the request, so it counts against the
+ *   limits.
+ * - `answered`: the final state.
  */
 export type RequestState =
   | 'queued'
@@ -48,14 +45,14 @@ export type RequestState =
   | 'timedOut'
   | 'answered';
 
-/** The states from which a request can enter a state. It can be answered in every state. */
+/** The allowed predecessors of each state. `answered` can follow any state. */
 const previousStates = {
   queued: ['waitingForLeader'],
   proposed: ['queued'],
   waitingForLeader: ['proposed', 'forwarded'],
   forwarded: ['waitingForLeader'],
   waitingToApply: ['forwarded'],
-  // From `queued`: a read of the local state, which asks no other server.
+  // From `queued`: a local read.
   querying: ['queued', 'proposed', 'waitingToApply'],
 } as const satisfies Partial<Record<RequestState, readonly RequestState[]>>;
 
@@ -63,7 +60,9 @@ export interface ClientRequestOptions {
   readonly kind: RequestKind;
   readonly payload: Uint8Array;
   readonly deadlineMs: number;
-  /** False for a request that another server has forwarded: two servers could send it to and fro forever. */
+  /**
+   * False for a request that was already forwarded, or two servers could bounce it back and forth forever.
+   */
   readonly mayForward: boolean;
   readonly callbacks: AnswerCallbacks;
 }
@@ -79,10 +78,10 @@ export class ClientRequest {
   readonly #callbacks: AnswerCallbacks;
   readonly #onClosed: (request: ClientRequest) => void;
   #state: RequestState = 'queued';
-  /** Removes the request from the collection of the class that waits for its answer. */
+  /** Removes the request from whichever collection is waiting for its response. */
   #forget: (() => void) | null = null;
 
-  /** `onClosed` is called once: the request counts against the limits no longer. */
+  /** `onClosed` is called once, when the request stops counting against the limits. */
   constructor(options: ClientRequestOptions, onClosed: (request: ClientRequest) => void) {
     this.kind = options.kind;
     this.payload = options.payload;
@@ -96,12 +95,12 @@ export class ClientRequest {
     return this.#state;
   }
 
-  /** The client has its answer, or an error. */
+  /** Whether the client has received a result or an error. */
   get isAnswered(): boolean {
     return this.#state === 'answered' || this.#state === 'timedOut';
   }
 
-  /** Again: a leader may be known now. */
+  /** Requeues the request, because a leader may be known now. */
   queue(): void {
     this.#enter('queued');
   }
@@ -114,12 +113,12 @@ export class ClientRequest {
     this.#enter('waitingForLeader');
   }
 
-  /** `forget` is called if the request is answered in this state. */
+  /** `forget` is called if the request completes in this state. */
   forward(forget: () => void): void {
     this.#enter('forwarded', forget);
   }
 
-  /** `forget` is called if the request is answered in this state. */
+  /** `forget` is called if the request completes in this state. */
   waitToApply(forget: () => void): void {
     this.#enter('waitingToApply', forget);
   }
@@ -128,7 +127,7 @@ export class ClientRequest {
     this.#enter('querying');
   }
 
-  /** The command took effect, or the query was answered. Without effect if the client has an answer. */
+  /** Completes the request with a result. The client is not called if it already has a response. */
   succeed(result: MachineAnswer, index: LogIndex): void {
     const isAnswered = this.isAnswered;
     this.close();
@@ -137,26 +136,26 @@ export class ClientRequest {
     else this.#callbacks.done(result, index);
   }
 
-  /** Without effect if the client has an answer. */
+  /** Fails the request. The client is not called if it already has a response. */
   fail(error: RaftError): void {
     const isAnswered = this.isAnswered;
     this.close();
     if (!isAnswered) this.#callbacks.failed(error);
   }
 
-  /** Fails the request if its caller has given up. Call it only while the request cannot take effect. */
+  /** Fails the request if its caller has cancelled it. Call this only while it cannot take effect. */
   dropIfCancelled(): void {
     if (this.#callbacks.signal?.aborted === true) this.fail(cancelled);
   }
 
-  /** The deadline has passed. A request that the core has stays open until the core answers it. */
+  /** Fails the request at its deadline. If the core holds it, it stays open until the core responds. */
   timeOut(error: RaftError): void {
     if (this.#state !== 'proposed') return this.fail(error);
     this.#state = 'timedOut';
     this.#callbacks.failed(error);
   }
 
-  /** The core is done with a request that has timed out. */
+  /** Releases the request without calling the client, as when the core finishes one that has timed out. */
   close(): void {
     if (this.#state === 'answered') return;
     this.#state = 'answered';

@@ -1,4 +1,4 @@
-/** Handles the requests that other servers forward to this one, each once, and sends the answers. */
+/** The leader's side of forwarding: handles each forwarded request at most once, and sends the response. */
 
 import type {
   ForwardRequest,
@@ -18,18 +18,18 @@ export interface ForwardHandlerDependencies {
   readonly id: NodeId;
   readonly transport: Transport;
   readonly requests: OpenRequests;
-  /** Gives requests to the core. */
+  /** Queues requests for the core. */
   readonly enqueue: (requests: readonly ClientRequest[]) => void;
-  /** The end of a turn sends the answers. */
-  readonly planTurn: () => void;
-  /** Gives an event to the core at once. */
+  /** Schedules the end of the turn, which sends the responses. */
+  readonly scheduleTurn: () => void;
+  /** Delivers an event to the core immediately. */
   readonly handle: (event: HeartbeatRequested) => void;
 }
 
-/** The number of incarnations of other servers to remember. No message is in flight for longer. */
+/** How many peer incarnations to remember. No message stays in flight across that many restarts. */
 const MAX_INCARNATIONS = 256;
 
-/** Larger answers would delay heartbeats on the same connection. */
+/** Larger responses would delay heartbeats on the same connection. */
 const MAX_ANSWER_BYTES = 8 * 1024 * 1024;
 
 const noPayload = new Uint8Array(0);
@@ -39,9 +39,12 @@ type Result = Pick<ForwardResponse, 'outcome' | 'index' | 'payload'>;
 
 export class ForwardHandler {
   readonly #dependencies: ForwardHandlerDependencies;
-  /** The highest `requestId` that was received, per incarnation of a server. A lower one is a duplicate. */
+  /**
+   * The highest `requestId` received from each peer incarnation. A request at or below it is dropped: if the
+   * network duplicated a command, proposing it again would apply it twice.
+   */
   readonly #lastRequestIds = new Map<string, number>();
-  /** They are sent at the end of the turn. */
+  /** Buffered until the end of the turn. */
   #responses: { readonly to: NodeId; readonly response: ForwardResponse }[] = [];
   /** The highest commit index that was sent to each follower. */
   readonly #sentCommits = new Map<NodeId, number>();
@@ -66,7 +69,7 @@ export class ForwardHandler {
     else enqueue([admitted]);
   }
 
-  /** The core has sent a message, which may contain the commit index. */
+  /** Records the commit index in a message that the core has sent. */
   noticeSend(to: NodeId, message: ServerMessage): void {
     if (message.type !== 'AppendEntriesRequest') return;
     const sentCommit = verifiedCommit(message);
@@ -74,9 +77,9 @@ export class ForwardHandler {
   }
 
   /**
-   * Sends the answers at the end of a turn. The follower answers its client only when it has applied the
-   * entry, and it applies only what it knows to be committed. So a heartbeat with the commit index is sent
-   * first, unless the follower has that index already. @paper §5.3
+   * Sends the responses at the end of a turn. A follower responds to its client only after applying the
+   * entry, and applies only what it knows to be committed. So a heartbeat with the commit index goes first,
+   * unless the follower already has that index. @paper §5.3
    */
   release(): void {
     const responses = this.#responses;
@@ -109,13 +112,13 @@ export class ForwardHandler {
       to,
       response: { type: 'ForwardResponse', from, incarnation, requestId, outcome, index, payload },
     });
-    this.#dependencies.planTurn();
+    this.#dependencies.scheduleTurn();
   }
 }
 
 function outcomeOf(error: RaftError): ForwardResponse['outcome'] {
   if (error instanceof QueueFullError) return 'queueFull';
   if (error instanceof RequestTooLargeError) return 'tooLarge';
-  // A server that has stopped, or that found no leader in time, does not lead either.
+  // A server that has stopped, or found no leader in time, is not the leader either.
   return error instanceof NotLeaderError || error.outcome === 'refused' ? 'notLeader' : 'unknown';
 }

@@ -1,26 +1,27 @@
-/** The option `leaseReads`, and the limits of leases. */
+/** The `leaseReads` option, and the parameters of the leader lease. */
 
 import type { LeaseLimits } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../clock/clock.ts';
 import type { TimerLengths } from '../effects/chart-timers.ts';
 
 /**
- * A leader answers reads without asking other servers, for almost an election timeout after it sent the last
- * message that a majority has answered. Correct only if this option and the election timeout are the same on
- * every server, if they are changed only while all servers are stopped, and if no clock is worse than
- * `clockDrift`. The clock of a suspended machine stands still, which is worse. @thesis §6.4.1
+ * With lease reads, a leader serves reads without a heartbeat round for almost an election timeout after
+ * sending the last message that a majority acknowledged. This is safe only if this option and the election
+ * timeout are the same on every server, if they are changed only while all servers are stopped, and if no
+ * clock drifts by more than `clockDrift`. A suspended machine, whose clock stops, violates that bound.
+ * @thesis §6.4.1
  */
 export interface LeaseReads {
-  /** The largest relative error of the clock of any server: from 0 to 0.5. */
+  /** The maximum relative clock drift of any server, from 0 to 0.5. */
   readonly clockDrift: number;
 }
 
-/** The largest relative error of a clock that `whileLeading` allows, if the option does not name another one. */
+/** The clock drift that `whileLeading` tolerates unless `leaseReads` specifies another. */
 const CLOCK_DRIFT = 0.05;
 
 /**
- * Every server keeps its promises to leaders, because any program may use `whileLeading`. Without lease reads,
- * an operator may replace a working leader by another one at any time.
+ * Every server honours leader leases, because any application may use `whileLeading`. Without lease reads, an
+ * operator may still force an election against a healthy leader at any time.
  */
 export function leaseLimitsOf(
   leaseReads: LeaseReads | undefined,
@@ -37,7 +38,7 @@ export interface LeaseSettings {
   readonly clock: Clock;
 }
 
-/** The clock for the arrival times of reads. Null without lease reads, which alone need it. */
+/** The clock that timestamps reads, or null if lease reads are off. */
 export function leaseClockOf({ leaseLimits, clock }: LeaseSettings): (() => number) | null {
   return leaseLimits.yieldsToOperator === true ? null : () => clock.nowMs();
 }

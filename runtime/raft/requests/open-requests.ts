@@ -1,4 +1,4 @@
-/** The open requests of a server: their limits and their deadlines. */
+/** The pending requests of a server, with their limits and deadlines. */
 
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import {
@@ -19,11 +19,11 @@ import { type RequestLimits, refusalOf } from './request-limits.ts';
 export class OpenRequests {
   readonly #clock: Clock;
   readonly #limits: RequestLimits;
-  /** In the order of the deadlines: all requests have the same time. */
+  /** Ordered by deadline, because all requests have the same timeout. */
   readonly #open = new RequestList();
   #openBytes = 0;
   #sweep: RunningTimer | null = null;
-  /** For how long the event loop was blocked while requests were open. */
+  /** The total time for which the event loop was blocked while requests were pending. */
   #blockedMs = 0;
   readonly #onClosed = (request: ClientRequest) => {
     this.#open.remove(request);
@@ -40,8 +40,8 @@ export class OpenRequests {
   }
 
   /**
-   * Opens a request, or returns the error with which it is refused; then no callback is called. A query is
-   * copied: its caller may use the buffer again, and the state machine may write into it.
+   * Admits a request, or returns the reason for rejecting it without calling a callback. A query is copied,
+   * because the caller may reuse its buffer and the state machine may write to it.
    */
   admit(
     kind: RequestKind,
@@ -64,14 +64,17 @@ export class OpenRequests {
     return request;
   }
 
-  /** Answers all open requests with an error, which depends on the state of each. */
+  /** Fails all pending requests, each with an error that depends on its state. */
   failAll(errorFor: (request: ClientRequest) => RaftError): void {
     this.#sweep?.cancel();
     this.#sweep = null;
     for (const request of [...this.#open]) request.fail(errorFor(request));
   }
 
-  /** If the timer is late, the event loop was blocked, and answers may have arrived meanwhile. */
+  /**
+   * A late timer means that the event loop was blocked. That time does not count towards deadlines, because
+   * the responses may already be waiting in a socket buffer.
+   */
   #startSweep(): RunningTimer {
     const intervalMs = this.#limits.requestTimeoutMs / 10;
     const dueMs = this.#clock.nowMs() + intervalMs;
@@ -83,7 +86,7 @@ export class OpenRequests {
     });
   }
 
-  /** The time, without that in which the event loop was blocked. */
+  /** The clock time, minus the time for which the event loop was blocked. */
   #runningMs(): number {
     return this.#clock.nowMs() - this.#blockedMs;
   }
@@ -97,11 +100,11 @@ export class OpenRequests {
   }
 }
 
-/** Neither this server's core nor the leader has the request, so it can still be refused. */
+/** The request has reached neither the local core nor the leader, so its outcome is 'refused'. */
 const isUnsent = (state: RequestState): boolean => state === 'queued' || state === 'waitingForLeader';
 
-/** The answer to a request that is open when its server stops. */
-export function errorAtEnd({ state, kind }: ClientRequest, reason: NodeStoppedError): RaftError {
+/** The error for a request that is still pending when its server stops. */
+export function errorOnStop({ state, kind }: ClientRequest, reason: NodeStoppedError): RaftError {
   if (isUnsent(state) || kind !== 'command') {
     return new NodeStoppedError(reason.message, { cause: reason, outcome: 'refused' });
   }
@@ -144,7 +147,7 @@ function timeoutOf({ state, kind }: ClientRequest): RaftError {
   );
 }
 
-/** Requests in the order of their admission. A linked list takes less time per request than a set. */
+/** Requests in admission order. A linked list is cheaper per request than a Set. */
 class RequestList {
   #first: ClientRequest | null = null;
   #last: ClientRequest | null = null;
@@ -169,13 +172,13 @@ class RequestList {
     else previous.next = next;
     if (next === null) this.#last = previous;
     else next.previous = previous;
-    // A link between two requests would keep both in memory until the next major garbage collection.
+    // A leftover link would keep both requests alive until the next major garbage collection.
     request.previous = null;
     request.next = null;
     this.#count -= 1;
   }
 
-  /** The current request may be removed meanwhile. */
+  /** The current request may be removed during iteration. */
   *[Symbol.iterator](): Iterator<ClientRequest> {
     for (let request = this.#first; request !== null; ) {
       const { next } = request;

@@ -1,6 +1,6 @@
 /**
- * Requests of operators: changes of members, and transfers of leadership. Each is answered once, at the
- * latest at its deadline.
+ * Operator requests: membership changes and leadership transfers. Each settles exactly once, by its deadline
+ * at the latest.
  */
 
 import type { Answer, NodeId, ServerEvent } from '../../../generated/vocabulary.ts';
@@ -27,7 +27,7 @@ interface OpenRequest {
 export interface OperatorRequestsDependencies {
   readonly clock: Clock;
   readonly requestTimeoutMs: number;
-  /** Returns a token that no other request has. */
+  /** Returns a unique request token. */
   readonly nextToken: () => number;
   readonly handle: (event: ServerEvent) => void;
 }
@@ -47,21 +47,21 @@ export class OperatorRequests {
   /** Rejects with InvalidOptionsError if the changes are not well-formed. */
   async reconfigure(requested: readonly RequestedChange[]): Promise<void> {
     const changes = checkedChanges(requested);
-    return this.#ask('reconfiguration', (token) => ({ type: 'ReconfigurationRequested', token, changes }));
+    return this.#submit('reconfiguration', (token) => ({ type: 'ReconfigurationRequested', token, changes }));
   }
 
-  /** Raises the version of the state machine. */
+  /** Raises the machine version. */
   raiseVersion(version: Uint8Array, supporters: readonly NodeId[]): Promise<void> {
-    return this.#ask('reconfiguration', (token) => {
+    return this.#submit('reconfiguration', (token) => {
       return { type: 'ReconfigurationRequested', token, changes: [], version, supporters };
     });
   }
 
   transfer(target: NodeId | null): Promise<void> {
-    return this.#ask('transfer', (token) => ({ type: 'TransferRequested', token, target }));
+    return this.#submit('transfer', (token) => ({ type: 'TransferRequested', token, target }));
   }
 
-  /** False if the answer is not for a request of an operator. */
+  /** Handles a response from the core. Returns false if it is not for an operator request. */
   answer(answer: Answer): boolean {
     const request = this.#take(answer.token);
     if (answer.outcome === 'done') request?.resolve();
@@ -73,11 +73,11 @@ export class OperatorRequests {
     for (const token of [...this.#open.keys()]) this.#take(token)?.reject(errorFor());
   }
 
-  #ask(kind: Kind, eventFor: (token: number) => ServerEvent): Promise<void> {
+  #submit(kind: Kind, eventFor: (token: number) => ServerEvent): Promise<void> {
     const token = this.#dependencies.nextToken();
     return new Promise((resolve, reject) => {
       const deadline = this.#dependencies.clock.startTimer(this.#dependencies.requestTimeoutMs, () => {
-        this.#take(token)?.reject(overdue(kind));
+        this.#take(token)?.reject(timeoutError(kind));
       });
       this.#open.set(token, { kind, deadline, resolve, reject });
       this.#dependencies.handle(eventFor(token));
@@ -108,7 +108,7 @@ function errorOf(kind: Kind, answer: Answer): RaftError {
     : new ReconfigurationRefusedError(answer.reason);
 }
 
-function overdue(kind: Kind): RaftError {
+function timeoutError(kind: Kind): RaftError {
   const what =
     kind === 'transfer' ? 'The other server did not become the leader' : 'No majority confirmed the change';
   return new RequestTimeoutError(

@@ -1,4 +1,4 @@
-/** Gives requests to the core, many in one event, and the core's answers to the requests. */
+/** Batches requests into events for the core, and routes the core's responses back to them. */
 
 import type { Answer, ClientProposal, ClientRead, LogIndex, NodeId } from '../../../generated/vocabulary.ts';
 import type { MachineScheduler } from '../effects/machine-scheduler.ts';
@@ -12,9 +12,9 @@ const noResult = new Uint8Array(0);
 
 type MachineAnswers = Pick<MachineScheduler, 'resultAt' | 'answerQuery'>;
 
-/** Requests that the core got in one event. It may answer them in several parts. */
+/** The requests of one event. The core may respond to them in several runs of consecutive tokens. */
 interface Batch {
-  /** The token of the first request. The others follow it. */
+  /** The token of the first request. The others have consecutive tokens. */
   readonly token: number;
   readonly requests: readonly ClientRequest[];
   openCount: number;
@@ -23,9 +23,9 @@ interface Batch {
 export class RequestBatcher {
   readonly #forwarder: RequestForwarder;
   readonly #machine: MachineAnswers;
-  /** Null: reads do not depend on leases. */
+  /** Null if lease reads are off. */
   readonly #leaseClock: (() => number) | null;
-  /** The requests that the core has, by the first token. */
+  /** The batches that the core holds, keyed by their first token. */
   readonly #proposed = new Map<number, Batch>();
   #nextToken = 1;
 
@@ -35,7 +35,7 @@ export class RequestBatcher {
     this.#leaseClock = leaseClockOf(settings);
   }
 
-  /** Whether the core has any request. */
+  /** Whether any request is waiting for the core. */
   get isAwaited(): boolean {
     return this.#proposed.size > 0;
   }
@@ -60,7 +60,10 @@ export class RequestBatcher {
     return events;
   }
 
-  /** A lease must hold after the last query has arrived, so the clock is read now. */
+  /**
+   * Reads the clock now, after the last query has arrived. With an earlier timestamp, an expired lease could
+   * pass the check, and the read would miss a write that a new leader has already acknowledged.
+   */
   #readFor(queries: readonly ClientRequest[]): ClientRead {
     const token = this.#propose(queries);
     const count = queries.length;
@@ -68,7 +71,7 @@ export class RequestBatcher {
     return { type: 'ClientRead', token, count, atMs: this.#leaseClock() };
   }
 
-  /** The core has answered `answer.count` requests, with consecutive tokens. */
+  /** Handles the core's response to `answer.count` requests with consecutive tokens. */
   answer(answer: Answer): void {
     const batch = this.#batchWith(answer.token);
     if (batch === undefined) return;
@@ -83,20 +86,20 @@ export class RequestBatcher {
   }
 
   #batchWith(token: number): Batch | undefined {
-    const begun = this.#proposed.get(token);
-    if (begun !== undefined) return begun;
+    const exact = this.#proposed.get(token);
+    if (exact !== undefined) return exact;
     for (const batch of this.#proposed.values())
       if (batch.token < token && token < batch.token + batch.requests.length) return batch;
     return undefined;
   }
 
-  /** A token that no other request has. */
+  /** Returns a unique request token. */
   takeToken(): number {
     this.#nextToken += 1;
     return this.#nextToken - 1;
   }
 
-  /** Returns the first token; the others follow it. */
+  /** Assigns consecutive tokens and returns the first. */
   #propose(requests: readonly ClientRequest[]): number {
     const token = this.#nextToken;
     this.#nextToken += requests.length;
@@ -112,7 +115,7 @@ export class RequestBatcher {
     } else if (answer.outcome === 'refused') {
       if (answer.reason === 'diskFull') request.fail(new NoRoomError());
       else if (answer.reason === 'backlogFull') request.fail(tooMuchUncommitted());
-      else this.#passToLeader(request, answer.leaderId);
+      else this.#forwardToLeader(request, answer.leaderId);
     } else {
       request.fail(
         new OutcomeUnknownError(
@@ -124,16 +127,14 @@ export class RequestBatcher {
 
   #answerQuery(query: ClientRequest, answer: Answer): void {
     if (answer.outcome !== 'readable')
-      this.#passToLeader(query, answer.outcome === 'refused' ? answer.leaderId : null);
+      this.#forwardToLeader(query, answer.outcome === 'refused' ? answer.leaderId : null);
     else if (query.isAnswered) query.close();
     else if (query.kind === 'query') this.#machine.answerQuery(query, answer.index);
     else query.succeed(noResult, answer.index);
   }
 
-  /**
-   * This server does not lead. A request that was forwarded to it is refused: its sender knows what to do.
-   */
-  #passToLeader(request: ClientRequest, leaderId: NodeId | null): void {
+  /** Forwards a request to the leader. One that was already forwarded is rejected, and its sender retries. */
+  #forwardToLeader(request: ClientRequest, leaderId: NodeId | null): void {
     if (request.isAnswered) request.close();
     else if (!request.mayForward) request.fail(notLeading);
     else {
@@ -143,9 +144,7 @@ export class RequestBatcher {
   }
 }
 
-/**
- * One error for all requests, because its stack trace is expensive and the other server gets only its kind.
- */
+/** Shared by all requests: capturing a stack trace is expensive, and the peer sees only the error kind. */
 const notLeading = new NotLeaderError(
   'This server does not lead. Ask the leader, or any server that knows it.',
 );

@@ -1,4 +1,4 @@
-/** Forwards the requests of this server's clients to the leader. Without a leader they wait here. */
+/** Forwards client requests to the leader, and holds them while there is none. */
 
 import type { ForwardRequest, ForwardResponse, LogIndex, NodeId } from '../../../generated/vocabulary.ts';
 import type { Clock, Random, RunningTimer } from '../clock/clock.ts';
@@ -17,32 +17,32 @@ export interface RequestForwarderDependencies {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
-  /** Requests that wait for a leader are tried again after this time, even if no new leader is known. */
+  /** The retry interval for requests that wait for a leader, even if no new leader is known. */
   readonly retryMs: number;
-  /** The end of a turn flushes the transport. Called after a send that is not part of a step. */
-  readonly planTurn: () => void;
-  /** Gives requests to the core again. */
+  /** Schedules the end of the turn, which flushes the transport. Called after a send outside of a step. */
+  readonly scheduleTurn: () => void;
+  /** Requeues requests for the core. */
   readonly enqueue: (requests: readonly ClientRequest[]) => void;
-  /** The state machine of this server answers the query: the log is applied up to `index`. */
+  /** Runs the query on the local state machine, which has applied the log up to `index`. */
   readonly answerQuery: (query: ClientRequest, index: LogIndex) => void;
 }
 
 /**
- * Commands are sent only after the leader has answered a ping. The connections of a process that was just
- * killed stay open for a moment. A command that is sent then has an unknown outcome; one that waits for the
- * ping can go to the next leader.
+ * Commands are forwarded only after the leader has responded to a ping. The connections of a process that was
+ * just killed stay open for a moment. A command sent then would have an unknown outcome, whereas one that
+ * waits for the ping can safely go to the next leader.
  */
 interface Ping {
   readonly leaderId: NodeId;
   readonly requestId: number;
   readonly sentMs: number;
-  /** They wait for the answer. */
+  /** The commands that wait for the response. */
   readonly commands: ClientRequest[];
 }
 
 const noPayload = new Uint8Array(0);
 
-/** A ping is lost if it is not answered within this many times `retryMs`. */
+/** A ping counts as lost after this many times `retryMs`. */
 const PING_RETRIES = 20;
 
 interface Forwarded {
@@ -52,13 +52,16 @@ interface Forwarded {
 
 export class RequestForwarder {
   readonly #dependencies: RequestForwarderDependencies;
-  /** Random, so that the answers to requests from before a restart are not taken for new ones. */
+  /**
+   * Random per start. Request ids restart at 1, so a late response from before a restart could otherwise
+   * complete an unrelated request.
+   */
   readonly #incarnation: number;
-  /** By `requestId`. */
+  /** Keyed by `requestId`. */
   readonly #forwarded = new Map<number, Forwarded>();
   readonly #applyWaiters = new ApplyWaiters();
   #ping: Ping | null = null;
-  /** Requests without a leader that could be reached. */
+  /** Requests that wait for a reachable leader. */
   #waiting: ClientRequest[] = [];
   #nextRequestId = 1;
   #retryTimer: RunningTimer | null = null;
@@ -68,7 +71,7 @@ export class RequestForwarder {
     this.#incarnation = Math.floor(dependencies.random() * 2 ** 48);
   }
 
-  /** Takes a request that waits for a leader. The caller flushes the transport. */
+  /** Forwards the request, or holds it until there is a leader. The caller flushes the transport. */
   take(request: ClientRequest, leaderId: NodeId | null): void {
     if (leaderId === null || !this.#dependencies.transport.isReachable(leaderId)) return this.#wait(request);
     if (request.kind === 'query') return this.#forward(request, leaderId);
@@ -102,7 +105,7 @@ export class RequestForwarder {
     return requestId;
   }
 
-  /** An answer from the server to which a request was forwarded; it may have lost leadership since. */
+  /** Handles the response to a forwarded request. Its sender may have lost leadership since. */
   receive(response: ForwardResponse): void {
     const { from, incarnation, requestId, outcome, index } = response;
     if (requestId === this.#ping?.requestId) return this.#forwardCommands(from, incarnation);
@@ -113,7 +116,7 @@ export class RequestForwarder {
     if (outcome === 'done' || outcome === 'answerTooLarge') this.#answerWhenApplied(request, response);
     else if (outcome === 'unknown' && index > 0) this.#answerWhenApplied(request, response);
     else if (outcome === 'notLeader') this.#waitAgain(request);
-    else if (outcome === 'unknown') this.#lose(forwarded);
+    else if (outcome === 'unknown') this.#handleLostResponse(forwarded);
     else if (outcome === 'queueFull') request.fail(new QueueFullError(queueFull(from)));
     else request.fail(new RequestTooLargeError(tooLarge(from)));
   }
@@ -132,27 +135,30 @@ export class RequestForwarder {
     this.#applyWaiters.advance(lastApplied);
   }
 
-  /** The leader has answered the ping. */
+  /** Forwards the waiting commands, now that the leader has responded to the ping. */
   #forwardCommands(from: NodeId, incarnation: number): void {
     const ping = this.#ping;
     if (ping?.leaderId !== from || incarnation !== this.#incarnation) return;
     this.#ping = null;
     for (const command of ping.commands) if (!command.isAnswered) this.#forward(command, from);
-    this.#dependencies.planTurn();
+    this.#dependencies.scheduleTurn();
   }
 
-  /** Requests that were sent over a lost connection get no answer. */
+  /** Requests that were sent over a lost connection will never get a response. */
   onReachable(peer: NodeId, reachable: boolean): void {
     if (reachable) return this.retry();
     if (this.#ping?.leaderId === peer) this.#abandonPing();
     for (const [requestId, forwarded] of this.#forwarded) {
       if (forwarded.leaderId !== peer) continue;
       this.#forwarded.delete(requestId);
-      this.#lose(forwarded);
+      this.#handleLostResponse(forwarded);
     }
   }
 
-  /** There is a new leader. Commands that wait for a ping, and queries without an answer, go to it. */
+  /**
+   * Redirects unsent commands and pending queries to a new leader. Commands that were already forwarded are
+   * not resent, because the old leader may have replicated them.
+   */
   onLeader(): void {
     this.#abandonPing();
     for (const [requestId, { request }] of this.#forwarded) {
@@ -163,7 +169,7 @@ export class RequestForwarder {
     this.retry();
   }
 
-  /** Gives all requests that wait for a leader to the core again. */
+  /** Requeues all requests that wait for a leader. */
   retry(): void {
     this.#retryTimer?.cancel();
     this.#retryTimer = null;
@@ -183,8 +189,8 @@ export class RequestForwarder {
     this.#applyWaiters.clear();
   }
 
-  /** A query can be repeated; a command may have taken effect. */
-  #lose({ request, leaderId }: Forwarded): void {
+  /** A query is safe to retry. A command may have taken effect, so its outcome is unknown. */
+  #handleLostResponse({ request, leaderId }: Forwarded): void {
     if (request.kind === 'query') return this.#waitAgain(request);
     request.fail(
       new OutcomeUnknownError(
@@ -234,8 +240,8 @@ interface Waiter {
 }
 
 /**
- * Requests that the leader has answered. Their clients get the answer when this server has applied its log up
- * to the answer's index, so that a local read afterwards sees the effect.
+ * Requests to which the leader has responded. Each completes once this server has applied the response's
+ * index, so that a subsequent local read sees its effect.
  */
 class ApplyWaiters {
   readonly #waiting = new Map<ClientRequest, Waiter>();
@@ -243,7 +249,7 @@ class ApplyWaiters {
   /** The lowest index for which a request waits. */
   #nextIndex = Number.POSITIVE_INFINITY;
 
-  /** Calls `answer` when the log is applied up to `index`, which may be at once. @thesis §6.4 */
+  /** Calls `answer` once the log is applied up to `index`, possibly immediately. @thesis §6.4 */
   add(request: ClientRequest, index: LogIndex, answer: () => void): void {
     request.waitToApply(() => this.#waiting.delete(request));
     if (index <= this.#lastApplied) return answer();
@@ -251,7 +257,7 @@ class ApplyWaiters {
     this.#nextIndex = Math.min(this.#nextIndex, index);
   }
 
-  /** To be called whenever entries or a snapshot may have been applied. */
+  /** Call this whenever entries or a snapshot may have been applied. */
   advance(lastApplied: LogIndex): void {
     this.#lastApplied = lastApplied;
     if (lastApplied < this.#nextIndex) return;

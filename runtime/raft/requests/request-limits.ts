@@ -1,4 +1,4 @@
-/** The limits for the requests of clients, and the errors with which others are refused. */
+/** The limits on client requests, and the errors for requests that exceed them. */
 
 import { EmptyCommandError, QueueFullError, type RaftError, RequestTooLargeError } from '../errors.ts';
 import { invalidArgument } from '../option-checks.ts';
@@ -6,23 +6,25 @@ import { isBytes, kindOf } from '../value-kinds.ts';
 import type { RequestKind } from './client-request.ts';
 
 export interface RequestLimits {
-  /** The maximum number of open requests. */
+  /** The maximum number of pending requests. */
   readonly maxOpenRequests: number;
-  /** The maximum size of all open requests together, in bytes. */
+  /** The maximum total size of the pending requests, in bytes. */
   readonly maxOpenBytes: number;
   /** The maximum size of one request, in bytes; at most 4 MiB. */
   readonly maxRequestBytes: number;
-  /** The time for one request, in milliseconds. */
+  /** The timeout of each request, in milliseconds. */
   readonly requestTimeoutMs: number;
 }
 
-/** The requests that have no answer yet. */
+/** The totals of the pending requests. */
 export interface OpenTotals {
   readonly requestCount: number;
   readonly byteCount: number;
 }
 
-/** Null if the request may be opened. The payload is unchecked: it may be anything. */
+/**
+ * Returns the reason to reject the request, or null. The payload is not validated yet and may be anything.
+ */
 export function refusalOf(
   { kind, payload }: { readonly kind: RequestKind; readonly payload: Uint8Array },
   { maxOpenRequests, maxOpenBytes, maxRequestBytes }: RequestLimits,

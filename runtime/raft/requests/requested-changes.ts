@@ -1,4 +1,4 @@
-/** Checks the changes of members in a call of `reconfigure`. */
+/** Validates the membership changes passed to `reconfigure`. */
 
 import { utf8Length } from '../../../generated/messages/utf8.ts';
 import type { MemberChange, NodeId } from '../../../generated/vocabulary.ts';
@@ -9,15 +9,16 @@ import { kindOf } from '../value-kinds.ts';
 /** A change of one member. */
 export interface RequestedChange {
   /**
-   * A learner receives the log and does not vote. It can be promoted when it has caught up. A future voter is
-   * a learner that the leader promotes by itself when it has caught up, even after a change of leaders; the
-   * request is answered before that. A new voter counts for majorities at once, even if it has not started.
+   * A learner receives the log but does not vote, and can be promoted once it has caught up. A future voter
+   * is a learner that the leader promotes automatically once it has caught up, even after a leader change;
+   * the request completes before that. A new voter counts towards the quorum immediately, even if it is not
+   * running yet.
    */
   readonly kind: MemberChange['kind'];
   readonly id: string;
   /**
-   * For additions and updates: the address of the server. The node passes it to the transport without reading
-   * it. At most 4096 bytes.
+   * For additions and updates: the address of the server, at most 4096 bytes. It is opaque to the node, which
+   * passes it to the transport.
    */
   readonly address?: string;
 }
@@ -25,8 +26,12 @@ export interface RequestedChange {
 const changeOptions: TypesOf<RequestedChange> = { kind: 'any', id: 'any', address: 'any' };
 
 const kinds: ReadonlySet<unknown> = new Set<MemberChange['kind']>([
-  ...(['addLearner', 'addFutureVoter', 'addVoter'] as const),
-  ...(['promote', 'remove', 'update'] as const),
+  'addLearner',
+  'addFutureVoter',
+  'addVoter',
+  'promote',
+  'remove',
+  'update',
 ]);
 const MAX_ADDRESS_BYTES = 4096;
 

@@ -1,4 +1,4 @@
-/** In a session, a command whose outcome is unknown can be repeated: it takes effect once. @thesis §6.3 */
+/** Client sessions make it safe to retry a command: it is applied exactly once. @thesis §6.3 */
 
 import {
   AnswerTooLargeError,
@@ -11,15 +11,15 @@ import { invalidArgument } from '../option-checks.ts';
 import { isBytes, kindOf } from '../value-kinds.ts';
 import { decodeAnswer, decodeNumber, encodeCommand, isAnswer, type SessionAnswer } from './envelope.ts';
 
-/** The part of a node that a session uses. */
+/** What a session needs from a node. */
 export interface ProposingNode {
   propose(command: Uint8Array): Promise<Uint8Array>;
 }
 
-/** The session has expired: too many other sessions have been used since. */
+/** The session was evicted, because too many other sessions have been used more recently. */
 export class SessionExpiredError extends RaftError {
   override readonly name = 'SessionExpiredError';
-  /** 'refused' if the command was sent only once: then it never takes effect. */
+  /** The outcome is 'refused' if no earlier attempt can have taken effect. */
   constructor(outcome: 'refused' | 'unknown') {
     super(
       outcome === 'refused'
@@ -43,34 +43,34 @@ export class NoSessionsError extends RaftError {
   }
 }
 
-/** A command with an unknown outcome is sent this many times before its caller gets the error. */
+/** How many times a command with an unknown outcome is sent before the caller gets the error. */
 const MAX_ATTEMPTS = 100;
-/** Every server keeps the answers that follow an open call. This is the limit for one session. */
+/** The per-session limit on results that the servers must cache behind an unfinished call. */
 const MAX_KEPT_BYTES = 64 * 1024 * 1024;
-/** The approximate memory of a kept answer without its bytes. */
+/** The approximate memory overhead of one cached result. */
 const ANSWER_OVERHEAD_BYTES = 256;
 
-/** A command that takes effect at most once, however often it is sent. */
+/** A command that takes effect at most once, no matter how often it is sent. */
 export interface SessionCall {
   /**
-   * Settles as `propose` of the session does. After a rejection, call it again to continue the same call: it
-   * resolves with the answer of the one time that the command took effect.
+   * Settles like the session's `propose`. After a rejection, call it again to retry the same call: it
+   * resolves with the result of the command's single execution.
    */
   send(): Promise<Uint8Array>;
-  /** Gives up after an unknown outcome, so that the servers can delete the answers of later calls. */
+  /** Gives up after an unknown outcome, so that the servers can discard the cached results of later calls. */
   abandon(): void;
 }
 
 interface Call {
   readonly sequence: number;
   readonly payload: Uint8Array;
-  /** The error of the latest attempt that may have taken effect; null if none may. */
+  /** The error of the latest attempt that may have taken effect, or null if there was none. */
   unknown: RaftError | null;
 }
 
 /**
- * Opens a session. Rejects as `propose` of the node does. If you retry after an unknown outcome, the extra
- * session expires by itself.
+ * Opens a session. Rejects like the node's `propose`. It is safe to retry after an unknown outcome: the
+ * unused session eventually expires.
  */
 export async function openSession(node: ProposingNode): Promise<ClientSession> {
   const { payload } = readAnswer(await node.propose(encodeCommand({ kind: 'open' })));
@@ -83,8 +83,8 @@ export class ClientSession {
   private readonly node: ProposingNode;
   private nextSequence = 1;
   /**
-   * The calls that are not acknowledged, by ascending sequence number: the bytes that the servers keep for
-   * each, or null while it is open. The first one is open.
+   * Maps the sequence numbers of unacknowledged calls, in ascending order, to the bytes that the servers
+   * cache for each, or to null while the call is unfinished. The first call is always unfinished.
    */
   private readonly unacknowledged = new Map<number, number | null>();
   private keptBytes = 0;
@@ -95,24 +95,24 @@ export class ClientSession {
   }
 
   /**
-   * Proposes a command, and repeats it while its outcome is unknown and a leader can be reached. Resolves
-   * with the answer of the state machine; the command has taken effect exactly once. Calls may overlap.
-   * Rejects with SessionExpiredError, and with the errors of the node's `propose`: 'refused' if the command
-   * never takes effect. After 'unknown', another `propose` is another command: use {@link prepare} to
-   * continue a call.
+   * Proposes a command, and retries while its outcome is unknown and a leader is reachable. Resolves with the
+   * state machine's result; the command was then applied exactly once. Calls may overlap. Rejects with
+   * SessionExpiredError or the errors of the node's `propose`; 'refused' means that the command will never
+   * take effect. After 'unknown', calling `propose` again submits a new command: use {@link prepare} to retry
+   * the same one.
    */
   async propose(payload: Uint8Array): Promise<Uint8Array> {
     const call = this.begin(payload);
     try {
-      return await this.repeat(call);
+      return await this.sendWithRetries(call);
     } finally {
       this.end(call, 0);
     }
   }
 
   /**
-   * Returns a call that can be continued after an outage of any length, as long as the session has not
-   * expired. Nothing is sent yet. Do not change the bytes afterwards.
+   * Returns a call that can be retried after an outage of any length, as long as the session has not expired.
+   * Nothing is sent yet. Do not modify the bytes afterwards.
    */
   prepare(payload: Uint8Array): SessionCall {
     let call: Call | null = null;
@@ -120,11 +120,11 @@ export class ClientSession {
     let isAbandoned = false;
     const attempt = async () => {
       call ??= this.begin(payload);
-      return await this.repeat(call);
+      return await this.sendWithRetries(call);
     };
     const pause = (cause: unknown): never => {
       sending = null;
-      // A refused call needs no continuation, and its caller will not abandon it.
+      // A rejected call had no effect, so end it here: its caller has no reason to abandon it.
       if (call !== null && (call.unknown === null || isAbandoned)) {
         this.end(call, 0);
         call = null;
@@ -144,7 +144,7 @@ export class ClientSession {
     };
   }
 
-  /** Closes the session. Its open calls fail with SessionExpiredError. */
+  /** Closes the session. Unfinished calls fail with SessionExpiredError. */
   async close(): Promise<void> {
     await this.node.propose(encodeCommand({ kind: 'close', session: this.session }));
   }
@@ -165,7 +165,7 @@ export class ClientSession {
     return { sequence, payload, unknown: null };
   }
 
-  /** The call is never sent again. Without effect if it has ended before. */
+  /** Marks the call as finished, so that it is never sent again. Idempotent. */
   private end({ sequence }: Call, keptBytes: number): void {
     if (this.unacknowledged.get(sequence) !== null) return;
     this.unacknowledged.set(sequence, keptBytes);
@@ -177,8 +177,8 @@ export class ClientSession {
     }
   }
 
-  /** Ends the call, unless another attempt could have another result. */
-  private async repeat(call: Call): Promise<Uint8Array> {
+  /** Sends the call with retries. Ends it, unless a further attempt could have a different result. */
+  private async sendWithRetries(call: Call): Promise<Uint8Array> {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
       try {
         const { status, payload } = readAnswer(await this.node.propose(this.envelope(call)));
@@ -190,7 +190,8 @@ export class ClientSession {
           this.end(call, 0);
           throw cause;
         }
-        // An earlier attempt may still take effect, so the outcome stays unknown after a refusal.
+        // An earlier attempt may still take effect, so the outcome stays unknown even if this one was
+        // rejected.
         if ((cause as RaftError).outcome !== 'unknown') throw call.unknown ?? cause;
         call.unknown = cause as RaftError;
       }
@@ -199,6 +200,8 @@ export class ClientSession {
   }
 
   private envelope({ sequence, payload }: Call): Uint8Array {
+    // Acknowledge only up to the oldest unfinished call. The servers discard acknowledged results, and a
+    // retry of that call still needs its own.
     const [oldest = sequence] = this.unacknowledged.keys();
     return encodeCommand({
       kind: 'call',
@@ -210,7 +213,7 @@ export class ClientSession {
   }
 }
 
-/** Whether a retry would get the same answer. */
+/** Whether a retry would fail in the same way. */
 function isFinal(cause: unknown): boolean {
   const finalErrors = [SessionExpiredError, AnswerTooLargeError, UnusableAnswerError];
   return !(cause instanceof RaftError) || finalErrors.some((final) => cause instanceof final);

@@ -1,28 +1,29 @@
-/** The encoding of commands and answers of a SessionMachine. Numbers are doubles, little-endian. */
+/** The encoding of a SessionMachine's commands and responses. Numbers are little-endian doubles. */
 
 import { formatValue } from '../format-value.ts';
 import { atLeast, invalidArgument, type OptionTypes, refuseOptions } from '../option-checks.ts';
 
 /** A command for a SessionMachine. */
 export type SessionCommand =
-  /** Without a session: the command takes effect as often as it is in the log. */
+  /** No session, so no deduplication: the command is applied each time it appears in the log. */
   | { readonly kind: 'plain'; readonly payload: Uint8Array }
   | { readonly kind: 'open' }
   | { readonly kind: 'close'; readonly session: number }
   | {
       readonly kind: 'call';
       readonly session: number;
-      /** Numbers the calls of a session from 1. A retry has the number of its call. */
+      /** Numbers the calls of a session, starting at 1. A retry reuses the number. */
       readonly sequence: number;
-      /** The client has the answers to all calls up to this one, and repeats none of them. */
+      /** The client has finished all calls up to this sequence number, and will not retry them. */
       readonly acknowledged: number;
       readonly payload: Uint8Array;
     };
 
 /**
- * `done`: the payload is the answer of the state machine, or the number of the new session. `expired`: the
- * session is not known. `stale`: the client has acknowledged the answer, which was deleted. `malformed`: the
- * bytes are not a command.
+ * - `done`: the payload is the state machine's result, or the id of the new session.
+ * - `expired`: the session is unknown.
+ * - `stale`: the client has already acknowledged this call, so its result was discarded.
+ * - `malformed`: the bytes are not a command.
  */
 export type SessionStatus = 'done' | 'expired' | 'stale' | 'malformed';
 
@@ -49,7 +50,7 @@ const fieldsOf: Readonly<Record<string, OptionTypes>> = {
   },
 };
 
-/** Encodes a command of a program. Throws InvalidOptionsError. */
+/** Validates and encodes a command from an application. Throws InvalidOptionsError. */
 export function encodeSessionCommand(command: SessionCommand): Uint8Array {
   const kind: unknown = Object(command).kind;
   const fields = typeof kind === 'string' && Object.hasOwn(fieldsOf, kind) ? fieldsOf[kind] : undefined;
@@ -103,11 +104,11 @@ export function encodeAnswer({ status, payload }: SessionAnswer): Uint8Array {
   return bytes;
 }
 
-/** Whether the bytes could be an answer of a SessionMachine. */
+/** Whether the bytes could be a response from a SessionMachine. */
 export const isAnswer = (bytes: Uint8Array): boolean =>
   bytes.length > 0 && (bytes[0] as number) < statuses.length;
 
-/** Throws RangeError if the bytes are not an answer of a SessionMachine. */
+/** Throws RangeError if the bytes are not a response from a SessionMachine. */
 export function decodeAnswer(bytes: Uint8Array): SessionAnswer {
   const status = statuses[bytes[0] ?? -1];
   if (status === undefined)
@@ -115,7 +116,7 @@ export function decodeAnswer(bytes: Uint8Array): SessionAnswer {
   return { status, payload: bytes.subarray(1) };
 }
 
-/** The payload of the answer to `open`. */
+/** Encodes the payload of the response to `open`. */
 export function encodeNumber(value: number): Uint8Array {
   const bytes = new Uint8Array(8);
   new DataView(bytes.buffer).setFloat64(0, value, true);

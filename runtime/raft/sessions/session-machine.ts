@@ -1,6 +1,6 @@
 /**
- * A state machine with sessions: a command that is retried takes effect once, and every attempt gets the same
- * answer. @thesis §6.3
+ * Adds client sessions to a state machine: a retried command is applied once, and every attempt gets the same
+ * result. @thesis §6.3
  */
 
 import { answerOf } from '../effects/machine-answer.ts';
@@ -25,8 +25,9 @@ import { SessionTable } from './session-table.ts';
 
 export interface SessionMachineOptions {
   /**
-   * The maximum number of sessions; 10,000 by default. One more session expires the least recently used one.
-   * Must be the same on every server of a cluster, always, because it decides what commands do.
+   * The maximum number of sessions; 10,000 by default. Opening one more evicts the least recently used. It
+   * must be the same on every server and must never change, or the replicas would evict different sessions
+   * and diverge.
    */
   readonly maxSessions?: number;
 }
@@ -35,7 +36,7 @@ const sessionMachineOptions: TypesOf<SessionMachineOptions> = { maxSessions: 'an
 const DEFAULT_MAX_SESSIONS = 10_000;
 const nothing = new Uint8Array(0);
 
-/** Registered, because a thread or a bundle may load the machine from another copy of raftchart. */
+/** A global symbol, because a thread or a bundle may load the machine from another copy of raftchart. */
 const SESSIONS = Symbol.for('raftchart.sessions');
 
 interface Sessions {
@@ -53,10 +54,10 @@ export function sessionsOf(machine: StateMachine): Sessions | undefined {
 type MachineCommand = Extract<SessionCommand, { kind: 'plain' | 'call' }>;
 
 /**
- * Wraps a state machine. `openSession` encodes the commands; without a session, use `encodeSessionCommand({
- * kind: 'plain', … })`. Queries go to the wrapped machine unchanged. Snapshots and slices are supported if
- * the wrapped machine supports them. Commands and snapshots have their own format with sessions, so a
- * cluster that has data can neither add nor remove this wrapper.
+ * Wraps a state machine. `openSession` encodes the commands; to propose one without a session, encode it with
+ * `encodeSessionCommand` and the kind 'plain'. Queries pass through unchanged. Snapshots and slices are
+ * supported if the wrapped machine supports them. The wrapper changes the format of commands and snapshots,
+ * so it cannot be added to or removed from a cluster that has data.
  */
 export class SessionMachine implements StateMachine {
   readonly sharesBuffers: boolean;
@@ -97,7 +98,7 @@ export class SessionMachine implements StateMachine {
     return this.table.count;
   }
 
-  /** Without this check, a command without a session would be answered as malformed. */
+  /** Rejects a command without a session envelope up front, instead of committing it as malformed. */
   proposalError(command: Uint8Array): RaftError | null {
     const decoded = decodeCommand(command);
     if (decoded !== null)
@@ -135,15 +136,15 @@ export class SessionMachine implements StateMachine {
     return { next, abandon: () => begun.abandon() };
   }
 
-  /** Whether the wrapped machine must apply the command: it is not a retry. */
+  /** Whether the wrapped machine must apply the command, which is not the case for a retry. */
   private concernsMachine(command: SessionCommand | null): command is MachineCommand {
     return command?.kind === 'plain' || (command?.kind === 'call' && this.table.isNew(command));
   }
 
   /**
-   * Changes the session after the command has taken effect, not before. If the wrapped machine returned
-   * something other than bytes, the node gets that value and reports it to the client; a retry gets an answer
-   * without bytes.
+   * Caches the result. The session is updated only after the command has been applied, so an abandoned sliced
+   * command leaves no record. If the wrapped machine returned something other than bytes, that value is
+   * passed on for the node to report, and a retry gets an empty result.
    */
   private record(command: MachineCommand, returned: Uint8Array): Uint8Array {
     const payload = answerOf(returned, this.machine);

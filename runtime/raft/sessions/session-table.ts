@@ -1,12 +1,12 @@
-/** The open sessions, and the answers that a retry may need. @thesis §6.3 */
+/** The open sessions, and the cached results that retries may need. @thesis §6.3 */
 
 import { joinBytes } from '../join-bytes.ts';
 import type { SessionAnswer } from './envelope.ts';
 
 interface Session {
-  /** Answers to calls up to this one have been deleted. */
+  /** The results of calls up to this sequence number have been discarded. */
   acknowledged: number;
-  /** By sequence number, in the order in which the calls took effect. */
+  /** The cached results by sequence number, in the order in which the calls were applied. */
   readonly answers: Map<number, Uint8Array>;
 }
 
@@ -19,8 +19,9 @@ export interface Call {
 const nothing = new Uint8Array(0);
 
 /**
- * Equal on every server, because only log entries change it: there is no clock. With more than `maxSessions`
- * sessions, the least recently used one, by the order of the log, expires. @thesis §6.3
+ * Identical on every server, because only log entries change it. Sessions expire by LRU in log order when
+ * there are more than `maxSessions`, never by time: with clocks, one replica could apply a command that
+ * another rejects as expired. @thesis §6.3
  */
 export class SessionTable {
   readonly #maxSessions: number;
@@ -36,7 +37,7 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
-  /** Returns the number of a new session. Numbers start at 1 and are never reused. */
+  /** Returns the id of a new session. Ids start at 1 and are never reused. */
   open(): number {
     this.#openedCount += 1;
     this.#sessions.set(this.#openedCount, { acknowledged: 0, answers: new Map() });
@@ -48,36 +49,39 @@ export class SessionTable {
     this.#sessions.delete(session);
   }
 
-  /** Whether the session is open and the call has not taken effect. */
+  /**
+   * Whether the session is open and the call has not been applied. The check against `acknowledged` catches a
+   * delayed duplicate whose result has already been discarded.
+   */
   isNew({ session: number, sequence }: Call): boolean {
     const session = this.#sessions.get(number);
     return session !== undefined && sequence > session.acknowledged && !session.answers.has(sequence);
   }
 
-  /** Keeps the answer to a new call, which has taken effect. */
+  /** Caches the result of a call that was just applied. */
   record(call: Call, answer: Uint8Array): void {
-    this.#use(call)?.answers.set(call.sequence, answer);
+    this.#touch(call)?.answers.set(call.sequence, answer);
   }
 
-  /** Returns the kept answer to a call that has taken effect. */
+  /** Returns the cached result of a call that was applied earlier. */
   repeat(call: Call): SessionAnswer {
-    const session = this.#use(call);
+    const session = this.#touch(call);
     if (session === undefined) return { status: 'expired', payload: nothing };
     const known = session.answers.get(call.sequence);
     return known === undefined ? { status: 'stale', payload: nothing } : { status: 'done', payload: known };
   }
 
-  /** Marks the session as the most recently used one. */
-  #use({ session: number, acknowledged }: Call): Session | undefined {
+  /** Marks the session as most recently used, and discards its acknowledged results. */
+  #touch({ session: number, acknowledged }: Call): Session | undefined {
     const session = this.#sessions.get(number);
     if (session === undefined) return undefined;
     this.#sessions.delete(number);
     this.#sessions.set(number, session);
-    this.#forget(session, acknowledged);
+    this.#discardAcknowledged(session, acknowledged);
     return session;
   }
 
-  /** For snapshots. Equal tables have equal bytes. */
+  /** Encodes the table for a snapshot. Equal tables give identical bytes. */
   encode(): Uint8Array {
     const parts = [numbers(this.#openedCount, this.#sessions.size)];
     for (const [number, { acknowledged, answers }] of this.#sessions) {
@@ -117,11 +121,12 @@ export class SessionTable {
     return this.#sessions.keys().next().value as number;
   }
 
-  #forget(session: Session, acknowledged: number): void {
+  #discardAcknowledged(session: Session, acknowledged: number): void {
     const { acknowledged: before, answers } = session;
     if (acknowledged <= before) return;
     session.acknowledged = acknowledged;
-    // A client may have thousands of open calls, or may acknowledge calls that it never made.
+    // Iterate over the smaller set: a client may have thousands of unfinished calls, or acknowledge calls
+    // that it never made.
     if (acknowledged - before <= answers.size)
       for (let sequence = before + 1; sequence <= acknowledged; sequence += 1) answers.delete(sequence);
     else for (const sequence of answers.keys()) if (sequence <= acknowledged) answers.delete(sequence);
@@ -131,6 +136,6 @@ export class SessionTable {
 function numbers(...values: readonly number[]): Uint8Array {
   const bytes = new Uint8Array(8 * values.length);
   const view = new DataView(bytes.buffer);
-  for (const [place, value] of values.entries()) view.setFloat64(8 * place, value, true);
+  for (const [index, value] of values.entries()) view.setFloat64(8 * index, value, true);
   return bytes;
 }

@@ -1,4 +1,7 @@
-/** The disks of the other servers, as this server remembers them. */
+/**
+ * What this server remembers about its peers' disks, to detect a peer that was wiped or rolled back. Such a
+ * peer has forgotten votes or acknowledged entries, and must not rejoin under its old id.
+ */
 
 import {
   type DiskDescription,
@@ -11,7 +14,7 @@ import {
 import { membersOf } from '../../../generated/vocabulary.ts';
 import type { NodeStatus } from '../node-status.ts';
 
-/** The progress of the node that remembers; null while it does not run. */
+/** The status of the local node, or null while it is not running. */
 type Progress = Pick<
   NodeStatus,
   'commitIndex' | 'configuration' | 'committedConfiguration' | 'followers'
@@ -33,13 +36,13 @@ export class DiskMemory {
     return Object.fromEntries(this.#disks);
   }
 
-  /** Returns what the disk of the server has lost; null if it has lost nothing, or is not known. */
+  /** Returns what the peer's disk has lost, or null if it has lost nothing or is unknown. */
   lossOf(id: string, disk: DiskDescription, progress: Progress): DiskLoss | null {
     const known = this.#latest(id, progress);
     return known === null ? null : lossOf(disk, known);
   }
 
-  /** Like lossOf. A disk that has lost nothing is remembered. */
+  /** Like `lossOf`, but also records the disk if it has lost nothing. */
   judge(id: string, disk: DiskDescription, progress: Progress): DiskLoss | null {
     const loss = this.lossOf(id, disk, progress);
     if (loss === null) this.#disks.set(id, rememberDisk(disk, this.#latest(id, progress)));
@@ -47,9 +50,9 @@ export class DiskMemory {
   }
 
   /**
-   * Call it when the connection to a server is lost. A leader then forgets what the server has acknowledged,
-   * so it is noted here. A server that was removed from the cluster may be added again with another disk.
-   * Returns false if nothing has changed.
+   * Call this when the connection to a peer is lost. A leader then resets its progress for that peer, so the
+   * acknowledged index is recorded here first. A peer that is no longer a member is forgotten, because it may
+   * be added again with another disk. Returns false if nothing changed.
    */
   noticeLost(id: string, progress: Progress): boolean {
     const before = this.#disks.get(id);
@@ -63,7 +66,9 @@ export class DiskMemory {
     return latest !== before;
   }
 
-  /** Includes the committed entries that the server has acknowledged, if this server leads. */
+  /**
+   * The record of the peer's disk. On a leader, it includes the committed entries that the peer acknowledged.
+   */
   #latest(id: string, progress: Progress): RememberedDisk | null {
     const known = this.#disks.get(id) ?? null;
     const matchIndex = progress?.followers[id]?.matchIndex;

@@ -11,38 +11,35 @@ export interface OpenedEntry {
   readonly next: number;
 }
 
-/** The bytes are not an entry; `refusal` says why. */
+/** The bytes are not a valid entry; `refusal` says why. */
 export interface EntryRefusal {
   readonly refusal: string;
 }
 
 export interface EntryCodec {
-  /**
-   * The entry with its length and checksum. It is encoded once and cached; the caller must not change the
-   * bytes.
-   */
+  /** Returns the encoded entry, with its length and checksum. The bytes are cached: do not modify them. */
   sealed(entry: LogEntry): Uint8Array;
   /**
-   * Optional, and faster than `sealed` for many entries: gives their bytes to `copy`, in order and in as few
-   * pieces as possible.
+   * Optional, and faster than `sealed` for many entries: passes their bytes to `copy`, in order and in as few
+   * calls as possible.
    */
   copySealed?(
     entries: readonly LogEntry[],
     copy: (source: Uint8Array, start: number, end: number) => void,
   ): void;
   /**
-   * Optional: the length of `sealed(entry)`, which was called before. With it, entries that were written long
-   * ago do not stay in memory.
+   * Optional: the length of `sealed(entry)`, which must have been called before. It allows old entries to be
+   * evicted from memory.
    */
   sealedLength?(entry: LogEntry): number;
   /**
-   * Decodes the entry that begins at `offset` and must end at or before `end`. The command may be a view of
-   * `bytes`, so the caller must not change them afterwards. Never throws.
+   * Decodes the entry that starts at `offset` and must end at or before `end`. The command may be a view of
+   * `bytes`, so do not modify them afterwards. Never throws.
    */
   open(bytes: Uint8Array, offset: number, end: number): OpenedEntry | EntryRefusal;
 }
 
-/** Entries are encoded as in the messages between servers, so each is encoded once. */
+/** Uses the encoding of peer messages, so that each entry is encoded only once for disk and network. */
 export function sealedEntryCodec(codec: PeerCodec): EntryCodec {
   return {
     sealed: (entry) => codec.sealLogEntry(entry),

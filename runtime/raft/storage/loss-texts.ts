@@ -1,6 +1,6 @@
 import type { DiskLoss } from '../../../generated/disk-vocabulary.ts';
 
-/** How other servers know that a server has lost data. Its name or "it" comes before the text. */
+/** Describes each kind of data loss that peers can detect. Each phrase follows the server's name or "it". */
 export const lossTexts: Readonly<Record<DiskLoss, string>> = {
   everything: 'had another data directory before',
   start: 'has an older copy of its data directory, from before its latest start',

@@ -1,4 +1,4 @@
-/** A log in memory, without gaps. It may begin after index 1. */
+/** A contiguous log in memory. It may start after index 1. */
 
 import type { LogEntry, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../errors.ts';
@@ -31,22 +31,22 @@ export class MemoryLog {
   }
 
   begin(start: LogStart): void {
-    this.refuseStart(start);
+    this.assertValidStart(start);
     const { index, keepsRest } = start;
     if (keepsRest && index <= this.before) return;
     this.entries.splice(0, keepsRest ? index - this.before : this.entries.length);
     this.before = index;
   }
 
-  /** Replaces the entries from its index on. */
+  /** Truncates the log at the entry's index and appends the entry. */
   put(entry: LogEntry): void {
     this.refuseGap(entry.index);
     this.entries.length = entry.index - this.before - 1;
     this.entries.push(entry);
   }
 
-  /** Throws BrokenInvariantError if the log should keep entries that do not follow the new start. */
-  refuseStart({ index, term, keepsRest }: LogStart): void {
+  /** Throws BrokenInvariantError if the log is to keep its suffix but does not match the new start. */
+  assertValidStart({ index, term, keepsRest }: LogStart): void {
     const there = this.entries[index - this.before - 1];
     if (!keepsRest || index <= this.before || there?.term === term) return;
     const found = there === undefined ? `ends with entry ${this.lastIndex}` : `has term ${there.term} there`;
@@ -56,8 +56,8 @@ export class MemoryLog {
   }
 
   /**
-   * Throws BrokenInvariantError if an entry at `index` would leave a gap. `start`: the new start of the log,
-   * or null if it does not change.
+   * Throws BrokenInvariantError if an entry at `index` would leave a gap. `start` is the new start of the
+   * log, or null if that is unchanged.
    */
   refuseGap(index: number, start: LogStart | null = null): void {
     const before = Math.max(start?.index ?? 0, start?.keepsRest === false ? 0 : this.before);
@@ -68,10 +68,7 @@ export class MemoryLog {
     );
   }
 
-  /**
-   * At the start of a server: drops a log that does not continue the snapshot, because the snapshot has
-   * replaced it.
-   */
+  /** Crash recovery: drops a log that does not continue the snapshot, which has superseded it. */
   settle(snapshot: SnapshotMetadata | null): void {
     if (snapshot === null || continuesSnapshot(snapshot, this)) return;
     const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot;

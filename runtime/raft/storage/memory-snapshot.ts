@@ -1,4 +1,4 @@
-/** Writes a snapshot to a storage in memory. */
+/** Writes a snapshot to a MemoryStorage. */
 
 import type { SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../errors.ts';
@@ -10,13 +10,13 @@ export interface WholeSnapshot {
   readonly data: Uint8Array;
 }
 
-/** The storage of the snapshot. */
+/** The storage that receives the snapshot. */
 export interface SnapshotDisk {
-  /** Throws if the storage accepts no writes now. */
+  /** Throws if the storage cannot accept writes. */
   refuse(): void;
   /** Resolves when the snapshot is durable. */
   commit(snapshot: WholeSnapshot): Promise<void>;
-  /** The writer has ended: another snapshot may begin. */
+  /** Called when the writer is done, so that another snapshot can start. */
   onEnd(): void;
 }
 
@@ -32,12 +32,12 @@ export class MemorySnapshotWriter implements SnapshotWriter {
   }
 
   append(piece: Uint8Array): void {
-    this.#refuse();
+    this.#assertWritable();
     this.#pieces.push(piece.slice());
   }
 
   async commit(): Promise<SnapshotMetadata> {
-    this.#refuse();
+    this.#assertWritable();
     const data = joinBytes(this.#pieces);
     const metadata = { ...this.#metadata, bytes: data.length };
     this.#hasEnded = true;
@@ -57,7 +57,7 @@ export class MemorySnapshotWriter implements SnapshotWriter {
     this.#disk.onEnd();
   }
 
-  #refuse(): void {
+  #assertWritable(): void {
     if (this.#hasEnded) {
       throw new BrokenInvariantError(
         `Cannot write to the snapshot up to entry ${this.#metadata.lastIncludedIndex}: it has ended. Begin a new one.`,
@@ -80,7 +80,7 @@ export function refuseIfNotNewer(metadata: SnapshotMetadata, present: SnapshotMe
   );
 }
 
-/** The result of readSnapshot. */
+/** Implements readSnapshot. */
 export function partOf(snapshot: WholeSnapshot | null, offset: number, maxBytes: number): Uint8Array {
   if (snapshot === null)
     throw new BrokenInvariantError('Cannot read a snapshot: there is none. Send the log instead.');

@@ -1,4 +1,4 @@
-/** A storage in memory. It tracks which writes are durable, so that tests can simulate a crash. */
+/** In-memory storage. It tracks which writes are durable, so that tests can simulate a crash. */
 
 import type { LogEntry, SnapshotMetadata, Term } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../errors.ts';
@@ -10,21 +10,21 @@ import { refuseUncovered } from './snapshot-continuity.ts';
 import type { DiskImage, LogStart, SaveBatch, SnapshotWriter, Storage } from './storage.ts';
 import { DiskFullError, StorageFailedError } from './storage-errors.ts';
 
-/** The complete contents of a memory storage. Another storage can be opened with it. */
+/** The complete contents of a MemoryStorage, from which another can be created. */
 export interface MemoryImage extends DiskImage {
   /** The bytes of the snapshot; empty without a snapshot. */
   readonly snapshotData: Uint8Array;
 }
 
-/** One order of a batch: term and vote, log start, or entries. They are carried out in this order. */
-type Order = NonNullable<SaveBatch['termAndVote']> | LogStart | readonly LogEntry[];
+/** One operation of a batch: term and vote, log start, or entries. They are executed in that order. */
+type Operation = NonNullable<SaveBatch['termAndVote']> | LogStart | readonly LogEntry[];
 
 export interface MemoryStorageOptions {
   /** The initial contents. Default: empty. A snapshot needs its bytes. */
   readonly image?: (DiskImage & { readonly snapshot: null }) | MemoryImage;
   /**
-   * Decides when writes and commits of snapshots become durable. Called for each one with a function that
-   * completes it, to be called at any time. Default: all writes are durable when the call returns.
+   * Controls when writes and snapshot commits become durable. Called for each with a function that completes
+   * it, which may be called at any time. By default, every write is durable when the call returns.
    */
   readonly completeWhen?: (complete: () => void) => void;
 }
@@ -54,7 +54,7 @@ export class MemoryStorage implements Storage {
   isFull = false;
   readonly #completeWhen: MemoryStorageOptions['completeWhen'];
   #synced: Contents;
-  #unsynced: readonly Order[] = [];
+  #unsynced: readonly Operation[] = [];
   #unsyncedSnapshot: WholeSnapshot | null = null;
   #writer: SnapshotWriter | null = null;
   #failure: StorageFailedError | null = null;
@@ -69,7 +69,7 @@ export class MemoryStorage implements Storage {
     this.#synced = contentsOf(image);
   }
 
-  /** The number of orders in the present write. */
+  /** The number of operations in the write in progress. */
   get unsyncedCount(): number {
     return this.#unsynced.length;
   }
@@ -89,7 +89,7 @@ export class MemoryStorage implements Storage {
   write(batch: SaveBatch): Promise<void> | void {
     if (this.#failure !== null) throw this.#failure;
     const { termAndVote, logStart, entries } = batch;
-    this.#refuseGap(batch);
+    this.#assertContiguous(batch);
     const first = termAndVote === null ? [] : [termAndVote];
     const hasRoom = !this.isFull || (logStart?.keepsRest !== false && netEntries(entries).length === 0);
     const rest = [...(logStart === null ? [] : [logStart]), ...entries];
@@ -104,7 +104,7 @@ export class MemoryStorage implements Storage {
   }
 
   createSnapshot(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter {
-    this.#refuseSnapshot();
+    this.#assertSnapshotWritable();
     if (this.#writer !== null)
       throw new BrokenInvariantError(
         `Cannot begin a snapshot up to entry ${metadata.lastIncludedIndex}: another one is being written. Discard it first.`,
@@ -114,7 +114,7 @@ export class MemoryStorage implements Storage {
     };
     const commit = (snapshot: WholeSnapshot) => this.#commit(snapshot);
     this.#writer = new MemorySnapshotWriter(
-      { refuse: () => this.#refuseSnapshot(), commit, onEnd },
+      { refuse: () => this.#assertSnapshotWritable(), commit, onEnd },
       metadata,
     );
     return this.#writer;
@@ -135,12 +135,11 @@ export class MemoryStorage implements Storage {
   }
 
   /**
-   * The contents after a crash at this moment: everything durable, the first `keptCount` orders of the
-   * present write, and, with `keepsCommit`, the snapshot that is being committed. This storage continues to
-   * work.
+   * Returns what would survive a crash right now: everything durable, the first `keptCount` operations of the
+   * write in progress, and, with `keepsCommit`, the snapshot being committed. This storage is unaffected.
    */
   crash(keptCount = 0, keepsCommit = false): MemoryImage {
-    const contents = this.#unsynced.slice(0, keptCount).reduce(withOrder, this.#synced);
+    const contents = this.#unsynced.slice(0, keptCount).reduce(withOperation, this.#synced);
     const snapshot = keepsCommit ? (this.#unsyncedSnapshot ?? contents.snapshot) : contents.snapshot;
     const log = contents.log.copy();
     log.settle(snapshot?.metadata ?? null);
@@ -162,15 +161,15 @@ export class MemoryStorage implements Storage {
     for (const abandon of this.#abandon) abandon(this.#failure);
   }
 
-  #refuseGap({ logStart, entries }: SaveBatch): void {
+  #assertContiguous({ logStart, entries }: SaveBatch): void {
     const { log, snapshot } = this.#synced;
     refuseUncovered(logStart, snapshot?.metadata ?? null);
-    if (logStart !== null) log.refuseStart(logStart);
+    if (logStart !== null) log.assertValidStart(logStart);
     const [first] = netEntries(entries);
     if (first !== undefined) log.refuseGap(first.index, logStart);
   }
 
-  #refuseSnapshot(): void {
+  #assertSnapshotWritable(): void {
     if (this.#failure !== null) throw this.#failure;
     if (this.isFull) throw diskFull();
   }
@@ -205,7 +204,7 @@ export class MemoryStorage implements Storage {
   }
 
   #sync(full: DiskFullError | null): void {
-    this.#synced = this.#unsynced.reduce(carriedOut, this.#synced);
+    this.#synced = this.#unsynced.reduce(applyOperation, this.#synced);
     this.#unsynced = [];
     if (full !== null) throw full;
   }
@@ -226,15 +225,15 @@ function contentsOf(image: MemoryStorageOptions['image']): Contents {
 }
 
 /** Returns new contents; does not change `contents`. */
-function withOrder(contents: Contents, order: Order): Contents {
-  return carriedOut({ ...contents, log: contents.log.copy() }, order);
+function withOperation(contents: Contents, operation: Operation): Contents {
+  return applyOperation({ ...contents, log: contents.log.copy() }, operation);
 }
 
 /** Changes the log in place. */
-function carriedOut(contents: Contents, order: Order): Contents {
-  if ('currentTerm' in order)
-    return { ...contents, currentTerm: order.currentTerm, votedFor: order.votedFor };
-  if ('keepsRest' in order) contents.log.begin(order);
-  else for (const entry of order) contents.log.put(entry);
+function applyOperation(contents: Contents, operation: Operation): Contents {
+  if ('currentTerm' in operation)
+    return { ...contents, currentTerm: operation.currentTerm, votedFor: operation.votedFor };
+  if ('keepsRest' in operation) contents.log.begin(operation);
+  else for (const entry of operation) contents.log.put(entry);
   return contents;
 }

@@ -1,29 +1,29 @@
-/** Combines several orders to save entries into one. */
+/** Merges several `saveEntries` effects into one. */
 
 import type { LogEntry } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../errors.ts';
 
 /**
- * Returns one order with the same effect as all of them in turn: an order replaces earlier entries from its
- * first index on. Empty if there is nothing to save.
+ * Returns one list with the same effect as saving all lists in turn. Each list overwrites the log from its
+ * first index onwards. Empty if there is nothing to save.
  */
-export function netEntries(orders: readonly (readonly LogEntry[])[]): readonly LogEntry[] {
+export function netEntries(lists: readonly (readonly LogEntry[])[]): readonly LogEntry[] {
   let net: readonly LogEntry[] = [];
-  for (const order of orders) {
-    if (order.length > 0) net = net.length === 0 ? order : replaceSuffix(net, order);
+  for (const list of lists) {
+    if (list.length > 0) net = net.length === 0 ? list : replaceSuffix(net, list);
   }
   return net;
 }
 
-function replaceSuffix(held: readonly LogEntry[], order: readonly LogEntry[]): readonly LogEntry[] {
-  const heldFrom = held[0]?.index ?? 1;
-  const orderFrom = order[0]?.index ?? 1;
-  const keptCount = orderFrom - heldFrom;
-  if (keptCount <= 0) return order;
-  if (keptCount > held.length) {
+function replaceSuffix(earlier: readonly LogEntry[], list: readonly LogEntry[]): readonly LogEntry[] {
+  const earlierFrom = earlier[0]?.index ?? 1;
+  const listFrom = list[0]?.index ?? 1;
+  const keptCount = listFrom - earlierFrom;
+  if (keptCount <= 0) return list;
+  if (keptCount > earlier.length) {
     throw new BrokenInvariantError(
-      `Cannot save entries from ${orderFrom} on: the entry before it is ${heldFrom + held.length - 1}.`,
+      `Cannot save entries from ${listFrom} on: the entry before it is ${earlierFrom + earlier.length - 1}.`,
     );
   }
-  return [...held.slice(0, keptCount), ...order];
+  return [...earlier.slice(0, keptCount), ...list];
 }

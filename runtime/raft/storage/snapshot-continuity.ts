@@ -1,13 +1,13 @@
-/** Checks whether a log and a snapshot belong together, at the start of a server after a crash. */
+/** Checks that a log is consistent with a snapshot, when a server recovers from a crash. */
 
 import type { LogEntry, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../errors.ts';
 import type { LogStart } from './storage.ts';
 
 /**
- * Whether the log continues the snapshot: it contains the last entry that the snapshot includes, or begins
- * just after it. Otherwise the snapshot has replaced the log, and the server crashed before it deleted the
- * log. `before` is the index before the first entry. @paper §7
+ * Whether the log continues the snapshot: it contains the snapshot's last entry, or starts right after it.
+ * Otherwise the server installed a leader's snapshot and crashed before deleting its old log, whose entries
+ * may conflict with the snapshot. `before` is the index before the first entry. @paper §7
  */
 export function continuesSnapshot(
   snapshot: SnapshotMetadata,
@@ -18,7 +18,10 @@ export function continuesSnapshot(
   return entries[lastIncludedIndex - before - 1]?.term === lastIncludedTerm;
 }
 
-/** Throws BrokenInvariantError if the log would lose entries that are not in the snapshot. */
+/**
+ * Throws BrokenInvariantError if compaction would drop entries that no durable snapshot covers. A crash at
+ * that point would lose them.
+ */
 export function refuseUncovered(logStart: LogStart | null, snapshot: SnapshotMetadata | null): void {
   const covered = snapshot?.lastIncludedIndex ?? 0;
   if (logStart === null || logStart.index <= covered) return;

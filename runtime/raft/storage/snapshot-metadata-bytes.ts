@@ -16,8 +16,8 @@ export function encodeSnapshotMetadata(metadata: SnapshotMetadata): Uint8Array {
 }
 
 /**
- * Decodes metadata that fills the bytes. Returns a refusal if they are not valid. Shares no memory with them.
- * Never throws.
+ * Decodes metadata that occupies all of `bytes`, or returns why it is invalid. The result shares no memory
+ * with the input. Never throws.
  */
 export function decodeSnapshotMetadata(bytes: Uint8Array): SnapshotMetadata | { readonly refusal: string } {
   const reader = new ByteReader();
@@ -35,7 +35,7 @@ export function decodeSnapshotMetadata(bytes: Uint8Array): SnapshotMetadata | { 
   return { lastIncludedIndex, lastIncludedTerm, configuration, bytes: byteLength };
 }
 
-/** Returns the limit that the configuration exceeds; null if it can be read again from a disk. */
+/** Returns the codec limit that the configuration exceeds, or null if it can be read back from disk. */
 export function configurationProblem(configuration: Configuration): string | null {
   const writer = new ByteWriter();
   writeConfiguration(configuration, writer);

@@ -1,8 +1,8 @@
-/** Says how much space a full disk lacks. */
+/** Describes how much space a server with a full disk needs. */
 
 export interface SpaceNeed {
   readonly directory: string;
-  /** The space that the server needs to go on. */
+  /** The free space that the server needs to continue. */
   readonly neededBytes: number;
   /** Null if it is unknown. */
   readonly freeBytes: number | null;

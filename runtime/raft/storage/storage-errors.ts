@@ -10,7 +10,7 @@ const replacementAdvice =
   'empty one under the same name, because it could vote twice in one term. The other servers continue while they ' +
   'are a majority.';
 
-/** The position of damage in a file, the expected content and the actual content. */
+/** Where a file is corrupt, what was expected there, and what was found. */
 export interface DamageReport {
   readonly path: string;
   /** Bytes from the start of the file. */
@@ -20,7 +20,7 @@ export interface DamageReport {
   readonly cause?: unknown;
 }
 
-/** Acknowledged data is missing or changed. The server must not start with this directory. */
+/** Acknowledged data is missing or corrupt. The server must not start with this directory. */
 export class DamagedStorageError extends RaftError {
   override readonly name = 'DamagedStorageError';
   readonly path: string;
@@ -61,8 +61,8 @@ export class ForeignStorageError extends RaftError {
 }
 
 /**
- * Another server remembers data that this one no longer has. It must not take part: it could vote twice in a
- * term, and acknowledged commands could be lost.
+ * A peer remembers data that this server no longer has. This server must not participate: it could vote twice
+ * in a term, and acknowledged commands could be lost.
  */
 export class LostDataError extends RaftError {
   override readonly name = 'LostDataError';
@@ -71,7 +71,7 @@ export class LostDataError extends RaftError {
   constructor(report: {
     readonly id: string;
     readonly dataDir: string;
-    /** The server that remembers more. */
+    /** The peer that detected the loss. */
     readonly peer: string;
     readonly loss: DiskLoss;
   }) {
@@ -107,10 +107,10 @@ export class OutdatedStorageError extends RaftError {
   readonly path: string;
   /** The format version of the directory. */
   readonly found: number;
-  /** The newest format version that this program reads. */
+  /** The newest format version that this binary can read. */
   readonly wanted: number;
 
-  /** `oldest`: the oldest version that this program reads. Default: `wanted`. */
+  /** `oldest` is the oldest version that this binary can read. Default: `wanted`. */
   constructor(report: {
     readonly path: string;
     readonly found: number;
@@ -131,8 +131,7 @@ export class OutdatedStorageError extends RaftError {
 }
 
 /**
- * The disk is full. The write had no effect on acknowledged data, and the storage still works: the write may
- * be repeated.
+ * The disk is full. Acknowledged data is unaffected and the storage still works, so the write can be retried.
  */
 export class DiskFullError extends RaftError {
   override readonly name = 'DiskFullError';
@@ -147,7 +146,7 @@ export class DiskFullError extends RaftError {
   }
 }
 
-/** Whether the error means that the disk is full, or that the quota of the user is used up. */
+/** Whether the error means that the disk is full or the user's quota is exhausted. */
 export function isFullDisk(cause: unknown): boolean {
   return ['ENOSPC', 'EDQUOT'].includes(codeOf(cause));
 }

@@ -1,18 +1,18 @@
-/** The contract of the storage, which keeps term and vote, the log, and the newest snapshot. */
+/** The contract of the storage, which persists the term and vote, the log, and the latest snapshot. */
 
 import type { LogEntry, LogIndex, NodeId, SnapshotMetadata, Term } from '../../../generated/vocabulary.ts';
 import type { SpaceNeed } from './space-need.ts';
 
-/** The contents of the disk, with which a server starts. */
+/** The persistent state from which a server starts. */
 export interface DiskImage {
   readonly currentTerm: Term;
   readonly votedFor: NodeId | null;
   /** The metadata of the newest complete snapshot; null without one. readSnapshot returns its bytes. */
   readonly snapshot: SnapshotMetadata | null;
   /**
-   * In order and without gaps. The log begins at or before snapshot.lastIncludedIndex + 1, or at 1 without a
-   * snapshot. If it contains the entry at lastIncludedIndex, that entry has lastIncludedTerm. A command may
-   * be read from the disk at each access, which throws DamagedStorageError or StorageFailedError on failure.
+   * Contiguous and in order. The log starts at or before snapshot.lastIncludedIndex + 1, or at 1 without a
+   * snapshot. If it contains the entry at lastIncludedIndex, that entry has lastIncludedTerm. Commands may be
+   * read lazily from disk on each access, which can throw DamagedStorageError or StorageFailedError.
    */
   readonly log: readonly LogEntry[];
 }
@@ -23,89 +23,93 @@ export interface LogStart {
   readonly index: LogIndex;
   readonly term: Term;
   /**
-   * True: later entries stay, and the log contains the entry at `index` or begins just after it. False: a
-   * snapshot has replaced the whole log.
+   * True for a compaction: later entries are kept, and the log contains the entry at `index` or starts right
+   * after it. False if a snapshot has replaced the whole log.
    */
   readonly keepsRest: boolean;
 }
 
-/** All orders since the last write began. At least one field is set. */
+/** Everything to save since the last write started. At least one field is set. */
 export interface SaveBatch {
-  /** The latest values; null if neither has changed. They become durable before the rest of the batch. */
+  /**
+   * The latest values, or null if unchanged. They must become durable before the rest of the batch, or a
+   * crash could leave entries from a term that is newer than the stored `currentTerm`.
+   */
   readonly termAndVote: { readonly currentTerm: Term; readonly votedFor: NodeId | null } | null;
-  /** Null if the start of the log does not change. Carried out after termAndVote and before the entries. */
+  /** Null if the start of the log is unchanged. Applied after termAndVote and before the entries. */
   readonly logStart: LogStart | null;
-  /** Lists of entries, oldest first. Each list replaces the entries of the log from its first index on. */
+  /** Lists of entries, oldest first. Each list overwrites the log from its first index onwards. */
   readonly entries: readonly (readonly LogEntry[])[];
 }
 
 export interface Storage {
   /**
-   * Opens the storage and recovers from a crash. Call it once, before other methods. Drops a log that a
-   * committed snapshot has replaced.
+   * Opens the storage and recovers from a crash. Call it once, before any other method. Drops a log that a
+   * committed snapshot has superseded.
    *
    * Rejects with DamagedStorageError, ForeignStorageError, OutdatedStorageError, StorageLockedError or
    * StorageFailedError. Never resolves with less than was acknowledged.
    */
   open(): Promise<DiskImage>;
   /**
-   * Writes a batch. The whole batch is durable when the call returns nothing, or when its promise resolves;
-   * until then, any prefix of the batch may be durable. Later, the commands of its entries may be read from
-   * the disk at each access, as those in DiskImage.log. Never called during another write; a snapshot may be
-   * written meanwhile. Throws or rejects
-   * - with DiskFullError: term and vote of the batch are durable. Entries, and a log start that does not keep
-   *   the rest, are not, and the log is unchanged. The same batch, or a later one that replaces it, may be
-   *   written again when there is space. A batch without these orders is never refused for this reason;
-   * - with StorageFailedError: the contents of the disk are unknown, the storage accepts no more writes, and
-   *   the process must stop. There is no retry;
-   * - with BrokenInvariantError if entries would leave a gap or begin before the log's start, if the log does
-   *   not contain the entries that a log start keeps, or if no committed snapshot includes the entries that
-   *   it drops. Nothing was changed, but the server must stop.
+   * Writes a batch. The whole batch is durable when the call returns undefined or its promise resolves; until
+   * then, any prefix of it may be durable. Afterwards, the commands of its entries may be read lazily from
+   * disk, as in DiskImage.log. Never called during another write, but a snapshot may be written concurrently.
+   * Throws or rejects with:
+   * - DiskFullError: the term and vote are durable. The entries, and a log start without `keepsRest`, are
+   *   not, and the log is unchanged. The batch, or a later one that supersedes it, can be retried once there
+   *   is space. A batch that contains neither never fails this way.
+   * - StorageFailedError: the contents of the disk are unknown. The storage accepts no more writes, and the
+   *   process must stop. Do not retry.
+   * - BrokenInvariantError: the entries would leave a gap or precede the start of the log, the log lacks the
+   *   entries that a log start keeps, or no committed snapshot covers those that it drops. Nothing was
+   *   changed, but the server must stop.
    */
   write(batch: SaveBatch): Promise<void> | void;
   /**
-   * Whether the disk has room for more than what is already allocated. False after an allocation has failed
-   * because the disk is full: then refuse proposals before they are in the log. While it is false, each call
-   * also starts a new attempt in the background, so call it from time to time, not for each proposal.
+   * Whether the disk has space beyond what is already allocated. False after an allocation failed on a full
+   * disk; proposals should then be rejected before they enter the log. While it is false, each call also
+   * retries the allocation in the background, so call it periodically, not for each proposal.
    */
   hasRoom(): boolean;
-  /** The space that is missing while the disk is full. For messages. */
+  /** How much space is needed while the disk is full. Used in messages. */
   spaceNeed?(): SpaceNeed;
   /**
-   * Begins a new snapshot. The present one stays until commit(). Throws BrokenInvariantError while another
-   * one is being written, and StorageFailedError if the storage is closed or has failed.
+   * Starts a new snapshot. The current one stays until commit(). Throws BrokenInvariantError if another is
+   * being written, and StorageFailedError if the storage is closed or has failed.
    */
   createSnapshot(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter;
   /**
-   * Returns bytes of the newest committed snapshot from `offset` on: at most `maxBytes`, at most 1 MiB, none
-   * at its end. Synchronous, also during writes. The caller owns the bytes. Throws DamagedStorageError if
-   * they are damaged, BrokenInvariantError without a snapshot or beyond its end, and StorageFailedError if
-   * they cannot be read.
+   * Reads the latest committed snapshot from `offset`: at most `maxBytes`, at most 1 MiB, and nothing at its
+   * end. Synchronous, and allowed during writes. The caller owns the bytes. Throws DamagedStorageError if
+   * they are corrupt, BrokenInvariantError if there is no snapshot or the offset is past its end, and
+   * StorageFailedError if they cannot be read.
    */
   readSnapshot(offset: number, maxBytes: number): Uint8Array;
   /**
-   * Waits for the present write, discards a snapshot that is not committed, and releases the directory. No
-   * other data becomes durable.
+   * Waits for the write in progress, discards an uncommitted snapshot, and unlocks the directory. Makes no
+   * other data durable.
    */
   close(): Promise<void>;
 }
 
-/** The caller must handle the promise of each call before the next call. */
+/** Wait for each call to settle before making the next. */
 export interface SnapshotWriter {
   /**
-   * Appends bytes, and copies them before it returns. Wait for its promise before the next call. Throws or
-   * rejects with DiskFullError: the snapshot is discarded and its disk space is freed, and the storage goes
-   * on; with StorageFailedError as `write` does; with BrokenInvariantError after discard, commit or a
-   * failure.
+   * Appends bytes, copying them before it returns. Throws or rejects with:
+   * - DiskFullError: the snapshot is discarded and its space freed. The storage remains usable.
+   * - StorageFailedError: as for `write`.
+   * - BrokenInvariantError: after discard, commit or a failure.
    */
   append(piece: Uint8Array): Promise<void> | void;
   /**
-   * Resolves with the complete metadata when the snapshot is durable. From then on readSnapshot reads it and
-   * `open` finds it. The previous snapshot is deleted only after that. Rejects as `append` does, and with
-   * BrokenInvariantError if the snapshot is not newer than the present one, which also discards it.
+   * Resolves with the complete metadata once the snapshot is durable. From then on, readSnapshot and `open`
+   * use it. The previous snapshot is deleted only after that, so a crash always leaves one of the two.
+   * Rejects as `append` does, or discards the snapshot and rejects with BrokenInvariantError if it is not
+   * newer than the current one.
    */
   commit(): Promise<SnapshotMetadata>;
-  /** Deletes the snapshot. May be called at any time; without effect after `commit`. */
+  /** Deletes the snapshot. May be called at any time; has no effect after `commit`. */
   discard(): void;
 }
 

@@ -9,7 +9,7 @@ import { jsonLine } from './visible-text.ts';
 export interface ClusterTraceOptions
   extends Pick<TracingOptions, 'nowMs' | 'base64' | 'version'>,
     Pick<ClusterLine, 'writer' | 'clock'> {
-  /** Takes one line, without its end. */
+  /** Receives one line, without the newline. */
   readonly writeLine: (line: string) => void;
 }
 
@@ -45,7 +45,7 @@ export class ClusterTrace {
     writeLine(jsonLine(line));
   }
 
-  /** A core for one server. It steps `core`, and writes every step. */
+  /** Returns a core for one server that wraps `core` and traces every step. */
   coreOf(core: ServerCore = generatedCore): ServerCore {
     const { nowMs, base64, version } = this.#options;
     const options = { output: this.#output, nowMs, base64, version, core, namesServer: true };
@@ -56,7 +56,7 @@ export class ClusterTrace {
     };
   }
 
-  /** Writes an event that is no step of a server. */
+  /** Writes an incident: an event that is not a step of any server. */
   add(incident: WithoutTime<IncidentLine>): void {
     const { kind, ...fields } = incident;
     const { writeLine, nowMs, base64 } = this.#options;

@@ -1,9 +1,9 @@
-/** Passes all effects on, and records them in order. */
+/** Forwards all effects, and records them in order. */
 
 import type { StepEffects } from '../../../generated/server/role.ts';
-import type { TracedOrder } from './traced-values.ts';
+import type { TracedEffect } from './traced-values.ts';
 
-/** Every effect of the core: it does not compile if one is missing. */
+/** Every effect of the core. A missing one is a compile error. */
 const effectNames: Readonly<Record<keyof StepEffects, true>> = {
   saveTermAndVote: true,
   saveEntries: true,
@@ -26,10 +26,10 @@ const effectNames: Readonly<Record<keyof StepEffects, true>> = {
 
 export class EffectRecorder {
   /** The effects of the current step. */
-  orders: TracedOrder[] = [];
+  orders: TracedEffect[] = [];
   /** Receives the effects. */
   target: StepEffects;
-  /** For the core. */
+  /** The recording wrapper, to be passed to the core. */
   readonly effects: StepEffects;
 
   constructor(target: StepEffects) {

@@ -1,4 +1,4 @@
-/** The lines of a trace: one JSON object each. tools/trace/README.md describes them for readers. */
+/** The lines of a trace, one JSON object each. The format is documented in tools/trace/README.md. */
 
 import type { Server } from '../../../generated/server/role.ts';
 import type {
@@ -21,17 +21,17 @@ import { jsonLine } from './visible-text.ts';
 export const TRACE_VERSION = 3;
 
 /**
- * The digest of a chart covers neither its rules nor its state. Raise this number in each release that
- * changes them, so that validators do not call the steps of other releases illegal.
+ * A chart's digest covers neither its rules nor its state. Raise this number in each release that changes
+ * them, so that validators do not flag the steps of other releases as illegal.
  */
 export const RULES_VERSION = 1;
 
-/** In the file of a whole cluster, every line names its server. */
+/** In a trace of a whole cluster, every line names its server. */
 export interface NamedServer {
   readonly server?: NodeId;
 }
 
-/** A server has started. Log lines follow, until lastLogIndex is reached. */
+/** Starts a life: one run of a server from start to stop. Log lines follow, up to lastLogIndex. */
 export interface LifeLine {
   readonly kind: 'life';
   readonly format: 'raftchart-trace';
@@ -44,7 +44,7 @@ export interface LifeLine {
   readonly server: NodeId;
   /** The group of a host. Absent for a single server. */
   readonly group?: string;
-  /** In force until the log has a configuration. */
+  /** Applies until the log has a configuration. */
   readonly configuration: Configuration;
   readonly batchLimits: BatchLimits;
   readonly flowLimits: FlowLimits;
@@ -79,7 +79,7 @@ export interface StepLine extends NamedServer {
   readonly threw?: string;
 }
 
-/** Steps were left out. `state` is the state after the last of them. */
+/** Steps were dropped from the trace. `state` is the state after the last of them. */
 export interface GapLine extends NamedServer {
   readonly kind: 'gap';
   readonly dropped: number;
@@ -98,7 +98,7 @@ export interface EndLine extends NamedServer {
   readonly kind: 'end';
   /** Number of steps in this life. */
   readonly steps: number;
-  /** How many of the last steps were left out. */
+  /** How many steps at the end were dropped. */
   readonly dropped: number;
   readonly time: number;
 }
@@ -116,11 +116,11 @@ export interface ClusterLine {
   readonly clock: 'simulated' | 'steps';
 }
 
-/** An event that no server sees as a step of its own. Only the file of a whole cluster has such lines. */
+/** An event that is not a step of any server. Only traces of a whole cluster have such lines. */
 export type IncidentLine =
   /** The process died. */
   | { readonly kind: 'crash'; readonly time: number; readonly server: string; readonly text: string }
-  /** A machine with an empty disk takes the place of the server, perhaps under another name. */
+  /** The server is replaced by a machine with an empty disk, possibly under another name. */
   | { readonly kind: 'replaced'; readonly time: number; readonly server: string; readonly by: string }
   /** The message will never arrive. */
   | {
@@ -140,7 +140,7 @@ export type IncidentLine =
       readonly id: string;
       readonly text: string;
     }
-  /** Anything else. `text` is a sentence for people; a note without it is for programs. */
+  /** Anything else. `text` is human-readable; a note without it is meant for tools. */
   | {
       readonly kind: 'note';
       readonly time: number;
@@ -182,7 +182,7 @@ export function* logLines(
 
 const noBytes = new Uint8Array(0);
 
-/** Empty if the disk no longer has the entry: a snapshot may replace it before the line is written. */
+/** Returns no bytes if the entry is no longer on disk: it may be compacted before the line is written. */
 function commandOf(entry: LogEntry): Uint8Array {
   try {
     return entry.command;

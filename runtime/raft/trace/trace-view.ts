@@ -1,4 +1,4 @@
-/** The view of a server in a trace: plain JSON that differs if two states differ. */
+/** How a trace represents the state of a server: plain JSON that differs whenever the states differ. */
 
 import type {
   AppliedSinceSnapshot,
@@ -22,8 +22,8 @@ type FollowerView = Omit<FollowerState, 'catchUpTargetIndex'> & { readonly round
 type TransferView = Omit<Transfer, 'timeoutNowSent'> & { readonly isTold: boolean };
 
 /**
- * Fields of the state that got a better name after the first release. Traces keep the old name, because old
- * files and programs must stay readable.
+ * State fields that were renamed after the first release. Traces keep the old names, for compatibility with
+ * existing files and tools.
  */
 export const tracedNames = {
   appliedSinceSnapshot: 'sinceSnapshot',
@@ -60,7 +60,7 @@ export interface TraceView {
   readonly answeredBy: readonly NodeId[];
   readonly dueIndex: number;
   readonly followers: Readonly<Record<string, FollowerView>>;
-  /** Only their number. A gap line lists them. */
+  /** Only the count. A gap line lists them in full. */
   readonly pendingProposals: number;
   readonly uncommittedBytes: number;
   readonly pendingReads: number;
@@ -147,10 +147,10 @@ const fieldsOfSomeViews: readonly string[] = [
   'leaseIsRevoked',
 ] satisfies (keyof ServerState)[];
 
-/** The fields of the state that `viewOf` does not name. They are the same for all servers. */
+/** The state fields that `viewOf` does not list. Computed once, since all servers have the same. */
 let newFields: readonly string[] | null = null;
 
-/** A new field of the state is in traces at once if it is a number, a string, a boolean or null. */
+/** Adds fields that a spec edit has introduced, if they are numbers, strings, booleans or null. */
 function withNewFields(view: TraceView, state: Readonly<ServerState>): TraceView {
   newFields ??= Object.keys(state).filter(
     (name) =>
@@ -164,7 +164,7 @@ function withNewFields(view: TraceView, state: Readonly<ServerState>): TraceView
   return view;
 }
 
-/** Copies each field by name, which is faster than copying the rest of an object. This runs in every step. */
+/** Copies each field by name, which is faster than rest destructuring. This runs on every step. */
 function followerView(follower: FollowerState): FollowerView {
   return {
     id: follower.id,

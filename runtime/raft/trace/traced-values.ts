@@ -1,10 +1,12 @@
-/** Events, effects and states as JSON. Validators write the steps of the chart the same way, and compare. */
+/**
+ * Converts events, effects and states to JSON. Validators convert the chart's steps the same way and compare.
+ */
 
 import type { LogEntry, ServerState } from '../../../generated/vocabulary.ts';
 import { isBytes, isMap, isSet } from '../value-kinds.ts';
 
 /** One effect of a step: the name of the method of StepEffects, and its arguments. */
-export interface TracedOrder {
+export interface TracedEffect {
   readonly type: string;
   readonly given: readonly unknown[];
 }
@@ -24,16 +26,14 @@ export interface LogRun {
 export type ToBase64 = (bytes: Uint8Array) => string;
 
 /**
- * Writes one step: first its event, then its effects. If bytes occur in the event, the effects refer to them
- * by their number there, from 0 on. Empty bytes have no number. Bytes are compared by content, because a
- * codec may copy them.
+ * Serializes one step: first its event, then its effects. Byte arrays in the event are numbered from 0, and
+ * effects refer to them by that number. Empty arrays are not numbered. Arrays are compared by content,
+ * because a codec may copy them.
  */
 export class StepText {
   readonly #base64: ToBase64;
   readonly #numbers = new Map<string, number>();
-  /**
-   * The references by identity. Most effects have the same object as the event, and need not encode it again.
-   */
+  /** A cache by identity. Most effects carry the same array as the event, which saves encoding it again. */
   readonly #references = new Map<Uint8Array, unknown>();
 
   constructor(base64: ToBase64) {
@@ -45,9 +45,9 @@ export class StepText {
   }
 
   /** `log` is the log after the step. */
-  orders(orders: readonly TracedOrder[], log: OwnLog): readonly OrderText[] {
+  orders(orders: readonly TracedEffect[], log: OwnLog): readonly OrderText[] {
     return orders.map(({ type, given }): OrderText => {
-      // Saved entries are written in full: they define the log, and later orders may refer to them.
+      // Saved entries are written in full: they define the log, and later effects may refer to them.
       const known = type === 'saveEntries' ? null : log;
       return [type, ...given.map((value) => plain(value, (bytes) => this.#bytesOf(bytes, false), known))];
     });
@@ -67,7 +67,7 @@ export class StepText {
   }
 }
 
-/** Maps become objects, sets become lists, and `bytesOf` converts bytes. */
+/** Converts to plain JSON: maps become objects, sets become arrays, and `bytesOf` converts bytes. */
 export function plain(
   value: unknown,
   bytesOf: (bytes: Uint8Array) => unknown,
@@ -99,7 +99,7 @@ function plainItems(
   return texts;
 }
 
-/** The longest run of items from `position` on that are entries of the log, compared by identity. */
+/** The longest run of items from `position` that are log entries of one term, compared by identity. */
 function runAt(items: readonly unknown[], position: number, own: OwnLog | null): LogRun | null {
   const first = items[position] as Partial<LogEntry> | null;
   if (own === null || typeof first !== 'object' || first?.index === undefined) return null;

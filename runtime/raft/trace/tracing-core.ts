@@ -1,6 +1,6 @@
 /**
- * A core that writes every step of a server: its event, its effects, and the changes of its state.
- * tools/trace/README.md describes the lines.
+ * A core that traces every step of a server: its event, its effects, and its state changes. The format is
+ * documented in tools/trace/README.md.
  */
 
 import { chartDigests } from '../../../generated/chart-digests.ts';
@@ -13,19 +13,19 @@ import { messageOf } from '../value-kinds.ts';
 import { EffectRecorder } from './effect-recorder.ts';
 import * as lines from './trace-lines.ts';
 import { changesBetween, type TraceView, viewOf } from './trace-view.ts';
-import { type OwnLog, StepText, type ToBase64, type TracedOrder } from './traced-values.ts';
+import { type OwnLog, StepText, type ToBase64, type TracedEffect } from './traced-values.ts';
 import { jsonLine } from './visible-text.ts';
 
 export interface TracingOptions {
   readonly output: TraceOutput;
-  /** Milliseconds since 1970, with a fraction. Readers merge the traces of several servers by it. */
+  /** Fractional milliseconds since the Unix epoch. Used to merge the traces of several servers. */
   readonly nowMs: () => number;
   readonly base64: ToBase64;
   /** The version of this package. */
   readonly version: string;
   /** The core that takes the steps. Default: the generated core. */
   readonly core?: ServerCore;
-  /** True: each line names its server, because one file holds a whole cluster. Default: false. */
+  /** If true, each line names its server, for a file that holds a whole cluster. Default: false. */
   readonly namesServer?: boolean;
 }
 
@@ -38,15 +38,13 @@ const tracingOptions: TypesOf<TracingOptions> = {
   namesServer: 'flag',
 };
 
-/** The state of a server whose trace begins in the middle of a life. */
+/** Describes a server that is already running when its trace starts. */
 export interface JoinedLife {
   /** Number of steps that the server has taken. */
   readonly steps: number;
   /** The running timers: 'electionTimeout', 'probeRetry/n2'. */
   readonly timers: readonly string[];
-  /**
-   * How many entries are written, from the end of the log. Steps can only be judged if it is the whole log.
-   */
+  /** How many entries to write, from the end of the log. Steps can be validated only with the whole log. */
   readonly entries: number;
 }
 
@@ -59,7 +57,7 @@ interface Gap {
   keptTo: number;
 }
 
-const timerOrders = new Set(['startTimer', 'cancelTimer']);
+const timerEffects = new Set(['startTimer', 'cancelTimer']);
 
 export class TracingCore implements ServerCore {
   private readonly options: TracingOptions;
@@ -79,7 +77,7 @@ export class TracingCore implements ServerCore {
     this.core = options.core ?? generatedCore;
   }
 
-  /** The trace names the group. Throws InvalidOptionsError if it is of another group already. */
+  /** Records the group name in the trace. Throws InvalidOptionsError if it already traces another group. */
   setGroup(name: string): void {
     if (this.#group !== null && this.#group !== name)
       throw new InvalidOptionsError(
@@ -98,13 +96,13 @@ export class TracingCore implements ServerCore {
     this.timers.clear();
     this.writeLife(state, state.log.length);
     const server = this.core.start(state, this.recorder.effects);
-    this.note(server, { type: 'Booted' });
+    this.recordStep(server, { type: 'Booted' });
     return server;
   }
 
   /**
-   * Begins in the middle of a life, between two steps. The trace then looks as if the server had started with
-   * its present state, followed by a gap of `steps` steps.
+   * Starts tracing a running server, between two steps. The trace looks as if the server had started with its
+   * current state, followed by a gap of `steps` steps.
    */
   join(server: Server, joined: JoinedLife): void {
     refuseOptions('join', joined, joinedLife);
@@ -123,13 +121,13 @@ export class TracingCore implements ServerCore {
     try {
       this.core.step(server, event, this.recorder.effects);
     } catch (cause) {
-      this.note(server, event, messageOf(cause));
+      this.recordStep(server, event, messageOf(cause));
       throw cause;
     }
-    this.note(server, event);
+    this.recordStep(server, event);
   }
 
-  /** Call it when the server is stopped: no step follows. */
+  /** Call this when the server has stopped. No step may follow. */
   end(): void {
     if (!this.isOpen) return;
     this.isOpen = false;
@@ -140,8 +138,8 @@ export class TracingCore implements ServerCore {
   }
 
   /**
-   * The line is written at once, because later steps change the state. `entries` is the number of entries
-   * from the end of the log.
+   * Serializes the line immediately, because later steps mutate the state. `entries` is how many entries to
+   * include, from the end of the log.
    */
   private writeLife(state: ServerState, entries: number): void {
     const { nowMs, version, namesServer = false, output } = this.options;
@@ -171,18 +169,22 @@ export class TracingCore implements ServerCore {
     output.appendSeries(this.withLog(line, state.log.slice(omitted)));
   }
 
-  private note(server: Server, event: ServerEvent | Timeout | { type: 'Booted' }, threw?: string): void {
+  private recordStep(
+    server: Server,
+    event: ServerEvent | Timeout | { type: 'Booted' },
+    threw?: string,
+  ): void {
     const recorder = this.recorder as EffectRecorder;
     const { orders } = recorder;
     recorder.orders = [];
     const step = this.steps;
     this.steps += 1;
-    this.followTimers(event, orders);
+    this.trackTimers(event, orders);
     if (this.gap !== null) return this.drop(server, orders);
     const before = this.view;
     const after = viewOf(server.role, server);
     const { base64 } = this.options;
-    // A piece of a snapshot may contain secrets anywhere, and the protocol only reads its length.
+    // A snapshot chunk may contain secrets anywhere. The protocol reads only its length, so it is zeroed.
     const isPiece = event.type === 'InstallSnapshotRequest';
     const text = new StepText(isPiece ? (bytes) => base64(new Uint8Array(bytes.length)) : base64);
     const line: lines.StepLine = {
@@ -201,8 +203,8 @@ export class TracingCore implements ServerCore {
     this.drop(server, orders);
   }
 
-  /** When the output has room again, it gets the whole state, and then the next step. */
-  private drop(server: Server, orders: readonly TracedOrder[]): void {
+  /** Drops a step. Once the output has space again, writes a gap line with the whole state. */
+  private drop(server: Server, orders: readonly TracedEffect[]): void {
     const gap = this.gap as Gap;
     gap.dropped += 1;
     for (const order of orders) gap.keptTo = Math.min(gap.keptTo, keptBy(order));
@@ -233,10 +235,10 @@ export class TracingCore implements ServerCore {
     return joined(jsonLine(line), lines.logLines(entries, this.options.base64, this.named));
   }
 
-  private followTimers(event: object, orders: readonly TracedOrder[]): void {
+  private trackTimers(event: object, orders: readonly TracedEffect[]): void {
     if ('timer' in event) this.timers.delete('id' in event ? `${event.timer}/${event.id}` : event.timer);
     for (const { type, given } of orders) {
-      if (!timerOrders.has(type)) continue;
+      if (!timerEffects.has(type)) continue;
       // 'electionTimeout', or 'probeRetry/n2' for a timer of a follower.
       const timer = given.join('/');
       if (type === 'startTimer') this.timers.add(timer);
@@ -247,8 +249,8 @@ export class TracingCore implements ServerCore {
 
 const lastIndexOf = ({ logStart, log }: OwnLog) => logStart.index + log.length;
 
-/** The last index that an order leaves unchanged. The state says where the log begins. */
-function keptBy({ type, given }: TracedOrder): number {
+/** The last log index that an effect leaves unchanged. Compaction is covered by `logStart` in the state. */
+function keptBy({ type, given }: TracedEffect): number {
   if (type === 'saveEntries') {
     const [first] = given[0] as readonly LogEntry[];
     return first === undefined ? Number.POSITIVE_INFINITY : first.index - 1;
@@ -265,10 +267,12 @@ function* joined(first: string, rest: Iterable<string>): Generator<string> {
 
 /** The destination of the lines. It must never block the node. */
 export interface TraceOutput {
-  /** Takes one line, without its end. False: it has no room, and did not take the line. */
+  /**
+   * Writes one line, given without its newline. Returns false if the buffer is full and the line was dropped.
+   */
   append(line: string): boolean;
-  /** Takes lines that are made when they are written, so that many lines need little memory. */
+  /** Writes lines that are generated lazily, so that a long series needs little memory. */
   appendSeries(lines: Iterator<string>): void;
-  /** True if a good part of the room is free again after `append` returned false. */
+  /** True once the buffer has drained substantially after `append` returned false. */
   readonly hasRoom: boolean;
 }

@@ -1,10 +1,10 @@
 /**
- * Escapes control characters in names, keys and values of users, because a terminal would obey them. Escaped
- * text can neither clear the screen nor reverse its direction, and different names look different. Letters of
- * all languages and emoji stay unchanged.
+ * Escapes control characters in user-supplied names, keys and values, which a terminal would interpret.
+ * Escaped text can neither clear the screen nor reverse its direction, and different names look different.
+ * Letters of all languages and emoji are unchanged.
  */
 
-/** Control characters, lone surrogates, line separators, direction marks, and characters without width. */
+/** Control characters, lone surrogates, line separators, bidirectional marks, and zero-width characters. */
 const invisible =
   /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}\u00ad\u180e\u200b\u2060-\u206f\ufeff\ufff9-\ufffb]/u;
 const allInvisible = new RegExp(invisible, 'gu');

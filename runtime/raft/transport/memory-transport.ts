@@ -1,4 +1,4 @@
-/** A network within one process. Messages are encoded, so that every simulation also tests the codec. */
+/** An in-process network. Messages are encoded, so that every simulation also tests the codec. */
 
 import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { isMessageRefusal, type MessageRefusal } from '../../../generated/messages/message-refusal.ts';
@@ -67,7 +67,7 @@ export class MemoryNetwork {
     if (wasOpen) this.running.get(from)?.reportReachable(to, false);
   }
 
-  /** Ends a cut. */
+  /** Restores a link that was cut. */
   heal(from: string, to: string): void {
     if (this.cuts.delete(linkName(from, to)) && this.isOpen(from, to)) {
       this.running.get(from)?.reportReachable(to, true);
@@ -80,8 +80,7 @@ export class MemoryNetwork {
   }
 
   /**
-   * Whether a packet could arrive now. Two servers are connected if at least one of them has the other in its
-   * list.
+   * Whether a packet could arrive now. Two servers are connected if either has the other in its peer list.
    */
   isOpen(from: string, to: string): boolean {
     const [source, target] = [this.running.get(from), this.running.get(to)];
@@ -89,9 +88,7 @@ export class MemoryNetwork {
     return source === undefined || source.knows(to) || target.knows(from);
   }
 
-  /**
-   * @internal Runs a change of the list of a server, and reports the connections that it opened or closed.
-   */
+  /** @internal Applies a change to a server's peer list, and reports the connections it opened or closed. */
   reconnect(id: string, change: () => void): void {
     const links = [...this.running.keys()].flatMap((other): [string, string][] => [
       [id, other],
@@ -158,7 +155,7 @@ class MemoryTransport implements Transport {
   readonly id: NodeId;
   private readonly network: MemoryNetwork;
   private readonly writer = new ByteWriter();
-  private readonly taken: MemoryPacket[] = [];
+  private readonly queued: MemoryPacket[] = [];
   private events: TransportEvents | null = null;
   /** Null until the first setPeers: all servers. */
   private peers: ReadonlySet<string> | null = null;
@@ -186,11 +183,11 @@ class MemoryTransport implements Transport {
     if (this.events === null || !this.network.isOpen(this.id, to)) return;
     this.writer.reset();
     this.network.codec.encodePeerMessage(message, this.writer);
-    this.taken.push({ from: this.id, to, type: message.type, bytes: this.writer.bytes().slice() });
+    this.queued.push({ from: this.id, to, type: message.type, bytes: this.writer.bytes().slice() });
   }
 
   flush(): void {
-    for (const packet of this.taken.splice(0)) this.network.carry(packet);
+    for (const packet of this.queued.splice(0)) this.network.carry(packet);
   }
 
   isReachable(peer: NodeId): boolean {
@@ -199,7 +196,7 @@ class MemoryTransport implements Transport {
 
   stop(): Promise<void> {
     this.events = null;
-    this.taken.length = 0;
+    this.queued.length = 0;
     this.network.leave(this);
     return Promise.resolve();
   }

@@ -1,6 +1,6 @@
 /**
- * Frames contain all messages for one server in one turn, as `[u32 length][u32 checksum]` and then, per
- * message, `[u32 length][message]`. Length and checksum cover the bytes after them.
+ * A frame batches the messages of one turn for one peer: `[u32 length][u32 checksum]`, then `[u32
+ * length][message]` for each message. The length and the checksum each cover the bytes after them.
  */
 
 import { ByteReader, type Checksum } from '../../../generated/messages/byte-reader.ts';
@@ -14,7 +14,7 @@ export const LENGTH_BYTES = 4;
 export const CHECKSUM_BYTES = 4;
 const HEADER_BYTES = LENGTH_BYTES + CHECKSUM_BYTES;
 
-/** Encodes messages for several servers in turn. A message to all of them is encoded once and copied. */
+/** Encodes messages for several peers. A broadcast message is encoded once and then copied. */
 export class MessageEncoder {
   readonly codec: PeerCodec;
   #message: PeerMessage | null = null;
@@ -39,7 +39,7 @@ export class MessageEncoder {
     this.#writer = writer;
   }
 
-  /** To be called before a writer is reset. */
+  /** Call this before resetting a writer. */
   forget(): void {
     this.#message = null;
     this.#writer = null;
@@ -54,12 +54,12 @@ export interface FrameTools {
 /** Collects messages in a writer, as frames of at most maxFrameBytes. */
 export class FrameBuilder {
   #writer: ByteWriter;
-  /** A buffer whose frames were sent. New memory costs more than the encoding. */
+  /** A buffer whose frames have been sent, kept for reuse: allocation costs more than encoding. */
   #spare: ByteWriter | null = null;
   readonly #encoder: MessageEncoder;
   readonly #checksum: Checksum;
   readonly #maxFrameBytes: number;
-  /** The position of the present frame. */
+  /** The offset of the current frame. */
   #frameStart = 0;
 
   constructor(writer: ByteWriter, { encoder, checksum }: FrameTools, maxFrameBytes: number) {
@@ -75,8 +75,8 @@ export class FrameBuilder {
   }
 
   /**
-   * Adds a message. False if it is too large even for a frame of its own. Nothing is added for a message that
-   * the cluster version of the connection does not have.
+   * Adds a message. Returns false if it does not fit even in a frame of its own. A message type that the
+   * connection's cluster version lacks is silently skipped.
    */
   add(message: PeerMessage): boolean {
     const writer = this.#writer;
@@ -87,20 +87,20 @@ export class FrameBuilder {
       this.#encoder.encode(message, writer);
     } catch (cause) {
       // An old entry could not be read from the disk.
-      this.#takeBack(start);
+      this.#rollBack(start);
       throw cause;
     }
     const byteLength = writer.length - start;
     if (byteLength === LENGTH_BYTES) {
-      this.#takeBack(start);
+      this.#rollBack(start);
       return true;
     }
     if (byteLength + CHECKSUM_BYTES > this.#maxFrameBytes) {
-      this.#takeBack(start);
+      this.#rollBack(start);
       return false;
     }
     if (writer.length - this.#frameStart - LENGTH_BYTES > this.#maxFrameBytes) {
-      this.#takeBack(start);
+      this.#rollBack(start);
       this.#seal();
       this.#beginFrame();
       return this.add(message);
@@ -125,7 +125,7 @@ export class FrameBuilder {
     return taken;
   }
 
-  /** The bytes of a buffer that `take` has returned are no longer in use. */
+  /** Recycles a buffer from `take` whose bytes are no longer in use. */
   giveBack(taken: ByteWriter): void {
     taken.reset();
     this.#spare ??= taken;
@@ -137,7 +137,7 @@ export class FrameBuilder {
     this.#writer.u32(0);
   }
 
-  /** Writes the checksum of the present frame, which is complete. */
+  /** Completes the current frame by writing its checksum. */
   #seal(): void {
     const writer = this.#writer;
     const frameStart = this.#frameStart;
@@ -146,7 +146,7 @@ export class FrameBuilder {
     writer.setU32(frameStart + LENGTH_BYTES, sum);
   }
 
-  #takeBack(start: number): void {
+  #rollBack(start: number): void {
     this.#encoder.forget();
     this.#writer.truncate(start === this.#frameStart + HEADER_BYTES ? this.#frameStart : start);
   }
@@ -158,7 +158,7 @@ export interface FrameRefusal {
   readonly detail: string;
 }
 
-/** Reads the frames of one server. */
+/** Reads the frames from one peer. */
 export class FrameReader {
   readonly #codec: PeerCodec;
   readonly #checksum: Checksum;
@@ -171,10 +171,7 @@ export class FrameReader {
     this.#peer = peer;
   }
 
-  /**
-   * Delivers the messages in the bytes [start, end). The caller must not change these bytes afterwards. Never
-   * throws.
-   */
+  /** Delivers the messages in the bytes [start, end). Do not modify these bytes afterwards. Never throws. */
   read(
     bytes: Uint8Array,
     start: number,
@@ -204,7 +201,7 @@ export class FrameReader {
     return null;
   }
 
-  /** Describes a wrong checksum; null if it is correct. */
+  /** Describes a checksum mismatch, or returns null if there is none. */
   #damageOf(bytes: Uint8Array, start: number, end: number): string | null {
     this.#lengths.open(bytes, start, end);
     const expected = this.#lengths.u32('checksum');

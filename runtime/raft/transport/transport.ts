@@ -1,47 +1,44 @@
 /**
- * The contract of the transport between servers. Messages may be lost, delayed, duplicated and reordered:
- * Raft tolerates it. A message to a server is lost if that server restarts before it arrives.
+ * The contract of the transport between servers. Raft tolerates messages that are lost, delayed, duplicated
+ * or reordered. A message is lost if its receiver restarts before it arrives.
  */
 
 import type { MemberAddress, NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
 import { RaftError } from '../errors.ts';
 
-/** Never called while a method of the transport runs, because its caller is in the middle of a step. */
+/** Never call these from within a method of the transport, whose caller is in the middle of a step. */
 export interface TransportEvents {
   /**
    * Called with a complete and valid message; its `from` is the server at the other end of the connection.
    */
   onMessage(message: PeerMessage): void;
   /**
-   * Called when a connection to the server is open (true) or lost (false). Messages in flight may be lost
-   * with it.
+   * Called when a connection to the peer opens (true) or is lost (false), possibly with messages in flight.
    */
   onReachable(peer: NodeId, reachable: boolean): void;
 }
 
 export interface Transport {
   /**
-   * Starts to listen, and connects to the known servers. Rejects with TransportFailedError if it cannot
-   * listen at its address.
+   * Starts listening, and connects to the known peers. Rejects with TransportFailedError if it cannot listen
+   * on its address.
    */
   start(events: TransportEvents): Promise<void>;
   /**
-   * Sets the members of the cluster, whether or not this server is one of them. May be called before `start`.
-   * The transport keeps connections to all members, and connects again if the address of a member has
-   * changed. It closes its connections to other servers, and reports them as lost.
+   * Sets the members of the cluster, which need not include this server. May be called before `start`. The
+   * transport keeps connections to all members, and reconnects if a member's address has changed. It closes
+   * its outgoing connections to non-members, and reports them as lost.
    *
-   * Connections that other servers have opened stay, whether or not the server is in the list. A server that
-   * lags may not know the leader yet, a new server knows no members, and a leader that was removed still
-   * needs the acknowledgements that commit its removal. The core ignores other messages of removed servers.
-   * @thesis §4.1, §4.2.3
+   * Incoming connections stay open, even from non-members: a lagging server may not know the leader yet, a
+   * new server knows no members, and a removed leader still needs the acknowledgements that commit its
+   * removal. The core ignores other messages from removed servers. @thesis §4.1, §4.2.3
    *
-   * An empty address means that the transport finds the server by itself.
+   * An empty address means that the transport locates the server by itself.
    */
   setPeers(peers: readonly MemberAddress[]): void;
   /**
-   * Queues a message until `flush`. Never blocks, and never throws because of another server. The message is
-   * dropped if the server is not reachable or its queue is full, so that a slow server does not delay the
-   * others.
+   * Queues a message until `flush`. Never blocks, and never throws because of a peer. The message is dropped
+   * if the peer is unreachable or its queue is full, so that a slow peer does not delay the others.
    */
   send(to: NodeId, message: PeerMessage): void;
   /** Sends all queued messages, with one write per server. */
@@ -52,7 +49,7 @@ export interface Transport {
   stop(): Promise<void>;
 }
 
-/** The transport cannot listen at the address of this server. */
+/** The transport cannot listen on this server's address. */
 export class TransportFailedError extends RaftError {
   override readonly name = 'TransportFailedError';
 }

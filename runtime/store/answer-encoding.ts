@@ -1,4 +1,4 @@
-/** The encoding of answers, which the state machine returns to clients. They are never in the log. */
+/** Encodes the responses that the state machine returns to clients. They are never written to the log. */
 
 import {
   type AnnouncedMember,
@@ -10,13 +10,12 @@ import {
   type VersionFields,
 } from './answers.ts';
 
-import { ByteReader } from './byte-reader.ts';
+import { ByteReader, readItems } from './byte-reader.ts';
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { LEASE_ANSWER, readLeaseAnswer, writeLeaseAnswer } from './lease-encoding.ts';
-import { readItems } from './read-items.ts';
 
-/** The first byte of an answer. */
+/** The first byte of a response. */
 export const ANSWER = {
   refused: 0,
   put: 1,
@@ -31,7 +30,7 @@ export const ANSWER = {
   ...LEASE_ANSWER,
 } as const;
 
-/** An answer to a valid request is never nested more deeply. */
+/** No response to a valid request is nested more deeply. */
 const MAX_DEPTH = 200;
 
 const reused = new ByteWriter();
@@ -41,20 +40,18 @@ export function encodeAnswer(answer: KvAnswer): Uint8Array {
   return reused.finish();
 }
 
-/**
- * Decodes an answer; its values are views of the bytes. Undefined if {@link encodeAnswer} did not write them.
- */
+/** Decodes a response, or returns undefined if it is malformed. Its values are views of `bytes`. */
 export function decodeAnswer(bytes: Uint8Array): KvAnswer | undefined {
   const reader = new ByteReader(bytes);
   const answer = readAnswer(reader, 0);
   return reader.isFinished ? answer : undefined;
 }
 
-/** The length of the answer to a put that does not ask for the previous value. */
+/** The length of the response to a put without `prevKv`. */
 const SHORT_PUT_BYTES = 10;
 const scratch = new DataView(new ArrayBuffer(8));
 
-/** As {@link encodeAnswer}, for the answer to a put that does not ask for the previous value. */
+/** A fast path of {@link encodeAnswer} for a put without `prevKv`. */
 export function encodePutAnswer(revision: number): Uint8Array {
   const answer = new Uint8Array(SHORT_PUT_BYTES);
   answer[0] = ANSWER.put;
@@ -63,7 +60,7 @@ export function encodePutAnswer(revision: number): Uint8Array {
   return answer;
 }
 
-/** The revision in an answer to a put, without decoding the rest. Undefined for all other answers. */
+/** Reads the revision from the response to a put without `prevKv`. Undefined for any other response. */
 export function revisionOfPut(answer: Uint8Array): number | undefined {
   if (answer.length !== SHORT_PUT_BYTES || answer[0] !== ANSWER.put) return undefined;
   for (let at = 0; at < 8; at += 1) scratch.setUint8(at, answer[at + 1] as number);
@@ -186,7 +183,7 @@ function readAnswer(reader: ByteReader, depth: number): KvAnswer | undefined {
         members: readItems(reader, () => BigInt.asUintN(64, reader.int64())),
       };
     default:
-      return readLeaseAnswer(reader, kind, revision) ?? readFigures(reader, kind, revision);
+      return readLeaseAnswer(reader, kind, revision) ?? readHashOrSize(reader, kind, revision);
   }
 }
 
@@ -200,7 +197,7 @@ function isOperationAnswer(answer: KvAnswer | undefined): answer is OperationAns
   return answer !== undefined && ['put', 'deleteRange', 'range', 'txn'].includes(answer.kind);
 }
 
-function readFigures(reader: ByteReader, kind: number, revision: number): KvAnswer | undefined {
+function readHashOrSize(reader: ByteReader, kind: number, revision: number): KvAnswer | undefined {
   if (kind === ANSWER.hash) {
     return {
       kind: 'hash',
@@ -236,7 +233,7 @@ function readKeyValues(reader: ByteReader): KeyValue[] {
   const pairs: KeyValue[] = [];
   const count = reader.integer();
   if (count < 0) reader.reject();
-  while (pairs.length < count && reader.isSound) pairs.push(readKeyValue(reader));
+  while (pairs.length < count && reader.isValid) pairs.push(readKeyValue(reader));
   return pairs;
 }
 

@@ -1,4 +1,4 @@
-/** Writes an answer of any size in pieces, and joins them in slices. */
+/** Builds a response of any size in chunks, and concatenates them in time slices. */
 import { writePair } from './answer-encoding.ts';
 import type { VersionFields } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
@@ -7,15 +7,15 @@ import type { Steps, WorkMeter } from './work-meter.ts';
 
 const PIECE_BYTES = 32 * 1024;
 
-/** A field whose value is known only after later fields have been written. */
-interface Correction {
+/** A field that is backpatched, because its value is known only after later fields are written. */
+interface Patch {
   readonly offset: number;
   readonly value: number | boolean;
 }
 
 /**
- * An answer beyond the limit is dropped, and takes no more memory. The request continues, because a command
- * must take effect on every server.
+ * A response that exceeds the limit is discarded and takes no more memory. The request still runs to
+ * completion, because a command must take effect on every server.
  */
 export class AnswerWriter {
   readonly writer = new ByteWriter();
@@ -23,7 +23,7 @@ export class AnswerWriter {
   readonly #maxBytes: number;
   #pieces: Uint8Array[] = [];
   #pieceBytes = 0;
-  #corrections: Correction[] = [];
+  #patches: Patch[] = [];
   #isTooLarge = false;
 
   constructor(meter: WorkMeter, maxBytes: number) {
@@ -31,7 +31,7 @@ export class AnswerWriter {
     this.#maxBytes = maxBytes;
   }
 
-  /** True after the answer has exceeded its limit. Later writes are dropped. */
+  /** True once the response has exceeded its limit. Later writes are dropped. */
   get isTooLarge(): boolean {
     return this.#isTooLarge;
   }
@@ -50,7 +50,7 @@ export class AnswerWriter {
     return offset;
   }
 
-  /** As {@link reserveInteger}, for a boolean, which takes one byte. */
+  /** Like {@link reserveInteger}, for a one-byte boolean. */
   reserveBoolean(): number {
     const offset = this.#pieceBytes + this.writer.length;
     this.writer.byte(0);
@@ -59,10 +59,10 @@ export class AnswerWriter {
 
   /** Writes a reserved field. */
   set(offset: number, value: number | boolean): void {
-    if (!this.#isTooLarge) this.#corrections.push({ offset, value });
+    if (!this.#isTooLarge) this.#patches.push({ offset, value });
   }
 
-  /** Begins a new piece if the present one is full. To be called after writing to {@link writer} directly. */
+  /** Starts a new chunk if the current one is full. Call this after writing to {@link writer} directly. */
   cut(): void {
     if (this.writer.length < PIECE_BYTES) return;
     const piece = this.writer.finish();
@@ -72,10 +72,10 @@ export class AnswerWriter {
     if (this.#pieceBytes <= this.#maxBytes) return;
     this.#isTooLarge = true;
     this.#pieces = [];
-    this.#corrections = [];
+    this.#patches = [];
   }
 
-  /** The whole answer; undefined if it is too large. */
+  /** Returns the whole response, or undefined if it is too large. */
   *join(): Steps<Uint8Array | undefined> {
     const last = this.writer.finish();
     if (this.#isTooLarge) return undefined;
@@ -88,12 +88,12 @@ export class AnswerWriter {
       whole.set(piece, length);
       length += piece.length;
       pieces[at] = last;
-      // The system provides each page of a large array at its first use, which takes as long as copying.
+      // Counted twice: the page faults of a fresh array take as long as the copy.
       this.#meter.countBytes(2 * piece.length);
       if (this.#meter.isSpent) yield;
     }
     const view = new DataView(whole.buffer);
-    for (const { offset, value } of this.#corrections) {
+    for (const { offset, value } of this.#patches) {
       if (typeof value === 'number') view.setFloat64(offset, value, true);
       else view.setUint8(offset, value ? 1 : 0);
     }

@@ -1,4 +1,4 @@
-/** The answers of the key-value store. */
+/** The responses of the key-value store. */
 import type { ByteString } from './byte-string.ts';
 
 /** The fields of etcd's `mvccpb.KeyValue` without key and value. */
@@ -20,10 +20,10 @@ export interface KeyValue extends VersionFields {
 
 export interface RangeAnswer {
   readonly kind: 'range';
-  /** The revision of the store at the time of the answer. */
+  /** The revision of the store at the time of the response. */
   readonly revision: number;
   readonly kvs: readonly KeyValue[];
-  /** True if the limit has cut off pairs. */
+  /** True if the limit truncated the result. */
   readonly more: boolean;
   /** The number of keys in the range, including those that the limit or the revision bounds exclude. */
   readonly count: number;
@@ -42,7 +42,7 @@ export interface DeleteRangeAnswer {
   /** The revision of the store after the request: unchanged if no key was deleted. */
   readonly revision: number;
   readonly deleted: number;
-  /** In the order of the keys; empty if not requested. */
+  /** In key order; empty if not requested. */
   readonly prevKvs: readonly KeyValue[];
 }
 
@@ -51,13 +51,13 @@ export interface TxnAnswer {
   /** The revision of the store after the request: unchanged if no key was put or deleted. */
   readonly revision: number;
   readonly succeeded: boolean;
-  /** One for each executed operation, in their order. */
+  /** One for each executed operation, in order. */
   readonly answers: readonly OperationAnswer[];
 }
 
 export type OperationAnswer = RangeAnswer | PutAnswer | DeleteRangeAnswer | TxnAnswer;
 
-/** The answer to compactions, announcements, and grants and revocations of leases. */
+/** The response to compactions, announcements, and lease grants and revocations. */
 export interface DoneAnswer {
   readonly kind: 'done';
   readonly revision: number;
@@ -66,7 +66,7 @@ export interface DoneAnswer {
 export interface MembersAnswer {
   readonly kind: 'members';
   readonly revision: number;
-  /** In the order of their ids. */
+  /** Sorted by id. */
   readonly members: readonly AnnouncedMember[];
 }
 
@@ -75,13 +75,13 @@ export interface AnnouncedMember extends Announcement {
   readonly member: ByteString;
 }
 
-/** The name of a server, and the URLs for its clients. */
+/** The name and the client URLs of a server. */
 export interface Announcement {
   readonly name: ByteString;
   readonly clientUrls: readonly ByteString[];
 }
 
-/** The raised alarms. The only kind of alarm is that a server has no space left. */
+/** The active alarms. The only kind of alarm is NOSPACE. */
 export interface AlarmsAnswer {
   readonly kind: 'alarms';
   readonly revision: number;
@@ -91,15 +91,15 @@ export interface AlarmsAnswer {
 
 export interface HashAnswer {
   readonly kind: 'hash';
-  /** The present revision of the store. */
+  /** The current revision of the store. */
   readonly revision: number;
   /** The hash covers versions up to this revision. */
   readonly hashRevision: number;
-  /** -1 if the store was never compacted. All parts of one hash must have the same value. */
+  /** -1 if the store was never compacted. Must be the same for all pages of one hash. */
   readonly compactRevision: number;
   /** 32 bits, unsigned. */
   readonly hash: number;
-  /** The first key of the next part; empty after the last part. */
+  /** The first key of the next page; empty after the last page. */
   readonly next: ByteString;
 }
 
@@ -108,7 +108,7 @@ export interface SizeAnswer {
   readonly revision: number;
   /** -1 if the store was never compacted. */
   readonly compactRevision: number;
-  /** Approximate memory of the store, in bytes. */
+  /** The approximate memory use of the store, in bytes. */
   readonly bytes: number;
   /** The part of `bytes` that keys, values and their versions use. */
   readonly bytesInUse: number;
@@ -116,7 +116,7 @@ export interface SizeAnswer {
   readonly isSwept: boolean;
 }
 
-/** A new token for revoking expired leases. */
+/** A new fencing token for revoking expired leases. */
 export interface ExpiryTokenAnswer {
   readonly kind: 'expiryToken';
   readonly revision: number;
@@ -128,24 +128,24 @@ export interface LeaseAnswer {
   readonly revision: number;
   /** Seconds; 0 if there is no such lease. */
   readonly ttl: number;
-  /** A part of the attached keys, in order. */
+  /** One page of the attached keys, in order. */
   readonly keys: readonly ByteString[];
-  /** The first key of the next part; empty after the last part. */
+  /** The first key of the next page; empty after the last page. */
   readonly next: ByteString;
 }
 
 export interface LeasesAnswer {
   readonly kind: 'leases';
   readonly revision: number;
-  /** In the order of the ids as unsigned integers. */
+  /** Sorted as unsigned integers. */
   readonly ids: readonly bigint[];
-  /** Where the next part begins; empty after the last part. */
+  /** The start of the next page; empty after the last page. */
   readonly next: ByteString;
 }
 
 /**
- * The reason for refusing a request, which then has no effect. Exception: after `answerTooLarge`, the command
- * may have taken effect. The position is the encoding: only append to this list.
+ * The reasons for rejecting a request. A rejected request has no effect, except that after `answerTooLarge` a
+ * command may have been applied. The index is the encoding, so only append to this list.
  */
 export const REFUSALS = [
   'malformed',

@@ -1,4 +1,4 @@
-/** Builds requests of the store. Fields that are not given have the defaults of etcd. */
+/** Builders for store requests. Omitted fields have etcd's defaults. */
 
 import type { ByteString } from './byte-string.ts';
 import type {
@@ -21,7 +21,7 @@ export function put(key: ByteString, value: Uint8Array): PutRequest {
   return { kind: 'put', key, value, lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: false };
 }
 
-/** Gives a key that exists a new revision, and keeps its value. */
+/** Gives an existing key a new revision without changing its value. */
 export function touch(key: ByteString): PutRequest {
   return { ...put(key, nothing), ignoreValue: true };
 }
@@ -50,22 +50,22 @@ export function range(keys: KeyRange, options: Partial<RangeRequest> = {}): Rang
   };
 }
 
-/** Carries out the operation if no key of the range exists. */
+/** Runs the operation if no key exists in the range. */
 export function ifAbsent(keys: KeyRange, operation: Operation): TxnRequest {
   return onlyIf({ ...keys, target: 'create', result: 'equal', value: 0 }, operation);
 }
 
-/** Carries out the operation if the key was last changed at this revision. */
+/** Runs the operation if the key was last modified at this revision. */
 export function ifUnchanged(key: ByteString, revision: number, operation: Operation): TxnRequest {
   return onlyIf({ ...onlyKey(key), target: 'mod', result: 'equal', value: revision }, operation);
 }
 
-/** Carries out the operation if the key has this value. */
+/** Runs the operation if the key has this value. */
 export function ifEqual(key: ByteString, value: Uint8Array, operation: Operation): TxnRequest {
   return onlyIf({ ...onlyKey(key), target: 'value', result: 'equal', value }, operation);
 }
 
-/** Carries out `success` if the comparison holds, and otherwise `failure`. */
+/** Runs `success` if the comparison holds, otherwise `failure`. */
 export function onlyIf(
   comparison: Comparison,
   success: Operation,

@@ -1,4 +1,4 @@
-/** Decodes commands and answers. It never throws: {@link ByteReader.isSound} is false after invalid bytes. */
+/** Decodes commands and responses. Never throws: invalid input makes {@link ByteReader.isValid} false. */
 import { type ByteString, byteString } from './byte-string.ts';
 
 const EMPTY = new Uint8Array(0);
@@ -7,25 +7,25 @@ const scratch = new DataView(new ArrayBuffer(8));
 export class ByteReader {
   readonly #bytes: Uint8Array;
   #offset = 0;
-  #sound = true;
+  #isValid = true;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
   }
 
   /** True if all bytes so far were valid. Once false it stays false, and all further reads return zeros. */
-  get isSound(): boolean {
-    return this.#sound;
+  get isValid(): boolean {
+    return this.#isValid;
   }
 
   /** True if all bytes were valid, and all were read. */
   get isFinished(): boolean {
-    return this.#sound && this.#offset === this.#bytes.length;
+    return this.#isValid && this.#offset === this.#bytes.length;
   }
 
   /** Marks the bytes as invalid. */
   reject(): void {
-    this.#sound = false;
+    this.#isValid = false;
   }
 
   byte(): number {
@@ -35,7 +35,7 @@ export class ByteReader {
   /** 0 or 1; other values are invalid. */
   boolean(): boolean {
     const value = this.byte();
-    if (value > 1) this.#sound = false;
+    if (value > 1) this.#isValid = false;
     return value === 1;
   }
 
@@ -43,8 +43,8 @@ export class ByteReader {
   integer(): number {
     if (!this.#loadEight()) return 0;
     const value = scratch.getFloat64(0, true);
-    if (!Number.isSafeInteger(value) || Object.is(value, -0)) this.#sound = false;
-    return this.#sound ? value : 0;
+    if (!Number.isSafeInteger(value) || Object.is(value, -0)) this.#isValid = false;
+    return this.#isValid ? value : 0;
   }
 
   int64(): bigint {
@@ -75,8 +75,8 @@ export class ByteReader {
     const low =
       (bytes[at - 4] as number) | ((bytes[at - 3] as number) << 8) | ((bytes[at - 2] as number) << 16);
     const length = low + (bytes[at - 1] as number) * 0x1000000;
-    if (length > bytes.length - at) this.#sound = false;
-    return this.#sound ? length : 0;
+    if (length > bytes.length - at) this.#isValid = false;
+    return this.#isValid ? length : 0;
   }
 
   #loadEight(): boolean {
@@ -86,11 +86,18 @@ export class ByteReader {
   }
 
   #take(count: number): boolean {
-    if (!this.#sound || count > this.#bytes.length - this.#offset) {
-      this.#sound = false;
+    if (!this.#isValid || count > this.#bytes.length - this.#offset) {
+      this.#isValid = false;
       return false;
     }
     this.#offset += count;
     return true;
   }
+}
+
+/** Reads a count, followed by that many items. */
+export function readItems<Item>(reader: ByteReader, read: () => Item): Item[] {
+  const items: Item[] = [];
+  for (let left = reader.length(); left > 0 && reader.isValid; left--) items.push(read());
+  return items;
 }

@@ -1,4 +1,4 @@
-/** Keys as strings with one UTF-16 unit, 0 to 255, for each byte. */
+/** Represents keys as strings with one UTF-16 code unit, 0 to 255, per byte. */
 
 declare const brand: unique symbol;
 
@@ -9,7 +9,7 @@ declare const brand: unique symbol;
  */
 export type ByteString = string & { readonly [brand]: 'ByteString' };
 
-/** The number of arguments per call: JavaScript engines limit it. */
+/** Engines limit the number of arguments per call. */
 const CHUNK_BYTES = 1024;
 
 /** The bytes from `start` up to, not including, `end`, as a string. */
@@ -35,7 +35,9 @@ export function bytesOf(text: ByteString): Uint8Array {
   return bytes;
 }
 
-/** Negative, zero or positive, in the order of etcd for keys and values. */
+/**
+ * Compares bytewise, as etcd orders keys and values. Returns a negative number, zero or a positive number.
+ */
 export function compareBytes(left: Uint8Array, right: Uint8Array): number {
   const shorter = Math.min(left.length, right.length);
   for (let i = 0; i < shorter; i++) {

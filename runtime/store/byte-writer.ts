@@ -1,11 +1,11 @@
-/** Encodes commands and answers. Integers are little-endian. */
+/** Encodes commands and responses. Integers are little-endian. */
 import { type ByteString, writeByteString } from './byte-string.ts';
-import { MOST_SHARED_BYTES, type SharedBuffer } from './shared-buffer.ts';
+import { MAX_SHARED_BYTES, type SharedBuffer } from './shared-buffer.ts';
 
 const START_BYTES = 1024;
 /** Up to this size, a loop copies faster than `slice`. */
 const TINY_BYTES = 64;
-/** A larger buffer is returned, not kept for the next answer. */
+/** A larger buffer is handed to the caller instead of being reused. */
 const KEEP_BYTES = 64 * 1024;
 
 /** A growing buffer, reused after each {@link finish}. */
@@ -86,9 +86,9 @@ export class ByteWriter {
     return written;
   }
 
-  /** As {@link finish}, but short results share a buffer. */
+  /** Like {@link finish}, but short results share a buffer. */
   finishIn(buffer: SharedBuffer): Uint8Array {
-    if (this.#length > MOST_SHARED_BYTES) return this.finish();
+    if (this.#length > MAX_SHARED_BYTES) return this.finish();
     const copy = buffer.allocate(this.#length);
     copy.set(this.#bytes.subarray(0, this.#length));
     this.#length = 0;

@@ -1,8 +1,8 @@
-/** Which keys have changed at which revision. Compactions and watchers read it. */
+/** The history of which keys changed at which revision, used by compactions and watchers. */
 import type { KeyRecord } from './key-record.ts';
 
 const BLOCK_CHANGES = 1024;
-/** The revision of a change, negative for a deletion, and the row of the version that it replaced, or 0. */
+/** Per change: its revision, negated for a deletion, and the row of the version it replaced, or 0. */
 const CHANGE_NUMBERS = 2;
 const START_CHANGES = 4;
 
@@ -11,7 +11,7 @@ export interface ChangeBlock {
   readonly firstRevision: number;
   /** The keys of the changes. */
   records: KeyRecord[];
-  /** Two numbers for each change, in a typed array that grows: the garbage collector need not visit them. */
+  /** Two numbers per change, in a growing typed array that the garbage collector need not scan. */
   numbers: Float64Array;
   /** True if the revisions are in ascending order. Otherwise the block is sorted when it is first read. */
   isOrdered: boolean;
@@ -37,20 +37,20 @@ export function addChange(block: ChangeBlock, record: KeyRecord, revision: numbe
 }
 
 /**
- * The changes in the order of their revisions, in blocks, because an array of a million changes would be
- * copied whenever it grows. A compaction takes the changes up to its revision, one by one, and frees the
- * versions that they replaced, so that it need not visit all keys. The changes of the compacted revision
- * itself stay until the next compaction, because a watcher may start there.
+ * The changes in revision order. They are stored in blocks, because a single array of a million changes would
+ * be copied whenever it grows. A compaction walks the changes up to its revision and frees the versions that
+ * they replaced, so it need not visit all keys. The changes of the compacted revision itself stay until the
+ * next compaction, because a watcher may start there.
  */
 export class ChangeHistory {
   /** At least one block. Only the last one may be empty. */
   readonly #blocks: ChangeBlock[];
-  /** The next change for a compaction. */
+  /** The next change that compaction will process. */
   readonly #next: ChangeCursor;
 
   /**
-   * @param blocks Not empty blocks in the order of their revisions. The history owns them afterwards.
-   * @param compacted The block with the changes of the compacted revision, before the others.
+   * @param blocks Non-empty blocks in revision order. The history takes ownership of them.
+   * @param compacted The changes of the compacted revision, which precede the others.
    */
   constructor(blocks: ChangeBlock[] = [], compacted = newChangeBlock(0, true)) {
     const { length } = compacted.records;
@@ -60,7 +60,7 @@ export class ChangeHistory {
     this.#next = new ChangeCursor(blocks[0] as ChangeBlock, length);
   }
 
-  /** To be called when the version that the change replaces, if there is one, is `record.older`. */
+  /** Records a change. The version that it replaces, if any, must already be `record.older`. */
   add(record: KeyRecord, revision: number, isDeletion: boolean): void {
     let block = this.#blocks.at(-1) as ChangeBlock;
     if (block.records.length >= BLOCK_CHANGES) {
@@ -71,17 +71,14 @@ export class ChangeHistory {
     addChange(block, record, isDeletion ? -revision : revision);
   }
 
-  /**
-   * The next change for a compaction, if it was made at or before a revision. The compaction advances the
-   * cursor.
-   */
+  /** Returns the compaction cursor if its change is at or before `revision`. The caller advances it. */
   firstUpTo(revision: number): ChangeCursor | undefined {
     const isUpTo = this.#next.revision <= revision;
     this.#dropBefore(revision);
     return isUpTo ? this.#next : undefined;
   }
 
-  /** The changes from a revision on. The history must reach back to it. */
+  /** Returns a cursor at the first change at or after `revision`, which the history must still cover. */
   from(revision: number): ChangeCursor {
     let low = 0;
     for (let high = this.#blocks.length; low < high; ) {
@@ -89,7 +86,7 @@ export class ChangeHistory {
       if ((this.#blocks[middle] as ChangeBlock).firstRevision < revision) low = middle + 1;
       else high = middle;
     }
-    // The block before may end with changes of this revision.
+    // The previous block may end with changes of this revision.
     const cursor = new ChangeCursor(this.#blocks[Math.max(0, low - 1)] as ChangeBlock);
     cursor.skipBefore(revision);
     return cursor;
@@ -104,7 +101,7 @@ export class ChangeHistory {
   }
 }
 
-/** Reads changes one by one. It stays valid while changes are added or dropped. */
+/** Iterates over changes. It stays valid while changes are added or dropped. */
 export class ChangeCursor {
   #block: ChangeBlock;
   #at: number;
@@ -118,7 +115,7 @@ export class ChangeCursor {
     return this.#block;
   }
 
-  /** The revision of the present change; infinite if there is none yet. */
+  /** The revision of the current change, or Infinity if there is none yet. */
   get revision(): number {
     const { next } = this.#block;
     if (this.#at === this.#block.records.length && next !== undefined) {
@@ -126,16 +123,16 @@ export class ChangeCursor {
       this.#at = 0;
     }
     if (this.#at === this.#block.records.length) return Number.POSITIVE_INFINITY;
-    putInOrder(this.#block);
+    ensureSorted(this.#block);
     return revisionAt(this.#block, this.#at);
   }
 
-  /** The key of the present change. Read `revision` first, which must be finite. */
+  /** The key of the current change. Read `revision` first, which must be finite. */
   get record(): KeyRecord {
     return this.#block.records[this.#at] as KeyRecord;
   }
 
-  /** The row of the version that the present change replaced; 0 if the key was new. */
+  /** The row of the version that the current change replaced, or 0 if the key was new. */
   get row(): number {
     return this.#block.numbers[CHANGE_NUMBERS * this.#at + 1] as number;
   }
@@ -148,9 +145,9 @@ export class ChangeCursor {
     this.#at += 1;
   }
 
-  /** Goes to the first change of the block from a revision on, or to the end of the block. */
+  /** Seeks to the block's first change at or after `revision`, or to the end of the block. */
   skipBefore(revision: number): void {
-    putInOrder(this.#block);
+    ensureSorted(this.#block);
     this.#at = 0;
     for (let high = this.#block.records.length; this.#at < high; ) {
       const middle = (this.#at + high) >>> 1;
@@ -162,8 +159,8 @@ export class ChangeCursor {
 
 const revisionAt = (block: ChangeBlock, at: number) => Math.abs(block.numbers[CHANGE_NUMBERS * at] as number);
 
-/** Sorts a block by revision. Changes of the same revision stay in the order of their keys. */
-function putInOrder(block: ChangeBlock): void {
+/** Sorts a block by revision. Changes of the same revision stay in key order. */
+function ensureSorted(block: ChangeBlock): void {
   if (block.isOrdered) return;
   const { records, numbers } = block;
   const order = records.map((_, at) => at);

@@ -1,17 +1,19 @@
 /**
- * The version of the commands of the key-value store, and of those for locks and maps. Increase it if an
- * earlier build would refuse a new command, or apply it in another way. Servers with different numbers
- * refuse each other, so their data cannot diverge.
+ * Raise this only for an incompatible change to the commands of locks, maps or sessions, which have no other
+ * version. Servers with different values reject each other, so the upgrade needs a full stop. A new command
+ * of the key-value store raises STORE_VERSION instead: see "Add a command" in docs/internals/versions.md.
  */
 export const COMMAND_VERSION: number = 1;
 
 /**
- * The latest version of the key-value store of `raftchart serve`. The log raises it when all servers support
- * it, so that all change at the same command. Servers send a message field with `@since N` from version N on.
+ * The highest machine version of the key-value store of `raftchart serve`. A log entry activates it once all
+ * members support it, so all replicas switch at the same index. Set it to that of the last release plus 1 for
+ * a new command, disk format or message field: the cluster version rises only together with it. Servers send
+ * a message field marked `@since N` once version N is active.
  */
 export const STORE_VERSION = 3;
 
-/** From this version of the store on, commands may name a caller, and change users and roles. */
+/** The store version that adds callers to commands, and commands for users and roles. */
 export const WITH_USERS = 2;
-/** From this version on, the key that signs tokens can be replaced, and all servers verify bcrypt hashes. */
+/** The store version that adds signing key rotation, and in which all servers can verify bcrypt hashes. */
 export const WITH_KEY_ROTATION = 3;

@@ -1,13 +1,11 @@
-/**
- * Reads the content of a snapshot, which arrives in parts. Its generators pause until the next part arrives.
- */
+/** A streaming reader for the content of a snapshot. Its generators yield until the next chunk arrives. */
 import { joinBytes } from '../raft/join-bytes.ts';
 import { type ByteString, byteString } from './byte-string.ts';
 import { offsetOf } from './snapshot-format.ts';
 
 const EMPTY = new Uint8Array(0);
 
-/** Each `yield` returns the next part, which is valid until the next `yield`. */
+/** Each `yield` evaluates to the next chunk, which is valid until the following `yield`. */
 export type Waiting<Result = void> = Generator<void, Result, Uint8Array>;
 
 export class ContentReader {
@@ -31,7 +29,7 @@ export class ContentReader {
     return this.#bytes.length - this.#at >= count;
   }
 
-  /** Waits until `count` bytes are available. To be called before reading numbers. */
+  /** Waits until `count` bytes are available. Call this before reading numbers. */
   *wait(count: number): Waiting {
     while (!this.has(count)) {
       const rest = this.#bytes.slice(this.#at);
@@ -70,7 +68,7 @@ export class ContentReader {
     return this.#bytes.subarray(this.#at - length, this.#at);
   }
 
-  /** Bytes of any length. Allocates memory only for bytes that have arrived: the length may be wrong. */
+  /** Reads any number of bytes. Allocates only for bytes that have arrived, since `length` may be corrupt. */
   *gather(length: number): Waiting<Uint8Array> {
     if (this.has(length)) return this.view(length);
     const parts: Uint8Array[] = [];
@@ -94,8 +92,8 @@ export class ContentReader {
     return this.has(4) && this.has(4 + this.#view.getUint32(this.#at, true));
   }
 
-  /** As `key`, if the whole key has arrived. Faster, because it needs no generator for each key. */
-  keyAtOnce(): ByteString {
+  /** A fast path of `key` that avoids a generator. The whole key must have arrived. */
+  bufferedKey(): ByteString {
     const length = this.count();
     this.#at += length;
     return byteString(this.#bytes, this.#at - length, this.#at);

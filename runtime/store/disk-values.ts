@@ -1,40 +1,40 @@
-/** Values that are in a file instead of in memory. */
+/** Values that have been spilled from memory to a file. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { StorageFailedError } from '../raft/storage/storage-errors.ts';
 import { messageOf } from '../raft/value-kinds.ts';
 
-/** Creates files for values. The store is built again at each start, so they need not outlive the process. */
+/** Creates spill files. The store is rebuilt at each start, so they need not outlive the process. */
 export interface ValueFiles {
   create(): ValueFile;
-  /** Up to this size, values of earlier versions stay in memory. Default: 32 MiB. */
+  /** Old values stay in memory until they exceed this total size. Default: 32 MiB. */
   readonly leastBytes?: number;
 }
 
 export interface ValueFile {
   /** Rejects if the disk is full or fails. */
   append(bytes: Uint8Array): Promise<void>;
-  /** As {@link append}, while the event loop waits. Throws. */
+  /** Like {@link append}, but blocks the event loop and throws. */
   appendSync(bytes: Uint8Array): void;
   /** Reads `length` bytes, or fewer at the end of the file. */
   read(position: number, length: number): Uint8Array;
-  /** Removes the file. Without this call, it is removed some time after this object is no longer used. */
+  /** Deletes the file. Otherwise it is deleted some time after this object becomes unreachable. */
   close(): void;
 }
 
 const EMPTY = new Uint8Array(0);
 
-/** A file of values in blocks. Each is read and checked as a whole, and the last one is kept. */
+/** A file of values in blocks. Each block is read and checksummed as a whole; the last one read is cached. */
 export class DiskValues {
   readonly #files: ValueFiles;
   readonly #checksum: Checksum;
   /** Undefined before the first block. */
   #file: ValueFile | undefined;
-  /** Where each block begins, and the end of the last one. */
+  /** The offset of each block, followed by the end of the last one. */
   readonly #starts: number[] = [0];
   readonly #checksums: number[] = [];
   #block: Uint8Array = EMPTY;
   #blockStart = 0;
-  /** The size of the values that have an owner. */
+  /** The total size of the values that are still referenced. */
   #liveBytes = 0;
   #isComplete = false;
 
@@ -49,7 +49,7 @@ export class DiskValues {
   }
 
   /**
-   * Adds blocks of whole values. False if the disk is full or fails: then add no more.
+   * Appends blocks of whole values. Returns false if the disk is full or fails; append no more after that.
    * @param ends Where each block ends in `bytes`.
    */
   async append(bytes: Uint8Array, ends: readonly number[]): Promise<boolean> {
@@ -63,7 +63,7 @@ export class DiskValues {
     return true;
   }
 
-  /** As {@link append}, while the event loop waits. */
+  /** Like {@link append}, but blocks the event loop. */
   appendSync(bytes: Uint8Array, ends: readonly number[]): boolean {
     try {
       this.#file ??= this.#files.create();
@@ -85,18 +85,18 @@ export class DiskValues {
     return this.#block.subarray(start, start + length);
   }
 
-  /** A value has an owner now. */
+  /** Records a reference to a value. */
   keep(length: number): void {
     this.#liveBytes += length;
   }
 
-  /** A value has no owner any more. The file is removed when the last one has none. */
+  /** Drops a reference to a value. The file is deleted once no value is referenced. */
   release(length: number): void {
     this.#liveBytes -= length;
     this.#closeIfUnused();
   }
 
-  /** To be called when all values have their owners, or when the file has failed. */
+  /** Call this once all references are recorded, or the file has failed. */
   complete(): void {
     this.#isComplete = true;
     this.#closeIfUnused();

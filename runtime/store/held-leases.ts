@@ -1,4 +1,4 @@
-/** The leases at the beginning of a snapshot, while leases are granted and revoked. */
+/** The leases as of the start of a snapshot, unaffected by later grants and revocations. */
 import type { ByteString } from './byte-string.ts';
 import type { Lease, LeaseTable } from './lease-table.ts';
 import { mergeKeys, OrderedKeys } from './ordered-keys.ts';
@@ -9,10 +9,10 @@ export class HeldLeases {
   readonly #table: LeaseTable;
   /** Later grants are not part of the snapshot. */
   readonly #lastGrant: number;
-  /** Leases of the snapshot that were revoked before it has read them. */
+  /** Leases that were revoked before the snapshot got to them. */
   readonly #revoked = new Map<ByteString, Lease>();
   readonly #revokedNames = new OrderedKeys();
-  /** The name from which on the snapshot has not read yet. */
+  /** The first name that the snapshot has not read yet. */
   #next = '' as ByteString;
 
   constructor(table: LeaseTable, lastGrant: number) {
@@ -21,7 +21,7 @@ export class HeldLeases {
     this.#lastGrant = lastGrant;
   }
 
-  /** Keeps a lease that is being revoked, if the snapshot still has to read it. */
+  /** Retains a lease that is being revoked, if the snapshot has yet to read it. */
   keep(name: ByteString, lease: Lease): void {
     if (name < this.#next || lease.grantedAt > this.#lastGrant) return;
     this.#revoked.set(name, lease);
@@ -29,8 +29,8 @@ export class HeldLeases {
   }
 
   /**
-   * Looks at the next `most` leases, in the order of their ids, and returns those of the snapshot. Undefined
-   * after the last one.
+   * Scans the next `most` leases in id order, and returns those that belong to the snapshot. Returns
+   * undefined after the last one.
    */
   read(most: number): Lease[] | undefined {
     const present = this.#table.namesFrom(this.#next, most);
@@ -38,7 +38,7 @@ export class HeldLeases {
     const last = names.at(-1);
     if (last === undefined) return undefined;
     this.#next = `${last}\0` as ByteString;
-    // A lease that was revoked and granted again is twice among the names.
+    // A lease that was revoked and granted again appears twice in `names`.
     return [...new Set(names)].map((name) => this.#leaseOf(name)).filter((lease) => lease !== undefined);
   }
 

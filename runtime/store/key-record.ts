@@ -2,7 +2,7 @@
 import type { ByteString } from './byte-string.ts';
 import type { Placed } from './value-arena.ts';
 
-/** A version of a key. It is valid until the next version of the key. */
+/** A version of a key. A reference to the latest version is valid only until the key changes again. */
 export interface KeyVersion extends Placed {
   /** The revision of the put or deletion. */
   modRevision: number;
@@ -16,7 +16,7 @@ export interface KeyVersion extends Placed {
 /** The latest version of a key. `older-versions.ts` has the earlier ones. */
 export interface KeyRecord extends KeyVersion {
   readonly key: ByteString;
-  /** The row of the version before; 0 if there was none. */
+  /** The row of the previous version, or 0 if there is none. */
   older: number;
   /** The number of earlier versions, including those that were freed. */
   olderCount: number;

@@ -1,18 +1,18 @@
-/** A table of values by key. */
+/** A hash table keyed by byte strings. */
 import type { ByteString } from './byte-string.ts';
 
 /** A power of two. */
 const SHARDS = 64;
-/** The last units of a key select its shard. Keys of one kind usually differ there. */
+/** The last bytes of a key select its shard. Keys with a common prefix usually differ there. */
 const HASHED_UNITS = 16;
 
 /**
- * A `Map` in shards. A single `Map` copies itself whenever it doubles, which takes 0.1 s at a million keys
- * and would block the server, and it throws at 16.7 million keys. With 64 shards, a copy takes a 64th of that
- * time, and the limit is 64 times higher.
+ * A sharded `Map`. A single `Map` rehashes whenever it doubles, which blocks the server for 0.1 s at a
+ * million keys, and it throws at 16.7 million keys. With 64 shards, a rehash takes 1/64 of that time, and the
+ * limit is 64 times higher.
  */
 export class KeyTable<Value> {
-  /** Each shard is created with its first key: every start and every restore creates an empty store. */
+  /** Shards are created lazily, because every start and every restore creates an empty store. */
   readonly #shards = new Array<Map<ByteString, Value> | undefined>(SHARDS).fill(undefined);
 
   get(key: ByteString): Value | undefined {

@@ -1,4 +1,4 @@
-/** The replicated key-value store. Commands, queries and answers are bytes. */
+/** The state machine of the key-value store. Commands, queries and responses are bytes. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { crc32 } from '../raft/checksum.ts';
 import { atLeast, refuseOptions, type TypesOf, withDefaults } from '../raft/option-checks.ts';
@@ -38,47 +38,47 @@ import { Watchers } from './watch/watchers.ts';
 
 export { WITH_USERS } from './command-version.ts';
 
-/** The number of compacted changes whose versions are freed at a time: one or two milliseconds. */
-const SWEPT_AT_A_TIME = 2000;
+/** How many compacted changes to sweep per batch, which takes one or two milliseconds. */
+const SWEEP_BATCH = 2000;
 /**
- * The number of compacted versions to free with each command, so that the memory stays bounded while a server
- * applies a long log at its start.
+ * How many compacted versions to free with each command, so that memory stays bounded while a starting server
+ * replays a long log.
  */
 const SWEPT_PER_COMMAND = 16;
 
-/** The approximate memory of a command in the log, beside its bytes. */
+/** The approximate memory overhead of a log entry, excluding its command. */
 const ENTRY_BYTES = 250;
 
 export interface KeyValueMachineOptions {
   /**
-   * Calls `work` soon, after more urgent work, for example with `setImmediate`. Compacted versions are then
-   * freed in small steps. Default: they are freed at once, so that compacting a million versions blocks the
-   * server. Only the answer about the size differs.
+   * Schedules low-priority work, for example with `setImmediate`. Compacted versions are then freed
+   * incrementally. By default they are freed synchronously, so compacting a million versions blocks the
+   * server. Only the response to a size request differs.
    */
   readonly later?: (work: () => void) => void;
   /** CRC-32 for snapshots, for example zlib's. Default: a slower implementation with the same results. */
   readonly checksum?: Checksum;
   /**
-   * Limits above which requests run in slices. The answers are the same. Default: slices of about two
-   * milliseconds.
+   * The thresholds above which requests run in time slices, which does not change their responses. Default:
+   * slices of about two milliseconds.
    */
   readonly limits?: Partial<WorkLimits>;
-  /** Limits above which the store is full on this server. Default: never full. */
+  /** The space quota on this server. Default: unlimited. */
   readonly space?: SpaceLimits;
-  /** Files for the values of earlier versions. Needs `later`. Default: they stay in memory. */
+  /** Files to which old values are spilled. Requires `later`. By default they stay in memory. */
   readonly files?: ValueFiles;
 }
 
-/** The store is full above these limits, in bytes as in the answer about the size. */
+/** The space quota, in bytes as reported by a size request. */
 export interface SpaceLimits {
   readonly bytes: number;
   /**
-   * For keys and versions without values: they are JavaScript objects, for which the engine has less memory
-   * than for values.
+   * The quota for keys and version metadata. These live on the JavaScript heap, which is more limited than
+   * the memory for values.
    */
   readonly indexBytes: number;
   /**
-   * For one answer. A larger one is replaced by the refusal `answerTooLarge`, even if the command took
+   * The limit for one response. A larger one is replaced by `answerTooLarge`, even if the command took
    * effect. Default: 1 GiB.
    */
   readonly answerBytes?: number;
@@ -99,14 +99,14 @@ const machineOptions: TypesOf<KeyValueMachineOptions> = {
 };
 
 /**
- * Commands are puts, deletions, transactions, compactions, announcements, alarms, and grants and revocations
- * of leases. Queries are ranges, read-only transactions and requests about the store and its leases.
- * `request-encoding.ts` and `answer-encoding.ts` have the encodings. Invalid bytes get the refusal
- * `malformed` and change nothing. `README.md` describes the format of snapshots.
+ * Commands are puts, deletions, transactions, compactions, announcements, alarms, lease grants and
+ * revocations, and auth changes. Queries are ranges, read-only transactions and requests about the store and
+ * its leases. See `request-encoding.ts` and `answer-encoding.ts` for the encodings. Invalid bytes are
+ * rejected as `malformed` and change nothing. `README.md` describes the snapshot format.
  */
 export class KeyValueMachine implements StateMachine {
   readonly sharesBuffers = true;
-  /** Clients that follow the changes of keys on this server. */
+  /** The watchers on this server. */
   readonly watchers: Watchers;
   #state = emptyState();
   readonly #later: KeyValueMachineOptions['later'];
@@ -120,7 +120,7 @@ export class KeyValueMachine implements StateMachine {
   #isSweeping = false;
   #version = 1;
   #appliedBytes = 0;
-  /** The command that runs in slices. */
+  /** The sliced command in progress, if any. */
   #unfinished: SlicedRequest | undefined;
 
   constructor(options: KeyValueMachineOptions = {}) {
@@ -158,7 +158,7 @@ export class KeyValueMachine implements StateMachine {
       return this.#applyNow(request);
     const refusal = refusalOf(request) ?? refusalForSpace(request, this.#state.alarms);
     if (refusal !== undefined) return refused(refusal);
-    // The command is borrowed, but its values are needed after this call.
+    // The command is only borrowed, and its values are needed after this call, so decode a copy.
     const own = decodeCommand(withoutCaller(command).slice()) as LargeRequest;
     this.#unfinished = commandInSlices(this.#state.store, own, this.#limits, () => {
       this.#unfinished = undefined;
@@ -197,9 +197,9 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /**
-   * A snapshot in which the random `secret` replaces the key that signs tokens, so that its holder cannot
-   * forge any. The key is not simply left out, because earlier programs would restore it and sign with an
-   * empty one.
+   * Takes a snapshot in which the random `secret` replaces the token signing key, so that whoever has the
+   * backup cannot forge auth tokens. The key is not simply omitted, because older binaries would restore the
+   * backup and sign with an empty key.
    */
   backup(secret: Uint8Array): SnapshotSource {
     const { auth } = this.#state;
@@ -220,12 +220,12 @@ export class KeyValueMachine implements StateMachine {
     return new KeyValueRestoration(this.#checksum, onRestored, this.#files);
   }
 
-  /** The size limit of the store on this server, in bytes; infinite without a limit. */
+  /** The space quota on this server, in bytes; Infinity if there is none. */
   get mostBytes(): number {
     return this.#space?.bytes ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The approximate memory that all applied commands take in the log until it is compacted. */
+  /** The approximate total memory that the applied commands have occupied as log entries. */
   get appliedBytes(): number {
     return this.#appliedBytes;
   }
@@ -235,7 +235,7 @@ export class KeyValueMachine implements StateMachine {
     return this.#state.store.bytes;
   }
 
-  /** @internal The approximate memory of earlier versions and deleted keys. */
+  /** @internal The approximate memory of old versions and deleted keys. */
   get historyBytes(): number {
     return this.#state.store.historyBytes;
   }
@@ -247,7 +247,7 @@ export class KeyValueMachine implements StateMachine {
     return store.bytes + bytes < this.#space.bytes && store.indexBytes < this.#space.indexBytes;
   }
 
-  /** The store, for reads of single keys at once. Undefined while a command is half done. */
+  /** The store, for the fast path of single-key reads. Undefined while a command is partly applied. */
   get readable(): ReadableStore | undefined {
     this.#finishAbandoned();
     return this.#unfinished === undefined ? this.#state.store : undefined;
@@ -258,25 +258,26 @@ export class KeyValueMachine implements StateMachine {
     return this.#state.auth;
   }
 
-  /** The reason for refusing a call about a lease: its user needs access to all keys of the lease. */
+  /** Authorizes a call about a lease: the user needs access to all keys attached to it. */
   refusalOfLease(caller: Caller, access: Access, lease: bigint): Refusal | undefined {
     return refusalOfLease(this.#state, caller, access, lease);
   }
 
-  /** The present leases. Only commands change them. */
+  /** The current leases. Only commands change them. */
   get leases(): LeaseTable {
     return this.#state.store.leases;
   }
 
-  /** Reports each lease that is granted or revoked by a command, while the command is applied. */
+  /** Reports each lease grant and revocation, synchronously while its command is applied. */
   observeLeases(observer: LeaseObserver): void {
     this.#leaseObserver = observer;
     this.leases.observer = observer;
   }
 
   /**
-   * Calls `onFull` after each put, transaction or grant after which the store is full. Another server, which
-   * may have more space, may have accepted the command. This server must then raise the alarm.
+   * Calls `onFull` after each put, transaction or grant that leaves the store over its quota. A server with
+   * more space may have accepted the command. This one cannot reject it without diverging, so it must raise
+   * the alarm instead.
    */
   whenFull(onFull: () => void): void {
     this.#onFull = onFull;
@@ -300,7 +301,7 @@ export class KeyValueMachine implements StateMachine {
     this.#unfinished?.finish();
   }
 
-  /** Most commands are plain puts. Returns the revision; 0 if the command is not one, or is refused. */
+  /** The fast path for plain puts. Returns the revision, or 0 if the command needs the general path. */
   #putPlain(command: Uint8Array): number {
     const { store, alarms, auth } = this.#state;
     const start = auth.isEnabled ? callerEnd(command) : 0;
@@ -338,7 +339,7 @@ export class KeyValueMachine implements StateMachine {
     return answer;
   }
 
-  /** Reads the store as it is after the last finished command. */
+  /** Starts a query against the store as of the last completed command. */
   #read(query: LargeRequest | HashRequest): SlicedRequest {
     const store = this.#state.store;
     return queryInSlices(store, query, {
@@ -349,8 +350,8 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /**
-   * Finishes an abandoned command: it must take effect on every server, even if this one no longer needs the
-   * answer.
+   * Finishes an abandoned command. It must take effect on every server, even if this one no longer needs the
+   * response.
    */
   #finishAbandoned(): void {
     if (this.#unfinished?.isAbandoned === true) this.#unfinished.finish();
@@ -364,7 +365,7 @@ export class KeyValueMachine implements StateMachine {
     if (!this.hasSpaceFor(0)) this.#onFull();
   }
 
-  /** Frees versions that were compacted while a reader needed them. */
+  /** Frees versions that were compacted while a reader had them pinned. */
   #sweepReleased(store: KeyValueStore): void {
     if (store === this.#state.store && !store.isSwept) this.#sweep();
   }
@@ -374,13 +375,13 @@ export class KeyValueMachine implements StateMachine {
       this.#state.store.sweep(Number.POSITIVE_INFINITY);
     } else if (!this.#isSweeping) {
       this.#isSweeping = true;
-      this.#later(() => this.#sweepOn());
+      this.#later(() => this.#continueSweep());
     }
   }
 
-  #sweepOn(): void {
-    this.#isSweeping = !this.#state.store.sweep(SWEPT_AT_A_TIME);
-    if (this.#isSweeping) this.#later?.(() => this.#sweepOn());
+  #continueSweep(): void {
+    this.#isSweeping = !this.#state.store.sweep(SWEEP_BATCH);
+    if (this.#isSweeping) this.#later?.(() => this.#continueSweep());
   }
 }
 

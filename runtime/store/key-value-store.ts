@@ -1,5 +1,5 @@
 /**
- * The key-value store, with the data model of etcd: it keeps all versions of each key since the last
+ * The MVCC key-value store, with etcd's data model: it keeps all versions of each key since the last
  * compaction.
  */
 import type { DeleteRangeAnswer, KeyValue, PutAnswer, SizeAnswer } from './answers.ts';
@@ -18,29 +18,29 @@ import { type Hold, type Moment, StoreHolds } from './store-holds.ts';
 import type { ValueArena } from './value-arena.ts';
 import { putAt, VisibleVersions, versionAt } from './version-reading.ts';
 
-/** Approximate memory of a key without its bytes and versions: entries in an index and a table. */
+/** The approximate memory overhead of a key in the index and the hash table. */
 export const KEY_BYTES = 60;
 /** Approximate memory of a version without its value. */
 const VERSION_BYTES = 120;
 
-/** What reads of single keys need. */
+/** The subset of the store that single-key reads need. */
 export type ReadableStore = Pick<KeyValueStore, 'revision' | 'latest' | 'valueOf'>;
 
 export class KeyValueStore {
-  /** The store attaches and detaches keys. */
+  /** The store attaches keys to leases and detaches them. */
   readonly leases: LeaseTable;
   #revision: number;
   #compactRevision: number;
-  /** True if the present command has already created its revision. */
+  /** Whether the current command has already allocated its revision. */
   #hasChanged = false;
-  /** The revision before a command that runs in slices; undefined otherwise. */
+  /** While a sliced command runs, the revision before it; otherwise undefined. */
   #completeRevision: number | undefined;
   #versionCount: number;
   #keyBytes: number;
-  /** The memory of deleted keys, without those of a restored snapshot. */
+  /** The memory of deleted keys, excluding those from a restored snapshot. */
   #deletedKeyBytes = 0;
   readonly #records: KeyTable<KeyRecord>;
-  readonly #living: OrderedKeys;
+  readonly #live: OrderedKeys;
   readonly #deleted: OrderedKeys;
   readonly #changes: ChangeHistory;
   #hasCompactedChanges: boolean;
@@ -48,14 +48,14 @@ export class KeyValueStore {
   readonly #arena: ValueArena;
   readonly #holds = new StoreHolds();
 
-  /** @param contents The store owns them afterwards. */
+  /** @param contents The store takes ownership of them. */
   constructor(contents = emptyContents()) {
     this.#revision = contents.revision;
     this.#compactRevision = contents.compactRevision;
     this.#versionCount = contents.versionCount;
     this.#keyBytes = contents.keyBytes;
     this.#records = contents.records;
-    this.#living = contents.living;
+    this.#live = contents.live;
     this.#deleted = contents.deleted;
     this.#changes = contents.changes;
     this.#hasCompactedChanges = contents.hasCompactedChanges;
@@ -72,12 +72,14 @@ export class KeyValueStore {
     return this.#compactRevision;
   }
 
-  /** The readable revisions: the last complete revision, and the last compaction. */
+  /** The bounds of the readable history: the last complete revision and the compacted revision. */
   get moment(): Moment {
     return { revision: this.#completeRevision ?? this.#revision, compactRevision: this.#compactRevision };
   }
 
-  /** Begins a command that runs in slices. Until it ends, readers see the store as it is now. */
+  /**
+   * Starts a sliced command. Until it ends, readers see the current revision, never a partial transaction.
+   */
   beginSlices(): void {
     this.begin();
     this.#completeRevision = this.#revision;
@@ -115,7 +117,7 @@ export class KeyValueStore {
     return { kind: 'put', revision: record.modRevision, prevKv };
   }
 
-  /** As {@link put}, for a request without options and without a lease. Returns the revision. */
+  /** A fast path of {@link put}, without options or a lease. Returns the revision. */
   putPlain(key: ByteString, value: Uint8Array): number {
     const record = this.#nextVersion(key);
     this.#setLease(record, 0n);
@@ -124,7 +126,7 @@ export class KeyValueStore {
   }
 
   deleteRange(request: DeleteRangeRequest): DeleteRangeAnswer {
-    const keys = this.livingKeys(request);
+    const keys = this.liveKeys(request);
     const prevKvs = request.prevKv ? this.pairs(request) : [];
     if (keys.length > 0) this.deleteKeys(keys);
     return { kind: 'deleteRange', revision: this.#revision, deleted: keys.length, prevKvs };
@@ -132,21 +134,21 @@ export class KeyValueStore {
 
   /** Deletes consecutive existing keys; at least one. */
   deleteKeys(keys: readonly ByteString[]): void {
-    const revision = this.#change();
+    const revision = this.#writeRevision();
     for (const key of keys) this.#markDeleted(this.#records.get(key) as KeyRecord, revision);
-    this.#living.remove(keys[0] as ByteString, `${keys.at(-1)}\0` as ByteString);
+    this.#live.remove(keys[0] as ByteString, `${keys.at(-1)}\0` as ByteString);
   }
 
   /** The number of existing keys in a range. */
   count({ key, rangeEnd }: KeyRange): number {
     if (rangeEnd === '') return this.exists(key) ? 1 : 0;
-    return this.#living.count(key, endOf(rangeEnd));
+    return this.#live.count(key, endOf(rangeEnd));
   }
 
   /** The first `limit` existing keys in a range, in order. */
-  livingKeys({ key, rangeEnd }: KeyRange, limit?: number): ByteString[] {
+  liveKeys({ key, rangeEnd }: KeyRange, limit?: number): ByteString[] {
     if (rangeEnd === '') return this.exists(key) ? [key] : [];
-    return this.#living.slice(key, endOf(rangeEnd), limit);
+    return this.#live.slice(key, endOf(rangeEnd), limit);
   }
 
   /** The number of keys in a range, including deleted keys that still have versions. */
@@ -157,13 +159,13 @@ export class KeyValueStore {
   /** The total size of the values in a range, in bytes. */
   valueBytes(range: KeyRange): number {
     let bytes = 0;
-    for (const key of this.livingKeys(range)) bytes += this.#records.get(key)?.length ?? 0;
+    for (const key of this.liveKeys(range)) bytes += this.#records.get(key)?.length ?? 0;
     return bytes;
   }
 
-  /** The first `limit` pairs of a range, at the present revision. */
+  /** The first `limit` pairs of a range, at the current revision. */
   pairs(range: KeyRange, limit?: number): KeyValue[] {
-    return this.livingKeys(range, limit).map((key) => this.pair(key, this.#records.get(key) as KeyRecord));
+    return this.liveKeys(range, limit).map((key) => this.pair(key, this.#records.get(key) as KeyRecord));
   }
 
   pair(key: ByteString, version: KeyVersion): KeyValue {
@@ -172,7 +174,8 @@ export class KeyValueStore {
   }
 
   /**
-   * Compacts the store up to a revision, which must be later than the last compaction and not in the future.
+   * Marks the store as compacted up to a revision, which must be after the last compaction and not in the
+   * future. {@link sweep} frees the memory later.
    */
   compact(revision: number): void {
     this.#compactRevision = revision;
@@ -180,39 +183,39 @@ export class KeyValueStore {
   }
 
   /**
-   * Continues at a higher revision, and compacts the store there. So watchers of revisions that another store
-   * has created since get the refusal `compacted`, and read everything again.
+   * Bumps the revision and compacts up to it, after a backup was restored. A client that has seen later
+   * revisions of the original cluster then gets `compacted` and relists, instead of silently missing events.
    */
   skipRevisions(count: number): void {
     this.#revision += count;
     this.compact(this.#revision);
   }
 
-  /** The first revision with all its changes. A watcher that has seen all before it misses nothing. */
+  /** The first revision whose changes are all available. A watcher that starts there misses nothing. */
   get firstWatchable(): number {
     return this.#hasCompactedChanges ? this.#compactRevision : this.#compactRevision + 1;
   }
 
   /**
-   * Whether a new watcher may start at the compacted revision after a restore, although its deletions are not
-   * in a snapshot. A revision without puts had only deletions: a client that has not seen them must read
-   * again. At the latest revision that would not help, because the client would start there again.
+   * Whether a new watcher may start at the compacted revision after a restore, although snapshots omit that
+   * revision's deletions. If it has no puts, it had only deletions, and a client that has not seen them must
+   * relist. The latest revision is exempt: the client would just start there again, and loop forever.
    */
   mayStartAt(revision: number): boolean {
     if (revision !== this.#compactRevision) return false;
     return revision === this.moment.revision || this.#changes.from(revision).revision === revision;
   }
 
-  /** The changes from a revision on, which must be watchable. Changes after {@link moment} are incomplete. */
+  /** Iterates over the changes from a watchable revision. Those after {@link moment} are incomplete. */
   changesFrom(revision: number): ChangeCursor {
     return this.#changes.from(revision);
   }
 
-  /** Keeps all readable versions, even if they are compacted meanwhile, until the hold is released. */
+  /** Pins all readable versions until the hold is released, even if they are compacted meanwhile. */
   hold(): Hold {
-    const { last: living } = this.#living;
+    const { last: live } = this.#live;
     const { last: deleted } = this.#deleted;
-    const lastKey = living < deleted ? deleted : living;
+    const lastKey = live < deleted ? deleted : live;
     const hold = { ...this.moment, lastKey };
     this.#holds.take(hold);
     return hold;
@@ -223,8 +226,8 @@ export class KeyValueStore {
   }
 
   /**
-   * Frees the versions that were replaced by the next `most` compacted changes, unless they are held. True if
-   * none is left.
+   * Frees the versions that the next `most` compacted changes replaced, unless they are pinned. Returns true
+   * if nothing is left to do.
    */
   sweep(most: number): boolean {
     const upTo = this.#holds.freeableUpTo(this.#compactRevision);
@@ -253,12 +256,12 @@ export class KeyValueStore {
     return this.indexBytes + this.#arena.heldBytes;
   }
 
-  /** The part of {@link bytes} that earlier versions in memory and deleted keys take. */
+  /** The part of {@link bytes} that is used by old versions in memory and by deleted keys. */
   get historyBytes(): number {
     return this.#arena.olderBytes + this.#older.count * VERSION_BYTES + this.#deletedKeyBytes;
   }
 
-  /** Starts to free memory in partly used chunks. {@link sweep} does the work. */
+  /** Starts reclaiming the memory of partly used chunks. {@link sweep} does the work. */
   defragment(): void {
     this.#arena.defragment();
   }
@@ -271,10 +274,10 @@ export class KeyValueStore {
 
   /** The first `most` keys of `[start, end)` in order, including deleted keys that still have versions. */
   keysFrom(start: ByteString, end: ByteString | undefined, most?: number): readonly ByteString[] {
-    return mergeKeys(this.#living.slice(start, end, most), this.#deleted.slice(start, end, most), most);
+    return mergeKeys(this.#live.slice(start, end, most), this.#deleted.slice(start, end, most), most);
   }
 
-  /** As {@link keysFrom}, without an end. */
+  /** Like {@link keysFrom}, but returns records and has no end. */
   recordsFrom(from: ByteString, most: number): KeyRecord[] {
     return this.keysFrom(from, undefined, most).map((key) => this.#records.get(key) as KeyRecord);
   }
@@ -290,7 +293,7 @@ export class KeyValueStore {
     return putAt(this.#older, record, revision);
   }
 
-  /** The versions of a key that are visible at a moment. */
+  /** The versions of a key that are readable within the given revisions. */
   versionsOf(record: KeyRecord, moment: Moment): VisibleVersions {
     return new VisibleVersions(this.#older, record, moment);
   }
@@ -309,21 +312,21 @@ export class KeyValueStore {
     return this.#arena.valueOf(version);
   }
 
-  #change(): number {
+  #writeRevision(): number {
     if (!this.#hasChanged) this.#revision += 1;
     this.#hasChanged = true;
     return this.#revision;
   }
 
-  /** Begins the next version of a key, which has no value yet. The key may be new. */
+  /** Starts the next version of a key, without a value yet. Creates the key if necessary. */
   #nextVersion(key: ByteString): KeyRecord {
-    const revision = this.#change();
+    const revision = this.#writeRevision();
     const known = this.#records.get(key);
     const record = known ?? this.#addKey(key);
     if (known !== undefined) this.#supersede(record);
     if (record.version === 0) {
       if (known !== undefined) this.#forgetDeletion(key);
-      this.#living.insert(key);
+      this.#live.insert(key);
       record.createRevision = revision;
     }
     this.#changes.add(record, revision, false);
@@ -363,7 +366,7 @@ export class KeyValueStore {
     record.lease = lease;
   }
 
-  /** Turns the latest version into an earlier one, with its value. */
+  /** Moves the latest version, with its value, to the old versions. */
   #supersede(record: KeyRecord): void {
     this.#older.add(record);
     this.#arena.handOver(record, record.older);
@@ -377,7 +380,7 @@ export class KeyValueStore {
     this.#versionCount -= 1;
   }
 
-  /** A compacted deletion is not visible itself. Frees it, and the key if it was not set again. */
+  /** Frees a compacted tombstone, and the key too unless it has been put again. */
   #freeDeletion({ record, revision }: ChangeCursor): void {
     if (record.modRevision > revision) {
       const row = this.#older.lastUpTo(record, revision);

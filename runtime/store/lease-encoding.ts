@@ -1,11 +1,10 @@
 /**
- * The encoding of the requests about leases, and of their answers. The log contains the kinds of the
- * commands, so they never change; only add new ones.
+ * Encodes lease requests and their responses. The kinds of commands are stored in the log, so never change
+ * them; only add new ones.
  */
 import type { ExpiryTokenAnswer, LeaseAnswer, LeasesAnswer } from './answers.ts';
-import type { ByteReader } from './byte-reader.ts';
+import { type ByteReader, readItems } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
-import { readItems } from './read-items.ts';
 import type { LeaseCommand, LeaseQuery } from './requests.ts';
 
 const GRANT_LEASE = 13;
@@ -37,7 +36,7 @@ export function writeLeaseRequest(writer: ByteWriter, request: LeaseCommand | Le
   }
 }
 
-/** Undefined if this is not the kind of a command about leases. */
+/** Returns undefined if `kind` is not a lease command. */
 export function readLeaseCommand(reader: ByteReader, kind: number): LeaseCommand | undefined {
   if (kind === TAKE_EXPIRY_TOKEN) return { kind: 'takeExpiryToken' };
   if (kind === REVOKE_LEASE)
@@ -48,14 +47,14 @@ export function readLeaseCommand(reader: ByteReader, kind: number): LeaseCommand
   return request;
 }
 
-/** Undefined if this is not the kind of a query about leases. */
+/** Returns undefined if `kind` is not a lease query. */
 export function readLeaseQuery(reader: ByteReader, kind: number): LeaseQuery | undefined {
   if (kind === LEASES) return { kind: 'leases', from: reader.key() };
   if (kind !== LEASE) return undefined;
   return { kind: 'lease', id: reader.int64(), withKeys: reader.boolean(), from: reader.key() };
 }
 
-/** The first bytes of the answers. */
+/** The first byte of each lease response. */
 export const LEASE_ANSWER = { expiryToken: 10, lease: 11, leases: 12 } as const;
 
 export function writeLeaseAnswer(
@@ -76,7 +75,7 @@ export function writeLeaseAnswer(
   writer.key(answer.next);
 }
 
-/** Undefined if this is not the kind of an answer about leases. */
+/** Returns undefined if `kind` is not a lease response. */
 export function readLeaseAnswer(
   reader: ByteReader,
   kind: number,

@@ -1,4 +1,4 @@
-/** Executes requests about leases. */
+/** Executes lease requests. */
 import { writeAnswer } from './answer-encoding.ts';
 import type { KvAnswer, Refusal } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
@@ -14,10 +14,10 @@ import type {
 import type { SlicedExecution } from './sliced-range.ts';
 import type { Steps } from './work-meter.ts';
 
-/** One part of the keys of a lease, or of all ids: about a millisecond. */
-export const ITEMS_PER_PART = 5000;
+/** The page size for listing a lease's keys or all lease ids. A page takes about a millisecond. */
+export const ITEMS_PER_PAGE = 5000;
 const KEYS_AT_A_TIME = 128;
-/** Finding a key, detaching it from its lease and deleting it. */
+/** The cost of finding a key, detaching it from its lease and deleting it. */
 const UNITS_PER_KEY = 4;
 
 const nothing = '' as ByteString;
@@ -44,6 +44,8 @@ function refusalOfRevocation(
   { leases }: KeyValueStore,
   { id, expiryToken }: RevokeLeaseRequest,
 ): Refusal | undefined {
+  // A deposed leader's expiry can reach the log after the new leader has renewed the lease. Without this
+  // fencing check, it would delete the keys of a client that was just told its lease is alive.
   if (expiryToken !== 0 && expiryToken !== leases.expiryToken) return 'outdatedToken';
   return leases.get(id) === undefined ? 'leaseNotFound' : undefined;
 }
@@ -58,7 +60,7 @@ function revoke(store: KeyValueStore, request: RevokeLeaseRequest): KvAnswer {
   return { kind: 'done', revision: store.revision };
 }
 
-/** Revokes a lease in slices, and writes the answer. If it returns a refusal, nothing was changed. */
+/** Revokes a lease in slices and writes the response. If it returns a refusal, nothing has changed. */
 export function* writeRevocation(
   { store, meter, output }: SlicedExecution,
   request: RevokeLeaseRequest,
@@ -80,14 +82,14 @@ export function* writeRevocation(
 
 function readLease({ leases, moment }: KeyValueStore, { id, withKeys, from }: LeaseRequest): KvAnswer {
   const lease = leases.get(id);
-  const keys = withKeys ? (lease?.keys?.slice(from, undefined, ITEMS_PER_PART + 1) ?? []) : [];
-  const next = keys.length > ITEMS_PER_PART ? (keys.pop() as ByteString) : nothing;
+  const keys = withKeys ? (lease?.keys?.slice(from, undefined, ITEMS_PER_PAGE + 1) ?? []) : [];
+  const next = keys.length > ITEMS_PER_PAGE ? (keys.pop() as ByteString) : nothing;
   return { kind: 'lease', revision: moment.revision, ttl: lease?.ttl ?? 0, keys, next };
 }
 
 function readLeases({ leases, moment }: KeyValueStore, { from }: LeasesRequest): KvAnswer {
-  const names = leases.namesFrom(from, ITEMS_PER_PART + 1);
-  const next = names.length > ITEMS_PER_PART ? (names.pop() as ByteString) : nothing;
+  const names = leases.namesFrom(from, ITEMS_PER_PAGE + 1);
+  const next = names.length > ITEMS_PER_PAGE ? (names.pop() as ByteString) : nothing;
   const ids = names.map((name) => (leases.named(name) as Lease).id);
   return { kind: 'leases', revision: moment.revision, ids, next };
 }

@@ -5,25 +5,25 @@ import { KeyTable } from './key-table.ts';
 import { leaseName } from './lease-name.ts';
 import { OrderedKeys } from './ordered-keys.ts';
 
-/** Approximate memory of a lease: the object, its place in the index and the table, and one attached key. */
+/** The approximate memory of a lease: the object, its index and table entries, and one attached key. */
 const LEASE_BYTES = 400;
 
 /**
- * A lease has no deadline here, because servers have different clocks. The leader measures the time, and
- * revokes the lease through the log.
+ * A lease has no deadline here: replicas have different clocks, and would expire it at different points in
+ * the log. The leader tracks expiry and revokes the lease through the log.
  */
 export interface Lease {
   /** 64 bits, signed; never 0. */
   readonly id: bigint;
-  /** Seconds from the grant, or from the last renewal, to the end. */
+  /** Seconds from the grant or the last renewal until expiry. */
   readonly ttl: number;
-  /** Increases with each grant. An open snapshot ignores later leases. */
+  /** A sequence number of grants, by which an open snapshot ignores later leases. */
   readonly grantedAt: number;
   /** The attached keys; undefined before the first one. */
   keys: OrderedKeys | undefined;
 }
 
-/** Is told about changes that are not part of a restored state. */
+/** Notified of grants and revocations by commands, but not of those from a restore. */
 export interface LeaseObserver {
   onGranted(lease: Lease): void;
   onRevoked(lease: Lease): void;
@@ -41,14 +41,14 @@ export class LeaseTable {
   readonly #held = new Set<HeldLeases>();
 
   /**
-   * The token of the server that measures the time; 0 if none ever did. Only a revocation with this token can
-   * mean that a lease has expired.
+   * The fencing token of the leader that tracks expiry, or 0 if none ever did. An expiry is accepted only
+   * with this token.
    */
   get expiryToken(): number {
     return this.#expiryToken;
   }
 
-  /** False if no lease was ever granted. Snapshots then need no items for leases. */
+  /** False if no lease was ever granted and no expiry token taken. Snapshots then omit the lease items. */
   get isUsed(): boolean {
     return this.#isUsed;
   }
@@ -67,12 +67,12 @@ export class LeaseTable {
     return this.#leases.get(leaseName(id));
   }
 
-  /** As {@link get}, by the name of the lease. */
+  /** Like {@link get}, by the name of the lease. */
   named(name: ByteString): Lease | undefined {
     return this.#leases.get(name);
   }
 
-  /** The first `most` names in order, from `start` on. */
+  /** The first `most` names at or after `start`, in order. */
   namesFrom(start: ByteString, most: number): ByteString[] {
     return this.#names.slice(start, undefined, most);
   }
@@ -123,7 +123,7 @@ export class LeaseTable {
     this.get(id)?.keys?.remove(key, `${key}\0` as ByteString);
   }
 
-  /** Keeps the present leases for a snapshot, until {@link release}. */
+  /** Pins the current leases for a snapshot, until {@link release}. */
   hold(): HeldLeases {
     const held = new HeldLeases(this, this.#grantCount);
     this.#held.add(held);
@@ -134,7 +134,7 @@ export class LeaseTable {
     this.#held.delete(held);
   }
 
-  /** Begins a state from a snapshot with leases. */
+  /** Initializes the table from a snapshot that has lease items. */
   restore(expiryToken: number): void {
     this.#isUsed = true;
     this.#expiryToken = expiryToken;

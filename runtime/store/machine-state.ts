@@ -10,12 +10,12 @@ export type Announced = Map<ByteString, Announcement>;
 export interface MachineState {
   readonly store: KeyValueStore;
   readonly announced: Announced;
-  /** The ids of the servers without space, as unsigned 64-bit integers. */
+  /** The ids of the servers with a NOSPACE alarm, as unsigned 64-bit integers. */
   readonly alarms: Set<bigint>;
   readonly auth: AuthState;
 }
 
-/** The number of the format for snapshots: the oldest one that has everything in this state. */
+/** The oldest snapshot format that can represent this state, so that a rollback stays possible. */
 export function formatOf({ store, alarms, auth }: Omit<MachineState, 'announced'>): number {
   if (auth.isUsed) return 4;
   if (store.leases.isUsed) return 3;

@@ -1,7 +1,7 @@
 /**
- * Moves the values of earlier versions from memory to files, so that a long history needs little memory. Each
- * file has the values that were replaced in one period, in the order of the keys: snapshots and queries read
- * them in this order, block by block.
+ * Spills the values of old versions to files, so that a long history needs little memory. Each file holds the
+ * values that were overwritten during one period, in key order, which is the order in which snapshots and
+ * queries read them.
  */
 import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor } from './change-history.ts';
@@ -10,19 +10,19 @@ import { OlderValueWriter, type ValueDisk, type VersionValues } from './older-va
 import { sortInSlices } from './sort-in-slices.ts';
 import { type Steps, WorkMeter } from './work-meter.ts';
 
-/** Up to this size, the values stay in memory: with regular compactions, most are never written. */
-const LEAST_BYTES = 32 * 1024 * 1024;
-/** Large stores get large files, so that there are at most about a hundred, each with a block in memory. */
-const LEAST_SHARE = 1 / 16;
-/** The size of a file without its last revision, which may have many changes. */
-const MOST_BYTES = 1024 ** 3;
-/** Versions of this many keys are grouped at a time: growing a larger map would block the server. */
+/** Below this total, values stay in memory. With regular compactions, most are never written. */
+const MIN_SPILL_BYTES = 32 * 1024 * 1024;
+/** Files grow with the store, so that there are at most about a hundred. Each caches one block. */
+const MIN_SPILL_FRACTION = 1 / 16;
+/** The size limit of a file, except that its last revision is always completed. */
+const MAX_FILE_BYTES = 1024 ** 3;
+/** Versions are grouped by key for this many keys at a time: growing a larger map would block the server. */
 const GROUPED_KEYS = 32 * 1024;
 /** About one millisecond. */
 const UNITS_PER_SLICE = 1000;
 
 export interface OlderValues extends VersionValues {
-  /** The changes after a revision, without those that are compacted. */
+  /** The changes after a revision, excluding compacted ones. */
   readonly changesAfter: (revision: number) => ChangeCursor;
   /** The last complete revision. */
   readonly lastRevision: () => number;
@@ -31,7 +31,7 @@ export interface OlderValues extends VersionValues {
 /** Versions whose values are in memory, in the order in which they were replaced. */
 interface Replaced {
   readonly keys: readonly ByteString[];
-  /** Versions of each of the keys. A key that occurs again has later ones there. */
+  /** The versions of each key in `keys`. If a key appears again, that group has later versions. */
   readonly rows: readonly (readonly number[])[];
   /** The last revision that replaced one of them. */
   readonly through: number;
@@ -44,22 +44,22 @@ export class OlderValueMover {
   readonly #meter = new WorkMeter(UNITS_PER_SLICE);
   /** No value that was replaced at or before this revision is in memory. */
   #movedThrough = 0;
-  /** If nothing could be moved, the next attempt is made at this size. */
+  /** After an attempt that moved nothing, the size at which to try again. */
   #nextBytes = 0;
   #isMoving = false;
 
-  /** @param later Calls `work` soon, after more urgent work. */
+  /** @param later Schedules low-priority work. */
   constructor(values: OlderValues, disk: ValueDisk, later: (work: () => void) => void) {
     this.#values = values;
     this.#disk = disk;
     this.#later = later;
   }
 
-  /** To be called after each command. Begins a file if enough values are in memory. */
+  /** Call this after each command. Starts a file if enough old values are in memory. */
   advance(): void {
     const { olderBytes, diskBytes } = this.#values.arena;
-    const mostBytes = Math.max(this.#leastBytes, this.#nextBytes, diskBytes * LEAST_SHARE);
-    if (olderBytes <= mostBytes || this.#isMoving) return;
+    const thresholdBytes = Math.max(this.#leastBytes, this.#nextBytes, diskBytes * MIN_SPILL_FRACTION);
+    if (olderBytes <= thresholdBytes || this.#isMoving) return;
     this.#isMoving = true;
     this.#values.arena.isMovingToDisk = true;
     void this.#move();
@@ -81,14 +81,15 @@ export class OlderValueMover {
     arena.isMovingToDisk = false;
     while (!arena.evacuate(UNITS_PER_SLICE)) await this.#pause();
     this.#isMoving = false;
-    // Versions that are compacted and not freed yet stay in memory, and so do all if the disk is full.
+    // Versions that are compacted but not yet freed stay in memory, as does everything if the disk is full.
+    // Back off in these cases, or every command would start another futile attempt.
     const hasMoved = isWritten && rows.length > 0;
     this.#nextBytes = hasMoved ? 0 : arena.olderBytes + this.#leastBytes;
     if (hasMoved) this.advance();
   }
 
   get #leastBytes(): number {
-    return this.#disk.files.leastBytes ?? LEAST_BYTES;
+    return this.#disk.files.leastBytes ?? MIN_SPILL_BYTES;
   }
 
   *#collect(): Steps<Replaced> {
@@ -100,7 +101,7 @@ export class OlderValueMover {
     let through = this.#movedThrough;
     let bytes = 0;
     for (const change = changesAfter(through); change.revision <= last; change.advance()) {
-      if (bytes >= MOST_BYTES && change.revision > through) break;
+      if (bytes >= MAX_FILE_BYTES && change.revision > through) break;
       through = change.revision;
       this.#meter.countItems(1);
       if (this.#meter.isSpent) yield;
@@ -135,7 +136,7 @@ export class OlderValueMover {
   }
 }
 
-/** The positions of the keys, in the order of the keys. */
+/** The indexes of `keys`, sorted by key. */
 function orderOf(keys: readonly ByteString[], meter: WorkMeter): Steps<Uint32Array> {
   const keyAt = (position: number) => keys[position] as ByteString;
   const order = {
@@ -146,8 +147,8 @@ function orderOf(keys: readonly ByteString[], meter: WorkMeter): Steps<Uint32Arr
 }
 
 /**
- * Moves values while a snapshot is restored, which may be larger than the memory. Its versions come in the
- * order of the keys.
+ * Spills old values while restoring a snapshot, which may be larger than memory. Its versions already arrive
+ * in key order.
  */
 export class RestoredValueMover {
   readonly #values: VersionValues;
@@ -162,15 +163,15 @@ export class RestoredValueMover {
     this.#writer = new OlderValueWriter(values, disk);
   }
 
-  /** To be called after each version. */
+  /** Call this after each version. */
   advance(): void {
-    const { leastBytes = LEAST_BYTES } = this.#disk.files;
+    const { leastBytes = MIN_SPILL_BYTES } = this.#disk.files;
     if (this.#values.arena.olderBytes <= leastBytes || this.#hasFailed) return;
     const { lastRow } = this.#values.older;
     for (let isFull = false; !isFull && this.#nextRow <= lastRow; this.#nextRow += 1)
       isFull = this.#writer.add(this.#nextRow);
     this.#hasFailed = !this.#writer.flushSync();
-    if (this.#writer.byteLength < MOST_BYTES) return;
+    if (this.#writer.byteLength < MAX_FILE_BYTES) return;
     this.end();
     this.#writer = new OlderValueWriter(this.#values, this.#disk);
   }

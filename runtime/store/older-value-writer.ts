@@ -1,12 +1,12 @@
-/** Writes values of earlier versions to a file, and frees their memory. */
+/** Writes the values of old versions to a file, and frees their memory. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { DiskValues, type ValueFiles } from './disk-values.ts';
 import type { OlderVersions } from './older-versions.ts';
 import type { ValueArena } from './value-arena.ts';
 
 const BLOCK_BYTES = 32 * 1024;
-/** Written at a time: the detour through the thread pool takes as long as copying some blocks. */
-const WRITTEN_BYTES = 8 * BLOCK_BYTES;
+/** The write batch size. A round trip through the thread pool costs as much as copying a few blocks. */
+const WRITE_BATCH_BYTES = 8 * BLOCK_BYTES;
 
 export interface VersionValues {
   readonly older: OlderVersions;
@@ -21,11 +21,11 @@ export interface ValueDisk {
 export class OlderValueWriter {
   readonly #values: VersionValues;
   readonly #disk: DiskValues;
-  #bytes = new Uint8Array(WRITTEN_BYTES + BLOCK_BYTES);
+  #bytes = new Uint8Array(WRITE_BATCH_BYTES + BLOCK_BYTES);
   #used = 0;
   /** The ends of the complete blocks in `#bytes`. */
   #ends: number[] = [];
-  /** The rows of the values in `#bytes`, and where these begin. */
+  /** The rows of the values in `#bytes`, and their offsets. */
   #rows: number[] = [];
   #offsets: number[] = [];
 
@@ -39,7 +39,7 @@ export class OlderValueWriter {
     return this.#disk.byteLength;
   }
 
-  /** Copies the value of a row, if it is in memory. Returns true if there is enough to write. */
+  /** Buffers the value of a row, if it is in memory. Returns true when it is time to flush. */
   add(row: number): boolean {
     const version = this.#values.older.read(row);
     if (version === undefined || version.length === 0 || version.chunk instanceof DiskValues) return false;
@@ -49,22 +49,22 @@ export class OlderValueWriter {
     this.#offsets.push(this.#used);
     this.#used += version.length;
     if (this.#used - (this.#ends.at(-1) ?? 0) >= BLOCK_BYTES) this.#ends.push(this.#used);
-    return this.#used >= WRITTEN_BYTES;
+    return this.#used >= WRITE_BATCH_BYTES;
   }
 
-  /** Writes the values. False if the disk is full or fails: then they stay in memory. */
+  /** Writes the buffered values. Returns false if the disk is full or fails; they then stay in memory. */
   async flush(): Promise<boolean> {
     const start = this.byteLength;
     return this.#settle(start, this.#used === 0 || (await this.#disk.append(this.#written, this.#lastEnds)));
   }
 
-  /** As {@link flush}, while the event loop waits. */
+  /** Like {@link flush}, but blocks the event loop. */
   flushSync(): boolean {
     const start = this.byteLength;
     return this.#settle(start, this.#used === 0 || this.#disk.appendSync(this.#written, this.#lastEnds));
   }
 
-  /** To be called at the end, also after a failure. */
+  /** Call this at the end, even after a failure. */
   end(): void {
     this.#disk.complete();
   }

@@ -1,10 +1,10 @@
 /**
- * The earlier versions of all keys, as rows of numbers. An object for each would take twice the memory, and
- * the garbage collector would copy and visit all of them.
+ * The old versions of all keys, as rows in typed arrays. An object per version would take twice the memory,
+ * and the garbage collector would have to scan and copy them all.
  */
 import { DiskValues } from './disk-values.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
-import type { Placed, ValuePlace } from './value-arena.ts';
+import type { Placed, ValueLocation } from './value-arena.ts';
 
 const BLOCK_ROWS = 1024;
 
@@ -12,19 +12,19 @@ const BLOCK_ROWS = 1024;
 const MOD_REVISION = 0;
 const CREATE_REVISION = 1;
 const VERSION = 2;
-/** The row of the version before; 0 if there was none. */
+/** The row of the previous version, or 0 if there is none. */
 const PREVIOUS = 3;
-/** The row of a much earlier version, for fast searches; 0 if there was none. */
+/** A skip pointer to a much earlier version, for fast searches, or 0 if there is none. */
 const JUMP = 4;
-const PLACE = 5;
+const VALUE_SPAN = 5;
 const ROW_DOUBLES = 6;
 
 interface Block {
   /** The fields of each row. A version that was freed has the revision 0. */
   readonly doubles: Float64Array;
-  /** The same memory. */
+  /** Another view of the same memory. */
   readonly integers: Uint32Array;
-  readonly places: (ValuePlace | undefined)[];
+  readonly chunks: (ValueLocation | undefined)[];
   /** Undefined if no version in this block has a lease. */
   leases: BigInt64Array | undefined;
   /** The number of rows that are not freed. */
@@ -32,12 +32,12 @@ interface Block {
 }
 
 /**
- * Rows are numbered from 1 on, in the order in which they are added, and never used again. Each row of a key
- * knows the one before. Compactions free versions in about the same order, so that whole blocks get free.
- * Those of a restored snapshot are in the order of the keys, and get free when all of them are compacted.
+ * Rows are numbered from 1 in insertion order, and never reused. Each row links to the key's previous
+ * version. Compactions free rows in roughly the same order, so whole blocks become free. The rows of a
+ * restored snapshot are in key order, so their blocks become free only once all of them are compacted.
  */
 export class OlderVersions {
-  /** Undefined: all rows of the block are freed. */
+  /** A block is undefined once all its rows are freed. */
   readonly #blocks: (Block | undefined)[] = [];
   /** The number of blocks that were removed from the front of `#blocks`. */
   #removedBlocks = 0;
@@ -60,16 +60,16 @@ export class OlderVersions {
     const row = this.#lastRow;
     const at = row % BLOCK_ROWS;
     const block = at === 0 || row === 1 ? this.#beginBlock() : (this.#blocks.at(-1) as Block);
-    const { doubles, integers, places } = block;
+    const { doubles, integers, chunks } = block;
     const start = at * ROW_DOUBLES;
     doubles[start + MOD_REVISION] = record.modRevision;
     doubles[start + CREATE_REVISION] = record.createRevision;
     doubles[start + VERSION] = record.version;
     doubles[start + PREVIOUS] = record.older;
     doubles[start + JUMP] = this.#jumpFrom(record);
-    integers[2 * (start + PLACE)] = record.offset;
-    integers[2 * (start + PLACE) + 1] = record.length;
-    places[at] = record.chunk;
+    integers[2 * (start + VALUE_SPAN)] = record.offset;
+    integers[2 * (start + VALUE_SPAN) + 1] = record.length;
+    chunks[at] = record.chunk;
     if (record.lease !== 0n) {
       block.leases ??= new BigInt64Array(BLOCK_ROWS);
       block.leases[at] = record.lease;
@@ -87,12 +87,12 @@ export class OlderVersions {
     const start = at * ROW_DOUBLES;
     const modRevision = block?.doubles[start + MOD_REVISION] ?? 0;
     if (block === undefined || modRevision === 0) return undefined;
-    const { doubles, integers, places, leases } = block;
+    const { doubles, integers, chunks, leases } = block;
     return {
-      chunk: places[at],
+      chunk: chunks[at],
       slot: 0,
-      offset: integers[2 * (start + PLACE)] as number,
-      length: integers[2 * (start + PLACE) + 1] as number,
+      offset: integers[2 * (start + VALUE_SPAN)] as number,
+      length: integers[2 * (start + VALUE_SPAN) + 1] as number,
       modRevision,
       createRevision: doubles[start + CREATE_REVISION] as number,
       version: doubles[start + VERSION] as number,
@@ -100,44 +100,46 @@ export class OlderVersions {
     };
   }
 
-  /** Frees a row. Returns its version, whose value is still to be released; undefined as {@link read}. */
+  /**
+   * Frees a row. Returns its version, whose value the caller must release, or undefined like {@link read}.
+   */
   remove(row: number): KeyVersion | undefined {
     const version = this.read(row);
     if (version === undefined) return undefined;
     const block = this.#blockOf(row) as Block;
     block.doubles[(row % BLOCK_ROWS) * ROW_DOUBLES + MOD_REVISION] = 0;
-    block.places[row % BLOCK_ROWS] = undefined;
+    block.chunks[row % BLOCK_ROWS] = undefined;
     block.used -= 1;
     this.#count -= 1;
     if (block.used === 0 && block !== this.#blocks.at(-1)) this.#free(block);
     return version;
   }
 
-  /** The size of the value in memory; 0 if it is on the disk, or if the row was freed or is 0. */
+  /** The memory used by a row's value: 0 if it is on disk, or if the row is freed or 0. */
   memoryOf(row: number): number {
     const at = row % BLOCK_ROWS;
     const block = this.#blockOf(row);
-    if (block === undefined || block.places[at] === undefined || block.places[at] instanceof DiskValues)
+    if (block === undefined || block.chunks[at] === undefined || block.chunks[at] instanceof DiskValues)
       return 0;
-    return block.integers[2 * (at * ROW_DOUBLES + PLACE) + 1] as number;
+    return block.integers[2 * (at * ROW_DOUBLES + VALUE_SPAN) + 1] as number;
   }
 
-  /** Notes the new place of a value. */
+  /** Records the new location of a value. */
   move(row: number, { chunk, offset }: Pick<Placed, 'chunk' | 'offset'>): void {
     const block = this.#blockOf(row) as Block;
     const at = row % BLOCK_ROWS;
-    block.places[at] = chunk;
-    block.integers[2 * (at * ROW_DOUBLES + PLACE)] = offset;
+    block.chunks[at] = chunk;
+    block.integers[2 * (at * ROW_DOUBLES + VALUE_SPAN)] = offset;
   }
 
-  /** The row of the version before; 0 if there was none, or if the row was freed. */
+  /** The row of the previous version, or 0 if there is none or the row was freed. */
   before(row: number): number {
     return this.#field(row, PREVIOUS);
   }
 
   /**
-   * The last row of a key that was put or deleted at or before a revision; 0 if there is none. The revision
-   * must be readable: later versions are not freed then.
+   * The key's last row at or before a revision, or 0 if there is none. The revision must be readable, which
+   * guarantees that no later version has been freed.
    */
   lastUpTo({ older }: KeyRecord, revision: number): number {
     let row = older;
@@ -148,15 +150,15 @@ export class OlderVersions {
     return row;
   }
 
-  /** As {@link before}, but may skip versions, of which none is in `limit` or an earlier row. */
-  longBefore(row: number, limit: number): number {
+  /** Like {@link before}, but follows the skip pointer if it leads to a row after `limit`. */
+  skipBack(row: number, limit: number): number {
     const jump = this.#field(row, JUMP);
     return jump > limit ? jump : this.#field(row, PREVIOUS);
   }
 
   /**
-   * If the versions of a key are counted from 1 on, each one jumps to that whose number lacks the lowest bit
-   * of its own, as in a Fenwick tree. So a search among a million versions takes some dozen steps.
+   * Numbering a key's versions from 1, version n points to n with its lowest set bit cleared, as in a Fenwick
+   * tree. So a search among a million versions takes a few dozen steps.
    */
   #jumpFrom({ older, olderCount }: KeyRecord): number {
     const target = olderCount & (olderCount + 1);
@@ -180,7 +182,7 @@ export class OlderVersions {
     const block: Block = {
       doubles,
       integers: new Uint32Array(doubles.buffer),
-      places: new Array<ValuePlace | undefined>(BLOCK_ROWS).fill(undefined),
+      chunks: new Array<ValueLocation | undefined>(BLOCK_ROWS).fill(undefined),
       leases: undefined,
       used: 0,
     };

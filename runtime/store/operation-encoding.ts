@@ -1,6 +1,6 @@
 /**
- * The encoding of operations: a kind, flags, then the fields in order. The log contains the kinds, so they
- * never change; only add new ones.
+ * Encodes operations as a kind, flags, and then the fields. The kinds are stored in the log, so never change
+ * them; only add new ones.
  */
 import { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
@@ -147,10 +147,10 @@ function readTxn(reader: ByteReader, depth: number): TxnRequest | undefined {
   return { kind: 'txn', comparisons, success, failure };
 }
 
-/** Undefined if one item is. */
+/** Returns undefined if any item is invalid. */
 function readList<Item>(reader: ByteReader, read: () => Item | undefined): Item[] | undefined {
   const items: Item[] = [];
-  for (let left = reader.length(); left > 0 && reader.isSound; left--) {
+  for (let left = reader.length(); left > 0 && reader.isValid; left--) {
     const item = read();
     if (item === undefined) return undefined;
     items.push(item);

@@ -1,4 +1,4 @@
-/** Keys in the order of their bytes. */
+/** An ordered set of keys, compared bytewise. */
 import type { ByteString } from './byte-string.ts';
 
 /** A larger block is split. Larger blocks make insertions slower, smaller ones make counting slower. */
@@ -11,19 +11,16 @@ interface Position {
 }
 
 /**
- * A sorted list of sorted blocks: a B-tree of two levels. An insertion is two binary searches and a move
- * within one block, so that its cost hardly depends on the number of keys. A scan walks over plain arrays.
+ * A sorted list of sorted blocks: a two-level B-tree. An insertion takes two binary searches and a move
+ * within one block, so its cost barely depends on the number of keys. A scan walks over plain arrays.
  *
  * The keys are always sorted. Sorting on demand would make puts slightly cheaper, but the first range after a
- * million puts would block the server for a second, without votes and heartbeats.
+ * million puts would block the server, and its heartbeats, for a second.
  */
 export class OrderedKeys {
-  /** At least one block. Only a single block may be empty. */
+  /** Never empty. A block may be empty only if it is the only one. */
   readonly #blocks: ByteString[][] = [[]];
-  /**
-   * The first key of each block, in one array, so that the search uses the processor cache well. The first
-   * item is always ''.
-   */
+  /** The first key of each block, in one array for CPU cache locality. The first item is always ''. */
   readonly #firsts: ByteString[] = ['' as ByteString];
 
   /** Adds a new key. */
@@ -51,7 +48,7 @@ export class OrderedKeys {
     return this.#blocks.at(-1)?.at(-1) ?? ('' as ByteString);
   }
 
-  /** The number of keys in `[start, end)`; without `end`, from `start` on. */
+  /** The number of keys in `[start, end)`. An undefined `end` is unbounded. */
   count(start: ByteString, end: ByteString | undefined): number {
     if (end !== undefined && end <= start) return 0;
     const from = this.#lowerBound(start);
@@ -61,7 +58,7 @@ export class OrderedKeys {
     return count;
   }
 
-  /** The first `limit` keys of `[start, end)`; without `end`, from `start` on. */
+  /** The first `limit` keys in `[start, end)`. An undefined `end` is unbounded. */
   slice(start: ByteString, end: ByteString | undefined, limit = Number.POSITIVE_INFINITY): ByteString[] {
     const { block: first, offset } = this.#lowerBound(start);
     const to = this.#upTo(end);
@@ -76,7 +73,7 @@ export class OrderedKeys {
   }
 
   /**
-   * Removes the keys of `[start, end)`; without `end`, from `start` on. The cost depends on the number of
+   * Removes the keys in `[start, end)`. An undefined `end` is unbounded. The cost depends on the number of
    * blocks, not of keys.
    */
   remove(start: ByteString, end: ByteString | undefined): void {
@@ -92,7 +89,7 @@ export class OrderedKeys {
     this.#dropEmpty(from.block, to.block);
   }
 
-  /** Removes empty blocks, from the first to the last block of a removal. */
+  /** Drops the blocks between `first` and `last`, and those two as well if a removal has emptied them. */
   #dropEmpty(first: number, last: number): void {
     const inner = Math.max(0, last - first - 1);
     this.#blocks.splice(first + 1, inner);
@@ -152,14 +149,14 @@ export class OrderedKeys {
 
 /** Merges two sorted lists without common keys, and returns the first `most` keys. */
 export function mergeKeys(
-  living: readonly ByteString[],
+  live: readonly ByteString[],
   deleted: readonly ByteString[],
   most = Number.POSITIVE_INFINITY,
 ): readonly ByteString[] {
-  if (deleted.length === 0) return living;
+  if (deleted.length === 0) return live;
   const keys: ByteString[] = [];
   let next = 0;
-  for (const key of living) {
+  for (const key of live) {
     while (next < deleted.length && (deleted[next] as ByteString) < key) {
       keys.push(deleted[next++] as ByteString);
     }

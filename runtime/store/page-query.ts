@@ -1,6 +1,6 @@
 /**
- * A page is a query whose ranges are limited in bytes as well as in keys. It is encoded as a kind, the limit
- * and the query. Pages never enter the log.
+ * A page query limits its ranges by bytes as well as by keys. It is encoded as a kind, the byte limit and the
+ * query, and never enters the log.
  */
 import type { ByteString } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';
@@ -13,8 +13,8 @@ const HEAD_BYTES = 5;
 export const DEFAULT_PAGE_BYTES = 1024 * 1024;
 
 /**
- * Each range of the query with a `limit` ends after `maxBytes` of keys and values, but has at least one pair.
- * It must be in the order of the keys. `more` of its answer is exact, and `count` has no meaning.
+ * Each range with a `limit` ends after `maxBytes` of keys and values, but returns at least one pair. It must
+ * be sorted by key. In its response, `more` is exact and `count` is meaningless.
  */
 export function encodePage(query: KvQuery, maxBytes: number): Uint8Array {
   const encoded = encodeRequest(query);
@@ -32,7 +32,7 @@ export function splitPage(bytes: Uint8Array): { query: Uint8Array; maxBytes: num
   return { query: bytes.subarray(HEAD_BYTES), maxBytes };
 }
 
-/** The ordinary query that returns the page. To be executed before the store changes. */
+/** Rewrites a page query as an ordinary one. Execute it before the store changes. */
 export function withinBytes<Query extends KvQuery | Operation>(
   store: KeyValueStore,
   query: Query,
@@ -44,7 +44,7 @@ export function withinBytes<Query extends KvQuery | Operation>(
   return isLimited ? { ...query, ...pageOf(store, query, maxBytes) } : query;
 }
 
-/** The range ends after the first pair of the next page: counting all others would visit each of them. */
+/** Ends the range after the first pair of the next page, because counting the rest would visit every key. */
 function pageOf(store: KeyValueStore, request: RangeRequest, maxBytes: number): Partial<RangeRequest> {
   const revision = request.revision > 0 ? request.revision : store.moment.revision;
   let limit = 0;

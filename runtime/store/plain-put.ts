@@ -1,4 +1,6 @@
-/** Encodes and recognizes plain puts, without flags and leases, by their bytes, without a request object. */
+/**
+ * The fast path for plain puts (no flags, no lease): encodes and recognizes them without a request object.
+ */
 import { PUT } from './operation-encoding.ts';
 import { SharedBuffer } from './shared-buffer.ts';
 
@@ -19,7 +21,7 @@ export class PutEncoder {
   readonly #buffer = new SharedBuffer();
 
   /**
-   * Returns the same bytes as `encodeRequest` for a put without flags and without a lease.
+   * Returns the same bytes as `encodeRequest` does for a plain put.
    *
    * @param caller From {@link callerPrefix}; empty if a server sends the put.
    */
@@ -52,7 +54,7 @@ export const KEY_START = 6;
 /** The length of the value, after the key. */
 export const LENGTH_BYTES = 4;
 
-/** The end of the key, if a valid put without flags begins at `start`; 0 for any other command. */
+/** The end offset of the key if a valid plain put starts at `start`, otherwise 0. */
 export function keyEndOfPlainPut(command: Uint8Array, start = 0): number {
   const { length } = command;
   const keyStart = start + KEY_START;

@@ -11,7 +11,7 @@ const EVERYTHING_FROM = '\0';
 
 type Comparison = (left: KeyValue, right: KeyValue) => number;
 
-/** The order for each sort target. Equal pairs keep the order of their keys. */
+/** The comparator for each sort target. Ties stay in key order. */
 const COMPARISONS: Readonly<Record<Exclude<SortTarget, 'key'>, Comparison>> = {
   version: (left, right) => left.version - right.version,
   create: (left, right) => left.createRevision - right.createRevision,
@@ -19,7 +19,7 @@ const COMPARISONS: Readonly<Record<Exclude<SortTarget, 'key'>, Comparison>> = {
   value: (left, right) => compareBytes(left.value, right.value),
 };
 
-/** The first key after a range of several keys; undefined if the range has no end. */
+/** The exclusive end of a multi-key range, or undefined if it is unbounded. */
 export function endOf(rangeEnd: ByteString): ByteString | undefined {
   return rangeEnd === EVERYTHING_FROM ? undefined : rangeEnd;
 }
@@ -39,7 +39,7 @@ export function fetchLimit(request: RangeRequest): number {
   return needsAll || request.limit <= 0 ? Number.POSITIVE_INFINITY : request.limit + 1;
 }
 
-/** Filters, sorts and limits the pairs, which must be in the order of their keys. */
+/** Filters, sorts and limits the pairs, which must be in key order. */
 export function arrangeRange(request: RangeRequest, found: KeyValue[]): { kvs: KeyValue[]; more: boolean } {
   const sorted = sort(
     request,

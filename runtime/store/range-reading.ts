@@ -1,4 +1,4 @@
-/** Reads small ranges at once. `sliced-range.ts` reads large ones. */
+/** Reads small ranges synchronously. `sliced-range.ts` reads large ones. */
 import type { KeyValue, KvAnswer } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';

@@ -1,4 +1,4 @@
-/** The keys of a range with their sort values. */
+/** The keys of a range, with the values to sort them by. */
 import { type ByteString, compareBytes } from './byte-string.ts';
 import type { KeyVersion } from './key-record.ts';
 import type { ReadableStore } from './key-value-store.ts';
@@ -10,8 +10,8 @@ import type { Steps, WorkMeter } from './work-meter.ts';
 const BLOCK_ITEMS = 8192;
 
 /**
- * Separate lists instead of objects: a million short-lived objects would block the garbage collector for
- * longer than a slice. The versions themselves may change while the keys are sorted.
+ * Uses parallel lists, because collecting a million short-lived objects would pause the server for longer
+ * than a slice. The sort values are captured up front, since the versions may change during the sort.
  */
 export class RankedKeys {
   readonly #store: ReadableStore;
@@ -19,7 +19,7 @@ export class RankedKeys {
   readonly #isDescending: boolean;
   readonly #keys = new LongList<ByteString>();
   readonly #numbers = new LongList<number>();
-  /** For values: the buffers that contain them. */
+  /** When sorting by value: the buffers that contain the values. */
   readonly #buffers = new LongList<ArrayBufferLike>();
   readonly #lengths = new LongList<number>();
 
@@ -46,7 +46,7 @@ export class RankedKeys {
     }
   }
 
-  /** Returns a function from a position in the requested order to the key. Equal keys keep their order. */
+  /** Sorts stably, and returns a function that maps a position in the requested order to its key. */
   *sort(meter: WorkMeter): Steps<(position: number) => ByteString> {
     const keys = this.#keys;
     if (this.#target === 'key') {
@@ -89,8 +89,8 @@ function reversed({ compare, bytesToCompare }: Order): Order {
 }
 
 /**
- * A list that only grows, in blocks. An array of a million items is copied whenever it grows, and allocating
- * it can block the event loop for longer than a slice.
+ * An append-only list, stored in blocks. A single array of a million items is copied whenever it grows, which
+ * can block the event loop for longer than a slice.
  */
 class LongList<Item> {
   readonly #blocks: Item[][] = [];

@@ -1,24 +1,21 @@
-/**
- * Checks requests without looking at the store, so that invalid ones are refused before they enter the log.
- */
+/** Stateless validation of requests, so that invalid ones are rejected before they enter the log. */
 import type { Refusal } from './answers.ts';
 import type { KvRequest, Operation, TxnRequest } from './requests.ts';
 import { hasDuplicateKeys } from './txn-overlaps.ts';
 
 /**
- * As in etcd (`--max-txn-ops`): the maximum number of comparisons, and of operations on either side,
- * including nested ones.
+ * Like etcd's `--max-txn-ops`: the maximum number of comparisons, and of operations in each branch, including
+ * nested ones.
  */
 export const MAX_OPERATIONS = 128;
 /**
- * The maximum number of all operations in a transaction. etcd has no such limit, and nesting could allow
+ * The maximum total number of operations in a transaction. etcd has no such limit, so nesting could allow
  * millions.
  */
 const MAX_TOTAL_OPERATIONS = 4096;
 
 /**
- * The reason for refusing the request, independent of the store, in the order of etcd; undefined if it is
- * valid.
+ * Returns the reason to reject the request, or undefined if it is valid. Checks in the same order as etcd.
  */
 export function refusalOf(request: KvRequest): Refusal | undefined {
   switch (request.kind) {
@@ -42,7 +39,7 @@ export function isReadOnly({ success, failure }: TxnRequest): boolean {
 }
 
 /**
- * Whether a request may put a key or grant a lease, which takes space. As in etcd, both sides of a
+ * Whether a request may put a key or grant a lease, which takes space. As in etcd, both branches of a
  * transaction count.
  */
 export function takesSpace(request: KvRequest): boolean {
@@ -62,7 +59,7 @@ export function longestList({ comparisons, success, failure }: TxnOutline): numb
   return Math.max(comparisons.length, success.length, failure.length);
 }
 
-/** The reason for refusing a transaction without regard to its operations. */
+/** Validates a transaction's shape and comparisons, but not its operations. */
 export function refusalOfOutline(outline: TxnOutline, most: number): Refusal | undefined {
   if (longestList(outline) > most) return 'tooManyOperations';
   return outline.comparisons.some(({ key }) => key.length === 0) ? 'emptyKey' : undefined;
@@ -73,8 +70,8 @@ function refusalOfTxn(request: TxnRequest, most: number): Refusal | undefined {
   if (refusal !== undefined) return refusal;
   const left = most - longestList(request);
   for (const operation of [...request.success, ...request.failure]) {
-    const ofOperation = refusalOfOperation(operation, left);
-    if (ofOperation !== undefined) return ofOperation;
+    const operationRefusal = refusalOfOperation(operation, left);
+    if (operationRefusal !== undefined) return operationRefusal;
   }
   return undefined;
 }
@@ -86,8 +83,8 @@ function refusalOfWholeTxn(request: TxnRequest): Refusal | undefined {
 
 function countOperations({ success, failure }: TxnRequest): number {
   let count = success.length + failure.length;
-  for (const side of [success, failure]) {
-    for (const operation of side) if (operation.kind === 'txn') count += countOperations(operation);
+  for (const branch of [success, failure]) {
+    for (const operation of branch) if (operation.kind === 'txn') count += countOperations(operation);
   }
   return count;
 }

@@ -1,15 +1,14 @@
 /**
- * The encoding of requests. The first byte is the kind. The log contains the kinds, so they never change;
- * only add new ones. `operation-encoding.ts` has the kinds 1 to 4, `lease-encoding.ts` 13 to 17, and `auth/`
- * 18 and 19. `page-query.ts` has 255.
+ * Encodes requests. The first byte is the kind. The kinds are stored in the log, so never change them; only
+ * add new ones. Kinds 1 to 4 are in `operation-encoding.ts`, 13 to 17 in `lease-encoding.ts`, 18 and 19 in
+ * `auth/`, and 255 in `page-query.ts`.
  */
 import { AUTH, readAuthRequest, writeAuthRequest } from './auth/auth-requests.ts';
 import { type Caller, withCaller } from './auth/caller.ts';
-import { ByteReader } from './byte-reader.ts';
+import { ByteReader, readItems } from './byte-reader.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { readLeaseCommand, readLeaseQuery, writeLeaseRequest } from './lease-encoding.ts';
 import { readOperation, writeOperation } from './operation-encoding.ts';
-import { readItems } from './read-items.ts';
 import { isReadOnly } from './request-checks.ts';
 import type { KvCommand, KvQuery, KvRequest } from './requests.ts';
 import { SharedBuffer } from './shared-buffer.ts';
@@ -31,8 +30,8 @@ const writer = new ByteWriter();
 const buffer = new SharedBuffer();
 
 /**
- * Encodes a request. The bytes of a put or deletion are at most 36 longer than its key, range end and value.
- * With a caller, the state machine checks the rights of that user; without one, a server sends the request.
+ * Encodes a request. A put or deletion adds at most 36 bytes to its key, range end and value. With a caller,
+ * the state machine checks that user's permissions; without one, the request comes from a server.
  */
 export function encodeRequest(request: KvRequest, caller?: Caller): Uint8Array {
   const encoded = encode(request);

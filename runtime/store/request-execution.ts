@@ -10,7 +10,7 @@ import { refusalOf, takesSpace } from './request-checks.ts';
 import type { AlarmRequest, CompactRequest, HashRequest, KvRequest, PutRequest } from './requests.ts';
 import { executeTxn, refusalOfPut } from './txn-execution.ts';
 
-/** Executes one request completely, or not at all. (`store-hash.ts` handles hash requests.) */
+/** Executes one request atomically. Hash requests are handled by `store-hash.ts`. */
 export function execute(
   { store, announced, alarms, auth }: MachineState,
   request: Exclude<KvRequest, HashRequest>,
@@ -39,7 +39,7 @@ export function execute(
     case 'alarm':
       return changeAlarm(store, alarms, request);
     case 'alarms':
-      return { kind: 'alarms', revision: store.moment.revision, members: inOrder(alarms) };
+      return { kind: 'alarms', revision: store.moment.revision, members: sorted(alarms) };
     case 'announce':
       announced.set(request.member, { name: request.name, clientUrls: request.clientUrls });
       return { kind: 'done', revision: store.revision };
@@ -71,7 +71,7 @@ function compact(store: KeyValueStore, { revision }: CompactRequest): KvAnswer {
 }
 
 /**
- * While an alarm is raised, every server refuses puts. Deletions and compactions are allowed, because they
+ * While an alarm is active, every server rejects puts. Deletions and compactions are allowed, because they
  * free space.
  */
 export function refusalForSpace(request: KvRequest, alarms: MachineState['alarms']): Refusal | undefined {
@@ -80,13 +80,13 @@ export function refusalForSpace(request: KvRequest, alarms: MachineState['alarms
 
 function changeAlarm(store: KeyValueStore, alarms: Set<bigint>, request: AlarmRequest): KvAnswer {
   const { action, member } = request;
-  const isConcerned = action === 'activate' || alarms.has(member);
+  const isAffected = action === 'activate' || alarms.has(member);
   if (action === 'activate') alarms.add(member);
   else alarms.delete(member);
-  return { kind: 'alarms', revision: store.revision, members: isConcerned ? [member] : [] };
+  return { kind: 'alarms', revision: store.revision, members: isAffected ? [member] : [] };
 }
 
-function inOrder(alarms: ReadonlySet<bigint>): bigint[] {
+function sorted(alarms: ReadonlySet<bigint>): bigint[] {
   return [...alarms].sort((one, other) => (one < other ? -1 : 1));
 }
 

@@ -1,4 +1,4 @@
-/** Decides which requests are small enough to run at once, without the cost of slices. */
+/** Decides which requests are small enough to run synchronously, without the overhead of slicing. */
 import { atLeast, type TypesOf } from '../raft/option-checks.ts';
 import type { KvAnswer } from './answers.ts';
 import { onlyKey } from './build-requests.ts';
@@ -15,7 +15,7 @@ import type {
   TxnRequest,
 } from './requests.ts';
 
-/** Limits for the work that is done at once, and in each slice. */
+/** The limits on work that is done synchronously, and in each slice. */
 export interface WorkLimits {
   /** A request that reads more keys runs in slices. */
   readonly keysAtOnce: number;
@@ -23,7 +23,7 @@ export interface WorkLimits {
   readonly bytesAtOnce: number;
   /** The work per slice, in units of `WorkMeter`: about one microsecond each. */
   readonly unitsPerSlice: number;
-  /** A larger answer is replaced by the refusal `answerTooLarge`, even if the command took effect. */
+  /** A larger response is replaced by `answerTooLarge`, even if the command took effect. */
   readonly maxAnswerBytes: number;
 }
 
@@ -45,15 +45,15 @@ export const DEFAULT_LIMITS: WorkLimits = {
 export type LargeRequest = RangeRequest | DeleteRangeRequest | TxnRequest | RevokeLeaseRequest;
 
 /**
- * As {@link isSmall}, for a query. The size of the values in a range is not checked here, because it is
- * cheaper to check it in the answer.
+ * Like {@link isSmall}, for a query. The size of a range's values is not checked here, because it is cheaper
+ * to check it in the response.
  */
 export function isSmallQuery(store: KeyValueStore, query: LargeRequest, limits: WorkLimits): boolean {
   if (query.kind !== 'range') return isSmall(store, query, limits);
   return keysOf(store, query, limits.keysAtOnce) <= limits.keysAtOnce;
 }
 
-/** The total size of the values in the answer to a range, in bytes; 0 for other answers. */
+/** The total size of the values in a range response, in bytes; 0 for other responses. */
 export function valueBytes(answer: KvAnswer): number {
   let bytes = 0;
   if (answer.kind === 'range') for (const { value } of answer.kvs) bytes += value.length;
@@ -71,7 +71,7 @@ export function isSmall(
   return bytesRead(store, operation, putBytes(operation)) <= limits.bytesAtOnce;
 }
 
-/** The approximate number of keys that an operation reads. Not exact above `most`. */
+/** Estimates how many keys an operation reads. Stops counting above `most`. */
 function keysOf(store: KeyValueStore, operation: Operation, most: number): number {
   if (operation.kind === 'put') return 1;
   if (operation.kind === 'range') return keysRead(store, operation, most);
@@ -110,7 +110,7 @@ function bytesRead(store: KeyValueStore, operation: Operation, bytesPut: number)
       return operation.prevKv ? storedBytes(store, operation) : 0;
     case 'range':
       if (operation.keysOnly || operation.countOnly) return 0;
-      // Earlier values may be longer than the present ones.
+      // Old values may be longer than the current ones.
       return operation.revision > 0 ? Number.POSITIVE_INFINITY : storedBytes(store, operation) + bytesPut;
     case 'txn':
       return bytesReadByTxn(store, operation, bytesPut);

@@ -1,4 +1,4 @@
-/** The requests of the key-value store. All fields have the meaning that they have in etcd 3.5. */
+/** The requests of the key-value store. All fields mean the same as in etcd 3.5. */
 import type { AuthRequest } from './auth/auth-requests.ts';
 import type { ByteString } from './byte-string.ts';
 
@@ -9,7 +9,7 @@ export type SortTarget = 'key' | 'version' | 'create' | 'mod' | 'value';
 export interface KeyRange {
   /** The key, or the first key of the range. Not empty. */
   readonly key: ByteString;
-  /** Empty: only `key`. One zero byte: all keys from `key` on. Otherwise the first key after the range. */
+  /** Empty: only `key`. One zero byte: all keys >= `key`. Otherwise the exclusive end of the range. */
   readonly rangeEnd: ByteString;
 }
 
@@ -18,18 +18,18 @@ export interface RangeRequest extends KeyRange {
   readonly kind: 'range';
   /** The maximum number of pairs; 0 or less for all. */
   readonly limit: number;
-  /** 0 or less: the present revision. Otherwise the keys at that revision, unless it has been compacted. */
+  /** The revision to read at, which must not be compacted. 0 or less means the current one. */
   readonly revision: number;
   readonly sortOrder: SortOrder;
   readonly sortTarget: SortTarget;
   /**
-   * The answer may come from any server without asking the others. Only the caller uses this field; the store
-   * ignores it.
+   * Allows any server to respond from its local, possibly stale, state. Only the caller uses this field; the
+   * store ignores it.
    */
   readonly serializable: boolean;
-  /** Omit the values in the answer. */
+  /** Omit the values from the response. */
   readonly keysOnly: boolean;
-  /** Omit the pairs in the answer. */
+  /** Omit the pairs from the response. */
   readonly countOnly: boolean;
   /** Pairs outside these bounds are omitted (inclusive; 0: no bound). They still count in `count`. */
   readonly minModRevision: number;
@@ -48,9 +48,9 @@ export interface PutRequest {
   readonly lease: bigint;
   /** Return the previous pair. */
   readonly prevKv: boolean;
-  /** Keep the present value of the key; `value` must be empty and the key must exist. */
+  /** Keep the current value of the key; `value` must be empty and the key must exist. */
   readonly ignoreValue: boolean;
-  /** Keep the present lease of the key; `lease` must be 0 and the key must exist. */
+  /** Keep the current lease of the key; `lease` must be 0 and the key must exist. */
   readonly ignoreLease: boolean;
 }
 
@@ -74,8 +74,8 @@ export type Comparison = KeyRange & {
 export type ComparisonResult = 'equal' | 'greater' | 'less' | 'notEqual';
 
 /**
- * Executes `success` if all comparisons hold, otherwise `failure`. All changes have the same revision. The
- * comparisons of nested transactions also use the store before the first operation.
+ * Executes `success` if all comparisons hold, otherwise `failure`. All changes have the same revision.
+ * Comparisons in nested transactions also see the store as it was before the first operation.
  */
 export interface TxnRequest {
   readonly kind: 'txn';
@@ -93,7 +93,7 @@ export interface CompactRequest {
   readonly revision: number;
 }
 
-/** Announces the name of a server and the URLs for its clients. Does not change the revision. */
+/** Publishes the name and the client URLs of a server. Does not change the revision. */
 export interface AnnounceRequest {
   readonly kind: 'announce';
   /** The server's id in the cluster, as UTF-8. */
@@ -103,47 +103,47 @@ export interface AnnounceRequest {
   readonly clientUrls: readonly ByteString[];
 }
 
-/** Asks for the announcements of all servers. */
+/** Lists the announcements of all servers. */
 export interface MembersRequest {
   readonly kind: 'members';
 }
 
 /**
- * Asks for one part of a hash over all versions up to a revision. The answer says where the next part begins,
- * so that each request is short.
+ * Computes one page of a hash over all versions up to a revision. Paging keeps each request short; the
+ * response says where the next page starts.
  */
 export interface HashRequest {
   readonly kind: 'hash';
-  /** 0 or less: the present revision. */
+  /** 0 or less means the current revision. */
   readonly revision: number;
-  /** Empty for the first part; then `next` of the previous answer. */
+  /** Empty for the first page, then `next` from the previous response. */
   readonly from: ByteString;
-  /** 0 for the first part; then the hash of the previous answer. */
+  /** 0 for the first page, then `hash` from the previous response. */
   readonly seed: number;
 }
 
-/** Asks for the size of the store. */
+/** Reads the size of the store. */
 export interface SizeRequest {
   readonly kind: 'size';
 }
 
 /**
- * Raises or ends an alarm. While an alarm is raised, every server refuses puts. Does not change the revision.
- * The answer contains the affected alarms.
+ * Activates or clears a NOSPACE alarm. While one is active, every server rejects puts. Does not change the
+ * revision. The response lists the affected alarms.
  */
 export interface AlarmRequest {
   readonly kind: 'alarm';
   readonly action: 'activate' | 'deactivate';
-  /** The id of the server without space, as an unsigned 64-bit integer; 0 for all. */
+  /** The id of the server that is out of space, as an unsigned 64-bit integer; 0 for all. */
   readonly member: bigint;
 }
 
-/** Asks for the raised alarms. */
+/** Lists the active alarms. */
 export interface AlarmsRequest {
   readonly kind: 'alarms';
 }
 
-/** Moves values to free partly used memory. The answer is that of {@link SizeRequest}. */
+/** Moves values to reclaim partly used memory. The response is the same as for {@link SizeRequest}. */
 export interface DefragmentRequest {
   readonly kind: 'defragment';
 }
@@ -151,45 +151,46 @@ export interface DefragmentRequest {
 /** Grants a lease. Does not change the revision. */
 export interface GrantLeaseRequest {
   readonly kind: 'grantLease';
-  /** A signed 64-bit integer other than 0. No lease may have it. */
+  /** A non-zero signed 64-bit integer that no existing lease has. */
   readonly id: bigint;
   /** Seconds, at least 1. */
   readonly ttl: number;
 }
 
-/** Ends a lease, and deletes all keys that are attached to it, at one revision. */
+/** Revokes a lease, and deletes all keys attached to it in one revision. */
 export interface RevokeLeaseRequest {
   readonly kind: 'revokeLease';
   readonly id: bigint;
   /**
-   * 0 if a client asks for it. If the lease has expired, the token of the server that has measured the time:
-   * the request is refused if another server has taken a token since.
+   * 0 if a client revokes the lease. For an expiry, the fencing token of the leader that detected it: the
+   * request is rejected if another server has taken a token since.
    */
   readonly expiryToken: number;
 }
 
 /**
- * Takes a new token for revoking expired leases. From this entry on, revocations with earlier tokens are
- * refused. A new leader takes one before it renews any lease, so that no earlier leader can revoke it.
+ * Takes a new fencing token for revoking expired leases. After this entry, revocations with earlier tokens
+ * are rejected. A new leader takes one before it renews any lease, so that a previous leader cannot revoke
+ * it.
  */
 export interface TakeExpiryTokenRequest {
   readonly kind: 'takeExpiryToken';
 }
 
-/** Asks for a lease and a part of the keys that are attached to it. */
+/** Reads a lease and one page of its attached keys. */
 export interface LeaseRequest {
   readonly kind: 'lease';
   readonly id: bigint;
-  /** False: only the lease itself. */
+  /** If false, no keys are returned. */
   readonly withKeys: boolean;
-  /** Empty for the first part; then `next` of the previous answer. */
+  /** Empty for the first page, then `next` from the previous response. */
   readonly from: ByteString;
 }
 
-/** Asks for a part of the ids of all leases. */
+/** Lists one page of lease ids. */
 export interface LeasesRequest {
   readonly kind: 'leases';
-  /** Empty for the first part; then `next` of the previous answer. */
+  /** Empty for the first page, then `next` from the previous response. */
   readonly from: ByteString;
 }
 
@@ -206,7 +207,7 @@ export type KvCommand =
   | AlarmRequest
   | LeaseCommand
   | AuthRequest;
-/** Queries only read. A transaction is a query if all its operations, on both sides, are ranges. */
+/** Queries only read. A transaction is a query if all operations in both branches are ranges. */
 export type KvQuery =
   | RangeRequest
   | TxnRequest

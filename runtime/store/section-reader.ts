@@ -1,4 +1,4 @@
-/** Assembles the sections of a snapshot from pieces of any size, and verifies their checksums. */
+/** Reassembles the sections of a snapshot from chunks of any size, and verifies their checksums. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { DamagedSnapshotError } from '../raft/errors.ts';
 import {
@@ -11,14 +11,14 @@ import {
   SECTION_HEAD_BYTES,
 } from './snapshot-format.ts';
 
-/** Large enough for the preface, each head, and the only section of a small snapshot. */
+/** Large enough for the preface, a section header, and the single section of a small snapshot. */
 const FIRST_BYTES = 1024;
 const MAX_BYTES = SECTION_HEAD_BYTES + CONTENT_BYTES + CHECKSUM_BYTES;
 
 export class SectionReader {
   readonly #checksum: Checksum;
   readonly #onContent: (content: Uint8Array) => boolean;
-  /** The received part of the present section or preface. */
+  /** The bytes received so far of the current section or preface. */
   #bytes = new Uint8Array(FIRST_BYTES);
   #view = new DataView(this.#bytes.buffer);
   #length = 0;
@@ -27,8 +27,8 @@ export class SectionReader {
   #previous = FIRST_PREVIOUS;
   #format = 1;
   #part: 'preface' | 'head' | 'section' | 'end' = 'preface';
-  /** The length of the present part, including the bytes in `#bytes`. */
-  #wanted = PREFACE.length;
+  /** The total length of the current part, including what is already in `#bytes`. */
+  #partLength = PREFACE.length;
 
   /**
    * @param onContent Called with the content of each complete section, as a view that is valid during the
@@ -39,7 +39,7 @@ export class SectionReader {
     this.#onContent = onContent;
   }
 
-  /** The number of the format, after the preface was read. */
+  /** The format number, once the preface has been read. */
   get format(): number {
     return this.#format;
   }
@@ -52,17 +52,17 @@ export class SectionReader {
   /** Describes the expected next bytes. */
   get expected(): string {
     if (this.#part === 'end') return 'nothing after its end';
-    return `${this.#wanted - this.#length} bytes more of a ${this.#part}`;
+    return `${this.#partLength - this.#length} bytes more of a ${this.#part}`;
   }
 
   write(piece: Uint8Array): void {
     for (let at = 0; at < piece.length; ) {
       if (this.#part === 'end') throw this.#damage(0, this.expected, `${piece.length - at} bytes more`);
-      const count = Math.min(piece.length - at, this.#wanted - this.#length);
+      const count = Math.min(piece.length - at, this.#partLength - this.#length);
       this.#bytes.set(piece.subarray(at, at + count), this.#length);
       this.#length += count;
       at += count;
-      if (this.#length === this.#wanted) this.#complete();
+      if (this.#length === this.#partLength) this.#complete();
     }
   }
 
@@ -73,8 +73,8 @@ export class SectionReader {
   }
 
   #readPreface(): void {
-    const differs = differenceOf(PREFACE, this.#bytes);
-    if (differs >= 0 && differs < NAME_BYTES)
+    const mismatchAt = firstMismatch(PREFACE, this.#bytes);
+    if (mismatchAt >= 0 && mismatchAt < NAME_BYTES)
       throw this.#damage(0, 'the name RAFTKV', `the bytes ${hex(this.#bytes, NAME_BYTES)}`);
     this.#format = this.#view.getUint16(NAME_BYTES, true);
     if (PREFACES[this.#format - 1] === undefined) {
@@ -98,8 +98,8 @@ export class SectionReader {
       );
     }
     this.#part = 'section';
-    this.#wanted = SECTION_HEAD_BYTES + contentBytes + CHECKSUM_BYTES;
-    if (this.#wanted > this.#bytes.length) this.#grow();
+    this.#partLength = SECTION_HEAD_BYTES + contentBytes + CHECKSUM_BYTES;
+    if (this.#partLength > this.#bytes.length) this.#grow();
   }
 
   /** Grows the buffer to its final size, for this and all later sections. */
@@ -127,7 +127,7 @@ export class SectionReader {
     this.#start += this.#length;
     this.#length = 0;
     this.#part = 'head';
-    this.#wanted = SECTION_HEAD_BYTES;
+    this.#partLength = SECTION_HEAD_BYTES;
   }
 
   #damage(at: number, expected: string, actual: string): DamagedSnapshotError {
@@ -135,8 +135,8 @@ export class SectionReader {
   }
 }
 
-/** The position of the first difference from the expected start; -1 if there is none. */
-function differenceOf(expected: Uint8Array, bytes: Uint8Array): number {
+/** The index of the first byte that differs from `expected`, or -1. */
+function firstMismatch(expected: Uint8Array, bytes: Uint8Array): number {
   return expected.findIndex((byte, at) => byte !== bytes[at]);
 }
 

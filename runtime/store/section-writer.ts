@@ -27,7 +27,7 @@ export class SectionWriter extends ByteWriter {
     return this.length >= CONTENT_BYTES;
   }
 
-  /** Writes as much of `value` from `offset` on as fits into the section. Returns the number of bytes. */
+  /** Writes as much of `value`, starting at `offset`, as fits in the section. Returns the byte count. */
   part(value: Uint8Array, offset: number): number {
     const count = Math.min(value.length - offset, CONTENT_BYTES - this.length);
     this.bytes(count === value.length ? value : value.subarray(offset, offset + count));

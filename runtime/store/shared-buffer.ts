@@ -1,18 +1,18 @@
 /** Memory for encoded commands. */
 
-/** Small, because a command in the log keeps its chunk in memory. */
+/** Small, because one command in the log keeps its whole chunk alive. */
 const CHUNK_BYTES = 8192;
 /** A longer command would waste a large part of a chunk. */
-export const MOST_SHARED_BYTES = 1024;
+export const MAX_SHARED_BYTES = 1024;
 
 /** Successive commands share a buffer, which is much cheaper than a buffer for each. */
 export class SharedBuffer {
   #chunk = new Uint8Array(0);
   #used = 0;
 
-  /** Zeros that the caller owns. Their buffer may have other owners, too. */
+  /** Returns zeroed bytes that the caller owns. The underlying buffer may be shared. */
   allocate(bytes: number): Uint8Array {
-    if (bytes > MOST_SHARED_BYTES) return new Uint8Array(bytes);
+    if (bytes > MAX_SHARED_BYTES) return new Uint8Array(bytes);
     if (this.#used + bytes > this.#chunk.length) {
       this.#chunk = new Uint8Array(CHUNK_BYTES);
       this.#used = 0;

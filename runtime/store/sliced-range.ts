@@ -1,4 +1,4 @@
-/** Reads ranges of any size in slices. The answers are equal to those of `readRange`, byte for byte. */
+/** Reads ranges of any size in slices. The responses are byte-identical to those of `readRange`. */
 import { ANSWER } from './answer-encoding.ts';
 import type { AnswerWriter } from './answer-writer.ts';
 import type { Refusal } from './answers.ts';
@@ -14,25 +14,25 @@ import type { Steps, WorkMeter } from './work-meter.ts';
 const KEYS_AT_A_TIME = 256;
 const EMPTY = new Uint8Array(0);
 
-/** The shared objects of a request that runs in slices. */
+/** The context of a sliced request. */
 export interface SlicedExecution {
   readonly store: KeyValueStore;
   readonly output: AnswerWriter;
   readonly meter: WorkMeter;
 }
 
-/** Returns true to get the next pair. */
+/** Returns true to continue. */
 type Visit = (key: ByteString, version: KeyVersion) => boolean;
 
-/** The reason for refusing a range: its revision is in the future or compacted. */
+/** Rejects a range whose revision is in the future or compacted. */
 export function refusalOfRange({ revision }: RangeRequest, now: Moment): Refusal | undefined {
   if (revision > now.revision) return 'futureRevision';
   return revision > 0 && revision < now.compactRevision ? 'compacted' : undefined;
 }
 
 /**
- * Visits the pairs of a range at a revision, in the order of their keys. The store may change between slices,
- * but the versions of that revision stay while they are held.
+ * Visits the pairs of a range at a revision, in key order. The store may change between slices, but the
+ * versions of that revision stay as long as they are pinned.
  */
 export function* visitPairs(
   { store, meter }: SlicedExecution,
@@ -86,31 +86,31 @@ interface Found {
 }
 
 function* writeAsFound(execution: SlicedExecution, { request, at, count }: RangeAt): Steps<Found> {
-  const most = mostPairs(request);
-  if (count !== undefined && most === 0) return { count, within: 0, written: 0 };
+  const maxCount = maxPairs(request);
+  if (count !== undefined && maxCount === 0) return { count, within: 0, written: 0 };
   const found = { count: 0, within: 0 };
   yield* visitPairs(execution, request, at, (key, version) => {
     found.count += 1;
-    if (found.within <= most && isWithinBounds(request, version)) {
+    if (found.within <= maxCount && isWithinBounds(request, version)) {
       found.within += 1;
-      if (found.within <= most) writeFound(execution, request, key, version);
+      if (found.within <= maxCount) writeFound(execution, request, key, version);
     }
-    return count === undefined || found.within <= most;
+    return count === undefined || found.within <= maxCount;
   });
-  return { ...found, count: count ?? found.count, written: Math.min(found.within, most) };
+  return { ...found, count: count ?? found.count, written: Math.min(found.within, maxCount) };
 }
 
 function* writeSorted(execution: SlicedExecution, { request, at, count }: RangeAt): Steps<Found> {
-  const looked = fetchLimit(request);
+  const maxFetched = fetchLimit(request);
   const ranked = new RankedKeys(execution.store, request);
   let all = 0;
   yield* visitPairs(execution, request, at, (key, version) => {
     all += 1;
-    if (all <= looked && isWithinBounds(request, version)) ranked.add(key, version);
-    return count === undefined || all < looked;
+    if (all <= maxFetched && isWithinBounds(request, version)) ranked.add(key, version);
+    return count === undefined || all < maxFetched;
   });
   const keyAt = yield* ranked.sort(execution.meter);
-  const written = Math.min(ranked.length, mostPairs(request));
+  const written = Math.min(ranked.length, maxPairs(request));
   for (let position = 0; position < written; position++) {
     if (execution.meter.isSpent) yield;
     execution.meter.countItems(1);
@@ -129,7 +129,7 @@ function writeFound(
   output.pair(key, version, keysOnly ? EMPTY : store.valueOf(version));
 }
 
-function mostPairs({ countOnly, limit }: RangeRequest): number {
+function maxPairs({ countOnly, limit }: RangeRequest): number {
   if (countOnly) return 0;
   return limit <= 0 ? Number.POSITIVE_INFINITY : limit;
 }

@@ -10,34 +10,34 @@ import type { LargeRequest, WorkLimits } from './request-size.ts';
 import type { HashRequest } from './requests.ts';
 import { refusalOfRange, type SlicedExecution, writeRange } from './sliced-range.ts';
 import { type Now, writeDeletion, writeTxn } from './sliced-txn.ts';
-import { type HashedStore, hashPart } from './store-hash.ts';
+import { type HashedStore, hashPage } from './store-hash.ts';
 import { type Steps, WorkMeter } from './work-meter.ts';
 
-interface SlicedRequestParts {
+interface SlicedRequestOptions {
   readonly meter: WorkMeter;
-  /** Yields when the meter is spent, and returns the answer. */
+  /** Yields when the meter is spent, and returns the response. */
   readonly steps: Steps<Uint8Array>;
   readonly onEnd: () => void;
   readonly isCommand: boolean;
 }
 
 export class SlicedRequest implements SlicedWork {
-  readonly #parts: SlicedRequestParts;
+  readonly #options: SlicedRequestOptions;
   #answer: Uint8Array | undefined;
   #isAbandoned = false;
 
-  constructor(parts: SlicedRequestParts) {
-    this.#parts = parts;
+  constructor(options: SlicedRequestOptions) {
+    this.#options = options;
   }
 
-  /** True if the caller no longer needs the answer. A command must still be finished. */
+  /** True if the caller no longer needs the response. A command must still be finished. */
   get isAbandoned(): boolean {
     return this.#isAbandoned;
   }
 
   next(): Uint8Array | null {
     if (this.#answer !== undefined) return this.#answer;
-    const { meter, steps, onEnd } = this.#parts;
+    const { meter, steps, onEnd } = this.#options;
     meter.refill();
     const { done, value } = steps.next();
     if (done !== true) return null;
@@ -49,10 +49,10 @@ export class SlicedRequest implements SlicedWork {
   abandon(): void {
     if (this.#answer !== undefined || this.#isAbandoned) return;
     this.#isAbandoned = true;
-    if (!this.#parts.isCommand) this.#parts.onEnd();
+    if (!this.#options.isCommand) this.#options.onEnd();
   }
 
-  /** Does the remaining work at once. */
+  /** Does the remaining work synchronously. */
   finish(): Uint8Array {
     for (;;) {
       const answer = this.next();
@@ -89,13 +89,14 @@ export interface QueryOptions extends WorkLimits {
   readonly onEnd: () => void;
 }
 
-/** Begins a query in slices. The answer reflects the store at the time of this call. */
+/** Starts a sliced query. The response reflects the store at the time of this call. */
 export function queryInSlices(
   store: KeyValueStore,
   request: LargeRequest | HashRequest,
   { unitsPerSlice, maxAnswerBytes, checksum, onEnd }: QueryOptions,
 ): SlicedRequest {
   const meter = new WorkMeter(unitsPerSlice);
+  // Pin the revision, or a compaction between two slices could free versions that are still to be read.
   const hold = store.hold();
   const execution = { store, meter, output: new AnswerWriter(meter, maxAnswerBytes) };
   const steps =
@@ -110,7 +111,7 @@ export function queryInSlices(
 }
 
 function* hashInSlices(hashed: HashedStore, request: HashRequest): Steps<Uint8Array> {
-  return encodeAnswer(yield* hashPart(hashed, request));
+  return encodeAnswer(yield* hashPage(hashed, request));
 }
 
 function* answerInSlices(execution: SlicedExecution, request: LargeRequest, now: Now): Steps<Uint8Array> {

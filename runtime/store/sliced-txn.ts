@@ -8,7 +8,7 @@ import type { ByteString } from './byte-string.ts';
 import type { Comparison, DeleteRangeRequest, TxnRequest } from './requests.ts';
 import { type SlicedExecution, visitPairs, writeRange } from './sliced-range.ts';
 import type { Moment } from './store-holds.ts';
-import { agrees, type DecidedTxn, holdsForNothing, refusalOfSteps, type Step } from './txn-execution.ts';
+import { agrees, type DecidedTxn, holdsForMissingKey, refusalOfSteps, type Step } from './txn-execution.ts';
 import type { Steps } from './work-meter.ts';
 
 const KEYS_AT_A_TIME = 128;
@@ -19,7 +19,7 @@ const UNITS_PER_DELETION = 2;
  */
 export type Now = () => Moment;
 
-/** Executes a transaction and writes its answer. If it returns a refusal, nothing was changed. */
+/** Executes a transaction and writes its response. If it returns a refusal, nothing has changed. */
 export function* writeTxn(
   execution: SlicedExecution,
   request: TxnRequest,
@@ -27,7 +27,7 @@ export function* writeTxn(
 ): Steps<Refusal | undefined> {
   const decided = yield* decide(execution, request, now());
   const refusal = refusalOfSteps(execution.store, decided, now());
-  if (refusal === undefined) yield* carryOut(execution, decided, now);
+  if (refusal === undefined) yield* executeDecided(execution, decided, now);
   return refusal;
 }
 
@@ -41,7 +41,7 @@ export function* writeDeletion(execution: SlicedExecution, request: DeleteRangeR
   ];
   let count = 0;
   for (;;) {
-    const keys = store.livingKeys(request, KEYS_AT_A_TIME);
+    const keys = store.liveKeys(request, KEYS_AT_A_TIME);
     if (keys.length === 0) break;
     if (request.prevKv) yield* writePrevious(execution, keys);
     if (meter.isSpent) yield;
@@ -90,24 +90,24 @@ function* holds(execution: SlicedExecution, comparison: Comparison, now: Moment)
     holdsForAll = agrees(comparison, version, store.valueOf(version));
     return holdsForAll;
   });
-  return isEmpty ? holdsForNothing(comparison) : holdsForAll;
+  return isEmpty ? holdsForMissingKey(comparison) : holdsForAll;
 }
 
-function* carryOut(execution: SlicedExecution, { succeeded, steps }: DecidedTxn, now: Now): Steps {
+function* executeDecided(execution: SlicedExecution, { succeeded, steps }: DecidedTxn, now: Now): Steps {
   const { output } = execution;
   output.writer.byte(ANSWER.txn);
   const revision = output.reserveInteger();
   output.writer.byte(succeeded ? 1 : 0);
   output.writer.count(steps.length);
-  for (const step of steps) yield* carryOutStep(execution, step, now);
+  for (const step of steps) yield* executeStep(execution, step, now);
   output.set(revision, now().revision);
 }
 
-function* carryOutStep(execution: SlicedExecution, step: Step, now: Now): Steps {
+function* executeStep(execution: SlicedExecution, step: Step, now: Now): Steps {
   const { store, output, meter } = execution;
   if (meter.isSpent) yield;
   meter.countItems(1);
-  if (step.kind === 'decided') return yield* carryOut(execution, step, now);
+  if (step.kind === 'decided') return yield* executeDecided(execution, step, now);
   if (step.kind === 'deleteRange') return yield* writeDeletion(execution, step);
   if (step.kind === 'range') return output.isTooLarge ? undefined : yield* writeRange(execution, step, now());
   meter.countBytes(step.value.length);

@@ -1,4 +1,4 @@
-/** Builds a store from the content of a snapshot. Each item is checked against the rules for a store. */
+/** Parses the content of a snapshot into a store, checking each item against the store's invariants. */
 import { DamagedSnapshotError } from '../raft/errors.ts';
 import { type ItemReader, readAuth } from './auth/auth-items.ts';
 import type { ByteString } from './byte-string.ts';
@@ -8,9 +8,9 @@ import type { Announced, MachineState } from './machine-state.ts';
 import type { ValueDisk } from './older-value-writer.ts';
 import { ITEM } from './snapshot-format.ts';
 import { StoreBuilder } from './store-builder.ts';
-import { type Bounds, NO_VERSION, type Version, wrongDeletion, wrongVersion } from './version-rules.ts';
+import { type Bounds, checkDeletion, checkVersion, NO_VERSION, type Version } from './version-rules.ts';
 
-/** The sizes of the items of a key, without values. */
+/** The size of each kind of version item, excluding its value. */
 const HEAD_BYTES: ReadonlyMap<number, number> = new Map([
   [ITEM.version, 28],
   [ITEM.leasedVersion, 36],
@@ -18,8 +18,8 @@ const HEAD_BYTES: ReadonlyMap<number, number> = new Map([
 ]);
 
 /**
- * Uses generators, because an item may continue in the next section. For items that do not, it avoids
- * creating another generator.
+ * Uses generators, because an item may continue in the next section. For speed, items that do not are read
+ * without creating another generator.
  */
 export class SnapshotContent {
   readonly #input = new ContentReader();
@@ -30,10 +30,10 @@ export class SnapshotContent {
   #state: MachineState | undefined;
   #keyCount = 0;
   #versionCount = 0;
-  /** The offset of the present item. */
+  /** The offset of the current item. */
   #offset = 0;
 
-  /** @param disk For the values of earlier versions. Default: they stay in memory. */
+  /** @param disk Where to spill old values. By default they stay in memory. */
   constructor(disk?: ValueDisk) {
     this.#disk = disk;
     this.#reading = this.#read();
@@ -73,10 +73,10 @@ export class SnapshotContent {
     yield* this.#input.wait(16);
     const revision = this.#input.double();
     const compactRevision = this.#input.double();
-    this.#must(Number.isSafeInteger(revision) && revision >= 1, 'a revision from 1 on', revision);
+    this.#expect(Number.isSafeInteger(revision) && revision >= 1, 'a revision from 1 on', revision);
     const isCompactRevision =
       Number.isSafeInteger(compactRevision) && !Object.is(compactRevision, -0) && compactRevision >= -1;
-    this.#must(
+    this.#expect(
       isCompactRevision && compactRevision <= revision,
       `a compaction from -1 to ${revision}`,
       compactRevision,
@@ -90,7 +90,7 @@ export class SnapshotContent {
       const item = yield* this.#item();
       if (item !== ITEM.announcement) return item;
       const member = yield* this.#input.key();
-      this.#must(last === undefined || member > last, 'an id after the one before', 'another');
+      this.#expect(last === undefined || member > last, 'an id after the one before', 'another');
       last = member;
       const name = yield* this.#input.key();
       yield* this.#input.wait(4);
@@ -106,7 +106,7 @@ export class SnapshotContent {
     for (let last = -1n; item === ITEM.alarm; item = yield* this.#item()) {
       yield* this.#input.wait(8);
       const member = this.#input.uint64();
-      this.#must(member > last, `an alarm of a server after ${last}`, `one of ${member}`);
+      this.#expect(member > last, `an alarm of a server after ${last}`, `one of ${member}`);
       last = member;
       this.#alarms.add(member);
     }
@@ -118,14 +118,14 @@ export class SnapshotContent {
     if (firstItem !== ITEM.expiryToken) return firstItem;
     yield* this.#input.wait(8);
     const token = this.#input.double();
-    this.#must(isCount(token), 'the last token for expired leases', token);
+    this.#expect(isCount(token), 'the last token for expired leases', token);
     leases.restore(token);
     let item = yield* this.#item();
     for (let last = 0n; item === ITEM.lease; item = yield* this.#item()) {
       yield* this.#input.wait(16);
       const [id, ttl] = [this.#input.uint64(), this.#input.double()];
-      this.#must(id > last, `a lease after ${last}`, `lease ${id}`);
-      this.#must(isCount(ttl) && ttl > 0, 'a time to live from 1 on', ttl);
+      this.#expect(id > last, `a lease after ${last}`, `lease ${id}`);
+      this.#expect(isCount(ttl) && ttl > 0, 'a time to live from 1 on', ttl);
       last = id;
       leases.grant(BigInt.asIntN(64, id), ttl);
     }
@@ -137,19 +137,19 @@ export class SnapshotContent {
     let last = '' as ByteString;
     let item = firstItem;
     while (item === ITEM.key) {
-      const key = input.hasKey ? input.keyAtOnce() : yield* input.key();
-      this.#must(key > last, 'a key after the one before', 'another');
+      const key = input.hasKey ? input.bufferedKey() : yield* input.key();
+      this.#expect(key > last, 'a key after the one before', 'another');
       last = key;
       store.key(key);
       this.#keyCount += 1;
       item = yield* this.#readVersions(store, bounds);
-      this.#must(store.hasLease, 'a lease that exists', 'another lease of the last version');
+      this.#expect(store.hasLease, 'a lease that exists', 'another lease of the last version');
     }
     if (item !== ITEM.end) throw this.#wrongItem('a key or the end', item);
     yield* input.wait(16);
     for (const count of [this.#keyCount, this.#versionCount]) {
       const actual = input.double();
-      this.#must(Object.is(actual, count), `the count ${count}`, actual);
+      this.#expect(Object.is(actual, count), `the count ${count}`, actual);
     }
   }
 
@@ -182,7 +182,7 @@ export class SnapshotContent {
 
   #lease(leases: LeaseTable): bigint {
     const lease = BigInt.asIntN(64, this.#input.uint64());
-    this.#must(lease !== 0n && leases.isUsed, 'a version without a lease', `one with lease ${lease}`);
+    this.#expect(lease !== 0n && leases.isUsed, 'a version without a lease', `one with lease ${lease}`);
     return lease;
   }
 
@@ -193,15 +193,15 @@ export class SnapshotContent {
       createRevision: input.double(),
       version: input.double(),
     };
-    const wrong = wrongVersion(version, before, bounds);
-    if (wrong !== undefined) this.#must(false, wrong, shown(version));
+    const expected = checkVersion(version, before, bounds);
+    if (expected !== undefined) this.#expect(false, expected, describeVersion(version));
     return version;
   }
 
   #deletionAfter(before: Version, bounds: Bounds): Version {
     const modRevision = this.#input.double();
-    const wrong = wrongDeletion(modRevision, before, bounds);
-    if (wrong !== undefined) this.#must(false, wrong, `a deletion at ${modRevision}`);
+    const expected = checkDeletion(modRevision, before, bounds);
+    if (expected !== undefined) this.#expect(false, expected, `a deletion at ${modRevision}`);
     return { modRevision, createRevision: 0, version: 0 };
   }
 
@@ -209,7 +209,7 @@ export class SnapshotContent {
     return {
       input: this.#input,
       next: () => this.#item(),
-      must: (holds, expected, actual) => this.#must(holds, expected, actual),
+      must: (holds, expected, actual) => this.#expect(holds, expected, actual),
     };
   }
 
@@ -223,7 +223,7 @@ export class SnapshotContent {
     return this.#input.byte();
   }
 
-  #must(holds: boolean, expected: string, actual: string | number): void {
+  #expect(holds: boolean, expected: string, actual: string | number): void {
     if (!holds) throw new DamagedSnapshotError({ offset: this.#offset, expected, actual: `${actual}` });
   }
 
@@ -235,6 +235,6 @@ export class SnapshotContent {
 
 const isCount = (value: number) => Number.isSafeInteger(value) && value >= 0 && !Object.is(value, -0);
 
-function shown({ modRevision, createRevision, version }: Version): string {
+function describeVersion({ modRevision, createRevision, version }: Version): string {
   return `version ${version} at ${modRevision} of a key that was created at ${createRevision}`;
 }

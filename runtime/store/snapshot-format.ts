@@ -8,12 +8,12 @@ export const PREFACE_WITH_ALARMS = PREFACE.with(6, 2);
 export const PREFACE_WITH_LEASES = PREFACE.with(6, 3);
 /** "RAFTKV" and format 4, which adds users and roles. */
 const PREFACE_WITH_USERS = PREFACE.with(6, 4);
-/** All known prefaces. The number of a format is its position, from 1 on. */
+/** All known prefaces. Format n is at index n - 1. */
 export const PREFACES = [PREFACE, PREFACE_WITH_ALARMS, PREFACE_WITH_LEASES, PREFACE_WITH_USERS] as const;
 /** The length of "RAFTKV" in the preface. */
 export const NAME_BYTES = 6;
 
-/** A section: length of its content, checksum of the section before, content, checksum of all these. */
+/** A section is: content length, checksum of the previous section, content, checksum of all three. */
 export const SECTION_HEAD_BYTES = 8;
 export const CHECKSUM_BYTES = 4;
 /** The size of the content of each section except the last. Filling one takes about a millisecond. */

@@ -1,4 +1,4 @@
-/** Restores a snapshot of the key-value store from pieces. */
+/** Restores a snapshot of the key-value store from chunks. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { DamagedSnapshotError } from '../raft/errors.ts';
 import type { SnapshotSink } from '../raft/state-machine.ts';
@@ -12,10 +12,10 @@ export class KeyValueRestoration implements SnapshotSink {
   readonly #onRestored: (state: MachineState) => void;
   readonly #sections: SectionReader;
   #content: SnapshotContent | undefined;
-  /** The error for all later calls. */
-  #refusal: DamagedSnapshotError | undefined;
+  /** The error that all later calls throw. */
+  #error: DamagedSnapshotError | undefined;
 
-  /** @param files For the values of earlier versions. Default: they stay in memory. */
+  /** @param files Where to spill old values. By default they stay in memory. */
   constructor(checksum: Checksum, onRestored: (state: MachineState) => void, files?: ValueFiles) {
     this.#content = new SnapshotContent(files && { files, checksum });
     this.#onRestored = onRestored;
@@ -23,7 +23,7 @@ export class KeyValueRestoration implements SnapshotSink {
   }
 
   write(piece: Uint8Array): void {
-    if (this.#refusal !== undefined) throw this.#refusal;
+    if (this.#error !== undefined) throw this.#error;
     try {
       this.#sections.write(piece);
     } catch (thrown) {
@@ -33,7 +33,7 @@ export class KeyValueRestoration implements SnapshotSink {
   }
 
   finish(): void {
-    if (this.#refusal !== undefined) throw this.#refusal;
+    if (this.#error !== undefined) throw this.#error;
     const state = this.#content?.state;
     if (state === undefined) {
       const missing = this.#damage(this.#sections.expected, 'nothing more');
@@ -45,7 +45,7 @@ export class KeyValueRestoration implements SnapshotSink {
   }
 
   abandon(): void {
-    if (this.#refusal !== undefined) return;
+    if (this.#error !== undefined) return;
     this.#end(this.#damage(this.#sections.expected, 'a restoration that was given up'));
   }
 
@@ -62,7 +62,7 @@ export class KeyValueRestoration implements SnapshotSink {
     throw this.#damage(expected, `one of ${content.length}`);
   }
 
-  /** Equal states must have equal snapshots, so each state has one format. */
+  /** Equal states must have identical snapshots, so each state has exactly one valid format. */
   #checkFormat(format: number): void {
     const actual = this.#sections.format;
     if (actual === format) return;
@@ -73,8 +73,8 @@ export class KeyValueRestoration implements SnapshotSink {
     });
   }
 
-  #end(refusal: DamagedSnapshotError): void {
-    this.#refusal = refusal;
+  #end(error: DamagedSnapshotError): void {
+    this.#error = error;
     this.#content = undefined;
   }
 

@@ -1,4 +1,4 @@
-/** Writes a snapshot of the key-value store in small steps, while the store continues to change. */
+/** Writes a snapshot of the key-value store incrementally, while the store continues to change. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import type { SnapshotSource } from '../raft/state-machine.ts';
 import type { Announcement } from './answers.ts';
@@ -15,7 +15,8 @@ import type { Hold } from './store-holds.ts';
 
 const RECORDS_AT_A_TIME = 128;
 /**
- * The maximum number of keys or leases to visit for one piece. Many of them may be newer than the snapshot.
+ * The maximum number of keys or leases to visit per chunk. Many may be newer than the snapshot and add no
+ * bytes.
  */
 const RECORDS_PER_PIECE = 2048;
 const LEASES_AT_A_TIME = 512;
@@ -27,7 +28,7 @@ export interface SnapshotOptions {
   readonly alarms: ReadonlySet<bigint>;
   readonly auth: AuthState;
   readonly checksum: Checksum;
-  /** Called once, after the store is released. */
+  /** Called once, after the snapshot has released its hold on the store. */
   readonly onClose: () => void;
 }
 
@@ -38,6 +39,11 @@ export class KeyValueSnapshot implements SnapshotSource {
   #isWritten = false;
   #isClosed = false;
 
+  /**
+   * Captures the state synchronously, because commands are applied between calls of `next`. The small parts
+   * are copied; keys and leases are pinned. A later change that leaked into the snapshot would be applied
+   * twice after a restore.
+   */
   constructor(options: SnapshotOptions) {
     const { store, auth, checksum } = options;
     this.#options = options;
@@ -90,11 +96,11 @@ interface SnapshotState {
   /** Undefined if there was never a user or role. */
   readonly auth: AuthContents | undefined;
   readonly sections: SectionWriter;
-  /** The number of keys and leases that were visited for the present piece. */
+  /** The number of keys and leases visited for the current chunk. */
   visited: number;
 }
 
-/** Pauses when there is enough content for a section, and after visiting many keys. */
+/** Yields whenever a section is full, and after visiting many keys. */
 function* write(state: SnapshotState): Generator<void, void> {
   const { sections, hold } = state;
   sections.byte(ITEM.state);
@@ -156,8 +162,8 @@ function* writeLeases(state: SnapshotState): Generator<void, void> {
 }
 
 /**
- * Visits the present keys of the store in order, up to the last key of the snapshot. No key of the snapshot
- * is removed meanwhile.
+ * Visits the store's keys in order, up to the snapshot's last key. The hold ensures that none of the
+ * snapshot's keys is removed meanwhile.
  */
 function* recordsOf({ store, hold }: SnapshotState): Generator<KeyRecord, void> {
   for (let from = '' as ByteString; ; ) {

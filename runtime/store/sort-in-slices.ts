@@ -1,6 +1,6 @@
 import type { Steps, WorkMeter } from './work-meter.ts';
 
-/** An order of list items, which are identified by their positions. */
+/** An ordering of list items, which are identified by their positions. */
 export interface Order {
   readonly compare: (left: number, right: number) => number;
   /** The maximum number of bytes that the comparison reads. */
@@ -11,8 +11,8 @@ export interface Order {
 const UNITS_PER_MOVE = 1 / 16;
 
 /**
- * Returns the positions 0 to `count - 1` in the given order. Equal items keep their order. A merge sort that
- * can pause anywhere, and creates no objects per item.
+ * Returns the positions 0 to `count - 1` in the given order. A stable merge sort that can pause anywhere, and
+ * allocates no objects per item.
  */
 export function* sortInSlices(count: number, order: Order, meter: WorkMeter): Steps<Uint32Array> {
   let from = new Uint32Array(count);

@@ -1,4 +1,4 @@
-/** Builds a store from the versions of its keys, in the order of the keys. */
+/** Builds a store from the versions of its keys, which must arrive in key order. */
 import type { ByteString } from './byte-string.ts';
 import { addChange, type ChangeBlock, ChangeHistory, newChangeBlock } from './change-history.ts';
 import { type KeyRecord, newRecord } from './key-record.ts';
@@ -10,8 +10,8 @@ import { emptyContents, type StoreContents } from './store-contents.ts';
 import type { Version } from './version-rules.ts';
 
 /**
- * Blocks of the history of changes cover at least this many revisions. A transaction may have a hundred
- * changes, and sorting a block of ten thousand takes some milliseconds.
+ * The minimum number of revisions per block of the change history. A transaction may have a hundred changes,
+ * and sorting a block of ten thousand takes a few milliseconds.
  */
 const MIN_REVISIONS = 64;
 const MAX_BLOCKS = 64 * 1024;
@@ -25,7 +25,7 @@ export class StoreBuilder {
   #record: KeyRecord | undefined;
   readonly #mover: RestoredValueMover | undefined;
 
-  /** @param disk For the values of earlier versions. Default: they stay in memory. */
+  /** @param disk Where to spill old values. By default they stay in memory. */
   constructor(revision: number, compactRevision: number, disk?: ValueDisk) {
     if (disk !== undefined) this.#mover = new RestoredValueMover(this.#contents, disk);
     this.#contents.revision = revision;
@@ -36,12 +36,12 @@ export class StoreBuilder {
     this.#compacted = newChangeBlock(compactRevision, true);
   }
 
-  /** To be filled before the first key. */
+  /** Fill this before adding the first key. */
   get leases(): LeaseTable {
     return this.#contents.leases;
   }
 
-  /** Whether the lease of the present key exists, if its latest version has one. */
+  /** False if the current key's latest version refers to a lease that does not exist. */
   get hasLease(): boolean {
     const lease = this.#record?.lease ?? 0n;
     return lease === 0n || this.leases.get(lease) !== undefined;
@@ -84,10 +84,7 @@ export class StoreBuilder {
     });
   }
 
-  /**
-   * Turns the latest version into an earlier one, if there is one, and returns the record for the next
-   * version.
-   */
+  /** Moves the latest version, if any, to the old versions, and returns the record for the next one. */
   #next(modRevision: number, isDeletion: boolean): KeyRecord {
     const record = this.#record as KeyRecord;
     if (record.modRevision > 0) {
@@ -117,7 +114,7 @@ export class StoreBuilder {
   #endKey(): void {
     const record = this.#record;
     if (record === undefined) return;
-    (record.version > 0 ? this.#contents.living : this.#contents.deleted).append(record.key);
+    (record.version > 0 ? this.#contents.live : this.#contents.deleted).append(record.key);
     if (record.lease !== 0n) this.leases.attach(record.key, record.lease);
     this.#record = undefined;
   }

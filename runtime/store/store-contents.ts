@@ -15,7 +15,7 @@ export interface StoreContents {
   versionCount: number;
   keyBytes: number;
   readonly records: KeyTable<KeyRecord>;
-  readonly living: OrderedKeys;
+  readonly live: OrderedKeys;
   /** Deleted keys that still have versions. */
   readonly deleted: OrderedKeys;
   readonly changes: ChangeHistory;
@@ -32,9 +32,12 @@ export interface StoreContents {
 export function emptyContents(): StoreContents {
   const older = new OlderVersions();
   return {
-    ...{ revision: 1, compactRevision: -1, versionCount: 0, keyBytes: 0 },
+    revision: 1,
+    compactRevision: -1,
+    versionCount: 0,
+    keyBytes: 0,
     records: new KeyTable<KeyRecord>(),
-    living: new OrderedKeys(),
+    live: new OrderedKeys(),
     deleted: new OrderedKeys(),
     changes: new ChangeHistory(),
     hasCompactedChanges: true,

@@ -1,4 +1,4 @@
-/** A hash over the versions of keys, equal on all servers with the same history. */
+/** A hash over the versions of all keys. It is the same on all servers with the same history. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import type { HashAnswer, RefusedAnswer } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
@@ -9,14 +9,14 @@ import type { HashRequest } from './requests.ts';
 import type { Moment } from './store-holds.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
-/** One part ends after this many keys, versions or bytes: a few milliseconds. */
-const KEYS = 5000;
-const VERSIONS = 5000;
-const VALUE_BYTES = 1024 * 1024;
+/** A page ends after this many keys, versions or bytes, which takes a few milliseconds. */
+const MAX_KEYS = 5000;
+const MAX_VERSIONS = 5000;
+const MAX_VALUE_BYTES = 1024 * 1024;
 
 const writer = new ByteWriter();
 
-/** The inputs for one part. */
+/** The inputs for hashing one page. */
 export interface HashedStore {
   readonly store: KeyValueStore;
   readonly now: Moment;
@@ -25,46 +25,47 @@ export interface HashedStore {
 }
 
 /**
- * Computes one part of the hash over all visible versions up to a revision. Compacted versions do not count,
- * whether they are freed or not. Keys are in order, each with its versions, oldest first.
+ * Computes one page of the hash over all readable versions up to a revision. Compacted versions are excluded
+ * even if they are not freed yet, because each server frees them at its own pace. Keys are hashed in order,
+ * each with its versions, oldest first.
  */
-export function* hashPart(hashed: HashedStore, request: HashRequest): Steps<HashAnswer | RefusedAnswer> {
+export function* hashPage(hashed: HashedStore, request: HashRequest): Steps<HashAnswer | RefusedAnswer> {
   const { store, now, meter } = hashed;
   const { revision, compactRevision } = now;
   if (request.revision > revision) return { kind: 'refused', refusal: 'futureRevision' };
   if (request.revision > 0 && request.revision < compactRevision)
     return { kind: 'refused', refusal: 'compacted' };
   const hashRevision = request.revision > 0 ? request.revision : revision;
-  const records = store.recordsFrom(request.from, KEYS + 1);
-  const part: Part = { hash: request.seed, versions: 0, bytes: 0 };
-  let next = records.length > KEYS ? (records[KEYS] as KeyRecord).key : ('' as ByteString);
-  for (const record of records.slice(0, KEYS)) {
-    if (part.versions > VERSIONS || part.bytes > VALUE_BYTES) {
+  const records = store.recordsFrom(request.from, MAX_KEYS + 1);
+  const page: PageState = { hash: request.seed, versions: 0, bytes: 0 };
+  let next = records.length > MAX_KEYS ? (records[MAX_KEYS] as KeyRecord).key : ('' as ByteString);
+  for (const record of records.slice(0, MAX_KEYS)) {
+    if (page.versions > MAX_VERSIONS || page.bytes > MAX_VALUE_BYTES) {
       next = record.key;
       break;
     }
     if (meter.isSpent) yield;
     meter.countItems(1);
-    yield* addRecord(part, record, { ...hashed, now: { revision: hashRevision, compactRevision } });
+    yield* addRecord(page, record, { ...hashed, now: { revision: hashRevision, compactRevision } });
   }
-  return { kind: 'hash', revision, compactRevision, hashRevision, hash: part.hash, next };
+  return { kind: 'hash', revision, compactRevision, hashRevision, hash: page.hash, next };
 }
 
-interface Part {
+interface PageState {
   hash: number;
   versions: number;
   bytes: number;
 }
 
-function* addRecord(part: Part, record: KeyRecord, { store, now, checksum, meter }: HashedStore): Steps {
+function* addRecord(page: PageState, record: KeyRecord, { store, now, checksum, meter }: HashedStore): Steps {
   for (const versions = store.versionsOf(record, now); ; ) {
     if (meter.isSpent) yield;
     const version = versions.next();
     if (version === undefined) return;
     const encoded = encode(record.key, version, store.valueOf(version));
-    part.hash = (Math.imul(part.hash, 31) + checksum(encoded, 0, encoded.length)) >>> 0;
-    part.versions += 1;
-    part.bytes += encoded.length;
+    page.hash = (Math.imul(page.hash, 31) + checksum(encoded, 0, encoded.length)) >>> 0;
+    page.versions += 1;
+    page.bytes += encoded.length;
     meter.countItems(1);
     meter.countBytes(encoded.length);
   }

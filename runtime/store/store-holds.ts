@@ -1,13 +1,13 @@
-/** Revisions that must not be freed, because a snapshot or a query reads them. */
+/** Holds pin the revisions that a snapshot or a query is reading, so that their versions are not freed. */
 import type { ByteString } from './byte-string.ts';
 
-/** The readable revisions: the latest one, and that of the last compaction. */
+/** The bounds of the readable history: the latest revision and the compacted revision. */
 export interface Moment {
   readonly revision: number;
   readonly compactRevision: number;
 }
 
-/** The state of the store between two commands. */
+/** A pinned view of the store between two commands. */
 export interface Hold extends Moment {
   /** The last key of the store. */
   readonly lastKey: ByteString;

@@ -1,6 +1,6 @@
 /**
- * Executes transactions as etcd does (`server/etcdserver/txn/txn.go`): first it evaluates all comparisons and
- * checks all operations, and then it executes the operations, which cannot fail any more.
+ * Executes transactions as etcd does (`server/etcdserver/txn/txn.go`): first evaluates all comparisons and
+ * validates all operations, and then executes the operations, which can no longer fail.
  */
 import type { KvAnswer, OperationAnswer, Refusal, TxnAnswer, VersionFields } from './answers.ts';
 import { compareBytes } from './byte-string.ts';
@@ -16,7 +16,7 @@ import type {
 } from './requests.ts';
 import type { Moment } from './store-holds.ts';
 
-/** A transaction after its comparisons, and those of its nested transactions, were evaluated. */
+/** A transaction whose comparisons, including nested ones, have been evaluated. */
 export interface DecidedTxn {
   readonly kind: 'decided';
   readonly succeeded: boolean;
@@ -29,12 +29,12 @@ export function executeTxn(store: KeyValueStore, request: TxnRequest): KvAnswer 
   const decided = decide(store, request);
   const refusal = refusalOfSteps(store, decided);
   if (refusal !== undefined) return { kind: 'refused', refusal };
-  return carryOut(store, decided);
+  return executeDecided(store, decided);
 }
 
 /**
- * The reason for refusing a single put in the present state of the store. As in etcd, a missing lease comes
- * first here, and a missing key in a transaction.
+ * Validates a single put against the current store. As in etcd, a missing lease takes precedence here,
+ * whereas in a transaction a missing key does.
  */
 export function refusalOfPut(store: KeyValueStore, put: PutRequest): Refusal | undefined {
   return refusalForLease(store, put) ?? refusalForKey(store, put);
@@ -58,19 +58,19 @@ function decide(store: KeyValueStore, { comparisons, success, failure }: TxnRequ
 function holds(store: KeyValueStore, comparison: Comparison): boolean {
   const pairs = store.pairs(comparison);
   if (pairs.length > 0) return pairs.every((pair) => agrees(comparison, pair, pair.value));
-  return holdsForNothing(comparison);
+  return holdsForMissingKey(comparison);
 }
 
-/** If the key does not exist, all its numbers count as 0, and a comparison of its value never holds. */
-export function holdsForNothing(comparison: Comparison): boolean {
+/** Evaluates a comparison on a missing key: its numbers count as 0, and a value comparison never holds. */
+export function holdsForMissingKey(comparison: Comparison): boolean {
   if (comparison.target === 'value') return false;
   const { value } = comparison;
-  return agreesInOrder(comparison, value > 0 ? -1 : value < 0 ? 1 : 0);
+  return matchesResult(comparison, value > 0 ? -1 : value < 0 ? 1 : 0);
 }
 
 /** Whether the comparison holds for this version. */
 export function agrees(comparison: Comparison, version: VersionFields, value: Uint8Array): boolean {
-  return agreesInOrder(comparison, orderOf(comparison, version, value));
+  return matchesResult(comparison, orderOf(comparison, version, value));
 }
 
 /** Compares the property of the version with the value: negative, zero or positive. */
@@ -89,25 +89,25 @@ function orderOf(comparison: Comparison, pair: VersionFields, value: Uint8Array)
   }
 }
 
-function agreesInOrder({ result }: Comparison, order: number): boolean {
+function matchesResult({ result }: Comparison, order: number): boolean {
   if (result === 'equal') return order === 0;
   if (result === 'notEqual') return order !== 0;
   return result === 'greater' ? order > 0 : order < 0;
 }
 
 /**
- * The reason for refusing the transaction. As in etcd, all puts are checked before all ranges. `now`: the
- * visible revisions.
+ * Returns the reason to reject the transaction, if any. As in etcd, all puts are checked before all ranges.
+ * `now` gives the readable revisions.
  */
 export function refusalOfSteps(
   store: KeyValueStore,
   decided: DecidedTxn,
   now: Moment = store,
 ): Refusal | undefined {
-  const refusalOfItsPut = (step: Step) =>
+  const checkPut = (step: Step) =>
     step.kind === 'put' ? (refusalForKey(store, step) ?? refusalForLease(store, step)) : undefined;
-  const refusalOfItsRange = (step: Step) => (step.kind === 'range' ? refusalOfRange(step, now) : undefined);
-  return firstRefusal(decided, refusalOfItsPut) ?? firstRefusal(decided, refusalOfItsRange);
+  const checkRange = (step: Step) => (step.kind === 'range' ? refusalOfRange(step, now) : undefined);
+  return firstRefusal(decided, checkPut) ?? firstRefusal(decided, checkRange);
 }
 
 function firstRefusal(
@@ -128,9 +128,9 @@ function refusalOfRange({ revision }: RangeRequest, now: Moment): Refusal | unde
 }
 
 /** Each operation sees the changes of earlier ones. */
-function carryOut(store: KeyValueStore, { succeeded, steps }: DecidedTxn): TxnAnswer {
+function executeDecided(store: KeyValueStore, { succeeded, steps }: DecidedTxn): TxnAnswer {
   const answers = steps.map((step): OperationAnswer => {
-    if (step.kind === 'decided') return carryOut(store, step);
+    if (step.kind === 'decided') return executeDecided(store, step);
     if (step.kind === 'put') return store.put(step);
     if (step.kind === 'deleteRange') return store.deleteRange(step);
     return readRange(store, step) as OperationAnswer;

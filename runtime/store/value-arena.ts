@@ -1,4 +1,4 @@
-/** Memory for the values. Those of earlier versions may also be on the disk. */
+/** The arena that stores values. Those of old versions may be spilled to disk. */
 import { BrokenInvariantError } from '../raft/errors.ts';
 import { DiskValues } from './disk-values.ts';
 import type { OlderVersions } from './older-versions.ts';
@@ -7,54 +7,49 @@ const CHUNK_BYTES = 32 * 1024;
 /** A value of at least this size gets its own chunk. */
 const LARGE_BYTES = CHUNK_BYTES / 4;
 /**
- * The number of values to evacuate for each value that is placed or released. At least half of a sparse chunk
- * was released before, so this is fast enough.
+ * How many values to evacuate each time one is stored or released. At least half of a sparse chunk has
+ * already been released, so this keeps up.
  */
-const EVACUATED_AT_A_TIME = 4;
-/**
- * The number of dropped chunks whose memory is kept for new ones. V8 marks the whole heap for every 64 MiB of
- * new buffers.
- */
-const MOST_SPARES = 128;
-/** Chunks with a larger share of live bytes are not evacuated. */
+const EVACUATION_BATCH = 4;
+/** How many dropped chunks to keep for reuse. V8 marks the whole heap after every 64 MiB of new buffers. */
+const MAX_SPARES = 128;
+/** Defragmentation skips chunks whose live fraction is at least this. */
 const NEARLY_FULL = 7 / 8;
 const NOTHING = new Uint8Array(0);
 
 export interface Chunk {
-  /** Empty if the chunk was dropped and its memory is used again. */
+  /** Empty once the chunk has been dropped and its memory recycled. */
   bytes: Uint8Array;
   /** The number of written bytes. They are not overwritten before the chunk is dropped. */
   used: number;
   /** The number of bytes that have an owner. Invariant: 0 <= live <= used. */
   live: number;
   /**
-   * The owner of each value, as an object or as a row of older versions. Some may have moved, or have been
-   * freed.
+   * The owner of each value: an object, or the row of an old version. Some values may since have been moved
+   * or freed.
    */
   readonly owners: (Placed | number)[];
-  /**
-   * The number of owners that were checked during evacuation; undefined if the chunk is not being evacuated.
-   */
+  /** How many owners the evacuation has processed, or undefined if the chunk is not being evacuated. */
   evacuated: number | undefined;
-  /** True if views of the bytes may exist, which must never change. */
+  /** Whether views of the bytes may exist. They must never change, so such a chunk is not recycled. */
   isRead: boolean;
 }
 
-export type ValuePlace = Chunk | DiskValues;
+export type ValueLocation = Chunk | DiskValues;
 
 /** The owner of a value in the arena. Only the arena changes these fields. */
 export interface Placed {
-  chunk: ValuePlace | undefined;
-  /** The position among the owners of the chunk. */
+  chunk: ValueLocation | undefined;
+  /** The index in the chunk's `owners`. */
   slot: number;
   offset: number;
   length: number;
 }
 
 /**
- * Small values share chunks. An array of its own would cost 300 bytes and two microseconds per value, and a
- * view of the command would keep the whole received frame in memory. A chunk with less than half of its bytes
- * live is evacuated, value by value, so that the arena uses at most about twice the size of the values.
+ * Small values share chunks. A separate array would cost 300 bytes and two microseconds per value, and a view
+ * into the command would keep the whole received frame alive. A chunk that is less than half live is
+ * evacuated incrementally, so the arena uses at most about twice the size of the values.
  */
 export class ValueArena {
   readonly #older: OlderVersions;
@@ -66,11 +61,11 @@ export class ValueArena {
   #current: Chunk | undefined;
   /** The chunks with live values. */
   readonly #chunks = new Set<Chunk>();
-  /** The memory of dropped chunks of which no view exists. */
+  /** The memory of dropped chunks that have no views, for reuse. */
   readonly #spares: Uint8Array[] = [];
-  /** Chunks to evacuate, one after the other. */
+  /** The queue of chunks to evacuate. */
   #sparse: Chunk[] = [];
-  /** True while values move to the disk. Sparse chunks then wait, because most of their values move, too. */
+  /** True during a spill. Evacuation pauses meanwhile, because most of its values are about to be spilled. */
   isMovingToDisk = false;
 
   constructor(older: OlderVersions) {
@@ -87,7 +82,7 @@ export class ValueArena {
     return this.#liveBytes + this.#diskBytes;
   }
 
-  /** The size of the values of earlier versions that are in memory. */
+  /** The total size of the old values that are in memory. */
   get olderBytes(): number {
     return this.#olderBytes;
   }
@@ -100,10 +95,10 @@ export class ValueArena {
   /** Copies `value` into the arena as the value of `owner`, which loses its previous value. */
   place(owner: Placed, value: Uint8Array): void {
     this.release(owner);
-    if (value.length > 0) this.#settle(owner, value);
+    if (value.length > 0) this.#allocate(owner, value);
   }
 
-  /** The value of `owner` now belongs to a row of older versions, which has its place. */
+  /** Transfers the value of `owner` to a row of old versions, which already records its location. */
   handOver(owner: Placed, row: number): void {
     if (owner.chunk === undefined || owner.chunk instanceof DiskValues) return;
     owner.chunk.owners[owner.slot] = row;
@@ -112,7 +107,7 @@ export class ValueArena {
     owner.length = 0;
   }
 
-  /** Deletes the value of an earlier version, whose row is free. */
+  /** Releases the value of an old version whose row has been freed. */
   releaseOlder(version: Placed): void {
     const { chunk, length } = version;
     if (chunk instanceof DiskValues) {
@@ -124,7 +119,7 @@ export class ValueArena {
     this.release(version);
   }
 
-  /** The value of a row is on the disk, too, and leaves the memory. Without effect if the row is free. */
+  /** Points a row at its copy on disk and frees the memory. Has no effect if the row was freed meanwhile. */
   moveToDisk(row: number, disk: DiskValues, offset: number): void {
     const version = this.#older.read(row);
     if (version === undefined) return;
@@ -135,7 +130,7 @@ export class ValueArena {
     disk.keep(length);
   }
 
-  /** The value of `owner`, as a view that never changes: the memory of its chunk is not used again. */
+  /** Returns the value of `owner` as a view that never changes, by excluding its chunk from recycling. */
   valueOf(owner: Placed): Uint8Array {
     const { chunk } = owner;
     if (chunk === undefined) return NOTHING;
@@ -155,8 +150,8 @@ export class ValueArena {
   /** Deletes the value of `owner`. */
   release(owner: Placed): void {
     const { chunk } = owner;
-    if (chunk !== undefined && !(chunk instanceof DiskValues)) this.#leave(owner, chunk);
-    if (this.#sparse.length > 0 && !this.isMovingToDisk) this.evacuate(EVACUATED_AT_A_TIME);
+    if (chunk !== undefined && !(chunk instanceof DiskValues)) this.#deallocate(owner, chunk);
+    if (this.#sparse.length > 0 && !this.isMovingToDisk) this.evacuate(EVACUATION_BATCH);
   }
 
   /** True if some chunks are still to be evacuated. */
@@ -171,8 +166,8 @@ export class ValueArena {
     }
   }
 
-  #settle(owner: Placed, value: Uint8Array): void {
-    const chunk = this.#roomFor(value.length);
+  #allocate(owner: Placed, value: Uint8Array): void {
+    const chunk = this.#chunkFor(value.length);
     owner.chunk = chunk;
     owner.offset = chunk.used;
     owner.length = value.length;
@@ -183,7 +178,7 @@ export class ValueArena {
     owner.slot = chunk.owners.push(owner) - 1;
   }
 
-  #leave(owner: Placed, chunk: Chunk): void {
+  #deallocate(owner: Placed, chunk: Chunk): void {
     chunk.live -= owner.length;
     this.#liveBytes -= owner.length;
     owner.chunk = undefined;
@@ -191,7 +186,7 @@ export class ValueArena {
     if (chunk !== this.#current) this.#freeIfSparse(chunk);
   }
 
-  #roomFor(bytes: number): Chunk {
+  #chunkFor(bytes: number): Chunk {
     if (bytes >= LARGE_BYTES) return this.#newChunk(bytes);
     const full = this.#current;
     if (full !== undefined && full.used + bytes <= CHUNK_BYTES && full.owners.length < CHUNK_BYTES)
@@ -216,14 +211,14 @@ export class ValueArena {
   #drop(chunk: Chunk): void {
     this.#heldBytes -= chunk.bytes.length;
     this.#chunks.delete(chunk);
-    if (chunk.isRead || chunk.bytes.length !== CHUNK_BYTES || this.#spares.length === MOST_SPARES) return;
+    if (chunk.isRead || chunk.bytes.length !== CHUNK_BYTES || this.#spares.length === MAX_SPARES) return;
     this.#spares.push(chunk.bytes);
     chunk.bytes = NOTHING;
   }
 
   /**
-   * Moves live values from sparse chunks to the present one, and then frees the sparse chunks. Checks at most
-   * `most` values. True if no sparse chunk is left.
+   * Moves live values from sparse chunks to the current one, and frees the emptied chunks. Processes at most
+   * `most` values. Returns true if no sparse chunk is left.
    */
   evacuate(most: number): boolean {
     for (let left = most; left > 0; left--) {
@@ -253,8 +248,8 @@ export class ValueArena {
 
   #move(owner: Placed, chunk: Chunk): void {
     const value = chunk.bytes.subarray(owner.offset, owner.offset + owner.length);
-    this.#leave(owner, chunk);
-    this.#settle(owner, value);
+    this.#deallocate(owner, chunk);
+    this.#allocate(owner, value);
   }
 
   #newChunk(bytes: number): Chunk {

@@ -1,4 +1,4 @@
-/** Finds versions of a key by their revisions. */
+/** Looks up the versions of a key by revision. */
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { OlderVersions } from './older-versions.ts';
 import type { Moment } from './store-holds.ts';
@@ -21,8 +21,8 @@ export function putAt(older: OlderVersions, record: KeyRecord, revision: number)
 }
 
 /**
- * Reads the versions of a key that are visible at a moment, oldest first: the version at the compaction,
- * unless it is a deletion, and all later ones. The store may change meanwhile, if it holds the moment.
+ * Iterates over the readable versions of a key, oldest first: the version at the compacted revision, unless
+ * it is a tombstone, and all later ones. The store may change meanwhile, provided that `moment` is pinned.
  */
 export class VisibleVersions {
   readonly #older: OlderVersions;
@@ -30,7 +30,7 @@ export class VisibleVersions {
   readonly #moment: Moment;
   /** The row of the last version that was read; undefined before the first one. */
   #row: number | undefined;
-  /** Some rows after it, latest first: the way to the next version begins at the last of them. */
+  /** A stack of later rows, newest first. The search for the next version starts at the top. */
   readonly #path: number[] = [];
   #isAtEnd = false;
 
@@ -40,7 +40,10 @@ export class VisibleVersions {
     this.#moment = moment;
   }
 
-  /** Undefined after the last one. The version is valid until the store changes; its value stays. */
+  /**
+   * Returns undefined after the last version. A version is valid until the store changes; its value stays
+   * valid.
+   */
   next(): KeyVersion | undefined {
     if (this.#isAtEnd) return undefined;
     const version = this.#row === undefined ? this.#first() : this.#after(this.#row);
@@ -66,7 +69,7 @@ export class VisibleVersions {
     this.#isAtEnd = next === undefined;
     if (next === undefined) return this.#record;
     for (;;) {
-      const before = this.#older.longBefore(next, row);
+      const before = this.#older.skipBack(next, row);
       if (before <= row) break;
       path.push(before);
       next = before;

@@ -1,4 +1,4 @@
-/** Rules for consecutive versions of a key in a snapshot. */
+/** Validates consecutive versions of a key in a snapshot. */
 
 /** A version in a snapshot, without its value. For a deletion, `createRevision` and `version` are 0. */
 export interface Version {
@@ -16,43 +16,43 @@ export interface Bounds {
 }
 
 /** Describes the expected version if `version` cannot follow `before`; undefined if it can. */
-export function wrongVersion(version: Version, before: Version, bounds: Bounds): string | undefined {
+export function checkVersion(version: Version, before: Version, bounds: Bounds): string | undefined {
   const { modRevision } = version;
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
-  if (before.modRevision === 0 && modRevision <= bounds.compactRevision) return wrongFirst(version);
-  const wrong = wrongRevision(modRevision, before, bounds);
-  if (wrong !== undefined) return wrong;
-  if (before.version === 0) return wrongNumbers(version, modRevision, 1);
+  if (before.modRevision === 0 && modRevision <= bounds.compactRevision) return checkFirst(version);
+  const expected = checkRevision(modRevision, before, bounds);
+  if (expected !== undefined) return expected;
+  if (before.version === 0) return checkNumbers(version, modRevision, 1);
   if (modRevision === before.modRevision) return 'a later revision than the version before';
-  return wrongNumbers(version, before.createRevision, before.version + 1);
+  return checkNumbers(version, before.createRevision, before.version + 1);
 }
 
 /** Describes the expected item if a deletion cannot follow `before`; undefined if it can. */
-export function wrongDeletion(modRevision: number, before: Version, bounds: Bounds): string | undefined {
+export function checkDeletion(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
   if (before.version === 0) return 'a version, because nothing is there to be deleted';
-  return wrongRevision(modRevision, before, bounds);
+  return checkRevision(modRevision, before, bounds);
 }
 
-/** Checks the version at the compaction. The key may have been set any number of times before. */
-function wrongFirst({ modRevision, createRevision, version }: Version): string | undefined {
+/** Checks the version at the compacted revision. The key may have been put any number of times before it. */
+function checkFirst({ modRevision, createRevision, version }: Version): string | undefined {
   if (!isBetween(createRevision, 2, modRevision)) return `a creation from 2 to ${modRevision}`;
   if (createRevision === modRevision) return version === 1 ? undefined : 'version 1';
-  const most = modRevision - createRevision + 1;
-  return isBetween(version, 2, most) ? undefined : `a version from 2 to ${most}`;
+  const max = modRevision - createRevision + 1;
+  return isBetween(version, 2, max) ? undefined : `a version from 2 to ${max}`;
 }
 
 /** A transaction may delete and set a key at the same revision. */
-function wrongRevision(modRevision: number, before: Version, bounds: Bounds): string | undefined {
+function checkRevision(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   const first = Math.max(before.modRevision, bounds.compactRevision + 1);
   return modRevision >= first ? undefined : `a revision from ${first} on`;
 }
 
-function wrongNumbers(actual: Version, createRevision: number, version: number): string | undefined {
+function checkNumbers(actual: Version, createRevision: number, version: number): string | undefined {
   if (actual.createRevision !== createRevision) return `a creation at ${createRevision}`;
   return actual.version === version ? undefined : `version ${version}`;
 }
 
-function isBetween(value: number, least: number, most: number): boolean {
-  return Number.isSafeInteger(value) && value >= least && value <= most;
+function isBetween(value: number, min: number, max: number): boolean {
+  return Number.isSafeInteger(value) && value >= min && value <= max;
 }

@@ -1,4 +1,6 @@
-/** Counts the work of a slice, in units of about a microsecond, so that slices are the same on every run. */
+/**
+ * Meters the work of a slice in units of about a microsecond. It reads no clock, so slicing is deterministic.
+ */
 
 /** Copying or comparing this many bytes takes about as long as reading one key. */
 const BYTES_PER_UNIT = 512;
@@ -14,7 +16,7 @@ export class WorkMeter {
     this.#unitsPerSlice = unitsPerSlice;
   }
 
-  /** To be called at the start of a slice. */
+  /** Call this at the start of a slice. */
   refill(): void {
     this.#left = this.#unitsPerSlice;
   }

@@ -1,4 +1,4 @@
-/** The items of users and roles in a snapshot. `../README.md` describes them. */
+/** The snapshot items for users and roles. The format is in `../README.md`. */
 import type { ByteString } from '../byte-string.ts';
 import type { ContentReader, Waiting } from '../content-reader.ts';
 import type { SectionWriter } from '../section-writer.ts';
@@ -6,7 +6,7 @@ import { ITEM } from '../snapshot-format.ts';
 import { PERMISSION_TYPES, type Permission } from './auth-requests.ts';
 import { type AuthContents, AuthState, ROOT, type User } from './auth-state.ts';
 
-/** Pauses when there is enough content for a section. */
+/** Yields whenever a section is full. */
 export function* writeAuth(sections: SectionWriter, contents: AuthContents): Generator<void, void> {
   sections.byte(ITEM.auth);
   sections.integer(contents.revision);
@@ -36,7 +36,7 @@ export function* writeAuth(sections: SectionWriter, contents: AuthContents): Gen
   }
 }
 
-/** The parts of the reader of a snapshot that its items need. */
+/** What the item parsers need from the snapshot reader. */
 export interface ItemReader {
   readonly input: ContentReader;
   /** Waits for the next item, and returns its kind. */
@@ -45,7 +45,10 @@ export interface ItemReader {
   readonly must: (holds: boolean, expected: string, actual: string | number) => void;
 }
 
-/** Returns the kind of the item after them. `firstItem` is the kind of an item whose content follows. */
+/**
+ * Reads the auth items, if any. `firstItem` is the kind byte that was just read. Also returns the kind of the
+ * next item.
+ */
 export function* readAuth(reader: ItemReader, firstItem: number): Waiting<[AuthState, number]> {
   if (firstItem !== ITEM.auth) return [new AuthState(), firstItem];
   const { input, must } = reader;

@@ -9,7 +9,7 @@ export interface AuthRequest {
   readonly change: AuthChange;
 }
 
-/** The permission to read, write, or both, in one range of keys. */
+/** The permission to read, write, or both, in one key range. */
 export interface Permission extends KeyRange {
   readonly type: PermissionType;
 }
@@ -17,18 +17,19 @@ export interface Permission extends KeyRange {
 export type PermissionType = (typeof PERMISSION_TYPES)[number];
 
 export type AuthChange =
-  /** From now on, every call needs a user. `secret` signs the tokens; an earlier secret stays. */
+  /** Enables authentication. `secret` signs auth tokens, unless there already is a secret. */
   | { readonly action: 'enable'; readonly secret: Uint8Array }
   | { readonly action: 'disable' }
   /**
-   * Invalidates all tokens. Has no effect unless the secret is still `previous`: of two servers that create
-   * the first secret at once, the second would invalidate the tokens of the first.
+   * Replaces the secret, which invalidates all auth tokens. It is a compare-and-swap on `previous`: if two
+   * servers create the first secret at once, the second must not invalidate the tokens that the first has
+   * issued.
    */
   | { readonly action: 'replaceSecret'; readonly previous: Uint8Array; readonly secret: Uint8Array }
   | {
       readonly action: 'addUser' | 'changePassword';
       readonly user: ByteString;
-      /** Any bytes with which the API recognizes the password, never the password. Empty: there is none. */
+      /** A password hash that is opaque to the store, never the password itself. Empty for no password. */
       readonly password: Uint8Array;
     }
   | { readonly action: 'deleteUser'; readonly user: ByteString }
@@ -39,7 +40,7 @@ export type AuthChange =
 
 export const AUTH = 18;
 
-/** The positions are in the log and in snapshots: only append to these lists. */
+/** The indexes are stored in the log and in snapshots, so only append to these lists. */
 const ACTIONS = [
   'enable',
   'disable',

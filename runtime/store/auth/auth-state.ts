@@ -1,4 +1,4 @@
-/** The users and roles of a cluster, with the rules of etcd for their changes. */
+/** The users and roles of a cluster. Changes follow etcd's rules. */
 import type { Refusal } from '../answers.ts';
 import { type ByteString, byteString } from '../byte-string.ts';
 import type { KeyRange } from '../requests.ts';
@@ -7,10 +7,10 @@ import type { Caller } from './caller.ts';
 import { KeyIntervals } from './key-intervals.ts';
 
 export interface User {
-  /** As in the command that has set it. Empty: the user has no password. */
+  /** The password hash. Empty if the user has no password. */
   readonly password: Uint8Array;
   /**
-   * The auth revision of that command, or of a later replacement of the secret. Tokens from before are
+   * The auth revision at which the password was set or the secret was last replaced. Earlier auth tokens are
    * invalid.
    */
   readonly since: number;
@@ -19,39 +19,39 @@ export interface User {
 
 export type Access = 'read' | 'write';
 
-/** Everything that snapshots contain. */
+/** The auth state that a snapshot contains. */
 export interface AuthContents {
   readonly isEnabled: boolean;
-  /** Rises with each change of users and roles; 1 at first. */
+  /** Starts at 1, and increases with each change to users and roles. */
   readonly revision: number;
   /**
-   * Signs the tokens of users. Empty before authentication was enabled for the first time, and between a
-   * restore and the first login.
+   * Signs auth tokens. Empty until authentication is first enabled, and between restoring a backup and the
+   * first authentication.
    */
   readonly secret: Uint8Array;
   readonly users: ReadonlyMap<ByteString, User>;
   readonly roles: ReadonlyMap<ByteString, readonly Permission[]>;
 }
 
-/** The users and roles that a server has applied. The checks return undefined if the caller may do it. */
+/** A server's applied users and roles. The checks return undefined if the caller is authorized. */
 export interface ReadableAuth extends AuthContents {
-  /** For what any user may do. */
+  /** Requires any authenticated user. */
   refusalOfUser(caller: Caller): Refusal | undefined;
-  /** For what needs the role `root`. */
+  /** Requires the `root` role. */
   refusalOfRoot(caller: Caller): Refusal | undefined;
   refusalOfAccess(caller: Caller, access: Access, range: KeyRange): Refusal | undefined;
 }
 
 interface Writer {
   readonly name: ByteString;
-  /** Undefined: all keys. */
+  /** Undefined means all keys. */
   readonly keys: KeyIntervals | undefined;
 }
 
-/** This role may do everything. A user of this name is needed for authentication. */
+/** The role that has all permissions. Enabling authentication requires a user of the same name. */
 export const ROOT = 'root' as ByteString;
 
-const NOTHING_SET: AuthContents = {
+const INITIAL_CONTENTS: AuthContents = {
   isEnabled: false,
   revision: 1,
   secret: new Uint8Array(0),
@@ -65,15 +65,15 @@ export class AuthState implements ReadableAuth {
   #secret: Uint8Array;
   readonly #users: Map<ByteString, User>;
   readonly #roles: Map<ByteString, readonly Permission[]>;
-  /** For the users that have called since the last change. */
+  /** A cache of each user's permitted key ranges, cleared on every change. */
   readonly #intervals = {
     read: new Map<ByteString, KeyIntervals>(),
     write: new Map<ByteString, KeyIntervals>(),
   };
-  /** The same, by the revisions of their passwords. */
+  /** A cache of write permissions for the fast path of puts, keyed by the user's `since`. */
   readonly #writers = new Map<number, Writer>();
 
-  constructor(contents = NOTHING_SET) {
+  constructor(contents = INITIAL_CONTENTS) {
     this.#isEnabled = contents.isEnabled;
     this.#revision = contents.revision;
     this.#secret = contents.secret;
@@ -101,12 +101,12 @@ export class AuthState implements ReadableAuth {
     return this.#roles;
   }
 
-  /** False if there was never a user or role. Snapshots then need no items for them. */
+  /** False if no user or role was ever created. Snapshots then omit the auth items. */
   get isUsed(): boolean {
     return this.#revision > 1;
   }
 
-  /** The present contents, which later changes leave as they are. */
+  /** Returns a copy of the current contents, unaffected by later changes. */
   contents(): AuthContents {
     const { isEnabled, revision, secret } = this;
     return { isEnabled, revision, secret, users: new Map(this.#users), roles: new Map(this.#roles) };
@@ -137,7 +137,7 @@ export class AuthState implements ReadableAuth {
     return this.#intervalsOf(caller.name, access).contains(range) ? undefined : 'permissionDenied';
   }
 
-  /** The user that got its password at this revision. No two users have the same one. */
+  /** Looks up a user by `since`, which is unique among users. */
   writerSince(since: number): Writer | undefined {
     const known = this.#writers.get(since);
     if (known !== undefined) return known;
@@ -153,16 +153,16 @@ export class AuthState implements ReadableAuth {
     return !this.#isEnabled || this.#isRoot(caller) ? undefined : this.#intervalsOf(caller.name, access);
   }
 
-  /** Carries out a change, or returns the reason for refusing it. */
+  /** Applies a change, or returns the reason to reject it. */
   change(change: AuthChange): Refusal | undefined {
     const before = this.#revision;
-    const refusal = this.#carryOut(change);
+    const refusal = this.#apply(change);
     if (this.#revision !== before)
       for (const known of [this.#writers, ...Object.values(this.#intervals)]) known.clear();
     return refusal;
   }
 
-  #carryOut(change: AuthChange): Refusal | undefined {
+  #apply(change: AuthChange): Refusal | undefined {
     switch (change.action) {
       case 'enable':
         return this.#enable(change.secret);
@@ -171,12 +171,12 @@ export class AuthState implements ReadableAuth {
       case 'disable':
         if (!this.#isEnabled) return undefined;
         this.#isEnabled = false;
-        return this.#count();
+        return this.#bumpRevision();
       case 'addRole':
         if (change.role === '') return 'roleNameEmpty';
         if (this.#roles.has(change.role)) return 'roleExists';
         this.#roles.set(change.role, []);
-        return this.#count();
+        return this.#bumpRevision();
       case 'deleteRole':
         return this.#deleteRole(change.role);
       case 'grantPermission':
@@ -203,10 +203,11 @@ export class AuthState implements ReadableAuth {
     if (!this.isUsed || byteString(previous) !== byteString(this.#secret)) return;
     this.#secret = secret;
     if (previous.length === 0) return;
-    // Invalidates the callers whose tokens were verified already: open streams, and commands on their way
-    // from a follower that lags. Sorted, because the order of the map differs after a snapshot was loaded.
+    // Also invalidate callers whose tokens were already verified: open streams, and commands in flight from a
+    // lagging follower. Sort the names, because map order differs after a restore and the replicas would
+    // diverge.
     for (const name of [...this.#users.keys()].sort()) {
-      this.#count();
+      this.#bumpRevision();
       this.#users.set(name, { ...(this.#users.get(name) as User), since: this.#revision });
     }
   }
@@ -218,7 +219,7 @@ export class AuthState implements ReadableAuth {
       if (name === '') return 'userEmpty';
       if (user !== undefined) return 'userExists';
       this.#users.set(name, { password: change.password, since: this.#revision + 1, roles: new Set() });
-      return this.#count();
+      return this.#bumpRevision();
     }
     if (change.action === 'deleteUser' && this.#isEnabled && name === ROOT) return 'invalidAuthManagement';
     if (change.action === 'revokeRole' && this.#isEnabled && name === ROOT && change.role === ROOT)
@@ -227,19 +228,19 @@ export class AuthState implements ReadableAuth {
     switch (change.action) {
       case 'deleteUser':
         this.#users.delete(name);
-        return this.#count();
+        return this.#bumpRevision();
       case 'changePassword':
         this.#users.set(name, { ...user, password: change.password, since: this.#revision + 1 });
-        return this.#count();
+        return this.#bumpRevision();
       case 'grantRole':
         if (change.role !== ROOT && !this.#roles.has(change.role)) return 'roleMissing';
         if (user.roles.has(change.role)) return undefined;
         this.#users.set(name, { ...user, roles: new Set([...user.roles, change.role]) });
-        return this.#count();
+        return this.#bumpRevision();
       case 'revokeRole':
         if (!user.roles.has(change.role)) return 'roleNotGranted';
         this.#users.set(name, withoutRole(user, change.role));
-        return this.#count();
+        return this.#bumpRevision();
     }
   }
 
@@ -248,10 +249,10 @@ export class AuthState implements ReadableAuth {
     if (!this.#roles.delete(role)) return 'roleMissing';
     for (const [name, user] of this.#users)
       if (user.roles.has(role)) this.#users.set(name, withoutRole(user, role));
-    return this.#count();
+    return this.#bumpRevision();
   }
 
-  /** A permission for the same range is replaced. */
+  /** Replaces any existing permission for the same range. */
   #grantPermission(role: ByteString, permission: Permission): Refusal | undefined {
     const { key, rangeEnd } = permission;
     if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key))
@@ -259,8 +260,8 @@ export class AuthState implements ReadableAuth {
     const permissions = this.#roles.get(role);
     if (permissions === undefined) return 'roleMissing';
     const others = permissions.filter((each) => !isSameRange(each, permission));
-    this.#roles.set(role, [...others, permission].sort(inOrder));
-    return this.#count();
+    this.#roles.set(role, [...others, permission].sort(comparePermissions));
+    return this.#bumpRevision();
   }
 
   #revokePermission(role: ByteString, range: KeyRange): Refusal | undefined {
@@ -269,10 +270,10 @@ export class AuthState implements ReadableAuth {
     const others = permissions.filter((each) => !isSameRange(each, range));
     if (others.length === permissions.length) return 'permissionNotGranted';
     this.#roles.set(role, others);
-    return this.#count();
+    return this.#bumpRevision();
   }
 
-  #count(): undefined {
+  #bumpRevision(): undefined {
     this.#revision += 1;
   }
 
@@ -298,7 +299,7 @@ function withoutRole(user: User, role: ByteString): User {
 const isSameRange = (one: KeyRange, other: KeyRange) =>
   one.key === other.key && one.rangeEnd === other.rangeEnd;
 
-function inOrder(one: Permission, other: Permission): number {
+function comparePermissions(one: Permission, other: Permission): number {
   if (one.key !== other.key) return one.key < other.key ? -1 : 1;
   return one.rangeEnd < other.rangeEnd ? -1 : 1;
 }

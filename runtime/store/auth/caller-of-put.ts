@@ -1,10 +1,10 @@
-/** Checks the caller of a put by its bytes, because decoding it would take longer than the put. */
+/** Authorizes a put directly from its bytes, because decoding it would take longer than the put itself. */
 import { type ByteString, byteString } from '../byte-string.ts';
 import { lengthAt } from '../plain-put.ts';
 import type { AuthState } from './auth-state.ts';
 import { NAME_START, SINCE_BYTES, WITH_CALLER } from './caller.ts';
 
-/** Where the request begins, after its caller; 0 without one. */
+/** The offset of the request after the caller prefix, or 0 if there is no prefix. */
 export function callerEnd(command: Uint8Array): number {
   if (command[0] !== WITH_CALLER || command.length < NAME_START + SINCE_BYTES) return 0;
   return NAME_START + lengthAt(command, 1) + SINCE_BYTES;
@@ -32,7 +32,7 @@ function isNamed(command: Uint8Array, end: number, name: ByteString): boolean {
 const numberBytes = new Uint8Array(8);
 const numberView = new DataView(numberBytes.buffer);
 
-/** A view for each command would take longer than the rest. */
+/** Copies into a scratch buffer, because creating a DataView per command would dominate the cost. */
 function numberAt(bytes: Uint8Array, start: number): number {
   for (let at = 0; at < 8; at += 1) numberBytes[at] = bytes[start + at] as number;
   return numberView.getFloat64(0, true);

@@ -1,9 +1,9 @@
-/** The user in whose name a command or query runs. Its encoding precedes that of the request. */
+/** The user on whose behalf a command or query runs. It is encoded as a prefix of the request. */
 import { type ByteString, byteString, writeByteString } from '../byte-string.ts';
 
 export interface Caller {
   readonly name: ByteString;
-  /** From a token: the auth revision at which the user got its password. 0: a certificate names the user. */
+  /** The user's `since` revision from the auth token, or 0 if a client certificate identifies the user. */
   readonly since: number;
 }
 
@@ -12,9 +12,9 @@ export const ANONYMOUS: Caller = { name: '' as ByteString, since: -1 };
 
 /** The first byte of a request with a caller. */
 export const WITH_CALLER = 19;
-/** The first byte, and the length of the name. */
+/** The offset of the name, after the first byte and the name's length. */
 export const NAME_START = 5;
-/** They are followed by `since`. */
+/** The size of `since`, which follows the name. */
 export const SINCE_BYTES = 8;
 const FIXED_BYTES = NAME_START + SINCE_BYTES;
 
@@ -29,7 +29,7 @@ export function callerPrefix(caller: Caller): Uint8Array {
   return prefix;
 }
 
-/** The same request in the name of `caller`. */
+/** Prefixes a request with its caller. */
 export function withCaller(request: Uint8Array, { name, since }: Caller): Uint8Array {
   const start = FIXED_BYTES + name.length;
   const bytes = new Uint8Array(start + request.length);
@@ -42,14 +42,14 @@ export function withCaller(request: Uint8Array, { name, since }: Caller): Uint8A
   return bytes;
 }
 
-export interface CalledRequest {
+export interface RequestWithCaller {
   readonly caller: Caller;
-  /** A view. */
+  /** A view, not a copy. */
   readonly request: Uint8Array;
 }
 
 /** Undefined if the bytes have no valid caller. */
-export function splitCaller(bytes: Uint8Array): CalledRequest | undefined {
+export function splitCaller(bytes: Uint8Array): RequestWithCaller | undefined {
   if (bytes.length < FIXED_BYTES || bytes[0] !== WITH_CALLER) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const nameEnd = NAME_START + view.getUint32(1, true);

@@ -1,8 +1,8 @@
-/** A set of keys as disjoint intervals in order. Ranges that overlap or touch are united, as in etcd. */
+/** A set of keys as sorted, disjoint intervals. Overlapping and adjacent ranges are merged, as in etcd. */
 import type { ByteString } from '../byte-string.ts';
 import type { KeyRange } from '../requests.ts';
 
-/** The keys from `start` up to, not including, `end`; without `end`, all keys from `start` on. */
+/** The keys in [start, end). Unbounded if `end` is undefined. */
 export interface Interval {
   readonly start: ByteString;
   readonly end: ByteString | undefined;
@@ -15,28 +15,28 @@ export class KeyIntervals {
 
   constructor(ranges: readonly KeyRange[]) {
     const sorted = ranges.map(intervalOf).sort((one, other) => (one.start < other.start ? -1 : 1));
-    const united: Interval[] = [];
+    const merged: Interval[] = [];
     for (const next of sorted) {
-      const last = united.at(-1);
-      if (last === undefined || (last.end !== undefined && next.start > last.end)) united.push(next);
-      else united[united.length - 1] = { start: last.start, end: laterEnd(last.end, next.end) };
+      const last = merged.at(-1);
+      if (last === undefined || (last.end !== undefined && next.start > last.end)) merged.push(next);
+      else merged[merged.length - 1] = { start: last.start, end: laterEnd(last.end, next.end) };
     }
-    this.#intervals = united;
+    this.#intervals = merged;
   }
 
   has(key: ByteString): boolean {
-    return this.#lastFrom(key) !== undefined;
+    return this.#containing(key) !== undefined;
   }
 
   /** Whether one interval contains the whole range. */
   contains(range: KeyRange): boolean {
     const { start, end } = intervalOf(range);
-    const found = this.#lastFrom(start);
+    const found = this.#containing(start);
     if (found === undefined) return false;
     return found.end === undefined || (end !== undefined && end <= found.end);
   }
 
-  /** The intervals between those of this set, in order. */
+  /** The complement of this set, in order. */
   gaps(): Interval[] {
     const gaps: Interval[] = [];
     let from: ByteString | undefined = '' as ByteString;
@@ -48,8 +48,8 @@ export class KeyIntervals {
     return gaps;
   }
 
-  /** The last interval that begins at `key` or before, if it has not ended there. */
-  #lastFrom(key: ByteString): Interval | undefined {
+  /** The interval that contains `key`, if any. */
+  #containing(key: ByteString): Interval | undefined {
     let [low, high] = [0, this.#intervals.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -61,7 +61,7 @@ export class KeyIntervals {
   }
 }
 
-/** A range that ends before it begins has no keys. Its first key decides, as for a range of one key. */
+/** An empty or inverted range is treated as the single key `key`. */
 function intervalOf({ key, rangeEnd }: KeyRange): Interval {
   if (rangeEnd === ALL_KEYS_FROM) return { start: key, end: undefined };
   return { start: key, end: rangeEnd > key ? rangeEnd : (`${key}\0` as ByteString) };

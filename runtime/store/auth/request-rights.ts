@@ -1,20 +1,24 @@
-/** Checks whether a user may send a request: the rights that etcd asks for. */
+/** Authorizes requests, requiring the same permissions as etcd. */
 import type { Refusal } from '../answers.ts';
 import type { ByteString } from '../byte-string.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
-import { ITEMS_PER_PART } from '../lease-execution.ts';
+import { ITEMS_PER_PAGE } from '../lease-execution.ts';
 import type { KvRequest, LeasesRequest, Operation, TxnRequest } from '../requests.ts';
 import type { Access, AuthState } from './auth-state.ts';
 import type { Caller } from './caller.ts';
 
-export interface Guarded {
+export interface AuthContext {
   readonly auth: AuthState;
   readonly store: KeyValueStore;
 }
 
-/** The reason for refusing the request; undefined if the caller may send it. */
-export function refusalForCaller(guarded: Guarded, caller: Caller, request: KvRequest): Refusal | undefined {
-  const { auth } = guarded;
+/** Returns the reason to reject the request, or undefined if the caller is authorized. */
+export function refusalForCaller(
+  context: AuthContext,
+  caller: Caller,
+  request: KvRequest,
+): Refusal | undefined {
+  const { auth } = context;
   const refusal = auth.refusalOfUser(caller);
   if (refusal !== undefined || !auth.isEnabled) return refusal;
   switch (request.kind) {
@@ -22,13 +26,13 @@ export function refusalForCaller(guarded: Guarded, caller: Caller, request: KvRe
     case 'put':
     case 'deleteRange':
     case 'txn':
-      return refusalOfOperation(guarded, caller, request);
+      return refusalOfOperation(context, caller, request);
     case 'revokeLease':
-      return refusalOfLease(guarded, caller, 'write', request.id);
+      return refusalOfLease(context, caller, 'write', request.id);
     case 'lease':
-      return request.withKeys ? refusalOfLease(guarded, caller, 'read', request.id) : undefined;
+      return request.withKeys ? refusalOfLease(context, caller, 'read', request.id) : undefined;
     case 'leases':
-      return refusalOfLeases(guarded, caller, request);
+      return refusalOfLeases(context, caller, request);
     case 'grantLease':
     case 'size':
     case 'members':
@@ -40,23 +44,23 @@ export function refusalForCaller(guarded: Guarded, caller: Caller, request: KvRe
 }
 
 /**
- * The reason for refusing a command that names no caller, because a client has sent it without a login
- * before its server knew that authentication is enabled. Servers send the other kinds themselves.
+ * Rejects a client command without a caller while authentication is enabled. Such a command was accepted by a
+ * server that had not yet applied the `enable`. The other kinds of request are internal to the servers.
  */
 export function refusalWithoutCaller(auth: AuthState, request: KvRequest): Refusal | undefined {
-  const isOfClient =
+  const isFromClient =
     request.kind === 'put' ||
     request.kind === 'deleteRange' ||
     request.kind === 'txn' ||
     request.kind === 'grantLease' ||
     (request.kind === 'auth' && request.change.action !== 'replaceSecret') ||
     (request.kind === 'revokeLease' && request.expiryToken === 0);
-  return auth.isEnabled && isOfClient ? 'userEmpty' : undefined;
+  return auth.isEnabled && isFromClient ? 'userEmpty' : undefined;
 }
 
-/** Whether the caller may read or write all keys of a lease. */
+/** Requires read or write permission for all keys attached to a lease. */
 export function refusalOfLease(
-  { auth, store }: Guarded,
+  { auth, store }: AuthContext,
   caller: Caller,
   access: Access,
   lease: bigint,
@@ -69,35 +73,35 @@ export function refusalOfLease(
   return isOutside ? 'permissionDenied' : undefined;
 }
 
-function refusalOfLeases(guarded: Guarded, caller: Caller, { from }: LeasesRequest): Refusal | undefined {
-  const { leases } = guarded.store;
-  for (const name of leases.namesFrom(from, ITEMS_PER_PART)) {
-    const refusal = refusalOfLease(guarded, caller, 'read', leases.named(name)?.id ?? 0n);
+function refusalOfLeases(context: AuthContext, caller: Caller, { from }: LeasesRequest): Refusal | undefined {
+  const { leases } = context.store;
+  for (const name of leases.namesFrom(from, ITEMS_PER_PAGE)) {
+    const refusal = refusalOfLease(context, caller, 'read', leases.named(name)?.id ?? 0n);
     if (refusal !== undefined) return refusal;
   }
   return undefined;
 }
 
-function refusalOfOperation(guarded: Guarded, caller: Caller, operation: Operation): Refusal | undefined {
-  const { auth } = guarded;
-  if (operation.kind === 'txn') return refusalOfTxn(guarded, caller, operation);
+function refusalOfOperation(context: AuthContext, caller: Caller, operation: Operation): Refusal | undefined {
+  const { auth } = context;
+  if (operation.kind === 'txn') return refusalOfTxn(context, caller, operation);
   if (operation.kind === 'range') return auth.refusalOfAccess(caller, 'read', operation);
   const range = { key: operation.key, rangeEnd: operation.kind === 'put' ? nothing : operation.rangeEnd };
   const refusal =
     auth.refusalOfAccess(caller, 'write', range) ??
     (operation.prevKv ? auth.refusalOfAccess(caller, 'read', range) : undefined);
   if (refusal !== undefined || operation.kind !== 'put' || operation.lease === 0n) return refusal;
-  return refusalOfLease(guarded, caller, 'write', operation.lease);
+  return refusalOfLease(context, caller, 'write', operation.lease);
 }
 
-/** Both sides count, also the one that is not taken. */
-function refusalOfTxn(guarded: Guarded, caller: Caller, request: TxnRequest): Refusal | undefined {
+/** Checks both branches, including the one that will not run. */
+function refusalOfTxn(context: AuthContext, caller: Caller, request: TxnRequest): Refusal | undefined {
   for (const comparison of request.comparisons) {
-    const refusal = guarded.auth.refusalOfAccess(caller, 'read', comparison);
+    const refusal = context.auth.refusalOfAccess(caller, 'read', comparison);
     if (refusal !== undefined) return refusal;
   }
   for (const operation of [...request.success, ...request.failure]) {
-    const refusal = refusalOfOperation(guarded, caller, operation);
+    const refusal = refusalOfOperation(context, caller, operation);
     if (refusal !== undefined) return refusal;
   }
   return undefined;

@@ -1,12 +1,12 @@
-/** Hides signing keys and password hashes in commands, for traces. */
+/** Redacts signing keys and password hashes in commands, for traces. */
 import { isBytes } from '../../raft/value-kinds.ts';
 import { decodeCommand, encodeRequest } from '../request-encoding.ts';
 import { AUTH, type AuthChange } from './auth-requests.ts';
 import { splitCaller } from './caller.ts';
 
 /**
- * Replaces all binary fields of a command about users by zeros, and returns other bytes as they are. The
- * length stays, because the protocol counts bytes.
+ * Zeroes all binary fields of an auth command, and returns other bytes unchanged. The length is preserved,
+ * because the protocol counts bytes.
  */
 export function withoutSecrets(bytes: Uint8Array): Uint8Array {
   const { caller, request = bytes } = splitCaller(bytes) ?? {};

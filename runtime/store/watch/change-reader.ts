@@ -1,4 +1,4 @@
-/** Reads the changes of a range of keys from the history of the store, whole revisions at a time. */
+/** Reads the changes to a key range from the store's history, always in whole revisions. */
 import type { KeyValue } from '../answers.ts';
 import type { ByteString } from '../byte-string.ts';
 import type { ChangeCursor } from '../change-history.ts';
@@ -13,9 +13,9 @@ import type { Steps, WorkMeter } from '../work-meter.ts';
 /** A batch ends after the revision that reaches one of these limits. */
 const BATCH_EVENTS = 1000;
 const BATCH_BYTES = 512 * 1024;
-/** The work for a change outside of the range. */
+/** The cost of skipping a change outside the range. */
 const CHANGE_UNITS = 1 / 16;
-/** The work for a value on the disk: changes in order of time rarely share a block of values. */
+/** The cost of a spilled value. Files are in key order, so consecutive changes rarely share a block. */
 const DISK_UNITS = 20;
 const NOTHING = new Uint8Array(0);
 
@@ -24,7 +24,7 @@ export interface KeyEvent {
   readonly kind: 'put' | 'delete';
   /** For a deletion, only the key and the revision are set. */
   readonly pair: KeyValue;
-  /** The pair before, if it was requested, existed and is not compacted. */
+  /** The previous pair, if it was requested, existed, and is not compacted. */
   readonly previous: KeyValue | undefined;
 }
 
@@ -33,7 +33,7 @@ export interface WatchedRange extends KeyRange {
   readonly prevKv: boolean;
   readonly withoutPuts: boolean;
   readonly withoutDeletions: boolean;
-  /** Allows a start at the compacted revision although this server may not know its deletions. */
+  /** Allows starting at the compacted revision, even though this server may not have its deletions. */
   readonly mayMissDeletions?: boolean;
 }
 
@@ -48,18 +48,15 @@ export interface NextEvents {
 }
 
 export interface EventBatch {
-  /**
-   * In the order of their revisions, and within a revision in the order of the keys. All events of a revision
-   * are in one batch.
-   */
+  /** Ordered by revision, then by key. A revision is never split across batches. */
   readonly events: readonly KeyEvent[];
   /** Every event up to this revision is in this batch or in an earlier one. */
   readonly through: number;
 }
 
 /**
- * Yields whenever the meter is spent. Returns undefined if the changes from `from` on have been compacted.
- * The memory is bounded by the limits of a batch and the size of one revision.
+ * Yields whenever the meter is spent. Returns undefined if the changes at `from` have been compacted. Memory
+ * use is bounded by the batch limits plus the size of one revision.
  */
 export function* readEvents(
   store: KeyValueStore,
@@ -77,14 +74,14 @@ export function* readEvents(
   const batch = new BatchBuilder(store, range, from);
   for (const changes = store.changesFrom(from); changes.revision <= now; changes.advance()) {
     if (changes.revision !== batch.revision) yield* batch.sortRevision(meter);
-    if (!batch.begins(changes.revision)) return batch.finish();
+    if (!batch.advanceTo(changes.revision)) return batch.finish();
     if (meter.isSpent) yield;
     if (isCompacted(changes.revision)) return batch.finishCompacted();
     meter.countItems(CHANGE_UNITS);
     batch.add(changes, meter);
   }
   yield* batch.sortRevision(meter);
-  batch.begins(now + 1);
+  batch.advanceTo(now + 1);
   return batch.finish();
 }
 
@@ -97,7 +94,7 @@ class BatchBuilder {
   /** The revision whose changes are being added, and the number of events before it. */
   #revision: number;
   #eventsBefore = 0;
-  /** False if the events of the present revision are not in the order of their keys. */
+  /** False if the events of the current revision are not in key order. */
   #isSorted = true;
   #bytes = 0;
 
@@ -114,8 +111,8 @@ class BatchBuilder {
   }
 
   /**
-   * A transaction may change keys in any order. A snapshot does not contain it, so the order of the keys is
-   * the only one that all servers know. Events of the same key stay in their order.
+   * Sorts the current revision's events by key, stably. A transaction may change keys in any order, but
+   * snapshots do not record it, so key order is the only one on which all servers agree.
    */
   *sortRevision(meter: WorkMeter): Steps {
     if (this.#isSorted) return;
@@ -131,11 +128,11 @@ class BatchBuilder {
   }
 
   /** Returns false if the batch is full and must end before this revision. */
-  begins(revision: number): boolean {
+  advanceTo(revision: number): boolean {
     if (revision === this.#revision) return true;
     this.#eventsBefore = this.#events.length;
     const isFull = this.#events.length >= BATCH_EVENTS || this.#bytes >= BATCH_BYTES;
-    // Without events in between, the batch reaches up to the next change.
+    // The revisions in between have no events, so the batch covers them too.
     this.#revision = isFull ? this.#revision + 1 : revision;
     return !isFull;
   }
@@ -161,7 +158,7 @@ class BatchBuilder {
     return { events: this.#events, through: this.#revision - 1 };
   }
 
-  /** Leaves out the present revision, of which some changes may have been compacted. */
+  /** Drops the current revision: a compaction between two slices may have freed some of its changes. */
   finishCompacted(): EventBatch | undefined {
     this.#events.length = this.#eventsBefore;
     return this.#revision === this.#from ? undefined : this.finish();

@@ -1,7 +1,7 @@
 /** Finds the intervals that contain a key. */
 import type { ByteString } from '../byte-string.ts';
 
-/** Comes after every key, whose units are at most 255. */
+/** Sorts after every key, since the code units of keys are at most 255. */
 const AFTER_ALL_KEYS = '\uffff' as ByteString;
 
 interface Node<Item> {
@@ -19,18 +19,18 @@ interface Node<Item> {
 type Tree<Item> = Node<Item> | undefined;
 
 /**
- * A treap of intervals, ordered by their starts. Adding, removing and finding an interval takes about as many
- * steps as the tree is high, which is twenty or thirty for ten thousand intervals.
+ * A treap of intervals, ordered by start. Insertion, removal and lookup take time proportional to its height,
+ * which is twenty to thirty for ten thousand intervals.
  */
 export class IntervalTree<Item> {
   #root: Tree<Item>;
   #random = 1;
 
-  /** Adds the interval from `start` up to, not including, `end`; without `end`, all keys from `start` on. */
+  /** Adds the interval [start, end). An undefined `end` is unbounded. */
   add(start: ByteString, end: ByteString | undefined, item: Item): void {
     const last = end ?? AFTER_ALL_KEYS;
-    const children = { left: undefined, right: undefined };
-    const node = { start, end: last, lastEnd: last, item, priority: this.#nextPriority(), ...children };
+    const priority = this.#nextPriority();
+    const node = { start, end: last, lastEnd: last, item, priority, left: undefined, right: undefined };
     const [before, after] = split(this.#root, start);
     this.#root = merge(merge(before, node), after);
   }
@@ -45,7 +45,7 @@ export class IntervalTree<Item> {
     visitTree(this.#root, key, visit);
   }
 
-  /** The same sequence in each process, so that runs can be repeated. */
+  /** A xorshift generator with a fixed seed, so that runs are reproducible. */
   #nextPriority(): number {
     let bits = this.#random;
     bits ^= bits << 13;
@@ -64,7 +64,7 @@ function visitTree<Item>(tree: Tree<Item>, key: ByteString, visit: (item: Item) 
   visitTree(tree.right, key, visit);
 }
 
-/** Returns the intervals that start before a key, and the others. */
+/** Splits a tree into the intervals that start before `start` and the rest. */
 function split<Item>(tree: Tree<Item>, start: ByteString): [Tree<Item>, Tree<Item>] {
   if (tree === undefined) return [undefined, undefined];
   if (tree.start < start) {
@@ -77,7 +77,7 @@ function split<Item>(tree: Tree<Item>, start: ByteString): [Tree<Item>, Tree<Ite
   return [before, updated(tree)];
 }
 
-/** Joins two trees. All intervals of the first one must start before or with those of the second one. */
+/** Joins two trees. No interval in the first may start after one in the second. */
 function merge<Item>(first: Tree<Item>, second: Tree<Item>): Tree<Item> {
   if (first === undefined) return second;
   if (second === undefined) return first;

@@ -1,4 +1,4 @@
-/** Finds the watchers that wait for a change of a key. */
+/** Finds the watchers that are waiting for a key to change. */
 import type { ByteString } from '../byte-string.ts';
 import { endOf } from '../range-arrangement.ts';
 import type { KeyRange } from '../requests.ts';
@@ -6,19 +6,19 @@ import { IntervalTree } from './interval-tree.ts';
 
 /** The watchers of one range. */
 export interface WatcherGroup<Watcher> {
-  /** Those that wait for the next change. */
+  /** The watchers that have caught up and wait for the next change. */
   readonly waiting: Set<Watcher>;
   /** The number of open watchers, waiting or not. */
   open: number;
 }
 
 /**
- * A group stays in the index until its last watcher is closed, so that a change need not search for a place
- * in the tree when its watchers begin to wait again.
+ * A group stays in the index until its last watcher is closed, so that a watcher can wait again without
+ * another insertion into the tree.
  */
 export class WatcherIndex<Watcher> {
   readonly #byKey = new Map<ByteString, WatcherGroup<Watcher>>();
-  /** The groups of ranges with more than one key, by both ends. */
+  /** The groups for multi-key ranges, keyed by both ends. */
   readonly #byRange = new Map<string, WatcherGroup<Watcher>>();
   readonly #ranges = new IntervalTree<WatcherGroup<Watcher>>();
   #size = 0;
@@ -28,7 +28,7 @@ export class WatcherIndex<Watcher> {
     return this.#size;
   }
 
-  /** Returns the group of a new watcher, which does not wait yet. */
+  /** Registers a new watcher and returns its group. The watcher is not waiting yet. */
   open(range: KeyRange): WatcherGroup<Watcher> {
     const isKey = range.rangeEnd === '';
     const known = isKey ? this.#byKey.get(range.key) : this.#byRange.get(nameOf(range));
@@ -45,7 +45,7 @@ export class WatcherIndex<Watcher> {
     return group;
   }
 
-  /** Ends a watcher of the group, which is that of the range. */
+  /** Unregisters a watcher. `group` must be the group of `range`. */
   close(range: KeyRange, group: WatcherGroup<Watcher>, watcher: Watcher): void {
     group.waiting.delete(watcher);
     group.open -= 1;
@@ -59,7 +59,7 @@ export class WatcherIndex<Watcher> {
     }
   }
 
-  /** Calls `wake` for all watchers that wait for this key. They no longer wait. */
+  /** Calls `wake` for all watchers that wait for this key, and removes them from the waiting sets. */
   take(key: ByteString, wake: (watcher: Watcher) => void): void {
     const group = this.#byKey.get(key);
     if (group !== undefined) takeFrom(group, wake);

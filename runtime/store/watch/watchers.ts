@@ -1,29 +1,29 @@
-/** The watchers of a store, and which of them have events to read. */
+/** Tracks the watchers of a store, and wakes those that have events to read. */
 import type { ChangeCursor } from '../change-history.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
 import type { Steps, WorkMeter } from '../work-meter.ts';
 import { type EventBatch, readEvents, type WatchedRange } from './change-reader.ts';
 import { type WatcherGroup, WatcherIndex } from './watcher-index.ts';
 
-/** The number of changes to pass on at a time, which takes less than a millisecond. */
-const CHANGES_AT_A_TIME = 1000;
+/** How many changes to dispatch per batch, which takes less than a millisecond. */
+const DISPATCH_BATCH = 1000;
 
 export interface WatchersOptions {
-  /** The present store. A restored snapshot replaces it. */
+  /** Returns the current store, which a restore replaces. */
   readonly store: () => KeyValueStore;
-  /** Calls `work` soon, after more urgent work. Undefined: all work is done at once. */
+  /** Schedules low-priority work. If undefined, all work is done synchronously. */
   readonly later: ((work: () => void) => void) | undefined;
 }
 
 /**
- * A watcher is a range and a revision, and has no queue: it reads its events from the history of the store
- * when its client can take them. So a slow client costs no memory, and misses nothing that is not compacted.
- * Watchers that have read everything wait in an index, by key and range.
+ * A watcher is a range and a revision, without a queue: it reads events from the store's history when its
+ * client is ready for them. So a slow client costs no memory, and misses nothing that is not compacted.
+ * Watchers that have caught up wait in an index by key and range.
  */
 export class Watchers {
   readonly #options: WatchersOptions;
   readonly #index = new WatcherIndex<Watcher>();
-  /** The next change to pass on; undefined before the first one after all watchers were closed. */
+  /** The next change to dispatch. Created lazily, and reset when the last watcher is closed. */
   #changes: ChangeCursor | undefined;
   #through: number;
   #isBehind = false;
@@ -38,7 +38,7 @@ export class Watchers {
     return this.#index.size;
   }
 
-  /** Each watcher that waits has read every event up to this revision. */
+  /** Every waiting watcher has read all its events up to this revision. */
   get through(): number {
     if (this.#index.size === 0) this.#through = this.#options.store().moment.revision;
     return this.#through;
@@ -49,30 +49,30 @@ export class Watchers {
     return this.#options.store().moment.revision;
   }
 
-  /** The first revision with all its changes: earlier ones were compacted. */
+  /** The first revision whose changes are all available. Earlier ones are compacted. */
   get firstWatchable(): number {
     return this.#options.store().firstWatchable;
   }
 
   /**
-   * Opens a watcher that begins with the changes of a revision, in the past or in the future.
+   * Opens a watcher that starts at the revision `from`, which may be in the past or the future.
    *
-   * @param onEvents Called when the watcher waits and a key of its range has changed. It must not read at
-   *   once.
+   * @param onEvents Called when a key in the range of a waiting watcher changes. It must not read
+   *   synchronously.
    */
   open(range: WatchedRange, from: number, onEvents: (watcher: Watcher) => void): Watcher {
-    // The first watcher need not be told about earlier changes.
+    // If this is the first watcher, the getter skips ahead to the current revision.
     this.#through = this.through;
     return new Watcher({ ...this.#options, index: this.#index, range, from, onEvents });
   }
 
-  /** To be called after each command. */
+  /** Call this after each command. */
   advance(): void {
     if (this.#index.size === 0) this.#changes = undefined;
-    else if (!this.#isBehind) this.#passOn();
+    else if (!this.#isBehind) this.#dispatch();
   }
 
-  /** To be called when another state has replaced the store. */
+  /** Call this when a restore has replaced the store. Wakes all watchers, which continue in its history. */
   restart(): void {
     const next = this.#through + 1;
     this.#changes = undefined;
@@ -80,14 +80,14 @@ export class Watchers {
     this.#index.takeAll((watcher) => watcher.wake(next));
   }
 
-  #passOn(): void {
+  #dispatch(): void {
     const store = this.#options.store();
     const { revision: now } = store.moment;
     if (now === this.#through) return;
     this.#changes ??= store.changesFrom(this.#through + 1);
     const changes = this.#changes;
     const { later } = this.#options;
-    for (let left = CHANGES_AT_A_TIME; changes.revision <= now; changes.advance()) {
+    for (let left = DISPATCH_BATCH; changes.revision <= now; changes.advance()) {
       const { revision } = changes;
       this.#through = revision - 1;
       left -= 1;
@@ -140,7 +140,7 @@ export class Watcher {
 
   /**
    * Reads the next events. Yields whenever the meter is spent. Returns undefined if events were compacted
-   * before they were read: the watcher must then be closed.
+   * before they were read; the watcher must then be closed.
    *
    * @param until The last revision to read.
    */
@@ -151,12 +151,14 @@ export class Watcher {
     this.#hasRead = true;
     if (batch === undefined || this.#isClosed) return batch;
     this.#next = batch.through + 1;
+    // A command or a restore may have run between two slices. Wait only if the batch reaches the latest
+    // revision of the current store, or the wakeup for that change would be lost.
     this.#isWaiting = store === this.#options.store() && batch.through >= store.moment.revision;
     if (this.#isWaiting) this.#group.waiting.add(this);
     return batch;
   }
 
-  /** Called by {@link Watchers} when a waiting watcher may have events from `revision` on. */
+  /** Called by {@link Watchers} when a waiting watcher may have events at or after `revision`. */
   wake(revision: number): void {
     this.#isWaiting = false;
     this.#next = Math.max(this.#next, revision);

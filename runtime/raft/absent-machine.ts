@@ -47,9 +47,9 @@ export const absentMachine: StateMachine = {
   apply() {
     throw noMachine('apply a command');
   },
-  proposalError: () => noMachine('take the command'),
+  proposalError: () => noMachine('accept the command'),
   query() {
-    throw noMachine('answer the query');
+    throw noMachine('run the query');
   },
   snapshot,
   restore,

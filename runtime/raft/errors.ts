@@ -35,7 +35,7 @@ export class NoRoomError extends RaftError {
   override readonly name = 'NoRoomError';
   constructor() {
     super(
-      'Cannot take the command: the disk of this server is full. Ask another server, or make room: this ' +
+      'Cannot accept the command: the disk of this server is full. Use another server, or free space: this ' +
         'server then continues without a restart.',
       { outcome: 'refused' },
     );
@@ -65,16 +65,16 @@ export class TransferRefusedError extends RaftError {
 }
 
 const refusalMessages: Readonly<Record<Refusal, string>> = {
-  notLeader: 'this server no longer leads. Ask the leader.',
-  diskFull: 'the disk of this server is full. Make room, then try again.',
+  notLeader: 'this server is no longer the leader. Retry on the leader.',
+  diskFull: 'the disk of this server is full. Free some space, then try again.',
   changeUnderWay: 'another change is not committed yet. Wait until it is, then try again.',
   termNotCommitted: 'the leader has not committed an entry of its term yet. Try again in a moment.',
   impossibleChange:
     'it adds a member that exists, names a server that is not a member, or leaves no voter. Check the members first.',
   learnerLags: 'the learner lags too far behind. Wait until it has caught up, then try again.',
-  transferring: 'leadership is being transferred. Ask the next leader.',
+  transferring: 'leadership is being transferred. Retry on the next leader.',
   unfitTarget: 'the target is not a voter, or is the leader. Name another voter.',
-  backlogFull: 'the leader has too many uncommitted bytes. Wait for answers, then try again.',
+  backlogFull: 'the leader has too many uncommitted bytes. Wait for pending requests, then try again.',
   targetLags: 'the target did not catch up within an election timeout. Try again, or name another voter.',
 };
 
@@ -112,7 +112,7 @@ export class EmptyCommandError extends RaftError {
   override readonly name = 'EmptyCommandError';
   constructor() {
     super(
-      'Cannot take a command of 0 bytes: an empty entry in the log is not a command. Add at least one byte.',
+      'Cannot accept a command of 0 bytes: an empty entry in the log is not a command. Add at least one byte.',
       {
         outcome: 'refused',
       },
@@ -145,7 +145,7 @@ export class LeadershipLostError extends RaftError {
   override readonly name = 'LeadershipLostError';
   constructor() {
     super(
-      'This server may no longer lead, so another one may run the job. End it: it runs again when this server leads again.',
+      'This server may have lost leadership, so another may run the job. End it: it runs again if this server is re-elected.',
     );
   }
 }
@@ -156,7 +156,7 @@ export class LockLostError extends RaftError {
   constructor(lock: string, cause?: unknown) {
     super(
       `The lock "${lock}" was lost: its server could not renew it in time, so another process may have it. End the job, ` +
-        'and ask for the lock again. Resources that check tokens refuse the rest of the job.',
+        'and acquire the lock again. Resources that check fencing tokens reject the rest of the job.',
       { cause },
     );
   }
@@ -215,13 +215,10 @@ export class DamagedSnapshotError extends RaftError {
 export class QueryFailedError extends RaftError {
   override readonly name = 'QueryFailedError';
   constructor(what: string, cause?: unknown) {
-    super(
-      `The state machine did not answer the query: it ${what}. Correct the query, or the state machine.`,
-      {
-        cause,
-        outcome: 'refused',
-      },
-    );
+    super(`The state machine failed to run the query: it ${what}. Fix the query or the state machine.`, {
+      cause,
+      outcome: 'refused',
+    });
   }
 }
 
@@ -235,8 +232,8 @@ export class UnusableAnswerError extends RaftError {
   constructor(returned?: string) {
     const instead = returned === undefined ? '' : `, but ${returned}`;
     super(
-      `The command took effect, but the state machine did not return a Uint8Array${instead}. Do not repeat the command: ` +
-        'read what you need. Let apply() return its answer as bytes, at once, or nothing.',
+      `The command took effect, but the state machine did not return a Uint8Array${instead}. Do not retry the command: ` +
+        'read the state instead. apply() must synchronously return bytes or nothing.',
       { outcome: 'unknown' },
     );
   }
@@ -259,7 +256,7 @@ export class CommandFailedError extends RaftError {
   constructor({ index, command }: RefusedEntry, cause: unknown) {
     super(
       `the state machine cannot apply the command of entry ${index}, ${formatBytes(command)}: ${formatThrown(cause)}. ` +
-        'Correct the state machine on every server, then start them again: they go on with this entry.',
+        'Fix the state machine on every server, then restart them: they resume at this entry.',
       { cause },
     );
     this.index = index;

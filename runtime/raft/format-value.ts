@@ -44,7 +44,7 @@ function textOf(thrown: unknown): string {
   try {
     return isError(thrown) ? `${thrown.name}: ${thrown.message}` : String(thrown);
   } catch {
-    return `a value without a text (${kindOf(thrown)})`;
+    return `a value that cannot be converted to a string (${kindOf(thrown)})`;
   }
 }
 

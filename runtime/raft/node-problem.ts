@@ -42,7 +42,7 @@ export function guardedCallback<Arguments extends readonly unknown[]>(
   report: ReportProblem = () => {},
 ): (...args: Arguments) => void {
   const onThrown = (cause: unknown) => {
-    const detail = `${name} has thrown ${formatThrown(cause)}. The server goes on. Correct ${name}.`;
+    const detail = `${name} has thrown ${formatThrown(cause)}. The server keeps running. Fix ${name}.`;
     report({ kind: 'callbackFailed', peer: null, detail });
   };
   return (...args) => {

@@ -46,7 +46,7 @@ const valueTypes = {
   function: { description: 'a function', accepts: (value: unknown) => typeof value === 'function' },
   list: { description: 'a list', accepts: (value: unknown) => isObject(value) && Symbol.iterator in value },
   object: { description: 'an object', accepts: isObject },
-  text: { description: 'a text', accepts: (value: unknown) => typeof value === 'string' },
+  text: { description: 'a string', accepts: (value: unknown) => typeof value === 'string' },
 } as const;
 
 /** The position of the validator within the options of a call. */
@@ -137,7 +137,7 @@ function validateType({ call, path }: Scope, type: keyof typeof valueTypes, valu
   if (accepts(value)) return;
   const option = `${path.join('.')} of ${call}`;
   throw invalidArgument(
-    `Cannot use ${describe(value)} as ${option}: it is ${description}. Correct it, or leave it out.`,
+    `Cannot use ${describe(value)} as ${option}: it must be ${description}. Correct it, or leave it out.`,
   );
 }
 
@@ -148,14 +148,14 @@ export function validateNumber(option: string, value: unknown, { least, most, wh
   const kind = whole ? 'whole number' : 'number';
   const range = most === Number.POSITIVE_INFINITY ? `of at least ${least}` : `from ${least} to ${most}`;
   throw invalidArgument(
-    `Cannot use ${describe(value)} as ${option}: it is a ${kind} ${range}. Correct it, or leave it out.`,
+    `Cannot use ${describe(value)} as ${option}: it must be a ${kind} ${range}. Correct it, or leave it out.`,
   );
 }
 
 function unknownOption({ call, root, path }: Scope, name: string, types: OptionTypes): InvalidOptionsError {
   const option = `${[...path, name].join('.')} of ${call}`;
   const advice = adviceFor(name, path, { root, types });
-  return invalidArgument(`Cannot use the option ${option}: there is none of this name. ${advice}`);
+  return invalidArgument(`Cannot use the option ${option}: it does not exist. ${advice}`);
 }
 
 /** Suggests the option that was probably meant, with its path if it belongs elsewhere. */

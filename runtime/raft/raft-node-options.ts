@@ -220,7 +220,7 @@ function configurationOf({ voters, addresses }: RaftNodeOptions): Configuration 
   const problem = configurationProblem(configuration);
   if (problem === null) return configuration;
   throw new InvalidOptionsError(
-    `Cannot begin a cluster with these servers: ${problem} List fewer servers, or shorter addresses.`,
+    `Cannot create a cluster with these servers: ${problem} List fewer servers, or shorter addresses.`,
   );
 }
 
@@ -253,13 +253,13 @@ export function refuseName(name: unknown, what = 'server'): void {
   const problem = nameProblem(name);
   if (problem === null) return;
   throw new InvalidOptionsError(
-    `Cannot use ${formatValue(name)} as the name of a ${what}: a name is a text of 1 to ${MAX_NAME_BYTES} bytes of ` +
+    `Cannot use ${formatValue(name)} as the name of a ${what}: a name is a string of 1 to ${MAX_NAME_BYTES} bytes of ` +
       `UTF-8, and this one ${problem}. Choose another name.`,
   );
 }
 
 function nameProblem(name: unknown): string | null {
-  if (typeof name !== 'string') return 'is not a text';
+  if (typeof name !== 'string') return 'is not a string';
   if (!isWellFormedText(name)) return 'contains half of a surrogate pair, which UTF-8 cannot encode';
   const bytes = utf8Length(name);
   return bytes >= 1 && bytes <= MAX_NAME_BYTES ? null : `has ${bytes}`;
@@ -276,7 +276,7 @@ function validateVoters(voters: unknown): void {
   const duplicate = voters.find((name, position) => voters.indexOf(name) !== position);
   if (duplicate === undefined) return;
   throw new InvalidOptionsError(
-    `Cannot list the voter "${duplicate}" duplicate: a server has one vote. Delete one of them, or correct its name.`,
+    `Cannot list the voter "${duplicate}" twice: a server has one vote. Delete one of them, or correct its name.`,
   );
 }
 

@@ -146,7 +146,7 @@ export class DiskValues {
 
 function failure(reason: string, cause?: unknown): StorageFailedError {
   return new StorageFailedError(
-    `Cannot read the earlier value of a key from the disk: ${reason}. Restart the server, which builds its ` +
+    `Cannot read an old value of a key from the disk: ${reason}. Restart the server, which builds its ` +
       'store again from the snapshot and the log. If it happens again, replace the disk.',
     { cause },
   );

@@ -46,7 +46,7 @@ export class KeyValueRestoration implements SnapshotSink {
 
   abandon(): void {
     if (this.#error !== undefined) return;
-    this.#end(this.#damage(this.#sections.expected, 'a restoration that was given up'));
+    this.#end(this.#damage(this.#sections.expected, 'an abandoned restore'));
   }
 
   /** Returns true after the last section. Every other section must be full. */

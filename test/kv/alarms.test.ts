@@ -41,7 +41,7 @@ describe('while an alarm is raised', () => {
     expect(ask(machine, compact(5))).toMatchObject({ kind: 'done' });
   });
 
-  it('puts are refused until the last alarm has ended', () => {
+  it('puts are rejected until the last alarm has ended', () => {
     answerTo(machine, alarm('activate', largest));
 
     expect(ask(machine, alarm('deactivate', 7n))).toMatchObject({ members: [7] });

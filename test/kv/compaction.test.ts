@@ -38,11 +38,11 @@ describe('a compaction', () => {
     [[compact(-1)], 'compacted'],
     [[compact(4), compact(4)], 'compacted'],
     [[compact(4), compact(3)], 'compacted'],
-  ])('to an unavailable revision is refused', (requests, refusal) => {
+  ])('to an unavailable revision is rejected', (requests, refusal) => {
     expect(requests.map((request) => ask(machine, request)).at(-1)).toBe(refusal);
   });
 
-  it('to the current revision keeps the present state', () => {
+  it('to the current revision keeps the current state', () => {
     ask(machine, compact(6));
 
     expect(ask(machine, range('\0', { rangeEnd: key('\0'), revision: 6 }))).toMatchObject({ count: 2 });

@@ -83,7 +83,7 @@ describe('Put', () => {
     ['keyNotFound', put('new', '', { ignoreValue: true })],
     ['keyNotFound', put('new', '', { ignoreLease: true })],
     ['emptyKey', del('')],
-  ])('a command that is refused as %s changes nothing', (refusal, request) => {
+  ])('a command that is rejected as %s changes nothing', (refusal, request) => {
     const answer = ask(machine, request);
 
     expect(answer).toBe(refusal);

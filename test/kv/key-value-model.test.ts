@@ -11,7 +11,7 @@ import { anyRange, anyRequest } from './random-requests.ts';
 const requests = fc.array(anyRequest, { maxLength: 60, size: 'max' });
 const wholeHash: HashRequest = { kind: 'hash', revision: 0, from: key(''), seed: 0 };
 
-/** The model does not check requests that are refused without looking at the store. */
+/** The model does not check requests that are rejected without looking at the store. */
 function expected(naive: NaiveStore, request: KvRequest): unknown {
   return refusalOf(request) ?? legible(naive.execute(request));
 }

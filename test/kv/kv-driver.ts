@@ -17,7 +17,7 @@ import type {
 
 const nothing = byteString(new Uint8Array(0));
 
-/** The bytes of a text, each unit one byte. */
+/** The bytes of a string, each unit one byte. */
 export const key = (text: string) => byteString(Buffer.from(text, 'latin1'));
 
 export function put(name: string, value = '', more: Partial<PutRequest> = {}): PutRequest {
@@ -88,7 +88,7 @@ export function answerBytes(machine: StateMachine, request: KvRequest): Uint8Arr
   return queries.includes(request.kind) ? machine.query(bytes) : machine.apply(bytes);
 }
 
-/** The keys in the answer to a range, in order. */
+/** The keys in the response to a range, in order. */
 export function keysOf(machine: StateMachine, request: RangeRequest): string[] {
   const answer = decodeAnswer(machine.query(encodeRequest(request)));
   if (answer?.kind !== 'range') throw new Error(`The range was answered by ${answer?.kind}.`);

@@ -99,7 +99,7 @@ describe('a lease', () => {
     expect(ask(machine, txn([isLeased], [put('e', '', { lease: 9n })]))).toBe('leaseNotFound');
   });
 
-  it('is refused if its id exists, or if the store has no space', () => {
+  it('is rejected if its id exists, or if the store has no space', () => {
     expect(ask(machine, grant(7n))).toBe('leaseExists');
     ask(machine, { kind: 'alarm', action: 'activate', member: 1n });
     expect(ask(machine, grant(8n))).toBe('noSpace');

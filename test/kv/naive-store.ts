@@ -43,7 +43,7 @@ export class NaiveStore {
     return this.#states.length - 1;
   }
 
-  /** The keys and all readable versions, as one text. */
+  /** The keys and all readable versions, as one string. */
   visibleHistory(revision: number): string {
     const from = Math.max(1, this.#compacted);
     return JSON.stringify(this.#states.slice(from, revision + 1), (_, field) =>
@@ -100,7 +100,7 @@ export class NaiveStore {
   }
 
   /**
-   * Refuses requests that are not possible in the present state. Within a transaction, this includes a
+   * Rejects requests that are not possible in the current state. Within a transaction, this includes a
    * negative revision, and puts are checked first.
    */
   #check(request: Operation, atFirst: Pairs): void {

@@ -194,7 +194,7 @@ describe('a machine with values of earlier versions on the disk', () => {
     expect(valueAt(machine, 5)).toMatchObject({ kvs: [{ modRevision: 5 }] });
   });
 
-  it('refuses a value whose bytes have changed on the disk, and says what to do', async () => {
+  it('rejects a value whose bytes have changed on the disk, and says what to do', async () => {
     const files = new MemoryFiles();
     const machine = machineWith(files);
     putVersions(machine, 100);

@@ -90,7 +90,7 @@ it('a transaction that is nested too deeply is invalid, and does not exhaust the
   expect(decodeAnswer(bytes)).toBeUndefined();
 });
 
-it('an integer beyond 2^53, an unknown order and an unknown flag are refused', () => {
+it('an integer beyond 2^53, an unknown order and an unknown flag are rejected', () => {
   expect(decodeQuery(encodeRequest(range('a', { limit: 2 ** 53 })))).toBeUndefined();
   expect(decodeQuery(encodeRequest(range('a', { limit: 0.5 })))).toBeUndefined();
   const sorted = encodeRequest(range('a'));

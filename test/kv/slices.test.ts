@@ -1,4 +1,4 @@
-/** Requests in slices: the same answers as without slices, short slices, and a consistent view. */
+/** Requests in slices: the same responses as without slices, short slices, and a consistent view. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SlicedWork } from '../../runtime/raft/state-machine.ts';
@@ -33,7 +33,7 @@ interface Opened {
   readonly expected: Uint8Array;
 }
 
-/** Runs one slice of an open query, and checks the answer after the last one. */
+/** Runs one slice of an open query, and checks the response after the last one. */
 function runSlice(open: Opened[], place: number): void {
   const answer = open[place]?.work.next() ?? null;
   if (answer === null) return;
@@ -50,7 +50,7 @@ function filled(count: number, limits = {}): KeyValueMachine {
   return machine;
 }
 
-describe('in slices, a machine gives the same answers, byte for byte, as without slices', () => {
+describe('in slices, a machine gives the same responses, byte for byte, as without slices', () => {
   it('to any sequence of requests', () => {
     fc.assert(
       fc.property(requests, (requests) => {

@@ -25,7 +25,7 @@ const small = wholeOf(machineAfter(...history).snapshot());
 const old = [put('old', 'state')];
 
 /**
- * Restores in one piece and byte by byte. Both must be refused with the same error, and must not change the
+ * Restores in one chunk and byte by byte. Both must be rejected with the same error, and must not change the
  * state.
  */
 function expectRefused(damaged: Uint8Array, message: string | RegExp = ''): void {
@@ -38,7 +38,7 @@ function expectRefused(damaged: Uint8Array, message: string | RegExp = ''): void
   expect(wholeOf(machine.snapshot())).toEqual(wholeOf(machineAfter(...old).snapshot()));
 }
 
-describe('a snapshot is refused, and the machine keeps its state,', () => {
+describe('a snapshot is rejected, and the machine keeps its state,', () => {
   it('with any bit flipped', () => {
     for (let bit = 0; bit < small.length * 8; bit++) {
       const damaged = small.slice();
@@ -113,7 +113,7 @@ describe('a snapshot is refused, and the machine keeps its state,', () => {
   });
 });
 
-describe('a snapshot with correct checksums and impossible content is refused:', () => {
+describe('a snapshot with correct checksums and impossible content is rejected:', () => {
   const state = (revision: number, compactRevision: number) => [ITEM.state, revision, compactRevision];
   const named = (name: string) => [ITEM.key, name];
   const version = (mod: number, create: number, count: number) => [ITEM.version, mod, create, count, ''];

@@ -77,7 +77,7 @@ function sizeOf(laggard: Laggard): unknown {
   return { ...answer, bytes: 0 };
 }
 
-/** Reads the snapshot piece by piece between the steps, and calls `onStep` for each. */
+/** Reads the snapshot chunk by chunk between the steps, and calls `onStep` for each. */
 function pictureWhile(laggard: Laggard, steps: readonly Step[]): Uint8Array {
   const source = laggard.machine.snapshot();
   const pieces: Uint8Array[] = [];
@@ -196,7 +196,7 @@ describe('a snapshot', () => {
   const named = (name: number) => `k${String(name).padStart(6, '0')}`;
   const size = (machine: KeyValueMachine) => ask(machine, { kind: 'size' }) as Record<string, number>;
 
-  it('has pieces of 64 KiB, and empty ones if the search for the next key takes long', () => {
+  it('has chunks of 64 KiB, and empty ones if the search for the next key takes long', () => {
     const { machine } = laggardAfter([put(named(0)), put(named(many))]);
     const expected = wholeOf(machine.snapshot());
     const source = machine.snapshot();
@@ -267,7 +267,7 @@ describe('a planted fault is found:', () => {
   const once = { numRuns: 2000, seed: 7, endOnFailure: true };
   const isFound = () => fc.check(fc.property(history, restoredGoesTheSameWay), once).failed;
 
-  it('a snapshot that begins with its first piece', () => {
+  it('a snapshot that begins with its first chunk', () => {
     const { snapshot } = KeyValueMachine.prototype;
     vi.spyOn(KeyValueMachine.prototype, 'snapshot').mockImplementation(function late(this: KeyValueMachine) {
       let source: SnapshotSource | undefined;

@@ -59,7 +59,7 @@ it('the hash of a large store is computed in parts, and includes the last part',
   expect(hashOf(one).hash).not.toBe(hashOf(other).hash);
 });
 
-it('the hash at a compacted or future revision is refused', () => {
+it('the hash at a compacted or future revision is rejected', () => {
   const machine = machineAfter(put('a'), put('a'), compact(3));
   const at = (revision: number) => ask(machine, { kind: 'hash', revision, from: key(''), seed: 0 });
 

@@ -51,7 +51,7 @@ describe('a transaction', () => {
     expect(answer).toMatchObject({ answers: [{ kind: 'put' }, { kind: 'txn', succeeded: true }] });
   });
 
-  it('changes nothing if one of its operations is refused', () => {
+  it('changes nothing if one of its operations is rejected', () => {
     const refused = ask(machine, txn([], [put('a'), put('b', '', { ignoreValue: true })]));
 
     expect(refused).toBe('keyNotFound');
@@ -126,7 +126,7 @@ describe('a comparison', () => {
   });
 });
 
-describe('a transaction is refused', () => {
+describe('a transaction is rejected', () => {
   const many = (count: number, name = 'k') => Array.from({ length: count }, (_, at) => put(`${name}${at}`));
 
   it.each([

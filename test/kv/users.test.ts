@@ -74,7 +74,7 @@ describe('a change of users and roles', () => {
     ['a range that ends before it begins', roles.allow('reader', 'read', 'b', 'a'), 'invalidAuthManagement'],
     ['a permission for no key', roles.allow('reader', 'read', ''), 'invalidAuthManagement'],
     ['a permission that is not granted', roles.revoke('reader', 'a'), 'permissionNotGranted'],
-  ])('is refused for %s, and changes nothing', (_, change, refusal) => {
+  ])('is rejected for %s, and changes nothing', (_, change, refusal) => {
     const machine = machineWith(...some);
     const before = wholeOf(machine.snapshot());
 
@@ -203,7 +203,7 @@ describe('while authentication is enabled', () => {
     },
   );
 
-  it('requests in slices need the same rights', () => {
+  it('requests in slices need the same permissions', () => {
     const sliced = new KeyValueMachine({ limits: { keysAtOnce: 0, unitsPerSlice: 1 } });
     const sink = sliced.restore();
     sink.write(wholeOf(machine.snapshot()));
@@ -245,7 +245,7 @@ describe('while authentication is enabled', () => {
     expect(askAs(machine, { name: nothing, since: 0 }, put('b'))).toBe('permissionDenied');
   });
 
-  it('new rights hold at once', () => {
+  it('new permissions apply immediately', () => {
     machineChange(machine, roles.allow('writer', 'readwrite', 'x', '\0'));
     expect(askAs(machine, user, put('y'))).toMatchObject({ kind: 'put' });
 

@@ -22,7 +22,7 @@ test.each([
   ['a code page of Windows', [0x61, 0x0a, 0xe9, 0x62], 'line 2 has the byte 0xE9'],
   ['a character that is cut off at the end', [0x0a, 0x0a, 0xc3], 'line 3 has the byte 0xC3'],
   ['UTF-16 without a byte-order mark', [0x61, 0x00, 0x0a, 0x00], 'line 1 has a zero byte'],
-])('%s is refused with its line number', (_, bytes, reason) => {
+])('%s is rejected with its line number', (_, bytes, reason) => {
   const decode = () => decodeText(new Uint8Array(bytes));
 
   expect(decode).toThrow(NotUtf8Error);

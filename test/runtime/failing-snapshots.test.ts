@@ -9,7 +9,7 @@ const small = { maxEntries: 5, maxBytes: 1_000_000, keptEntries: 0, pieceBytes: 
 let cluster: NodeCluster;
 let problems: NodeProblem[];
 
-/** Keeps all commands as one text. */
+/** Keeps all commands as one string. */
 class Notes implements StateMachine {
   text = '';
 
@@ -92,7 +92,7 @@ describe('a server whose state machine returns no snapshot', () => {
     expect(cluster.node('n1').status().snapshotIndex).toBeGreaterThan(12);
   });
 
-  it('writes one very large piece in several parts', async () => {
+  it('writes one very large chunk in several parts', async () => {
     const stateMachine = new Notes();
     stateMachine.text = 'y'.repeat(1_000_000);
     await cluster.startNode('n1', { voters: ['n1'], stateMachine });

@@ -20,7 +20,7 @@ afterEach(async () => {
 });
 
 describe('a leader', () => {
-  it('refuses commands beyond the limit for uncommitted bytes, until a majority has answered (thesis §10.2)', async () => {
+  it('rejects commands beyond the limit for uncommitted bytes, until a majority has answered (thesis §10.2)', async () => {
     const cluster = await clusterOf({ maxUncommittedBytes: 2 });
     cluster.isLost = () => true;
     const taken = cluster.node('n1').propose(bytesOf('ab'));
@@ -30,7 +30,7 @@ describe('a leader', () => {
       name: 'QueueFullError',
       outcome: 'refused',
       message: expect.stringMatching(
-        /^Cannot take another command: the leader has too many uncommitted bytes/,
+        /^Cannot accept another command: the leader has too many uncommitted bytes/,
       ),
     });
     await cluster.settle();

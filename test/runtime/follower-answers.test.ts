@@ -97,7 +97,7 @@ test('a follower that cannot apply the command before the deadline says that it 
   const answer = cluster.node('n2').propose(bytesOf('a'));
   const late = Promise.all([
     expect(answer).rejects.toMatchObject({ name: 'RequestTimeoutError', outcome: 'unknown' }),
-    expect(answer).rejects.toThrow(/^The command took effect, but its answer is lost/),
+    expect(answer).rejects.toThrow(/^The command took effect, but its result is lost/),
   ]);
   await cluster.advance(6000);
 
@@ -109,7 +109,7 @@ test('a follower that stops before it has applied the command says that it took 
   await begin(3);
   cluster.isLost = logForN2;
   const answer = cluster.node('n2').propose(bytesOf('a'));
-  const lost = expect(answer).rejects.toThrow(/The command took effect, but its answer is lost/);
+  const lost = expect(answer).rejects.toThrow(/The command took effect, but its result is lost/);
   await cluster.settle();
 
   await cluster.node('n2').stop();
@@ -133,7 +133,7 @@ test('a query at a follower waits until all earlier commands are applied (thesis
   expect(await answerSoFar(answer)).toBe('all: a');
 });
 
-test('a query at a follower goes to the next leader if the present one is cut off (thesis §6.4)', async () => {
+test('a query at a follower goes to the next leader if the current one is cut off (thesis §6.4)', async () => {
   await begin(3);
   cluster.isLost = ({ to, from }) => to === 'n1' || from === 'n1';
   const answer = cluster.node('n2').read(bytesOf('all'));
@@ -145,7 +145,7 @@ test('a query at a follower goes to the next leader if the present one is cut of
   expect(await answerSoFar(answer)).toBe('all: ');
 });
 
-test('the answer to a query at a follower may be larger than a message (thesis §6.4)', async () => {
+test('the response to a query at a follower may be larger than a message (thesis §6.4)', async () => {
   await begin(3);
   const part = 'x'.repeat(3 * mebibyte);
   for (let count = 0; count < 3; count += 1) {

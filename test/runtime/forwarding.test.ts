@@ -75,7 +75,7 @@ describe('a forwarded request (thesis §6.2)', () => {
     expect(textOf(await answer)).toBe('1');
   });
 
-  it('frees its resources when its answer is lost', async () => {
+  it('frees its resources when its response is lost', async () => {
     await begin(3);
     let answers = 0;
     cluster.isLost = ({ type }) => {
@@ -91,7 +91,7 @@ describe('a forwarded request (thesis §6.2)', () => {
     expect(cluster.node('n2').status().openRequests).toBe(0);
   });
 
-  it('that is too large for the leader is refused at once, for that reason', async () => {
+  it('that is too large for the leader is rejected at once, for that reason', async () => {
     await begin(3);
     await cluster.node('n1').stop();
     await cluster.startNode('n1', { requestLimits: { maxRequestBytes: 4 } });
@@ -127,7 +127,7 @@ describe('the limits of a leader without a majority', () => {
 });
 
 describe('a node', () => {
-  it('refuses an empty command', async () => {
+  it('rejects an empty command', async () => {
     await begin(1);
 
     const answer = cluster.node('n1').propose(new Uint8Array(0));

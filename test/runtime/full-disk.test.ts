@@ -78,7 +78,7 @@ describe('a server whose disk is full', () => {
     expect(cluster.node('n1').status()).toMatchObject({ currentTerm: 1, commitIndex: 1 });
   });
 
-  it('refuses commands at once, even if there is a leader, because it could not apply them (thesis §6.2)', async () => {
+  it('rejects commands at once, even if there is a leader, because it could not apply them (thesis §6.2)', async () => {
     const cluster = await clusterOf(3);
     fill(cluster, 'n3', true);
     await put(cluster, 'n1', 'one', 100);
@@ -116,11 +116,11 @@ describe('a server whose disk is full', () => {
     expect([before, during, cluster.node(id).status().diskIsFull]).toEqual([false, true, false]);
     expect(problems).toEqual([
       { kind: 'diskFull', peer: null, detail: expect.stringContaining(`The disk of ${id} is full.`) },
-      { kind: 'diskHasRoom', peer: null, detail: expect.stringContaining(`${id} has room again`) },
+      { kind: 'diskHasRoom', peer: null, detail: expect.stringContaining(`${id} has space again`) },
     ]);
   });
 
-  it('reports that it has no room for the snapshot of its leader, and then that it has (§7)', async () => {
+  it('reports that it has no space for the snapshot of its leader, and then that it has (§7)', async () => {
     const problems: NodeProblem[] = [];
     const cluster = await clusterOf(3, {
       compactionLimits: { keptEntries: 0 },
@@ -143,11 +143,11 @@ describe('a server whose disk is full', () => {
 
     expect([during, cluster.node('n3').status().diskIsFull]).toEqual([true, false]);
     expect(problems.map(({ kind }) => kind)).toEqual(['diskFull', 'diskHasRoom']);
-    expect(problems[0]?.detail).toContain('cannot take the snapshot that its leader sends');
+    expect(problems[0]?.detail).toContain('cannot store the snapshot that its leader sends');
     expect(cluster.journal('n3')).toEqual(['one']);
   });
 
-  it('refuses commands with the reason if no other server can lead, and recovers by itself (§8)', async () => {
+  it('rejects commands with the reason if no other server can lead, and recovers by itself (§8)', async () => {
     const cluster = await clusterOf(1);
 
     fill(cluster, 'n1', true);

@@ -22,7 +22,7 @@ class Journal implements StateMachine {
     return bytesOf(`${textOf(request)}: ${this.commands.join(' ')}`);
   }
 
-  /** All commands as one text, in pieces of 16 bytes. */
+  /** All commands as one string, in chunks of 16 bytes. */
   snapshot(): SnapshotSource {
     const bytes = bytesOf(JSON.stringify(this.commands));
     let offset = 0;

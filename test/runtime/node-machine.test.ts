@@ -1,4 +1,4 @@
-/** The state machine of the program and the store for locks and maps share one log and one snapshot. */
+/** The state machine of the application and the store for locks and maps share one log and one snapshot. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -15,7 +15,7 @@ import { anyCuts, cutAt, wholeOf, writeAll } from '../contracts/snapshot-pieces.
 import { describeStateMachine } from '../contracts/state-machine.contract.ts';
 import { bytesOf } from './node-cluster.ts';
 
-/** Its state, its answers and its snapshot are the last command. */
+/** Its state, its responses and its snapshot are the last command. */
 class Echo implements StateMachine {
   last: Uint8Array = new Uint8Array(0);
 
@@ -81,7 +81,7 @@ it('reads many keys of the store in slices, also beside a state machine without 
   expect(answer).toEqual(machine.query(readAll));
 });
 
-/** Commands of the program, some of which look like commands for the store. */
+/** Commands of the application, some of which look like commands for the store. */
 const ownCommand = fc
   .tuple(fc.constantFrom(new Uint8Array(0), prefix(), setA), fc.uint8Array({ minLength: 1, maxLength: 20 }))
   .map(([start, rest]) => Uint8Array.of(...start, ...rest));
@@ -100,7 +100,7 @@ describeStateMachine('NodeMachine', {
   wholeState: bytesOf('all'),
 });
 
-describe('the state machine of the program', () => {
+describe('the state machine of the application', () => {
   it('gets its commands unchanged, also if they look like commands for the store', () => {
     fc.assert(
       fc.property(ownCommand, (command) => {
@@ -141,7 +141,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('is refused if it ends within the store', () => {
+  it('is rejected if it ends within the store', () => {
     const machine = create();
     machine.apply(setA);
     const whole = wholeOf(machine.snapshot());

@@ -48,7 +48,7 @@ async function passWithDisk(milliseconds: number): Promise<void> {
   }
 }
 
-it('goes on with its job, which knows it directly after the process was blocked (thesis §6.4.1)', async () => {
+it('continues its job, which knows it directly after the process was blocked (thesis §6.4.1)', async () => {
   const runs = await begin();
 
   block(cluster.clock, 100 * ELECTION_TIMEOUT_MS);

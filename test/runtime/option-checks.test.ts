@@ -29,7 +29,7 @@ it.each<readonly [string, unknown, string]>([
   [
     'misspelled',
     { statemachine: {} },
-    'option statemachine of openIt: there is none of this name. Did you mean stateMachine?',
+    'option statemachine of openIt: it does not exist. Did you mean stateMachine?',
   ],
   [
     'one level too high',
@@ -40,40 +40,40 @@ it.each<readonly [string, unknown, string]>([
   [
     'one level too deep',
     { timers: { stateMachine: {} } },
-    'option timers.stateMachine of openIt: there is none of this name. Did you mean stateMachine, outside of timers?',
+    'option timers.stateMachine of openIt: it does not exist. Did you mean stateMachine, outside of timers?',
   ],
   ['misspelled inside of an object', { timers: { electionTimeout: 1 } }, 'Did you mean electionTimeoutMs?'],
   [
     'misspelled in an element of a list',
     { seeds: [{ hots: 'a' }] },
-    'option seeds.hots of openIt: there is none of this name. Did you mean host?',
+    'option seeds.hots of openIt: it does not exist. Did you mean host?',
   ],
   ['a part of a name', { machine: {} }, 'Did you mean stateMachine?'],
   ['short, and unlike every other one', { port: 1 }, 'The options are stateMachine'],
   ['unlike every other one', { flavour: 1 }, 'The options are stateMachine, isReadOnly, timers, seeds.'],
   ['deprecated, and misspelled', { jions: true }, 'The options are stateMachine'],
   ['a property of every object', { toString: 5 }, 'the option toString of openIt'],
-])('refuses an option that is %s', (_, options, text) => {
+])('rejects an option that is %s', (_, options, text) => {
   expect(messageFor(options)).toContain(text);
 });
 
 it.each<readonly [unknown, string]>([
   [
     { isReadOnly: 'true' },
-    'Cannot use "true" as isReadOnly of openIt: it is true or false. Correct it, or leave it out.',
+    'Cannot use "true" as isReadOnly of openIt: it must be true or false. Correct it, or leave it out.',
   ],
-  [{ stateMachine: () => 1 }, 'Cannot use Function as stateMachine of openIt: it is an object.'],
+  [{ stateMachine: () => 1 }, 'Cannot use Function as stateMachine of openIt: it must be an object.'],
   [{ timers: 5 }, 'Cannot use 5 as timers: it is not an object of options.'],
   [
     { timers: { electionTimeoutMs: '400' } },
-    'Cannot use "400" as timers.electionTimeoutMs: it is a number of at least 1.',
+    'Cannot use "400" as timers.electionTimeoutMs: it must be a number of at least 1.',
   ],
   [{ timers: { electionTimeoutMs: Number.NaN } }, 'Cannot use NaN as timers.electionTimeoutMs'],
   [{ timers: { electionTimeoutMs: -1 } }, 'Cannot use -1 as timers.electionTimeoutMs'],
-  [{ seeds: 'host' }, 'Cannot use "host" as seeds of openIt: it is a list.'],
+  [{ seeds: 'host' }, 'Cannot use "host" as seeds of openIt: it must be a list.'],
   [undefined, 'Cannot use undefined as the options of openIt'],
   ['shared', 'Cannot use "shared" as the options of openIt'],
-])('refuses %j', (options, text) => {
+])('rejects %j', (options, text) => {
   expect(messageFor(options)).toContain(text);
 });
 

@@ -101,7 +101,7 @@ it('messages that depend on entries that wait for space are sent with them', () 
   expect(storage.crash().log).toHaveLength(12);
 });
 
-it('entries that waited for space are confirmed in the present term (thesis §10.2.1)', () => {
+it('entries that waited for space are confirmed in the current term (thesis §10.2.1)', () => {
   const { storage, effects, saved, lookForRoom } = fullServer();
   effects.saveEntries(entries(11, 2));
   effects.flush();

@@ -7,7 +7,7 @@ import { snapshotMark } from '../paper/events.ts';
 
 const PIECE = new Uint8Array(128 * 1024);
 
-/** A server whose snapshot has eight pieces, and which counts the written ones. */
+/** A server whose snapshot has eight chunks, and which counts the written ones. */
 function coordinator() {
   const clock = new VirtualClock();
   const written = { pieces: 0 };

@@ -74,7 +74,7 @@ describe.each(readings)('a text file that is read %s', (_, read) => {
 it.each([
   ['is packed with another program', Buffer.from('PK\x03\x04'.padEnd(1000))],
   ['was packed twice', gzipSync(packed)],
-])('a file that %s is closed when it is refused', async (_, bytes) => {
+])('a file that %s is closed when it is rejected', async (_, bytes) => {
   let isOpen = true;
   async function* file() {
     try {
@@ -88,7 +88,7 @@ it.each([
   expect(isOpen).toBe(false);
 });
 
-it('a packed file may be larger than the memory for a text, if its lines are read one by one', async () => {
+it('a packed file may be larger than the memory for a string, if its lines are read one by one', async () => {
   const line = Buffer.alloc(constants.MAX_STRING_LENGTH / 16, 'x');
   line[line.length - 1] = 0x0a;
   const path = fileWith(Buffer.concat(Array(17).fill(gzipSync(line, { level: 1 }))));

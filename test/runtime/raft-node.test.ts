@@ -82,7 +82,7 @@ describe('a cluster of nodes', () => {
     expect(textOf(await answer)).toBe('1');
   });
 
-  it('refuses a command that found no leader before its deadline, so that a retry is safe', async () => {
+  it('rejects a command that found no leader before its deadline, so that a retry is safe', async () => {
     const cluster = await clusterOf(3);
     await cluster.node('n2').stop();
     await cluster.node('n3').stop();
@@ -186,7 +186,7 @@ describe('a node', () => {
     expect(cluster.node('n1').status().commitIndex).toBe(1);
   });
 
-  it('refuses requests beyond its limits, with the reason', async () => {
+  it('rejects requests beyond its limits, with the reason', async () => {
     const cluster = await clusterOf(1, { requestLimits: { maxOpenRequests: 2, maxRequestBytes: 10 } });
 
     const tooLarge = cluster.node('n1').propose(new Uint8Array(11));
@@ -231,7 +231,7 @@ describe('a node', () => {
     await expect(waiting).rejects.toMatchObject({ name: 'NodeStoppedError', outcome: 'refused' });
   });
 
-  it('refuses invalid options', async () => {
+  it('rejects invalid options', async () => {
     await expect(clusterOf(3, { id: 'n9' })).rejects.toThrow(InvalidOptionsError);
     const tooClose = { timers: { electionTimeoutMs: 100, heartbeatIntervalMs: 50 } };
     await expect(clusterOf(3, tooClose)).rejects.toThrow(/at least five times/);

@@ -1,4 +1,4 @@
-/** Invalid arguments: each is refused with a typed error that says why. */
+/** Invalid arguments: each is rejected with a typed error that says why. */
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { openNode } from '../../runtime/node/open-node.ts';
@@ -31,7 +31,7 @@ describe('a request', () => {
     ['ArrayBuffer', new ArrayBuffer(2)],
     ['Array', [1, 2]],
     ['Object', { byteLength: 2, [Symbol.toStringTag]: 'Object' }],
-  ])('is refused if its type is %s', async (kind, payload) => {
+  ])('is rejected if its type is %s', async (kind, payload) => {
     const cluster = await leaderAlone();
     const node = cluster.node('n1');
 
@@ -43,7 +43,7 @@ describe('a request', () => {
     for (const error of thrown) {
       expect(error).toBeInstanceOf(RaftError);
       expect(error).toMatchObject({ name: 'InvalidOptionsError', outcome: 'refused' });
-      expect((error as Error).message).toContain(`that is no Uint8Array: it is ${kind}. Encode it first`);
+      expect((error as Error).message).toContain(`that is not a Uint8Array: it is ${kind}. Encode it first`);
     }
     expect(cluster.journal('n1')).toEqual([]);
   });
@@ -72,7 +72,7 @@ describe('a request', () => {
     expect(cluster.journal('n1')).toEqual(['text']);
   });
 
-  it('counts against no limit if it is refused', async () => {
+  it('counts against no limit if it is rejected', async () => {
     const cluster = await leaderAlone();
     const node = cluster.node('n1');
     await expect(node.propose('text' as never)).rejects.toThrow(RaftError);
@@ -122,7 +122,7 @@ describe('a server cannot be created', () => {
     [
       'half an entry',
       batches({ maxBatchEntries: 1.5 }),
-      'maxBatchEntries: it is a whole number from 1 to 65536',
+      'maxBatchEntries: it must be a whole number from 1 to 65536',
     ],
     ['NaN entries', batches({ maxBatchEntries: NaN }), 'Cannot use NaN as batchLimits.maxBatchEntries'],
     ['no window', flow({ maxInFlightMessages: 0 }), 'Cannot use 0 as flowLimits.maxInFlightMessages'],

@@ -28,7 +28,7 @@ async function restart(id: string): Promise<void> {
 const readLocal = (id: string) => cluster.node(id).readLocal(bytesOf('local'));
 
 describe('a server that has restarted', () => {
-  it('never answers a local read with less than before, but refuses it if there is no leader (§5.3)', async () => {
+  it('never answers a local read with less than before, but rejects it if there is no leader (§5.3)', async () => {
     await begin();
     expect(textOf(await settled(readLocal('n3')))).toBe('local: a b c');
     cluster.isLost = ({ from, to }) => from === 'n3' || to === ('n3' as NodeId);

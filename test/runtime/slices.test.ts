@@ -73,7 +73,7 @@ describe('a command in slices', () => {
     expect(machine.commands).toEqual(['first', 'big 20', 'last']);
   });
 
-  it('does not delay the answers to earlier commands', async () => {
+  it('does not delay the responses to earlier commands', async () => {
     await begin(1);
 
     const [first, big] = [propose('first'), propose('big 20')];

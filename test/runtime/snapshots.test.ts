@@ -85,7 +85,7 @@ describe('the log of a node', () => {
 });
 
 describe('a follower that needs compacted entries', () => {
-  it('receives the snapshot in pieces and continues with the log (§7)', async () => {
+  it('receives the snapshot in chunks and continues with the log (§7)', async () => {
     const cluster = await clusterOf(3, { compactionLimits: small });
     cluster.isLost = ({ from, to }) => from === 'n3' || to === 'n3';
     await cluster.elect('n1');

@@ -269,7 +269,7 @@ describe('a callback', () => {
       },
     ],
     ['rejects', () => Promise.reject(new Error('no pager'))],
-  ])('that %s is reported, and the server goes on', async (_name, callback) => {
+  ])('that %s is reported, and the server continues', async (_name, callback) => {
     await begin(machineWith({}), { onLeader: callback as () => void });
 
     expect(await propose('n2', 'buy milk')).toEqual(bytesOf('1'));

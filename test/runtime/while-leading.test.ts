@@ -182,7 +182,7 @@ describe('a job', () => {
 });
 
 describe('the call of whileLeading', () => {
-  it('resolves with the result of the job, and its server goes on leading', async () => {
+  it('resolves with the result of the job, and its server remains the leader', async () => {
     const run = await begin();
 
     run.end('done');
@@ -296,7 +296,7 @@ it('restarted servers keep the promise that they made to a leader (thesis §6.4.
 });
 
 describe('leaders()', () => {
-  it('gives the present leader and each change, and ends with the node', async () => {
+  it('gives the current leader and each change, and ends with the node', async () => {
     await cluster.start();
     await cluster.elect('n1');
     const seen: string[] = [];

@@ -129,7 +129,7 @@ describe('openNode', () => {
     expect(textOf(await (await open('sessions')).read(bytesOf('')))).toBe('0,7');
   });
 
-  it('does not record a machine that it refuses in a directory of an earlier version', async () => {
+  it('does not record a machine that it rejects in a directory of an earlier version', async () => {
     const { dataDir, open } = await directory();
     const before = await open('plain');
     await before.propose(Uint8Array.of(9));
@@ -177,7 +177,7 @@ describe('a node with any storage', () => {
     expect(cluster.failures).toEqual([]);
   });
 
-  it('accepts a SessionMachine that a wrapper of the program hides', async () => {
+  it('accepts a SessionMachine that a wrapper of the application hides', async () => {
     const { cluster, restart, propose } = await startedWith({ stateMachine: new SessionMachine(recorder()) });
     await propose(encodeCommand({ kind: 'open' }), call);
     const hidden = new SessionMachine(recorder());
@@ -189,7 +189,7 @@ describe('a node with any storage', () => {
     expect([textOf(hidden.query(bytesOf(''))), cluster.failures]).toEqual(['5', []]);
   });
 
-  it('refuses a command for which proposalError returns an error of another class', async () => {
+  it('rejects a command for which proposalError returns an error of another class', async () => {
     const proposalError = () => new Error('No milk.') as never;
     const { propose } = await startedWith({ stateMachine: { ...recorder(), proposalError } });
 
@@ -209,7 +209,7 @@ describe('a node with any storage', () => {
     await expect(started).rejects.toThrow(/keeps its state. If it was written without SessionMachine/);
   });
 
-  it('reports an invalid command between those of sessions, and goes on', async () => {
+  it('reports an invalid command between those of sessions, and continues', async () => {
     const { cluster, problems, restart, propose } = await startedWith({ stateMachine: recorder() });
     await propose(bytesOf('milk'), bytesOf('tea'), encodeCommand({ kind: 'open' }), call);
     const machine = recorder();

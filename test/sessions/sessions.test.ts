@@ -83,7 +83,7 @@ function finished(begun: Uint8Array | SlicedWork): Uint8Array {
 const call = (session: number, sequence: number, acknowledged = 0) =>
   encodeCommand({ kind: 'call', session, sequence, acknowledged, payload: bytesOf('x') });
 
-/** The status as a number and the answer as text. */
+/** The status as a number and the response as text. */
 const answerOf = (machine: SessionMachine, command: Uint8Array) => {
   const answer = machine.apply(command);
   return `${answer[0]} ${textOf(answer.subarray(1))}`.trim();
@@ -167,7 +167,7 @@ describe('a command of a session', () => {
 });
 
 describe('a machine that works in slices', () => {
-  it('also works in slices with sessions, with the same answers and the same state', () => {
+  it('also works in slices with sessions, with the same responses and the same state', () => {
     fc.assert(
       fc.property(fc.array(anyCommand.map(encodeCommand), { maxLength: 30 }), (history) => {
         const whole = new SessionMachine(new Counter(), { maxSessions: 3 }) as SessionMachine & Snapshotting;
@@ -223,7 +223,7 @@ describe('the snapshot of a SessionMachine', () => {
     );
   });
 
-  it('is refused if a bit of the sessions is flipped, or if their end is missing', () => {
+  it('is rejected if a bit of the sessions is flipped, or if their end is missing', () => {
     const whole = wholeOf(machineAfter([encodeCommand({ kind: 'open' }), call(1, 3)]).snapshot());
     for (let place = 8; place < 60; place += 1) {
       const damaged = whole.slice();
@@ -257,7 +257,7 @@ function unreliable(machine: StateMachine, results: ('ok' | 'refused' | 'lost be
 }
 
 describe('a client with a session', () => {
-  it('repeats a command until its answer arrives, and it takes effect once (thesis §6.3)', async () => {
+  it('repeats a command until its response arrives, and it takes effect once (thesis §6.3)', async () => {
     const counter = new Counter();
     const node = unreliable(new SessionMachine(counter), ['ok', 'lost before', 'lost after', 'ok']);
     const session = await openSession(node);
@@ -310,7 +310,7 @@ describe('a client with a session', () => {
     await expect(prepared.send()).rejects.toMatchObject({ name: 'SessionExpiredError', outcome: 'unknown' });
   });
 
-  it('bounds the answers that servers keep for an interrupted call, until it is abandoned', async () => {
+  it('bounds the responses that servers keep for an interrupted call, until it is abandoned', async () => {
     const large = new Uint8Array(33 * 1024 * 1024);
     const machine = new SessionMachine({
       apply: ([size]) => large.subarray(0, size ? undefined : 0),

@@ -14,9 +14,9 @@ export interface DiskWatchDependencies {
 type Refused = 'entries' | 'ownSnapshot' | 'receivedSnapshot';
 
 const consequences: Readonly<Record<Refused, string>> = {
-  entries: 'saves no entries, refuses commands and cannot lead',
+  entries: 'saves no entries, rejects commands and cannot be the leader',
   ownSnapshot: 'cannot take a snapshot, so its log grows',
-  receivedSnapshot: 'cannot take the snapshot that its leader sends, and falls behind',
+  receivedSnapshot: 'cannot store the snapshot that its leader sends, and falls behind',
 };
 
 export class DiskWatch {
@@ -41,7 +41,7 @@ export class DiskWatch {
     const need = refused === 'entries' ? storage.spaceNeed?.() : undefined;
     const reason = need === undefined ? '' : `: ${describeNeed(need)}`;
     const detail =
-      `The disk of ${id} is full${reason}. Until there is room, the server ${consequences[refused]}. Make room: it ` +
+      `The disk of ${id} is full${reason}. Until space is freed, the server ${consequences[refused]}. Free some space: it ` +
       'then continues without a restart.';
     onProblem({ kind: 'diskFull', peer: null, detail });
   }
@@ -50,7 +50,7 @@ export class DiskWatch {
     const had = refused.filter((each) => this.#refused.delete(each));
     if (had.length === 0 || this.#refused.size > 0) return;
     const { id, onProblem } = this.#dependencies;
-    const detail = `The disk of ${id} has room again, and the server continues.`;
+    const detail = `The disk of ${id} has space again, and the server continues.`;
     onProblem({ kind: 'diskHasRoom', peer: null, detail });
   }
 }

@@ -90,7 +90,7 @@ export function quietly(run: () => unknown): void {
 
 function restoreFailed(why: string, cause?: unknown): RestoreFailedError {
   return new RestoreFailedError(
-    `the state machine cannot restore a snapshot: ${why}. Correct the state machine, then start the server again.`,
+    `the state machine cannot restore a snapshot: ${why}. Fix the state machine, then start the server again.`,
     { cause },
   );
 }

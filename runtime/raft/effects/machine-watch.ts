@@ -89,7 +89,7 @@ export class MachineWatch implements Stopwatch {
     if (clock.nowMs() - this.#skipReportedMs < REPORT_INTERVAL_MS) return;
     this.#skipReportedMs = clock.nowMs();
     const detail =
-      `The command of entry ${index} was skipped or misread: ${reason}. It is number ${this.#skippedCount} since the start; ` +
+      `The command of entry ${index} was skipped or misread: ${reason}. Skipped since the start: ${this.#skippedCount}; ` +
       'more are reported once a minute. Check that every server has the state machine for which the log was written.';
     onProblem({ kind: 'commandSkipped', peer: null, detail });
   }
@@ -116,7 +116,7 @@ export class MachineWatch implements Stopwatch {
     const detail =
       `The state machine has blocked the event loop for ${Math.round(tookMs)} ms in ${call}${often}. Votes, heartbeats ` +
       'and clients wait meanwhile, and a leader that is silent for too long is replaced. Let the state machine do ' +
-      'less at a time, or give it applyInSlices() and queryInSlices(). If it does little, the host is overloaded, and ' +
+      'less at a time, or give it applyInSlices() and queryInSlices(). If it is already fast, the host is overloaded, and ' +
       'the process had to wait for a CPU.';
     this.#dependencies.onProblem({ kind: 'slowStateMachine', peer: null, detail });
   }

@@ -113,9 +113,7 @@ export class QueryRunner {
       !((this.#running.length > 0 || shouldReadClock(count)) && this.#budget.isSpent())
     );
     this.#isRunning = false;
-    watch.note(clock.nowMs() - beganMs, () =>
-      count === 1 ? 'a query' : `${count} queries, or parts of them`,
-    );
+    watch.note(clock.nowMs() - beganMs, () => (count === 1 ? 'a query' : `${count} queries or query slices`));
   }
 
   #beginOldest(): void {

@@ -220,8 +220,8 @@ export class SnapshotCoordinator {
   #reportFailure({ lastIncludedIndex }: SnapshotMetadata, cause: unknown): void {
     if (cause instanceof SnapshotRefusedError) {
       const detail =
-        `The state machine did not return a snapshot at entry ${lastIncludedIndex}: ${cause.message}. The server goes ` +
-        'on, but cannot compact its log. Correct the state machine.';
+        `The state machine did not return a snapshot at entry ${lastIncludedIndex}: ${cause.message}. The server keeps ` +
+        'running, but cannot compact its log. Fix the state machine.';
       this.#dependencies.onProblem({ kind: 'snapshotRefused', peer: null, detail });
     }
     this.#dependencies.onEvent({ type: 'SnapshotFailed', lastIncludedIndex });

@@ -168,7 +168,7 @@ export class ClientRequest {
     const previous: readonly RequestState[] = previousStates[next];
     if (!previous.includes(this.#state)) {
       throw new Error(
-        `A request that is ${this.#state} cannot become ${next}. Report this bug of raftchart.`,
+        `A request that is ${this.#state} cannot become ${next}. This is a bug in raftchart: please report it.`,
       );
     }
     this.#state = next;

@@ -110,7 +110,7 @@ export function errorOnStop({ state, kind }: ClientRequest, reason: NodeStoppedE
   }
   if (state === 'waitingToApply') {
     return new OutcomeUnknownError(
-      `${reason.message} The command took effect, but its answer is lost. Do not repeat it: read.`,
+      `${reason.message} The command took effect, but its result is lost. Do not retry it: read the state instead.`,
     );
   }
   return new OutcomeUnknownError(`${reason.message} The command was in progress and may still take effect.`);
@@ -118,9 +118,9 @@ export function errorOnStop({ state, kind }: ClientRequest, reason: NodeStoppedE
 
 const delays: Readonly<Partial<Record<RequestState, string>>> = {
   proposed: 'No majority confirmed it',
-  forwarded: 'The leader did not answer',
+  forwarded: 'The leader did not respond',
   waitingToApply: 'This server did not catch up with the leader',
-  querying: 'The state machine did not answer it',
+  querying: 'The state machine did not finish it',
 };
 
 function timeoutOf({ state, kind }: ClientRequest): RaftError {
@@ -132,17 +132,17 @@ function timeoutOf({ state, kind }: ClientRequest): RaftError {
   }
   const delay = delays[state];
   if (kind !== 'command') {
-    return new RequestTimeoutError(`The query failed: ${delay} before the deadline. Ask again.`, 'refused');
+    return new RequestTimeoutError(`The query failed: ${delay} before the deadline. Try again.`, 'refused');
   }
   if (state === 'waitingToApply') {
     return new RequestTimeoutError(
-      `The command took effect, but its answer is lost: ${delay} before the deadline. Do not repeat it: read.`,
+      `The command took effect, but its result is lost: ${delay} before the deadline. Do not retry it: read the state instead.`,
       'unknown',
     );
   }
   return new RequestTimeoutError(
     `The outcome of the command is unknown: ${delay} before the deadline. It may still take effect: read before ` +
-      'you repeat it.',
+      'you retry it.',
     'unknown',
   );
 }

@@ -119,7 +119,7 @@ export class RequestBatcher {
     } else {
       request.fail(
         new OutcomeUnknownError(
-          'Leadership was lost before a majority had the command. It may still take effect: read before you repeat it.',
+          'Leadership was lost before a majority had the command. It may still take effect: read before you retry it.',
         ),
       );
     }
@@ -146,11 +146,11 @@ export class RequestBatcher {
 
 /** Shared by all requests: capturing a stack trace is expensive, and the peer sees only the error kind. */
 const notLeading = new NotLeaderError(
-  'This server does not lead. Ask the leader, or any server that knows it.',
+  'This server is not the leader. Ask the leader, or any server that knows it.',
 );
 
 function tooMuchUncommitted(): QueueFullError {
   return new QueueFullError(
-    'Cannot take another command: the leader has too many uncommitted bytes. Wait for answers, then try again.',
+    'Cannot accept another command: the leader has too many uncommitted bytes. Wait for pending requests, then try again.',
   );
 }

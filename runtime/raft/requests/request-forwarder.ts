@@ -194,8 +194,8 @@ export class RequestForwarder {
     if (request.kind === 'query') return this.#waitAgain(request);
     request.fail(
       new OutcomeUnknownError(
-        `The command was forwarded to ${leaderId}, which lost leadership or the connection before it answered. It ` +
-          'may still take effect: read before you repeat it.',
+        `The command was forwarded to ${leaderId}, which lost leadership or the connection before it responded. It ` +
+          'may still take effect: read before you retry it.',
       ),
     );
   }
@@ -220,7 +220,7 @@ export class RequestForwarder {
 }
 
 function queueFull(leaderId: NodeId): string {
-  return `The leader ${leaderId} has too many open requests. Wait for answers, then try again.`;
+  return `The leader ${leaderId} has too many pending requests. Wait for pending requests, then try again.`;
 }
 
 function tooLarge(leaderId: NodeId): string {
@@ -229,8 +229,8 @@ function tooLarge(leaderId: NodeId): string {
 
 function answerTooLarge(leaderId: NodeId): string {
   return (
-    `The command took effect, but its answer is larger than ${leaderId}, the leader, sends to another server. ` +
-    'Do not repeat it: read what you need, or send such commands to the leader.'
+    `The command took effect, but its result is larger than ${leaderId}, the leader, sends to another server. ` +
+    'Do not retry it: read the state instead, or send such commands to the leader.'
   );
 }
 

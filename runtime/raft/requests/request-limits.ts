@@ -32,7 +32,7 @@ export function refusalOf(
 ): RaftError | null {
   if (!isBytes(payload)) {
     return invalidArgument(
-      `Cannot take a ${kind} that is no Uint8Array: it is ${kindOf(payload)}. Encode it first, a text for ` +
+      `Cannot accept a ${kind} that is not a Uint8Array: it is ${kindOf(payload)}. Encode it first, a string for ` +
         'example with new TextEncoder().encode(text).',
     );
   }
@@ -40,12 +40,12 @@ export function refusalOf(
   if (kind === 'command' && bytes === 0) return new EmptyCommandError();
   if (bytes > maxRequestBytes) {
     return new RequestTooLargeError(
-      `Cannot take a ${kind} of ${bytes} bytes: the limit is ${maxRequestBytes}. Split it, or raise the limit.`,
+      `Cannot accept a ${kind} of ${bytes} bytes: the limit is ${maxRequestBytes}. Split it, or raise the limit.`,
     );
   }
   if (requestCount < maxOpenRequests && byteCount + bytes <= maxOpenBytes) return null;
   return new QueueFullError(
-    `Cannot take another request: ${requestCount} are open with ${byteCount} bytes, the limits are ` +
-      `${maxOpenRequests} and ${maxOpenBytes}. Wait for answers, then try again.`,
+    `Cannot accept another request: ${requestCount} are pending with ${byteCount} bytes, the limits are ` +
+      `${maxOpenRequests} and ${maxOpenBytes}. Wait for pending requests, then try again.`,
   );
 }

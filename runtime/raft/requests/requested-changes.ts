@@ -62,7 +62,7 @@ function checkedChange(change: RequestedChange): MemberChange {
   }
   if (typeof address !== 'string' || utf8Length(address) > MAX_ADDRESS_BYTES) {
     throw invalidArgument(
-      `Cannot use the address of ${id}: it must be a text of at most ${MAX_ADDRESS_BYTES} bytes. Correct it.`,
+      `Cannot use the address of ${id}: it must be a string of at most ${MAX_ADDRESS_BYTES} bytes. Correct it.`,
     );
   }
   return { kind, id: id as NodeId, address };

@@ -24,7 +24,7 @@ export class SessionExpiredError extends RaftError {
     super(
       outcome === 'refused'
         ? 'The command was not applied: the session has expired. Open another one, then try again.'
-        : 'The outcome of the command is unknown: it was repeated, and the session has expired meanwhile. Check whether it ' +
+        : 'The outcome of the command is unknown: it was retried, and the session has expired meanwhile. Check whether it ' +
             'took effect before you try again in another session.',
       { outcome },
     );
@@ -156,7 +156,7 @@ export class ClientSession {
       );
     if (this.keptBytes > MAX_KEPT_BYTES)
       throw new QueueFullError(
-        `Cannot begin another call: the servers keep ${this.keptBytes} bytes of answers because an earlier call of this ` +
+        `Cannot begin another call: the servers keep ${this.keptBytes} bytes of results because an earlier call of this ` +
           `session is still open, and the limit is ${MAX_KEPT_BYTES}. Continue that call with send(), or abandon() it.`,
       );
     const sequence = this.nextSequence;

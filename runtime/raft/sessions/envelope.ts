@@ -112,7 +112,7 @@ export const isAnswer = (bytes: Uint8Array): boolean =>
 export function decodeAnswer(bytes: Uint8Array): SessionAnswer {
   const status = statuses[bytes[0] ?? -1];
   if (status === undefined)
-    throw new RangeError(`An answer cannot begin with ${bytes[0]}: the state machine has no sessions.`);
+    throw new RangeError(`A response cannot begin with ${bytes[0]}: the state machine has no sessions.`);
   return { status, payload: bytes.subarray(1) };
 }
 

@@ -76,7 +76,7 @@ export function refuseIfNotNewer(metadata: SnapshotMetadata, present: SnapshotMe
   const latest = present?.lastIncludedIndex ?? 0;
   if (metadata.lastIncludedIndex > latest) return;
   throw new BrokenInvariantError(
-    `Cannot commit a snapshot up to entry ${metadata.lastIncludedIndex}: the present one ends at entry ${latest}.`,
+    `Cannot commit a snapshot up to entry ${metadata.lastIncludedIndex}: the current one ends at entry ${latest}.`,
   );
 }
 

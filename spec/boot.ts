@@ -1,4 +1,4 @@
-/** Makes the state of a starting server from the contents of its disk. */
+/** Builds the state of a starting server from the contents of its disk. */
 
 import type {
   BatchLimits,
@@ -25,7 +25,7 @@ type Ballot = Pick<PersistentState, 'currentTerm' | 'votedFor'>;
 /** The contents of the disk, and the settings, of a server that starts. */
 export interface BootImage {
   readonly id: NodeId;
-  /** Counts only until the log or the snapshot has a configuration. @paper §6 */
+  /** Applies only until the log or the snapshot has a configuration. @paper §6 */
   readonly configuration: Configuration;
   readonly batchLimits: BatchLimits;
   readonly flowLimits: FlowLimits;

@@ -217,7 +217,7 @@ export function voteIn({ to, message }: SentMessage): NodeId | null {
   return message.type === 'RequestVoteResponse' && message.voteGranted ? to : null;
 }
 
-/** Returns a sentence about the violation by the server that made the step, or null. */
+/** Returns a description of the violation by the server that made the step, or null. */
 export type Check = (
   own: ServerView,
   before: Readonly<PreviousView>,

@@ -1,18 +1,18 @@
 /**
  * How other servers recognize a server whose disk was lost or replaced by an older copy. It could vote twice
- * in a term, and elect a leader that lacks committed entries, so it must not take part.
- * @paper §5.4, Figure 2
+ * in a term, and elect a leader that lacks committed entries, so it must not participate. @paper §5.4,
+ * Figure 2
  */
 
 import type { LogIndex, Term } from './vocabulary.ts';
 
 /** Sent to another server before the first message on each connection. */
 export interface DiskDescription {
-  /** A random name, made with the directory. */
+  /** A random id, generated when the directory was created. */
   readonly diskId: string;
   /** The number of times that a server was started with this directory, this start included. */
   readonly startCount: number;
-  /** Random names of the latest starts, the present one last. At least one. */
+  /** Random ids of the latest starts, the current one last. At least one. */
   readonly starts: readonly string[];
   /** The latest term that is durable. */
   readonly currentTerm: Term;
@@ -42,7 +42,7 @@ export type DiskLoss = 'everything' | 'start' | 'term' | 'entries';
 
 /**
  * Returns what the described disk has lost since another server remembered it; null if it has lost nothing.
- * An honest disk keeps its starts, never goes back to an earlier term, and never loses a committed entry.
+ * An intact disk keeps its starts, never goes back to an earlier term, and never loses a committed entry.
  * @paper §5.4.3, Figure 2
  */
 export function lossOf(described: DiskDescription, remembered: RememberedDisk): DiskLoss | null {

@@ -1,6 +1,4 @@
-/**
- * The effects that a server can order. The runtime carries them out in the order in which it receives them.
- */
+/** The effects that a server can emit. The runtime executes them in order. */
 
 import type { ChildCommands } from './children.ts';
 import type { FollowerEvent, FollowerProgress, FollowerTimer } from './followers.ts';
@@ -15,7 +13,7 @@ import type {
   Term,
 } from './vocabulary.ts';
 
-/** The result of a client's request. Each token is answered exactly once. */
+/** The result of a client's request. Each token gets exactly one response. */
 export type Answer =
   /**
    * The commands are committed and applied. Those with the tokens token … token + count − 1 have the indexes
@@ -23,7 +21,7 @@ export type Answer =
    */
   | { readonly outcome: 'done'; readonly token: number; readonly count: number; readonly index: LogIndex }
   /**
-   * The reads may query the state machine now. Another server may answer them when it has applied the log up
+   * The reads may query the state machine now. Another server may serve them when it has applied the log up
    * to index. @thesis §6.4
    */
   | { readonly outcome: 'readable'; readonly token: number; readonly count: number; readonly index: LogIndex }
@@ -41,13 +39,13 @@ export type Answer =
    */
   | { readonly outcome: 'unknown'; readonly token: number; readonly count: number };
 
-/** The reason why a request was refused. */
+/** The reason why a request was rejected. */
 export type Refusal =
   /** This server is not the leader. */
   | 'notLeader'
   /** The disk of this server is full. */
   | 'diskFull'
-  /** An earlier change of members is not finished. */
+  /** An earlier membership change is not finished. */
   | 'changeUnderWay'
   /** The leader has not committed an entry of its own term yet. */
   | 'termNotCommitted'
@@ -64,15 +62,15 @@ export type Refusal =
   /** Too many bytes are not committed yet. */
   | 'backlogFull';
 
-/** The server saw that a guarantee of the protocol is broken. It must stop. */
+/** The server saw that a protocol invariant is violated. It must stop. */
 export type BrokenInvariant = 'TwoLeadersInOneTerm' | 'CommittedEntryContradicted';
 
 export interface Effects {
   /** Writes currentTerm and votedFor together. Later messages wait until they are durable. */
   saveTermAndVote(currentTerm: Term, votedFor: NodeId | null): void;
   /**
-   * Writes entries. They replace everything in the log from the index of the first one on. Later messages
-   * wait until they are durable.
+   * Writes entries. They replace everything in the log from the index of the first one onwards. Later
+   * messages wait until they are durable.
    */
   saveEntries(entries: readonly LogEntry[]): void;
   /**
@@ -86,7 +84,7 @@ export interface Effects {
    * dropped.
    */
   takeSnapshot(snapshot: SnapshotMetadata): void;
-  /** Stores a piece of a leader's snapshot. The piece at offset 0 drops any incomplete snapshot. */
+  /** Stores a chunk of a leader's snapshot. The chunk at offset 0 drops any incomplete snapshot. */
   savePiece(snapshot: SnapshotMetadata, offset: number, data: Uint8Array): void;
   /** Makes a complete snapshot durable, and reports SnapshotSaved. */
   saveSnapshot(snapshot: SnapshotMetadata): void;
@@ -96,8 +94,8 @@ export interface Effects {
    */
   restore(snapshot: SnapshotMetadata): void;
   /**
-   * Sends the request at once, with `byteCount` bytes of the newest snapshot from request.offset on as its
-   * data.
+   * Sends the request at once, with `byteCount` bytes of the newest snapshot starting at request.offset as
+   * its data.
    */
   sendPiece(to: NodeId, request: InstallSnapshotRequest, byteCount: number): void;
   /** Reports the members of the configuration that is now in force. @paper §6 */
@@ -111,7 +109,7 @@ export interface Effects {
    * progress with EntriesApplied.
    */
   apply(entries: readonly LogEntry[]): void;
-  /** Answers clients. For the outcomes 'done' and 'readable' the entries are already applied. */
+  /** Responds to clients. For the outcomes 'done' and 'readable' the entries are already applied. */
   answer(answer: Answer): void;
   /** Stops the server. Its state must not be used any more. */
   halt(brokenInvariant: BrokenInvariant): void;

@@ -7,7 +7,7 @@ import type { LogIndex, NodeId, SnapshotMetadata, Term } from './vocabulary.ts';
 /** Clients sent commands. The runtime collects commands that arrive together into one event. @paper §5.3 */
 export interface ClientProposal {
   readonly type: 'ClientProposal';
-  /** The number of the first command, used in answers. The other commands have the following numbers. */
+  /** The number of the first command, used in responses. The other commands are numbered consecutively. */
   readonly token: number;
   /** An empty command becomes a noop, which the state machine does not see. @minItems 1 */
   readonly commands: readonly Uint8Array[];
@@ -19,7 +19,7 @@ export interface ClientProposal {
  */
 export interface ClientRead {
   readonly type: 'ClientRead';
-  /** The number of the first read, used in answers. The other reads have the following numbers. */
+  /** The number of the first read, used in responses. The other reads are numbered consecutively. */
   readonly token: number;
   /** The number of reads. @minimum 1 */
   readonly count: number;
@@ -31,7 +31,7 @@ export interface ClientRead {
 }
 
 /**
- * A change of one member: add a learner, add a learner that becomes a voter when it has caught up, add a
+ * A change to one member: add a learner, add a learner that becomes a voter when it has caught up, add a
  * voter at once, promote a learner, remove a server, or update its address. The address counts only for
  * additions and updates. A server that lost its disk must be added under a new id: it has forgotten its
  * votes, and servers that still know the old id would count them. @paper §5.1, §6
@@ -43,18 +43,19 @@ export interface MemberChange {
 }
 
 /**
- * A client wants to change the members. Either all changes take effect, or none. Or the leader's program
- * wants to raise the version of the state machines, while the members stay the same. @paper §6, @thesis §4
+ * A client wants to change the members. Either all changes take effect, or none. Alternatively, the leader's
+ * runtime wants to raise the version of the state machines, while the members stay the same. @paper §6,
+ * @thesis §4
  */
 export interface ReconfigurationRequested {
   readonly type: 'ReconfigurationRequested';
-  /** The number of the request, used in the answer. */
+  /** The number of the request, used in the response. */
   readonly token: number;
   /** Each change applies to the result of the earlier ones. Empty with a version, and only then. */
   readonly changes: readonly MemberChange[];
   /**
-   * The state machines get it in the order of the log, and the protocol does not read it. It takes effect
-   * like a change of members, so no server joins meanwhile.
+   * The state machines receive it in log order, and the protocol does not read it. It takes effect like a
+   * membership change, so no server joins meanwhile.
    */
   readonly version?: Uint8Array;
   /** The servers whose state machines support the version. @minItems 1 */
@@ -64,7 +65,7 @@ export interface ReconfigurationRequested {
 /** A client wants another server to lead. @thesis §3.10 */
 export interface TransferRequested {
   readonly type: 'TransferRequested';
-  /** The number of the request, used in the answer. */
+  /** The number of the request, used in the response. */
   readonly token: number;
   /** Null lets the leader choose the most up-to-date voter. */
   readonly target: NodeId | null;
@@ -81,7 +82,7 @@ export interface EntriesSaved {
   readonly index: LogIndex;
   /** The term of that entry. */
   readonly term: Term;
-  /** The server's term when the write was ordered. */
+  /** The server's term when the write was issued. */
   readonly currentTerm: Term;
 }
 
@@ -91,12 +92,12 @@ export interface EntriesApplied {
   readonly index: LogIndex;
 }
 
-/** The disk is full. Pending writes wait until it has room again. */
+/** The disk is full. Pending writes wait until it has space again. */
 export interface DiskFilled {
   readonly type: 'DiskFilled';
 }
 
-/** The disk has room again, and the pending writes are durable. */
+/** The disk has space again, and the pending writes are durable. */
 export interface DiskFreed {
   readonly type: 'DiskFreed';
 }

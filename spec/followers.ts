@@ -24,7 +24,8 @@ export interface FollowerProgress {
    */
   matchIndex: LogIndex;
   /**
-   * The latest round of reads that the follower has answered. 0 <= confirmedRound <= readRound. @thesis §6.4
+   * The latest ReadIndex round that the follower has acknowledged. 0 <= confirmedRound <= readRound.
+   * @thesis §6.4
    */
   confirmedRound: number;
   /**
@@ -41,7 +42,7 @@ export interface FollowerProgress {
   inFlightBytes: number;
   /** The lastIncludedIndex of the snapshot that is being sent; 0 while entries are sent. @paper §7 */
   snapshotIndex: LogIndex;
-  /** The position of the piece in flight, in bytes; 0 while entries are sent. @paper §7 */
+  /** The position of the chunk in flight, in bytes; 0 while entries are sent. @paper §7 */
   snapshotOffset: number;
   /**
    * The leader's last log index when the current catch-up round began; 0 if the follower is new since then. A
@@ -49,7 +50,8 @@ export interface FollowerProgress {
    */
   catchUpTargetIndex: LogIndex;
   /**
-   * True if the follower answered in the last catch-up round, and reached that round's target. @thesis §4.2.1
+   * True if the follower responded in the last catch-up round, and reached that round's target.
+   * @thesis §4.2.1
    */
   isCaughtUp: boolean;
 }
@@ -81,7 +83,7 @@ export interface HeartbeatDue {
   readonly type: 'HeartbeatDue';
 }
 
-/** The follower has answered a message of this round of reads, or of a later one. @thesis §6.4 */
+/** The follower has acknowledged a message of this ReadIndex round, or of a later one. @thesis §6.4 */
 export interface RoundConfirmed {
   readonly type: 'RoundConfirmed';
   readonly readRound: number;

@@ -180,8 +180,8 @@ function prematureMatch(message: ServerMessage, own: ServerView): string | null 
 }
 
 /**
- * True if the disk has another entry than the log in memory. In a newer term, the log may have changed since
- * the message.
+ * True if the disk has a different entry from the log in memory. In a newer term, the log may have changed
+ * since the message.
  */
 function hasOther({ disk, state }: ServerView, index: LogIndex): boolean {
   const log = survivingLog(disk);

@@ -81,7 +81,7 @@ export const majoritiesIntersect: Check = (own, _before, { servers }, past) => {
   return null;
 };
 
-/** A change of members ends before the next one begins. @paper §6 */
+/** A membership change ends before the next one begins. @paper §6 */
 export const oneChangeAtATime: Check = ({ running, state }, _before, _view, past) => {
   if (!running) return null;
   const committed = Math.max(past.committed.length, state.commitIndex);
@@ -90,7 +90,7 @@ export const oneChangeAtATime: Check = ({ running, state }, _before, _view, past
 };
 
 /**
- * A server uses the latest configuration in its log, also if it is not committed; and the one before it if
+ * A server uses the latest configuration in its log, even if it is not committed; and the one before it if
  * another leader replaces the end of the log. @paper §6, §7
  */
 export const latestConfigurationIsUsed = ({ running, state }: ServerView): string | null => {

@@ -1,6 +1,6 @@
 /**
  * The safety properties that must hold in a cluster after every step. Each check is a pure function, and
- * looks at the server that made the step. invariant-checker.ts runs the checks and records the history.
+ * examines the server that made the step. invariant-checker.ts runs the checks and records the history.
  */
 
 import {
@@ -61,8 +61,9 @@ export interface Invariant {
   readonly meaning: string;
   readonly paper: string;
   /**
-   * True if a violation is harm in itself: two leaders in a term, or a committed entry that changes. Every
-   * other invariant is a rule of this design, which another design may break and still be safe.
+   * True if a violation is a safety violation in itself: two leaders in a term, or a committed entry that
+   * changes. Every other invariant is internal to this design, which another design may break and still be
+   * safe.
    */
   readonly isHarm?: true;
   readonly check: Check;
@@ -142,7 +143,7 @@ function wouldVoteFor(voter: LogView, candidate: LogView): boolean {
   return term === ownTerm ? lastIndexOf(candidate) >= lastIndexOf(voter) : term > ownTerm;
 }
 
-/** A majority of copies is not enough: Figure 8 shows one that a later leader could replace. */
+/** A majority of replicas is not enough: Figure 8 shows one that a later leader could replace. */
 const committedIsUnelectable: Check = ({ running, state }, _before, { servers }, past) => {
   const { commitIndex } = state;
   const entry = entryIn(state, commitIndex);

@@ -3,7 +3,7 @@
  * request stays in its queue until it is released, or until it was not renewed for too long.
  */
 
-/** A request as the process that has made it sees it. */
+/** A request as seen by the process that made it. */
 export interface LockRequestState {
   /**
    * The cluster keeps the request for at least this time after each renewal, on the clock of the server that
@@ -13,7 +13,8 @@ export interface LockRequestState {
   /** The largest relative error of a clock: from 0 to 0.5. */
   readonly clockDrift: number;
   /**
-   * Greater than the tokens of all requests that joined a queue earlier. 0 while the request is in no queue.
+   * The fencing token: greater than those of all requests that joined a queue earlier. 0 while the request is
+   * in no queue.
    */
   token: number;
   /** The time at which this process sent the last renewal that took effect, on its own clock. */
@@ -24,16 +25,16 @@ export interface LockRequestState {
 export interface RequestQueued {
   readonly type: 'RequestQueued';
   readonly token: number;
-  /** When this process has sent the request. */
+  /** When this process sent the request. */
   readonly sentMs: number;
 }
 
-/** The request is in no queue, and will be in none. */
+/** The request is not in the queue, and never will be. */
 export interface RequestRefused {
   readonly type: 'RequestRefused';
 }
 
-/** The process got no answer: the cluster may put the request into the queue, now or later. */
+/** The process got no response: the cluster may put the request into the queue, now or later. */
 export interface QueueUnanswered {
   readonly type: 'QueueUnanswered';
 }
@@ -47,7 +48,7 @@ export interface TurnReached {
 /** A renewal has taken effect. */
 export interface RequestRenewed {
   readonly type: 'RequestRenewed';
-  /** When this process has sent the renewal. */
+  /** When this process sent the renewal. */
   readonly sentMs: number;
 }
 
@@ -61,7 +62,7 @@ export interface LockTimeEnded {
   readonly type: 'LockTimeEnded';
 }
 
-/** The server of this process can reach no leader any more. */
+/** The server of this process can no longer reach a leader. */
 export interface LeaderLost {
   readonly type: 'LeaderLost';
 }
@@ -71,7 +72,7 @@ export interface LeaderFound {
   readonly type: 'LeaderFound';
 }
 
-/** The program no longer wants the lock. */
+/** The application no longer wants the lock. */
 export interface RequestWithdrawn {
   readonly type: 'RequestWithdrawn';
 }
@@ -94,7 +95,7 @@ export type LockRequestEvent =
   | RequestWithdrawn
   | JobEnded;
 
-/** The result for the program: that of the job, or an error. */
+/** The result for the application: that of the job, or an error. */
 export type LockOutcome = 'done' | 'lost' | 'refused' | 'withdrawn' | 'leaderless';
 
 export interface LockRequestEffects {
@@ -102,7 +103,7 @@ export interface LockRequestEffects {
   joinQueue(): void;
   /** Asks the cluster to remove the request. If that fails, it expires. */
   leaveQueue(token: number): void;
-  /** Runs the job of the program. */
+  /** Runs the job of the application. */
   startJob(token: number): void;
   /** Tells the job that the lock is lost. */
   abortJob(): void;
@@ -112,6 +113,6 @@ export interface LockRequestEffects {
 /** A request as a server sees it. */
 export interface QueuedRequest {
   readonly ttlMs: number;
-  /** When this server has learned of the last renewal, on its own clock. */
+  /** When this server learned of the last renewal, on its own clock. */
   renewalSeenMs: number;
 }

@@ -31,7 +31,7 @@ export class LogRecord implements LogEntry {
   /** Where the encoded entry begins in `#source`; -1 if that is the command alone. */
   #start = -1;
 
-  /** With `commandBytes`, the command follows by `keepSeal`, and `command` is not used. */
+  /** If `commandBytes` is given, `command` is ignored, and `keepSeal` supplies the bytes later. */
   constructor(fields: Omit<LogEntry, 'command'>, command: Uint8Array, commandBytes = command.length) {
     this.term = fields.term;
     this.index = fields.index;
@@ -88,7 +88,7 @@ const commandProperty: PropertyDescriptor & ThisType<LogRecord> = {
   },
 };
 
-/** The size of the command, which is not read for that. */
+/** The size of the command, without reading it. */
 export function commandBytesOf(entry: LogEntry): number {
   return LogRecord.sizeOf(entry);
 }

@@ -1,6 +1,6 @@
 /**
  * What a majority is, as the paper defines it. Only the invariants use these definitions. They repeat some of
- * rules/quorum.ts and rules/membership.ts on purpose: a mistake in a rule must not change the property that
+ * rules/quorum.ts and rules/membership.ts on purpose: a bug in a rule must not change the property that
  * would reveal it.
  */
 

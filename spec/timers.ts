@@ -3,7 +3,7 @@
  * number of heartbeat intervals until it expires. Only a timer of another length needs a case here.
  */
 
-/** Chosen by the program. */
+/** Chosen by the application. */
 export interface TimerLengths {
   /** The shortest election timeout. The actual one is random in [this, 2 × this). @paper §5.2 */
   readonly electionTimeoutMs: number;

@@ -67,7 +67,7 @@ export interface MemberAddress {
  */
 export interface Configuration {
   /**
-   * The servers whose votes and copies count. It is empty only in a server that knows no members yet.
+   * The servers whose votes and replicas count. It is empty only in a server that knows no members yet.
    * @maxItems 64
    */
   readonly voters: readonly NodeId[];

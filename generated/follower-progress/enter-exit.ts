@@ -34,7 +34,7 @@ export function exitInsideProbe(
   }
 }
 
-/** A message with entries is in flight. The leader sends no other one until it is answered. */
+/** A message with entries is in flight. The leader sends no other until it gets a response. */
 export function enterProbePaused(
   followerProgress: FollowerProgress,
   effects: StepEffects,
@@ -75,7 +75,7 @@ export function exitReplicate(
 
 /**
  * The follower needs entries that are no longer in the leader's log. The leader sends its snapshot, one
- * piece at a time.
+ * chunk at a time.
  * @paper §7
  */
 export function enterSnapshot(
@@ -151,7 +151,7 @@ export function exitInsideSnapshotTaking(
   }
 }
 
-/** One piece is in flight. */
+/** One chunk is in flight. */
 export function enterSnapshotTakingWaiting(
   followerProgress: FollowerProgress,
   effects: StepEffects,
@@ -170,7 +170,7 @@ export function exitSnapshotTakingWaiting(
   effects.cancelTimer('probeRetry', followerProgress.id);
 }
 
-/** The leader waits before it sends the next piece. */
+/** The leader waits before it sends the next chunk. */
 export function enterSnapshotPausedWaiting(
   followerProgress: FollowerProgress,
   effects: StepEffects,

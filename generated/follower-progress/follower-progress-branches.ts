@@ -45,7 +45,7 @@ export const followerProgressBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['recordReadRound'],
     looksAgain: false,
-    why: 'The follower has answered a message of this round of reads.',
+    why: 'The follower has acknowledged a message of this ReadIndex round.',
     citation: 'thesis §6.4',
   },
   {

@@ -51,7 +51,7 @@ export function followerProgressOnInstallSnapshotResponse(
 }
 
 /**
- * The follower has answered a message of this round of reads.
+ * The follower has acknowledged a message of this ReadIndex round.
  * @thesis §6.4
  */
 export function followerProgressOnRoundConfirmed(

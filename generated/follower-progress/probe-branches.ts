@@ -23,7 +23,7 @@ export const probeBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['recordMatch', 'stepBackToMatch'],
     looksAgain: false,
-    why: 'The logs match up to this entry. From here on the leader sends entries without waiting for answers.',
+    why: 'The logs match up to this entry. From here on the leader sends entries without waiting for responses.',
     citation: '§5.3',
   },
   {
@@ -111,7 +111,7 @@ export const probeBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['sendBareHeartbeat'],
     looksAgain: false,
-    why: 'The answer shows whether the entries arrived. The follower can answer this heartbeat even if its disk is full.',
+    why: 'The response shows whether the entries arrived. The follower can respond to this heartbeat even if its disk is full.',
     citation: '§5.2',
   },
 ];

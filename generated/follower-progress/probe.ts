@@ -60,8 +60,8 @@ export function probeOnAppendEntriesResponse(
   effects: StepEffects,
   server: DeepReadonly<ServerState>,
 ): boolean {
-  // The logs match up to this entry. From here on the leader sends entries without waiting for answers.
-  // (§5.3)
+  // The logs match up to this entry. From here on the leader sends entries without waiting for
+  // responses. (§5.3)
   if (
     entriesWereAccepted(followerProgress, event, server) &&
     responseShowsProgress(followerProgress, event, server)
@@ -187,8 +187,8 @@ export function probeLateOnAppendEntriesResponse(
 }
 
 /**
- * The answer shows whether the entries arrived. The follower can answer this heartbeat even if its disk is
- * full.
+ * The response shows whether the entries arrived. The follower can respond to this heartbeat even if its
+ * disk is full.
  * @paper §5.2
  */
 export function probeLateOnHeartbeatDue(

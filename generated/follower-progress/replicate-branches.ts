@@ -100,7 +100,7 @@ export const replicateBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['sendBareHeartbeat'],
     looksAgain: false,
-    why: 'The heartbeat needs no write, so the follower can answer at once.',
+    why: 'The heartbeat needs no write, so the follower can respond at once.',
     citation: '§5.2',
   },
 ];

@@ -148,7 +148,7 @@ export function replicateFreeOnEntriesAppended(
 }
 
 /**
- * The heartbeat needs no write, so the follower can answer at once.
+ * The heartbeat needs no write, so the follower can respond at once.
  * @paper §5.2
  */
 export function replicateLateOnHeartbeatDue(

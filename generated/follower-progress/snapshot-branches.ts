@@ -12,7 +12,7 @@ export const snapshotBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['recordInstalled'],
     looksAgain: false,
-    why: 'The snapshot is installed, so the leader goes on with the entries after it.',
+    why: 'The snapshot is installed, so the leader continues with the entries after it.',
     citation: '§7',
   },
   {
@@ -23,7 +23,7 @@ export const snapshotBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['moveToPiece'],
     looksAgain: false,
-    why: 'The follower has lost pieces that it had. The leader sends them again, but may take a newer snapshot.',
+    why: 'The follower has lost chunks that it had. The leader sends them again, but may take a newer snapshot.',
     citation: 'Figure 13',
   },
   {
@@ -34,7 +34,7 @@ export const snapshotBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['moveToPiece'],
     looksAgain: false,
-    why: 'The follower asks for the next piece.',
+    why: 'The follower asks for the next chunk.',
     citation: 'Figure 13',
   },
   {
@@ -67,7 +67,7 @@ export const snapshotBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: true,
     actions: [],
     looksAgain: false,
-    why: 'The leader has a newer snapshot. Pieces of two snapshots cannot be mixed, so it starts again at the first byte.',
+    why: 'The leader has a newer snapshot. Chunks of two snapshots cannot be mixed, so it starts again at the first byte.',
     citation: 'Figure 13',
   },
   {
@@ -89,7 +89,7 @@ export const snapshotBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: [],
     looksAgain: false,
-    why: 'The piece is lost or slow.',
+    why: 'The chunk is lost or slow.',
     citation: 'Figure 13',
   },
   {
@@ -100,7 +100,7 @@ export const snapshotBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: [],
     looksAgain: false,
-    why: 'The follower answered a heartbeat and still lacks the piece, so the piece was lost.',
+    why: 'The follower responded to a heartbeat and still lacks the chunk, so the chunk was lost.',
     citation: 'Figure 13',
   },
   {

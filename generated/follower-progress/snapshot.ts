@@ -42,7 +42,7 @@ export function snapshotOnInstallSnapshotResponse(
   effects: StepEffects,
   server: DeepReadonly<ServerState>,
 ): boolean {
-  // The snapshot is installed, so the leader goes on with the entries after it. (§7)
+  // The snapshot is installed, so the leader continues with the entries after it. (§7)
   if (snapshotIsInstalled(followerProgress, event, server)) {
     effects.took('follower', followerProgress.id, first.snapshotOnInstallSnapshotResponse);
     exitInsideSnapshot(followerProgress, effects, server);
@@ -52,7 +52,7 @@ export function snapshotOnInstallSnapshotResponse(
     followerProgress.role = 'replicate.free';
     return false;
   }
-  // The follower has lost pieces that it had. The leader sends them again, but may take a newer
+  // The follower has lost chunks that it had. The leader sends them again, but may take a newer
   // snapshot. (Figure 13)
   if (earlierPieceIsRequested(followerProgress, event, server)) {
     effects.took('follower', followerProgress.id, first.snapshotOnInstallSnapshotResponse + 1);
@@ -62,7 +62,7 @@ export function snapshotOnInstallSnapshotResponse(
     followerProgress.role = 'snapshot.paused.waiting';
     return false;
   }
-  // The follower asks for the next piece. (Figure 13)
+  // The follower asks for the next chunk. (Figure 13)
   if (pieceIsRequested(followerProgress, event, server)) {
     effects.took('follower', followerProgress.id, first.snapshotOnInstallSnapshotResponse + 2);
     exitInsideSnapshot(followerProgress, effects, server);
@@ -115,7 +115,7 @@ export function snapshotOnHeartbeatDue(
 }
 
 /**
- * The leader has a newer snapshot. Pieces of two snapshots cannot be mixed, so it starts again at the first
+ * The leader has a newer snapshot. Chunks of two snapshots cannot be mixed, so it starts again at the first
  * byte.
  * @paper Figure 13
  */
@@ -153,7 +153,7 @@ export function snapshotTakingAfterSnapshotPatience(
 }
 
 /**
- * The piece is lost or slow.
+ * The chunk is lost or slow.
  * @paper Figure 13
  */
 export function snapshotTakingWaitingAfterProbeRetry(
@@ -168,7 +168,7 @@ export function snapshotTakingWaitingAfterProbeRetry(
 }
 
 /**
- * The follower answered a heartbeat and still lacks the piece, so the piece was lost.
+ * The follower responded to a heartbeat and still lacks the chunk, so the chunk was lost.
  * @paper Figure 13
  */
 export function snapshotTakingLateOnAppendEntriesResponse(

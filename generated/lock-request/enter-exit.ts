@@ -20,7 +20,7 @@ export function exitInsideWaiting(lockRequest: LockRequest, effects: StepEffects
   }
 }
 
-/** The server of this process can reach no leader. */
+/** The server of this process cannot reach a leader. */
 export function enterWaitingLeaderless(_lockRequest: LockRequest, effects: StepEffects): void {
   effects.startTimer('leaderTimeout');
 }
@@ -30,7 +30,7 @@ export function exitWaitingLeaderless(_lockRequest: LockRequest, effects: StepEf
   effects.cancelTimer('leaderTimeout');
 }
 
-/** The job of the program runs, and no other process has the lock. */
+/** The job of the application runs, and no other process has the lock. */
 export function enterHeld(lockRequest: LockRequest, effects: StepEffects): void {
   startJob(lockRequest, undefined, effects);
 }

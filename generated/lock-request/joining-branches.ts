@@ -23,7 +23,7 @@ export const joiningBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['settleAsRefused'],
     looksAgain: false,
-    why: 'The request has failed, or the lock is not free and the program does not wait.',
+    why: 'The request has failed, or the lock is taken and the application does not wait.',
     citation: 'thesis §6.3',
   },
   {

@@ -22,7 +22,7 @@ export function joiningOnRequestQueued(
 }
 
 /**
- * The request has failed, or the lock is not free and the program does not wait.
+ * The request has failed, or the lock is taken and the application does not wait.
  * @thesis §6.3
  */
 export function joiningOnRequestRefused(

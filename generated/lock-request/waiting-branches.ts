@@ -56,7 +56,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['leaveQueue', 'settleAsWithdrawn'],
     looksAgain: false,
-    why: 'The program has given up.',
+    why: 'The application has given up.',
     citation: 'thesis §6.3',
   },
   {
@@ -89,7 +89,7 @@ export const waitingBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: [],
     looksAgain: false,
-    why: 'The request is still in its place, unless it has expired.',
+    why: 'The request keeps its position in the queue, unless it has expired.',
     citation: 'thesis §6.2',
   },
 ];

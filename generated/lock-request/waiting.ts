@@ -75,7 +75,7 @@ export function waitingOnRequestExpired(
 }
 
 /**
- * The program has given up.
+ * The application has given up.
  * @thesis §6.3
  */
 export function waitingOnRequestWithdrawn(
@@ -120,7 +120,7 @@ export function waitingLeaderlessAfterLeaderTimeout(lockRequest: LockRequest, ef
 }
 
 /**
- * The request is still in its place, unless it has expired.
+ * The request keeps its position in the queue, unless it has expired.
  * @thesis §6.2
  */
 export function waitingLeaderlessOnLeaderFound(

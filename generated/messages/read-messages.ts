@@ -103,7 +103,7 @@ function readPreVoteRequest(reader: ByteReader): PreVoteRequest {
   return message;
 }
 
-/** The answer to PreVote. */
+/** The response to PreVote. */
 function readPreVoteResponse(reader: ByteReader): PreVoteResponse {
   const start = reader.position;
   const from = reader.text('from', 1, 64) as NodeId;
@@ -136,7 +136,7 @@ function readRequestVoteRequest(reader: ByteReader): RequestVoteRequest {
   return message;
 }
 
-/** The answer to RequestVote. */
+/** The response to RequestVote. */
 function readRequestVoteResponse(reader: ByteReader): RequestVoteResponse {
   const start = reader.position;
   const from = reader.text('from', 1, 64) as NodeId;
@@ -192,7 +192,7 @@ function readEntriesOfAppendEntriesRequest(
 }
 
 /**
- * The answer to AppendEntries. Several requests may be in flight, so the response repeats prevLogIndex. A
+ * The response to AppendEntries. Several requests may be in flight, so the response repeats prevLogIndex. A
  * rejection also tells where the logs differ.
  */
 function readAppendEntriesResponse(reader: ByteReader): AppendEntriesResponse {
@@ -224,7 +224,7 @@ function readAppendEntriesResponse(reader: ByteReader): AppendEntriesResponse {
 
 /**
  * Sent by the leader to a follower that needs entries which the leader's log no longer has. It carries one
- * piece of the snapshot.
+ * chunk of the snapshot.
  */
 function readInstallSnapshotRequest(reader: ByteReader, checksum: Checksum): InstallSnapshotRequest {
   const start = reader.position;
@@ -253,7 +253,7 @@ function readInstallSnapshotRequest(reader: ByteReader, checksum: Checksum): Ins
   return message;
 }
 
-/** The answer to InstallSnapshot. It tells which piece the follower expects next. */
+/** The response to InstallSnapshot. It tells which chunk the follower expects next. */
 function readInstallSnapshotResponse(reader: ByteReader): InstallSnapshotResponse {
   const start = reader.position;
   const from = reader.text('from', 1, 64) as NodeId;
@@ -306,7 +306,7 @@ function readForwardRequest(reader: ByteReader): ForwardRequest {
 }
 
 /**
- * The answer to a forwarded request. The sender answers its client after it has applied the log up to
+ * The response to a forwarded request. The sender responds to its client after it has applied the log up to
  * `index`, so the client then finds its own write there.
  */
 function readForwardResponse(reader: ByteReader): ForwardResponse {

@@ -95,7 +95,7 @@ function refuseFieldsOfPreVoteRequest(fields: Fields): MessageRefusal | null {
   );
 }
 
-/** The answer to PreVote. */
+/** The response to PreVote. */
 function refuseFieldsOfPreVoteResponse(fields: Fields): MessageRefusal | null {
   return (
     refuseText(fields.from, 'from', [1, 64]) ??
@@ -118,7 +118,7 @@ function refuseFieldsOfRequestVoteRequest(fields: Fields): MessageRefusal | null
   );
 }
 
-/** The answer to RequestVote. */
+/** The response to RequestVote. */
 function refuseFieldsOfRequestVoteResponse(fields: Fields): MessageRefusal | null {
   return (
     refuseText(fields.from, 'from', [1, 64]) ??
@@ -147,7 +147,7 @@ function refuseFieldsOfAppendEntriesRequest(fields: Fields): MessageRefusal | nu
 }
 
 /**
- * The answer to AppendEntries. Several requests may be in flight, so the response repeats prevLogIndex. A
+ * The response to AppendEntries. Several requests may be in flight, so the response repeats prevLogIndex. A
  * rejection also tells where the logs differ.
  */
 function refuseFieldsOfAppendEntriesResponse(fields: Fields): MessageRefusal | null {
@@ -167,7 +167,7 @@ function refuseFieldsOfAppendEntriesResponse(fields: Fields): MessageRefusal | n
 
 /**
  * Sent by the leader to a follower that needs entries which the leader's log no longer has. It carries one
- * piece of the snapshot.
+ * chunk of the snapshot.
  */
 function refuseFieldsOfInstallSnapshotRequest(fields: Fields): MessageRefusal | null {
   return (
@@ -184,7 +184,7 @@ function refuseFieldsOfInstallSnapshotRequest(fields: Fields): MessageRefusal | 
   );
 }
 
-/** The answer to InstallSnapshot. It tells which piece the follower expects next. */
+/** The response to InstallSnapshot. It tells which chunk the follower expects next. */
 function refuseFieldsOfInstallSnapshotResponse(fields: Fields): MessageRefusal | null {
   return (
     refuseText(fields.from, 'from', [1, 64]) ??
@@ -227,7 +227,7 @@ function refuseFieldsOfForwardRequest(fields: Fields): MessageRefusal | null {
 }
 
 /**
- * The answer to a forwarded request. The sender answers its client after it has applied the log up to
+ * The response to a forwarded request. The sender responds to its client after it has applied the log up to
  * `index`, so the client then finds its own write there.
  */
 function refuseFieldsOfForwardResponse(fields: Fields): MessageRefusal | null {

@@ -79,7 +79,7 @@ function writePreVoteRequest(message: PreVoteRequest, writer: ByteWriter): void 
   writer.integer(message.lastLogTerm);
 }
 
-/** The answer to PreVote. */
+/** The response to PreVote. */
 function writePreVoteResponse(message: PreVoteResponse, writer: ByteWriter): void {
   writer.text(message.from);
   writer.integer(message.term);
@@ -96,7 +96,7 @@ function writeRequestVoteRequest(message: RequestVoteRequest, writer: ByteWriter
   writer.boolean(message.mayDisruptLeader);
 }
 
-/** The answer to RequestVote. */
+/** The response to RequestVote. */
 function writeRequestVoteResponse(message: RequestVoteResponse, writer: ByteWriter): void {
   writer.text(message.from);
   writer.integer(message.term);
@@ -118,7 +118,7 @@ function writeAppendEntriesRequest(message: AppendEntriesRequest, writer: ByteWr
 }
 
 /**
- * The answer to AppendEntries. Several requests may be in flight, so the response repeats prevLogIndex. A
+ * The response to AppendEntries. Several requests may be in flight, so the response repeats prevLogIndex. A
  * rejection also tells where the logs differ.
  */
 function writeAppendEntriesResponse(message: AppendEntriesResponse, writer: ByteWriter): void {
@@ -135,7 +135,7 @@ function writeAppendEntriesResponse(message: AppendEntriesResponse, writer: Byte
 
 /**
  * Sent by the leader to a follower that needs entries which the leader's log no longer has. It carries one
- * piece of the snapshot.
+ * chunk of the snapshot.
  */
 function writeInstallSnapshotRequest(
   message: InstallSnapshotRequest,
@@ -153,7 +153,7 @@ function writeInstallSnapshotRequest(
   writer.blob(message.data);
 }
 
-/** The answer to InstallSnapshot. It tells which piece the follower expects next. */
+/** The response to InstallSnapshot. It tells which chunk the follower expects next. */
 function writeInstallSnapshotResponse(message: InstallSnapshotResponse, writer: ByteWriter): void {
   writer.text(message.from);
   writer.integer(message.term);
@@ -188,7 +188,7 @@ function writeForwardRequest(message: ForwardRequest, writer: ByteWriter): void 
 }
 
 /**
- * The answer to a forwarded request. The sender answers its client after it has applied the log up to
+ * The response to a forwarded request. The sender responds to its client after it has applied the log up to
  * `index`, so the client then finds its own write there.
  */
 function writeForwardResponse(message: ForwardResponse, writer: ByteWriter): void {

@@ -159,7 +159,7 @@ export function exitInsideLeader(server: Server, effects: ConnectedEffects): voi
 }
 
 /**
- * A majority and the leader's disk answered within the last election timeout. The state is re-entered for
+ * A majority and the leader's disk responded within the last election timeout. The state is re-entered for
  * each new period.
  * @thesis §6.2
  */

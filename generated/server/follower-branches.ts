@@ -78,7 +78,7 @@ export const followerBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['haltOnSecondLeader'],
     looksAgain: false,
-    why: 'Two leaders sent requests in one term, so a guarantee of the protocol is broken.',
+    why: 'Two leaders sent requests in one term, so a protocol invariant is violated.',
     citation: '§5.2',
   },
   {
@@ -89,7 +89,7 @@ export const followerBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['haltOnContradiction'],
     looksAgain: false,
-    why: 'The request would replace a committed entry, so a guarantee of the protocol is broken.',
+    why: 'The request would replace a committed entry, so a protocol invariant is violated.',
     citation: '§5.4',
   },
   {
@@ -100,7 +100,7 @@ export const followerBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: true,
     actions: ['followLeader', 'acknowledgeWithoutAppending'],
     looksAgain: false,
-    why: 'The leader is valid, but the disk has no room for the new entries.',
+    why: 'The leader is valid, but the disk has no space for the new entries.',
     citation: 'thesis §10.2.1',
   },
   {
@@ -133,7 +133,7 @@ export const followerBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['haltOnSecondLeader'],
     looksAgain: false,
-    why: 'Two leaders sent requests in one term, so a guarantee of the protocol is broken.',
+    why: 'Two leaders sent requests in one term, so a protocol invariant is violated.',
     citation: '§5.2',
   },
   {
@@ -155,7 +155,7 @@ export const followerBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: true,
     actions: ['followLeader', 'acceptPiece'],
     looksAgain: false,
-    why: 'The piece continues the snapshot, or begins a new one.',
+    why: 'The chunk continues the snapshot, or begins a new one.',
     citation: '§7, Figure 13',
   },
   {
@@ -166,7 +166,7 @@ export const followerBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: true,
     actions: ['followLeader', 'reportSnapshotProgress'],
     looksAgain: false,
-    why: 'The piece is not the expected one: the leader is new, or one of the two has restarted. The response names the expected offset.',
+    why: 'The chunk is not the expected one: the leader is new, or one of the two has restarted. The response names the expected offset.',
     citation: 'Figure 13',
   },
   {

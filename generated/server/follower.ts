@@ -142,7 +142,7 @@ export function followerOnAppendEntriesRequest(
   event: AppendEntriesRequest,
   effects: ConnectedEffects,
 ): boolean {
-  // Two leaders sent requests in one term, so a guarantee of the protocol is broken. (§5.2)
+  // Two leaders sent requests in one term, so a protocol invariant is violated. (§5.2)
   if (termIsCurrent(server, event) && senderIsSecondLeader(server, event)) {
     effects.took(first.followerOnAppendEntriesRequest);
     exitInsideFollower(server, effects);
@@ -151,7 +151,7 @@ export function followerOnAppendEntriesRequest(
     server.role = 'halted';
     return false;
   }
-  // The request would replace a committed entry, so a guarantee of the protocol is broken. (§5.4)
+  // The request would replace a committed entry, so a protocol invariant is violated. (§5.4)
   if (termIsCurrent(server, event) && contradictsCommitted(server, event)) {
     effects.took(first.followerOnAppendEntriesRequest + 1);
     exitInsideFollower(server, effects);
@@ -160,7 +160,7 @@ export function followerOnAppendEntriesRequest(
     server.role = 'halted';
     return false;
   }
-  // The leader is valid, but the disk has no room for the new entries. (thesis §10.2.1)
+  // The leader is valid, but the disk has no space for the new entries. (thesis §10.2.1)
   if (termIsCurrent(server, event) && logMatches(server, event) && !hasRoomForEntries(server, event)) {
     effects.took(first.followerOnAppendEntriesRequest + 2);
     exitInsideFollower(server, effects);
@@ -206,7 +206,7 @@ export function followerOnInstallSnapshotRequest(
   event: InstallSnapshotRequest,
   effects: ConnectedEffects,
 ): boolean {
-  // Two leaders sent requests in one term, so a guarantee of the protocol is broken. (§5.2)
+  // Two leaders sent requests in one term, so a protocol invariant is violated. (§5.2)
   if (termIsCurrent(server, event) && senderIsSecondLeader(server, event)) {
     effects.took(first.followerOnInstallSnapshotRequest);
     exitInsideFollower(server, effects);
@@ -227,7 +227,7 @@ export function followerOnInstallSnapshotRequest(
     enterFollowerHearing(server, effects);
     return false;
   }
-  // The piece continues the snapshot, or begins a new one. (§7, Figure 13)
+  // The chunk continues the snapshot, or begins a new one. (§7, Figure 13)
   if (termIsCurrent(server, event) && pieceIsNext(server, event)) {
     effects.took(first.followerOnInstallSnapshotRequest + 2);
     exitInsideFollower(server, effects);
@@ -239,7 +239,7 @@ export function followerOnInstallSnapshotRequest(
     enterFollowerHearing(server, effects);
     return false;
   }
-  // The piece is not the expected one: the leader is new, or one of the two has restarted. The response
+  // The chunk is not the expected one: the leader is new, or one of the two has restarted. The response
   // names the expected offset. (Figure 13)
   if (termIsCurrent(server, event)) {
     effects.took(first.followerOnInstallSnapshotRequest + 3);

@@ -34,7 +34,7 @@ export const leaderBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['answerChange'],
     looksAgain: false,
-    why: 'The last configuration of a change is applied, so the client gets its answer.',
+    why: 'The last configuration of a change is applied, so the client gets its response.',
     citation: '§6',
   },
   {
@@ -122,7 +122,7 @@ export const leaderBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['haltOnSecondLeader'],
     looksAgain: false,
-    why: 'Two leaders sent requests in one term, so a guarantee of the protocol is broken.',
+    why: 'Two leaders sent requests in one term, so a protocol invariant is violated.',
     citation: '§5.2',
   },
   {
@@ -133,7 +133,7 @@ export const leaderBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['haltOnSecondLeader'],
     looksAgain: false,
-    why: 'Two leaders sent requests in one term, so a guarantee of the protocol is broken.',
+    why: 'Two leaders sent requests in one term, so a protocol invariant is violated.',
     citation: '§5.2',
   },
   {
@@ -309,7 +309,7 @@ export const leaderBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['forgetLeader'],
     looksAgain: false,
-    why: "A majority or the leader's own disk has not answered for an election timeout. Another server may be able to lead.",
+    why: "A majority or the leader's own disk has not responded for an election timeout. Another server may be able to lead.",
     citation: 'thesis §6.2',
   },
   {

@@ -122,7 +122,7 @@ export function leaderAlways(server: Server, effects: ConnectedEffects): Settlin
     replicateChange(server, undefined, effects);
     return 'changed';
   }
-  // The last configuration of a change is applied, so the client gets its answer. (§6)
+  // The last configuration of a change is applied, so the client gets its response. (§6)
   if (changeIsDone(server)) {
     effects.took(first.leaderAlways + 2);
     answerChange(server, undefined, effects);
@@ -205,7 +205,7 @@ export function leaderOnRequestVoteRequest(
 }
 
 /**
- * Two leaders sent requests in one term, so a guarantee of the protocol is broken.
+ * Two leaders sent requests in one term, so a protocol invariant is violated.
  * @paper §5.2
  */
 export function leaderOnAppendEntriesRequest(
@@ -225,7 +225,7 @@ export function leaderOnAppendEntriesRequest(
 }
 
 /**
- * Two leaders sent requests in one term, so a guarantee of the protocol is broken.
+ * Two leaders sent requests in one term, so a protocol invariant is violated.
  * @paper §5.2
  */
 export function leaderOnInstallSnapshotRequest(
@@ -409,7 +409,7 @@ export function leaderSupportedAfterMinimumElectionTimeout(
   server: Server,
   effects: ConnectedEffects,
 ): boolean {
-  // A majority or the leader's own disk has not answered for an election timeout. Another server may be
+  // A majority or the leader's own disk has not responded for an election timeout. Another server may be
   // able to lead. (thesis §6.2)
   if (!(quorumIsActive(server) && ownDiskKeepsUp(server))) {
     effects.took(first.leaderSupportedAfterMinimumElectionTimeout);

@@ -12,7 +12,7 @@ export const preCandidateBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: true,
     actions: [],
     looksAgain: false,
-    why: 'Too few servers answered in time, so the server asks again.',
+    why: 'Too few servers responded in time, so the server asks again.',
     citation: '',
   },
   {

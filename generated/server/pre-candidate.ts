@@ -41,7 +41,7 @@ import {
 } from './server.ts';
 
 /**
- * Too few servers answered in time, so the server asks again.
+ * Too few servers responded in time, so the server asks again.
  * @thesis §9.6
  */
 export function preCandidateAfterElectionTimeout(server: Server, effects: ConnectedEffects): boolean {

@@ -45,7 +45,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['adoptTerm'],
     looksAgain: false,
-    why: 'The refusal carries a newer term.',
+    why: 'The rejection carries a newer term.',
     citation: '§5.1',
   },
   {
@@ -309,7 +309,7 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['markDiskFull'],
     looksAgain: false,
-    why: 'The disk accepts no entries until it has room again.',
+    why: 'The disk accepts no entries until it has space again.',
     citation: 'thesis §10.2.1',
   },
   {

@@ -98,7 +98,7 @@ export function serverOnPreVoteResponse(
   event: PreVoteResponse,
   effects: ConnectedEffects,
 ): boolean {
-  // The refusal carries a newer term. (§5.1)
+  // The rejection carries a newer term. (§5.1)
   if (!voteIsGranted(server, event) && termIsNewer(server, event)) {
     effects.took(first.serverOnPreVoteResponse);
     exitInsideServer(server, effects);
@@ -352,7 +352,7 @@ export function serverOnEntriesApplied(
 }
 
 /**
- * The disk accepts no entries until it has room again.
+ * The disk accepts no entries until it has space again.
  * @thesis §10.2.1
  */
 export function serverOnDiskFilled(server: Server, _event: DiskFilled, effects: ConnectedEffects): boolean {

@@ -7,7 +7,7 @@ export const preCandidate = raft.createStateConfig({
   meta: { thesis: '§9.6' },
   entry: 'requestPreVotes',
   exit: 'forgetVotes',
-  /** Too few servers answered in time, so the server asks again. */
+  /** Too few servers responded in time, so the server asks again. */
   after: { electionTimeout: { target: 'preCandidate', reenter: true } },
   /** A majority would vote for this server, so it starts an election in a new term. */
   always: { guard: 'majorityGranted', target: 'candidate' },

@@ -106,7 +106,7 @@ export class ChildChart {
     const context = { own: run.child, parent };
     this.#within(run, () => this.#gates.getInitialSnapshot(this.#scope, context));
     this.#flush();
-    // An event that XState takes for the one of the start: it only looks for what is eventless.
+    // XState treats this event as the initial one, and takes only eventless transitions.
     this.#take(run, parent, { type: 'xstate.init' });
   }
 
@@ -225,7 +225,7 @@ interface States {
   readonly always?: unknown;
 }
 
-/** A chart without states has nothing to enter. The generator refuses it. */
+/** A chart without states has nothing to enter. The generator rejects it. */
 function gatesOf(machine: AnyStateMachine): AnyStateMachine {
   const { config, implementations } = machine;
   if (machine.root.type === 'atomic') return machine;

@@ -106,12 +106,12 @@ export const followerProgressMachine = progress.createMachine({
             EntriesAppended: { target: 'asking' },
           },
         },
-        /** The leader sends a message at once. The chart never rests in this state. */
+        /** The leader sends a message at once. This state is transient. */
         asking: {
           /** The follower needs entries that are in the leader's log. @paper §5.3 */
           always: { guard: not('needsSnapshot'), target: 'paused', actions: 'sendProbe' },
         },
-        /** A message with entries is in flight. The leader sends no other one until it is answered. */
+        /** A message with entries is in flight. The leader sends no other until it gets a response. */
         paused: {
           /** The message is lost or slow. @paper §5.3 */
           after: { probeRetry: { target: 'late' } },
@@ -121,7 +121,7 @@ export const followerProgressMachine = progress.createMachine({
           },
         },
         /**
-         * The answer is late. The leader does not resend yet, because that would load a slow connection
+         * The response is late. The leader does not resend yet, because that would load a slow connection
          * further.
          */
         late: {
@@ -135,8 +135,8 @@ export const followerProgressMachine = progress.createMachine({
               target: 'asking',
             },
             /**
-             * The answer shows whether the entries arrived. The follower can answer this heartbeat even if
-             * its disk is full. @paper §5.2
+             * The response shows whether the entries arrived. The follower can respond to this heartbeat even
+             * if its disk is full. @paper §5.2
              */
             HeartbeatDue: { actions: 'sendBareHeartbeat' },
           },
@@ -146,7 +146,7 @@ export const followerProgressMachine = progress.createMachine({
         AppendEntriesResponse: [
           /**
            * The logs match up to this entry. From here on the leader sends entries without waiting for
-           * answers. @paper §5.3
+           * responses. @paper §5.3
            */
           {
             guard: and(['entriesWereAccepted', 'responseShowsProgress']),
@@ -196,7 +196,7 @@ export const followerProgressMachine = progress.createMachine({
          */
         late: {
           on: {
-            /** The heartbeat needs no write, so the follower can answer at once. @paper §5.2 */
+            /** The heartbeat needs no write, so the follower can respond at once. @paper §5.2 */
             HeartbeatDue: { actions: 'sendBareHeartbeat' },
           },
         },
@@ -214,7 +214,7 @@ export const followerProgressMachine = progress.createMachine({
     },
     /**
      * The follower needs entries that are no longer in the leader's log. The leader sends its snapshot, one
-     * piece at a time.
+     * chunk at a time.
      */
     snapshot: {
       meta: { paper: '§7' },
@@ -230,20 +230,20 @@ export const followerProgressMachine = progress.createMachine({
           after: { snapshotPatience: { target: 'paused' } },
           initial: 'waiting',
           states: {
-            /** One piece is in flight. */
+            /** One chunk is in flight. */
             waiting: {
               entry: 'sendPiece',
-              /** The piece is lost or slow. @paper Figure 13 */
+              /** The chunk is lost or slow. @paper Figure 13 */
               after: { probeRetry: { target: 'late' } },
             },
             /**
-             * The answer is late. The leader does not resend yet, because that would load a slow connection
+             * The response is late. The leader does not resend yet, because that would load a slow connection
              * further.
              */
             late: {
               on: {
                 /**
-                 * The follower answered a heartbeat and still lacks the piece, so the piece was lost.
+                 * The follower responded to a heartbeat and still lacks the chunk, so the chunk was lost.
                  * @paper Figure 13
                  */
                 AppendEntriesResponse: {
@@ -258,12 +258,12 @@ export const followerProgressMachine = progress.createMachine({
         paused: {
           initial: 'waiting',
           states: {
-            /** The leader waits before it sends the next piece. */
+            /** The leader waits before it sends the next chunk. */
             waiting: {
               /** The leader has waited long enough. @paper Figure 13 */
               after: { probeRetry: { target: 'late' } },
             },
-            /** The leader sends a piece when the follower answers the next heartbeat. */
+            /** The leader sends a chunk when the follower responds to the next heartbeat. */
             late: {
               on: {
                 /** The follower is reachable again. @paper Figure 13 */
@@ -279,14 +279,14 @@ export const followerProgressMachine = progress.createMachine({
       },
       on: {
         InstallSnapshotResponse: [
-          /** The snapshot is installed, so the leader goes on with the entries after it. @paper §7 */
+          /** The snapshot is installed, so the leader continues with the entries after it. @paper §7 */
           { guard: 'snapshotIsInstalled', target: 'replicate', actions: 'recordInstalled' },
           /**
-           * The follower has lost pieces that it had. The leader sends them again, but may take a newer
+           * The follower has lost chunks that it had. The leader sends them again, but may take a newer
            * snapshot. @paper Figure 13
            */
           { guard: 'earlierPieceIsRequested', target: '.paused', actions: 'moveToPiece' },
-          /** The follower asks for the next piece. @paper Figure 13 */
+          /** The follower asks for the next chunk. @paper Figure 13 */
           { guard: 'pieceIsRequested', target: '.taking', actions: 'moveToPiece' },
         ],
         AppendEntriesResponse: [
@@ -303,7 +303,7 @@ export const followerProgressMachine = progress.createMachine({
         /** The follower must still hear the leader, or it starts an election. @paper §5.2 */
         HeartbeatDue: { actions: 'sendBareHeartbeat' },
         /**
-         * The leader has a newer snapshot. Pieces of two snapshots cannot be mixed, so it starts again at the
+         * The leader has a newer snapshot. Chunks of two snapshots cannot be mixed, so it starts again at the
          * first byte. @paper Figure 13
          */
         LogCompacted: { target: 'snapshot', reenter: true },
@@ -318,7 +318,7 @@ export const followerProgressMachine = progress.createMachine({
     InstallSnapshotResponse: ignore(
       'No snapshot is being sent, or the piece that the follower asks for is in flight.',
     ),
-    /** The follower has answered a message of this round of reads. @thesis §6.4 */
+    /** The follower has acknowledged a message of this ReadIndex round. @thesis §6.4 */
     RoundConfirmed: { actions: 'recordReadRound' },
     /** A catch-up round has ended, and the next one begins. @thesis §4.2.1 */
     CatchUpRoundBegan: { actions: 'endCatchUpRound' },

@@ -1,4 +1,4 @@
-/** A follower answers candidates and the leader, and starts an election when the leader is silent. */
+/** A follower responds to candidates and the leader, and starts an election when the leader is silent. */
 
 import { and, not } from 'xstate';
 import { ignore } from './ignore.ts';
@@ -101,21 +101,19 @@ export const follower = raft.createStateConfig({
       { guard: 'termIsCurrent', actions: 'refuseVote' },
     ],
     AppendEntriesRequest: [
-      /** Two leaders sent requests in one term, so a guarantee of the protocol is broken. @paper §5.2 */
+      /** Two leaders sent requests in one term, so a protocol invariant is violated. @paper §5.2 */
       {
         guard: and(['termIsCurrent', 'senderIsSecondLeader']),
         target: 'halted',
         actions: 'haltOnSecondLeader',
       },
-      /**
-       * The request would replace a committed entry, so a guarantee of the protocol is broken. @paper §5.4
-       */
+      /** The request would replace a committed entry, so a protocol invariant is violated. @paper §5.4 */
       {
         guard: and(['termIsCurrent', 'contradictsCommitted']),
         target: 'halted',
         actions: 'haltOnContradiction',
       },
-      /** The leader is valid, but the disk has no room for the new entries. @thesis §10.2.1 */
+      /** The leader is valid, but the disk has no space for the new entries. @thesis §10.2.1 */
       {
         guard: and(['termIsCurrent', 'logMatches', not('hasRoomForEntries')]),
         target: '.hearing',
@@ -143,7 +141,7 @@ export const follower = raft.createStateConfig({
       },
     ],
     InstallSnapshotRequest: [
-      /** Two leaders sent requests in one term, so a guarantee of the protocol is broken. @paper §5.2 */
+      /** Two leaders sent requests in one term, so a protocol invariant is violated. @paper §5.2 */
       {
         guard: and(['termIsCurrent', 'senderIsSecondLeader']),
         target: 'halted',
@@ -156,7 +154,7 @@ export const follower = raft.createStateConfig({
         reenter: true,
         actions: ['followLeader', 'reportSnapshotInstalled'],
       },
-      /** The piece continues the snapshot, or begins a new one. @paper §7, Figure 13 */
+      /** The chunk continues the snapshot, or begins a new one. @paper §7, Figure 13 */
       {
         guard: and(['termIsCurrent', 'pieceIsNext']),
         target: '.hearing',
@@ -164,7 +162,7 @@ export const follower = raft.createStateConfig({
         actions: ['followLeader', 'acceptPiece'],
       },
       /**
-       * The piece is not the expected one: the leader is new, or one of the two has restarted. The response
+       * The chunk is not the expected one: the leader is new, or one of the two has restarted. The response
        * names the expected offset. @paper Figure 13
        */
       {

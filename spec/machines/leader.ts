@@ -23,7 +23,7 @@ export const leader = raft.createStateConfig({
      * @paper §6
      */
     { guard: 'jointIsCommitted', actions: ['leaveJoint', 'replicateChange'] },
-    /** The last configuration of a change is applied, so the client gets its answer. @paper §6 */
+    /** The last configuration of a change is applied, so the client gets its response. @paper §6 */
     { guard: 'changeIsDone', actions: 'answerChange' },
     /**
      * The leader is not a member of the applied configuration, so it steps down. @paper §6, @thesis §4.2.2
@@ -53,8 +53,8 @@ export const leader = raft.createStateConfig({
   initial: 'supported',
   states: {
     /**
-     * A majority and the leader's disk answered within the last election timeout. The state is re-entered for
-     * each new period.
+     * A majority and the leader's disk responded within the last election timeout. The state is re-entered
+     * for each new period.
      */
     supported: {
       meta: { thesis: '§6.2' },
@@ -62,7 +62,7 @@ export const leader = raft.createStateConfig({
       after: {
         minimumElectionTimeout: [
           /**
-           * A majority or the leader's own disk has not answered for an election timeout. Another server may
+           * A majority or the leader's own disk has not responded for an election timeout. Another server may
            * be able to lead. @thesis §6.2
            */
           {
@@ -163,9 +163,9 @@ export const leader = raft.createStateConfig({
       /** The server has voted for itself in this term. @paper §5.2 */
       { guard: 'termIsCurrent', actions: 'refuseVote' },
     ],
-    /** Two leaders sent requests in one term, so a guarantee of the protocol is broken. @paper §5.2 */
+    /** Two leaders sent requests in one term, so a protocol invariant is violated. @paper §5.2 */
     AppendEntriesRequest: { guard: 'termIsCurrent', target: 'halted', actions: 'haltOnSecondLeader' },
-    /** Two leaders sent requests in one term, so a guarantee of the protocol is broken. @paper §5.2 */
+    /** Two leaders sent requests in one term, so a protocol invariant is violated. @paper §5.2 */
     InstallSnapshotRequest: { guard: 'termIsCurrent', target: 'halted', actions: 'haltOnSecondLeader' },
     AppendEntriesResponse: [
       /**

@@ -15,7 +15,7 @@ export type EmittedEffect = {
   [Name in keyof Effects]: { readonly type: Name; readonly given: Parameters<Effects[Name]> };
 }[keyof Effects];
 
-/** Records each effect instead of carrying it out. */
+/** Records each effect instead of executing it. */
 export function recordEffects(record: (effect: EmittedEffect) => void): Effects {
   return {
     saveTermAndVote: (...given) => record({ type: 'saveTermAndVote', given }),

@@ -1,4 +1,4 @@
-/** The lifecycle of a request for a lock, from the call of the program to the end of its job. */
+/** The lifecycle of a request for a lock, from the call of the application to the end of its job. */
 
 import { setup } from 'xstate';
 import type { LockRequestEvent, LockRequestState } from '../locks.ts';
@@ -40,7 +40,7 @@ const locks = setup({
     settleAsLeaderless: liftLockAction(settleAsLeaderless),
     settleAsWithdrawn: liftLockAction(settleAsWithdrawn),
   },
-  // The longest time of a command and an election, which the runtime knows.
+  // The runtime supplies the length: the longest that a command and an election can take.
   delays: { leaderTimeout: 1 },
 });
 
@@ -57,7 +57,7 @@ export const lockRequestMachine = locks.createMachine({
       on: {
         /** The cluster has added the request. @thesis §6.3 */
         RequestQueued: { target: 'waiting', actions: 'recordQueued' },
-        /** The request has failed, or the lock is not free and the program does not wait. @thesis §6.3 */
+        /** The request has failed, or the lock is taken and the application does not wait. @thesis §6.3 */
         RequestRefused: { target: 'ended', actions: 'settleAsRefused' },
         /** The request has failed, and must not keep others from the lock. @thesis §6.3 */
         QueueUnanswered: { target: 'ended', actions: ['leaveQueue', 'settleAsRefused'] },
@@ -65,7 +65,7 @@ export const lockRequestMachine = locks.createMachine({
         RequestWithdrawn: { target: 'withdrawn', actions: 'settleAsWithdrawn' },
       },
     },
-    /** The program has given up before it was known whether the request is in the queue. */
+    /** The application has given up before it was known whether the request is in the queue. */
     withdrawn: {
       on: {
         /** The request would keep others from the lock. @thesis §6.3 */
@@ -87,7 +87,7 @@ export const lockRequestMachine = locks.createMachine({
             LeaderLost: { target: 'leaderless' },
           },
         },
-        /** The server of this process can reach no leader. */
+        /** The server of this process cannot reach a leader. */
         leaderless: {
           /** No leader was elected in time, so most servers have failed or are cut off. @thesis §6.2 */
           after: {
@@ -97,7 +97,7 @@ export const lockRequestMachine = locks.createMachine({
             },
           },
           on: {
-            /** The request is still in its place, unless it has expired. @thesis §6.2 */
+            /** The request keeps its position in the queue, unless it has expired. @thesis §6.2 */
             LeaderFound: { target: 'connected' },
           },
         },
@@ -114,11 +114,11 @@ export const lockRequestMachine = locks.createMachine({
         RequestRenewed: { actions: 'recordRenewal' },
         /** The process was silent for too long. Its request goes to the end of the queue. @thesis §6.3 */
         RequestExpired: { target: 'joining' },
-        /** The program has given up. @thesis §6.3 */
+        /** The application has given up. @thesis §6.3 */
         RequestWithdrawn: { target: 'ended', actions: ['leaveQueue', 'settleAsWithdrawn'] },
       },
     },
-    /** The job of the program runs, and no other process has the lock. */
+    /** The job of the application runs, and no other process has the lock. */
     held: {
       entry: 'startJob',
       on: {
@@ -140,7 +140,7 @@ export const lockRequestMachine = locks.createMachine({
         JobEnded: { target: 'ended', actions: ['leaveQueue', 'settleAsLost'] },
       },
     },
-    /** The program has got its result. */
+    /** The application has received its result. */
     ended: { type: 'final' },
   },
   on: {

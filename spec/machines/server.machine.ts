@@ -43,12 +43,12 @@ export const serverMachine = raft.createMachine({
     candidate,
     /** The server replicates its log, and commits entries. */
     leader,
-    /** The server saw a broken guarantee and stopped. Its state can no longer be trusted. */
+    /** The server detected an invariant violation and stopped. Its state can no longer be trusted. */
     halted: { type: 'final' },
   },
   on: {
     PreVoteResponse: [
-      /** The refusal carries a newer term. @paper §5.1 */
+      /** The rejection carries a newer term. @paper §5.1 */
       { guard: and([not('voteIsGranted'), 'termIsNewer']), target: '.follower', actions: 'adoptTerm' },
       ignore('A refusal in this term, or an answer to a pre-vote that is over.'),
     ],
@@ -110,7 +110,7 @@ export const serverMachine = raft.createMachine({
       { guard: 'confirmsApplied', actions: ['markApplied', 'answerApplied'] },
       ignore('The entries were already reported, or a snapshot has replaced them.'),
     ],
-    /** The disk accepts no entries until it has room again. @thesis §10.2.1 */
+    /** The disk accepts no entries until it has space again. @thesis §10.2.1 */
     DiskFilled: { actions: 'markDiskFull' },
     /** The disk accepts entries again. @thesis §10.2.1 */
     DiskFreed: { actions: 'markDiskFree' },

@@ -18,7 +18,7 @@ export function logMatches(state: ServerState, event: AppendEntriesRequest): boo
 
 /**
  * True if the request would replace a committed entry. Every leader has all committed entries, so this shows
- * a broken guarantee. @paper §5.4
+ * an invariant violation. @paper §5.4
  */
 export function contradictsCommitted(state: ServerState, event: AppendEntriesRequest): boolean {
   const { prevLogIndex, prevLogTerm, entries } = event;
@@ -28,8 +28,8 @@ export function contradictsCommitted(state: ServerState, event: AppendEntriesReq
 }
 
 /**
- * True if another leader of this term is known. A term has at most one leader, so this shows a broken
- * guarantee. @paper §5.2
+ * True if another leader of this term is known. A term has at most one leader, so this shows an invariant
+ * violation. @paper §5.2
  */
 export function senderIsSecondLeader(
   state: ServerState,

@@ -1,4 +1,4 @@
-/** Applying committed entries to the state machine, and answering their clients. @paper §5.3, Figure 2 */
+/** Applying committed entries to the state machine, and responding to their clients. @paper §5.3, Figure 2 */
 
 import type { Effects } from '../effects.ts';
 import type { EntriesApplied } from '../events.ts';
@@ -22,8 +22,8 @@ export function committedIsUnapplied(state: ServerState): boolean {
 }
 
 /**
- * Gives the entries to the state machine, in log order and each once. Only answers and snapshots wait for the
- * result. @paper §5.3
+ * Gives the entries to the state machine, in log order and each once. Only responses and snapshots wait for
+ * the result. @paper §5.3
  */
 export function applyCommitted(state: ServerState, _event: unknown, effects: Effects): void {
   const through = applicableIndex(state);
@@ -52,7 +52,9 @@ export function markApplied(state: ServerState, { index }: EntriesApplied): void
   state.lastApplied = index;
 }
 
-/** Answers the clients whose commands are applied, even if this server no longer leads. @paper §5.3, §8 */
+/**
+ * Responds to the clients whose commands are applied, even if this server no longer leads. @paper §5.3, §8
+ */
 export function answerApplied(state: ServerState, _event: unknown, effects: Effects): void {
   for (const { token, count, index } of takeProposals(state, state.lastApplied))
     effects.answer({ outcome: 'done', token, count, index });

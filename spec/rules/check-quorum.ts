@@ -1,5 +1,5 @@
 /**
- * A leader steps down when a majority, or its own disk, has not answered for an election timeout.
+ * A leader steps down when a majority, or its own disk, has not responded for an election timeout.
  * @thesis §6.2
  */
 
@@ -13,7 +13,7 @@ import { isMajority } from './quorum.ts';
 
 /**
  * A leader whose vote is needed for the next election keeps leadership for so many periods while its disk
- * does not answer. @thesis §10.2.1
+ * does not respond. @thesis §10.2.1
  */
 const MAX_STALLED_PERIODS = 10;
 
@@ -38,7 +38,7 @@ export function recordActivity(
 
 /**
  * Without an active majority, another leader may already have been elected. Members that joined during the
- * period count as active, because they have not had an election timeout to answer. @thesis §6.2
+ * period count as active, because they have not had an election timeout to respond. @thesis §6.2
  */
 export function quorumIsActive({ configuration, recentlyActive, followers }: ServerState): boolean {
   const present = new Set(recentlyActive);

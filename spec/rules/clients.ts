@@ -1,4 +1,4 @@
-/** Answers to client requests that this server cannot complete. @paper §8, @thesis §6.2 */
+/** Responses to client requests that this server cannot complete. @paper §8, @thesis §6.2 */
 
 import type { Effects } from '../effects.ts';
 import type {
@@ -59,7 +59,7 @@ export function takeProposals({ pendingProposals }: ServerState, through: LogInd
 
 /**
  * The next leader decides whether these entries are committed, so their result is unknown. Entries that are
- * being applied are committed, and are answered later. @paper §8
+ * being applied are committed, and get their responses later. @paper §8
  */
 export function abandonProposals(state: ServerState, _event: unknown, effects: Effects): void {
   const promised = takeProposals(state, state.applyingIndex);
@@ -82,7 +82,7 @@ function answerUnknown(proposals: readonly PendingProposal[], effects: Effects):
   for (const { token, count } of proposals) effects.answer({ outcome: 'unknown', token, count });
 }
 
-/** No read was answered, so the clients may safely retry on another server. @thesis §6.4 */
+/** No read was served, so the clients may safely retry on another server. @thesis §6.4 */
 export function refuseReads(state: ServerState, _event: unknown, effects: Effects): void {
   for (const { token, count } of state.pendingReads)
     effects.answer({ outcome: 'refused', token, count, reason: 'notLeader', leaderId: null });

@@ -53,7 +53,7 @@ export function mayDisruptLeader(_state: ServerState, event: RequestVoteRequest)
   return event.mayDisruptLeader;
 }
 
-/** A server votes once per term. If the same candidate asks again, it gets the same answer. @paper §5.2 */
+/** A server votes once per term. If the same candidate asks again, it gets the same response. @paper §5.2 */
 export function voteIsFree(state: ServerState, event: RequestVoteRequest): boolean {
   return state.votedFor === null || state.votedFor === event.candidateId;
 }

@@ -1,6 +1,6 @@
 /**
- * Makes a new cluster of one server, whose cluster has lost its majority for ever. An operator decides this:
- * if the other servers could still elect a leader, two clusters would go on from the same data.
+ * Forces a new single-server cluster after the old cluster has lost its majority forever. An operator decides
+ * this: if the other servers could still elect a leader, two clusters would continue from the same data.
  */
 
 import type { BootImage } from '../boot.ts';
@@ -19,9 +19,9 @@ export interface ForcedCluster {
 
 /**
  * Returns a configuration entry for the end of the log that makes the server the only member. It overrides
- * every earlier configuration, also an uncommitted one and C-old,new. The server appends it as the leader of
- * a new term in which only it votes. It keeps all entries, because any of them may be committed: the next
- * leader, which is the server itself, commits them with its first entry. @paper §5.4.2, §6
+ * every earlier configuration, including an uncommitted one and C-old,new. The server appends it as the
+ * leader of a new term in which only it votes. It keeps all entries, because any of them may be committed:
+ * the next leader, which is the server itself, commits them with its first entry. @paper §5.4.2, §6
  */
 export function forcedCluster(disk: SurvivingDisk, address: string): ForcedCluster {
   const { id, snapshot, log } = disk;

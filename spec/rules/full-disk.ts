@@ -1,5 +1,5 @@
 /**
- * A server with a full disk hears the leader, votes and answers. It accepts no entries, so it cannot lead.
+ * A server with a full disk hears the leader, votes and responds. It accepts no entries, so it cannot lead.
  * The paper does not cover this case. @thesis §10.2.1
  */
 
@@ -14,7 +14,7 @@ export function diskHasRoom(state: ServerState): boolean {
   return !state.diskIsFull;
 }
 
-/** Entries that are already in the log need no room. @thesis §10.2.1 */
+/** Entries that are already in the log need no disk space. @thesis §10.2.1 */
 export function hasRoomForEntries(state: ServerState, event: AppendEntriesRequest): boolean {
   return !state.diskIsFull || newEntries(state, event.entries).length === 0;
 }

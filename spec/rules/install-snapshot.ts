@@ -20,8 +20,8 @@ export function snapshotIsRedundant(state: ServerState, { snapshot }: InstallSna
 }
 
 /**
- * The first piece of a new snapshot, or the piece that continues the current one. A complete snapshot accepts
- * no more pieces while it is being written. @paper Figure 13
+ * The first chunk of a new snapshot, or the chunk that continues the current one. A complete snapshot accepts
+ * no more chunks while it is being written. @paper Figure 13
  */
 export function pieceIsNext(state: ServerState, event: InstallSnapshotRequest): boolean {
   const { incomingSnapshot } = state;
@@ -45,7 +45,7 @@ function isWhole({ mark, offset }: IncomingSnapshot): boolean {
 }
 
 /**
- * Stores the piece. The old snapshot and the log stay in force until the new snapshot is complete.
+ * Stores the chunk. The old snapshot and the log stay in force until the new snapshot is complete.
  * @paper Figure 13
  */
 export function acceptPiece(state: ServerState, event: InstallSnapshotRequest, effects: Effects): void {
@@ -58,7 +58,7 @@ export function acceptPiece(state: ServerState, event: InstallSnapshotRequest, e
   else reportSnapshotProgress(state, event, effects);
 }
 
-/** Reports where the next piece begins, so that the leader can continue from there. @paper Figure 13 */
+/** Reports where the next chunk begins, so that the leader can continue from there. @paper Figure 13 */
 export function reportSnapshotProgress(
   state: ServerState,
   event: InstallSnapshotRequest,
@@ -121,7 +121,7 @@ export function incomingSnapshotFailed({ incomingSnapshot }: ServerState, event:
 }
 
 /**
- * The leader repeats its last piece, and learns from the response that it must start again. @paper §7,
+ * The leader repeats its last chunk, and learns from the response that it must start again. @paper §7,
  * Figure 13
  */
 export function abandonIncomingSnapshot(state: ServerState): void {

@@ -1,6 +1,6 @@
 /**
- * For how long a leader can be sure that no other server leads. Jobs that must run on one server at a time
- * depend on it. @thesis §6.4.1
+ * The leader lease: how long a leader can be sure that no other server leads. Jobs that must run on one
+ * server at a time depend on it. @thesis §6.4.1
  */
 
 import type { HeartbeatRequested } from '../events.ts';

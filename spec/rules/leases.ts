@@ -1,5 +1,5 @@
 /**
- * Leases: a majority has promised to elect no other leader for a while. Meanwhile the leader can answer reads
+ * Leases: a majority has promised to elect no other leader for a while. Meanwhile the leader can serve reads
  * without asking that majority, and be sure that it leads (leadership.ts). @thesis §6.4.1
  */
 
@@ -11,10 +11,10 @@ export function leasesAreEnabled({ leaseLimits }: ServerState): boolean {
 }
 
 /**
- * A follower that answered a round of heartbeats elects no other leader until the minimum election timeout
- * has passed. So the lease lasts at least that long from the start of the round. A read must see every write
- * that was acknowledged before it arrived. Therefore its arrival time must be within the lease, not the time
- * of its answer. @thesis §6.4.1
+ * A follower that acknowledged a round of heartbeats elects no other leader until the minimum election
+ * timeout has passed. So the lease lasts at least that long from the start of the round. A read must see
+ * every write that was acknowledged before it arrived. Therefore its arrival time must be within the lease,
+ * not the time of its response. @thesis §6.4.1
  */
 export function leaseCovers(state: ServerState, { atMs }: PendingRead, confirmedRound: number): boolean {
   const { leaseLimits, leaseIsRevoked, readRound, roundBeganMs } = state;

@@ -45,7 +45,7 @@ export function requestIsCertain(request: LockRequestState, { atMs }: TurnReache
 }
 
 /**
- * The process does not know yet whether the request was added. The cluster does it once, also if the process
+ * The process does not know yet whether the request was added. The cluster does it once, even if the process
  * has to repeat the command. @thesis §6.3
  */
 export function joinQueue(request: LockRequestState, _event: unknown, effects: LockRequestEffects): void {
@@ -53,13 +53,13 @@ export function joinQueue(request: LockRequestState, _event: unknown, effects: L
   effects.joinQueue();
 }
 
-/** A request that joins the queue later gets a greater token. @thesis §6.4.1 */
+/** A request that joins the queue later gets a greater fencing token. @thesis §6.4.1 */
 export function recordQueued(request: LockRequestState, { token, sentMs }: RequestQueued): void {
   request.token = token;
   request.renewedMs = sentMs;
 }
 
-/** Renewals may be confirmed in another order than they were sent. @thesis §6.4.1 */
+/** Renewals may be confirmed out of order. @thesis §6.4.1 */
 export function recordRenewal(request: LockRequestState, { sentMs }: RequestRenewed): void {
   request.renewedMs = Math.max(request.renewedMs, sentMs);
 }
@@ -69,7 +69,7 @@ export function leaveQueue(request: LockRequestState, _event: unknown, effects: 
   effects.leaveQueue(request.token);
 }
 
-/** The token lets a resource refuse the jobs of earlier holders. @thesis §6.4.1 */
+/** The fencing token lets a resource reject the jobs of earlier holders. @thesis §6.4.1 */
 export function startJob(request: LockRequestState, _event: unknown, effects: LockRequestEffects): void {
   effects.startJob(request.token);
 }
@@ -79,7 +79,7 @@ export function abortJob(_request: LockRequestState, _event: unknown, effects: L
   effects.abortJob();
 }
 
-/** The job has ended while the lock was certain. @thesis §6.4.1 */
+/** The job has ended while the lock was certainly held. @thesis §6.4.1 */
 export function settleAsDone(_request: LockRequestState, _event: unknown, effects: LockRequestEffects): void {
   settle(effects, 'done');
 }
@@ -98,7 +98,7 @@ export function settleAsRefused(
   settle(effects, 'refused');
 }
 
-/** No majority can give the lock to this process, so its program must not wait for ever. @thesis §6.2 */
+/** No majority can give the lock to this process, so its application must not wait forever. @thesis §6.2 */
 export function settleAsLeaderless(
   _request: LockRequestState,
   _event: unknown,
@@ -107,7 +107,7 @@ export function settleAsLeaderless(
   settle(effects, 'leaderless');
 }
 
-/** The program has ended the request before its job was started. @thesis §6.3 */
+/** The application cancelled the request before its job was started. @thesis §6.3 */
 export function settleAsWithdrawn(
   _request: LockRequestState,
   _event: unknown,

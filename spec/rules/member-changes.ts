@@ -1,4 +1,4 @@
-/** Calculates the configuration that results from changes of members. @paper §6, @thesis §4 */
+/** Calculates the configuration that results from membership changes. @paper §6, @thesis §4 */
 
 import type { MemberChange } from '../events.ts';
 import type { Configuration, MemberAddress, NodeId } from '../vocabulary.ts';

@@ -1,4 +1,4 @@
-/** Questions about the members of a configuration. @paper §6, @thesis §4 */
+/** Queries about the members of a configuration. @paper §6, @thesis §4 */
 
 import type { Configuration, MemberAddress, NodeId } from '../vocabulary.ts';
 

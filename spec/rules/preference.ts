@@ -78,7 +78,7 @@ function receivedPriority({ receivedTransfer, currentTerm }: ServerState): numbe
 }
 
 /**
- * No client asked for this transfer, so none is answered. The delay doubles each time, so a target that
+ * No client asked for this transfer, so none gets a response. The delay doubles each time, so a target that
  * cannot win or cannot lead interrupts clients less and less often. @thesis §3.10
  */
 export function startPreferredTransfer(state: ServerState): void {

@@ -1,4 +1,7 @@
-/** Reads without a log entry: the leader confirms that it still leads, and then answers. @thesis §6.4 */
+/**
+ * ReadIndex: reads without a log entry. The leader confirms its leadership with a heartbeat round, and then
+ * serves them. @thesis §6.4
+ */
 
 import type { Effects, ServerEffects } from '../effects.ts';
 import type { ClientRead } from '../events.ts';
@@ -59,7 +62,7 @@ export function oldestReadIsReady(state: ServerState): boolean {
   return readyCount(state) > 0;
 }
 
-/** Answers the reads that are ready, in the order of arrival. @thesis §6.4 */
+/** Serves the reads that are ready, in the order of arrival. @thesis §6.4 */
 export function answerReads(state: ServerState, _event: unknown, effects: Effects): void {
   const ready = state.pendingReads.splice(0, readyCount(state));
   for (const { token, count, readIndex: index } of ready)
@@ -79,7 +82,7 @@ function readyCount(state: ServerState): number {
   return count;
 }
 
-/** The latest round that a majority has answered. The leader counts itself. @thesis §6.4 */
+/** The latest round that a majority has acknowledged. The leader counts itself. @thesis §6.4 */
 export function confirmedRound(state: ServerState): number {
   return majorityReached(state.configuration, (voter) =>
     voter === state.id ? state.readRound : (state.followers.get(voter)?.confirmedRound ?? 0),

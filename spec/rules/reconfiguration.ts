@@ -33,9 +33,9 @@ export function mayBecomeCandidate({ id, configurations, commitIndex }: ServerSt
 }
 
 /**
- * Two overlapping changes could create two majorities without a common server. The previous client must be
- * answered first: if the leader's own disk is slow, its change may be committed but not applied. A committed
- * C-old,new needs no check, because the leader leaves it in the same step. @paper §6
+ * Two overlapping changes could create two majorities without a common server. The previous client must get
+ * its response first: if the leader's own disk is slow, its change may be committed but not applied. A
+ * committed C-old,new needs no check, because the leader leaves it in the same step. @paper §6
  */
 export function changeIsUnderWay(state: ServerState): boolean {
   return configurationIndex(state) > state.commitIndex || state.pendingChange !== null;
@@ -70,7 +70,7 @@ export function promotedLearnersAreCaughtUp(
   return changes.every(({ kind, id }) => kind !== 'promote' || state.followers.get(id)?.isCaughtUp === true);
 }
 
-/** The client is answered when the last configuration of the change is applied. @paper §6 */
+/** The client gets its response when the last configuration of the change is applied. @paper §6 */
 export function beginChange(
   state: ServerState,
   { token, changes, version }: ReconfigurationRequested,
@@ -103,7 +103,7 @@ export function futureVoterIsReady(state: ServerState): boolean {
 }
 
 /**
- * The learner has caught up, and answered since. Without new entries, a learner that has stopped would still
+ * The learner has caught up, and responded since. Without new entries, a learner that has stopped would still
  * count as caught up. @thesis §4.2.1
  */
 function isReadyToVote({ followers, recentlyActive }: ServerState, id: NodeId): boolean {

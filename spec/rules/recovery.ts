@@ -1,7 +1,7 @@
 /**
  * After a restart, a server does not know which entries of its log are committed, and its state machine
- * starts from the snapshot. Until it has applied the rest, its answers would be older than those before the
- * restart. @paper §5.3, Figure 2
+ * starts from the snapshot. Until it has applied the rest, its query results would be older than those before
+ * the restart. @paper §5.3, Figure 2
  */
 
 import type { AppendEntriesRequest } from '../messages.ts';

@@ -1,6 +1,7 @@
 /**
- * When the servers of an unused cluster may stop their timers. A stopped timer is a late one, so safety does
- * not depend on these rules. They keep a server from resting while a timer still has work to do. @paper §5.6
+ * Quiescence: when the servers of an idle cluster may stop their timers. A stopped timer is merely a late
+ * one, so safety does not depend on these rules. They keep a server from quiescing while a timer still has
+ * work to do. @paper §5.6
  */
 
 import type { PeerMessage } from '../messages.ts';
@@ -10,14 +11,14 @@ import { ledTerm } from './leadership.ts';
 import { lastLogIndex } from './log.ts';
 import { isMajority } from './quorum.ts';
 
-/** The state in which a leader asks its followers to rest. */
+/** The state in which a leader asks its followers to quiesce. */
 export interface RestPoint {
   readonly leaderId: NodeId;
   readonly term: Term;
   readonly lastIndex: LogIndex;
 }
 
-/** The server has applied its whole log, and writes no snapshot. @paper §5.3, §7 */
+/** The server has applied its whole log, and is not writing a snapshot. @paper §5.3, §7 */
 export function hasFinishedItsWork(state: ServerState): boolean {
   return state.lastApplied === lastLogIndex(state) && state.takingSnapshot === null;
 }
@@ -39,8 +40,8 @@ export function followerMayRest(state: ServerState, { leaderId, term, lastIndex 
 }
 
 /**
- * Answers to the last heartbeats are still in flight when a leader begins to rest. It drops them, as the
- * network may: they would wake it each time. A follower that disagrees refuses to rest. @paper §5.1
+ * Responses to the last heartbeats are still in flight when a leader quiesces. It drops them, as the network
+ * may: they would wake it each time. A follower that disagrees refuses to quiesce. @paper §5.1
  */
 export function isDroppedAtRest({ type }: PeerMessage): boolean {
   return type === 'AppendEntriesResponse';

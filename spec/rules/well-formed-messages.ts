@@ -1,5 +1,5 @@
 /**
- * Refuses messages that no correct server sends, although each field is valid by itself. Each function
+ * Rejects messages that no correct server sends, although each field is valid by itself. Each function
  * returns the reason, or null.
  */
 
@@ -65,7 +65,7 @@ export function refuseAppendEntriesResponse(message: AppendEntriesResponse): str
   return refuseLastTerm(term);
 }
 
-/** A piece lies within the snapshot, and only the last one reaches its end. @paper §7, Figure 13 */
+/** A chunk lies within the snapshot, and only the last one reaches its end. @paper §7, Figure 13 */
 export function refuseInstallSnapshotRequest(message: InstallSnapshotRequest): string | null {
   const { from, leaderId, term, snapshot, offset, done, data } = message;
   if (term === 0) return 'A leader has term 0.';
@@ -113,7 +113,7 @@ export function refuseLogEntry(entry: LogEntry): string | null {
 }
 
 /**
- * The highest terms are refused, because a server that adopted one of them could not start another election.
+ * The highest terms are rejected, because a server that adopted one of them could not start another election.
  */
 const FIRST_UNUSABLE_TERM = Number.MAX_SAFE_INTEGER - 1;
 

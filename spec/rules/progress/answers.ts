@@ -96,7 +96,7 @@ export function recordReadRound(follower: FollowerProgress, { readRound }: Round
 }
 
 /**
- * The follower is caught up if it answered, and reached the leader's last index from the start of the round.
+ * The follower is caught up if it responded, and reached the leader's last index from the start of the round.
  * The next round ends at the current last index. @thesis §4.2.1
  */
 export function endCatchUpRound(

@@ -1,5 +1,5 @@
 /**
- * Sends the leader's snapshot, piece by piece, to a follower that needs entries which the leader's log no
+ * Sends the leader's snapshot, chunk by chunk, to a follower that needs entries which the leader's log no
  * longer has. @paper §7, Figure 13
  */
 
@@ -33,7 +33,7 @@ export function endSnapshot(follower: FollowerProgress): void {
 }
 
 /**
- * Sends one piece at a time, so the follower's disk sets the pace. A duplicate piece does no harm.
+ * Sends one chunk at a time, so the follower's disk sets the pace. A duplicate chunk is harmless.
  * @paper Figure 13
  */
 export function sendPiece(
@@ -77,7 +77,7 @@ export function recordInstalled(follower: FollowerProgress, event: InstallSnapsh
   advanceMatchIndex(follower, event.lastIncludedIndex);
 }
 
-/** The follower expects another piece than the one in flight, of the same snapshot. @paper Figure 13 */
+/** The follower expects a different chunk from the one in flight, of the same snapshot. @paper Figure 13 */
 export function pieceIsRequested(
   follower: FollowerProgress,
   event: InstallSnapshotResponse,
@@ -88,14 +88,14 @@ export function pieceIsRequested(
 }
 
 /**
- * Continues at the position that the follower reports. It may have pieces from another leader, or have lost
+ * Continues at the position that the follower reports. It may have chunks from another leader, or have lost
  * some. @paper Figure 13
  */
 export function moveToPiece(follower: FollowerProgress, event: InstallSnapshotResponse): void {
   follower.snapshotOffset = event.offset;
 }
 
-/** The follower expects a piece that it had already stored. Perhaps its disk is full. @paper Figure 13 */
+/** The follower expects a chunk that it had already stored. Perhaps its disk is full. @paper Figure 13 */
 export function earlierPieceIsRequested(
   follower: FollowerProgress,
   event: InstallSnapshotResponse,

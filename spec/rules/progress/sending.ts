@@ -34,7 +34,7 @@ export function entriesAreMissing(follower: FollowerProgress, _event: unknown, l
 
 /**
  * Sends one message with entries. The leader does not know yet where the logs match, so it waits for the
- * answer. @paper §5.3
+ * response. @paper §5.3
  */
 export function sendProbe(
   follower: FollowerProgress,

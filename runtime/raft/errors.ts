@@ -64,17 +64,18 @@ export class TransferRefusedError extends RaftError {
   }
 }
 
+/** Simulator traces record these messages, so changing one changes the trace of a seed. */
 const refusalMessages: Readonly<Record<Refusal, string>> = {
-  notLeader: 'this server is no longer the leader. Retry on the leader.',
-  diskFull: 'the disk of this server is full. Free some space, then try again.',
+  notLeader: 'this server no longer leads. Ask the leader.',
+  diskFull: 'the disk of this server is full. Make room, then try again.',
   changeUnderWay: 'another change is not committed yet. Wait until it is, then try again.',
   termNotCommitted: 'the leader has not committed an entry of its term yet. Try again in a moment.',
   impossibleChange:
     'it adds a member that exists, names a server that is not a member, or leaves no voter. Check the members first.',
   learnerLags: 'the learner lags too far behind. Wait until it has caught up, then try again.',
-  transferring: 'leadership is being transferred. Retry on the next leader.',
+  transferring: 'leadership is being transferred. Ask the next leader.',
   unfitTarget: 'the target is not a voter, or is the leader. Name another voter.',
-  backlogFull: 'the leader has too many uncommitted bytes. Wait for pending requests, then try again.',
+  backlogFull: 'the leader has too many uncommitted bytes. Wait for answers, then try again.',
   targetLags: 'the target did not catch up within an election timeout. Try again, or name another voter.',
 };
 

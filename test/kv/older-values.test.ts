@@ -202,7 +202,7 @@ describe('a machine with values of earlier versions on the disk', () => {
 
     files.damage();
 
-    expect(() => valueAt(machine, 5)).toThrow(/earlier value .* bytes have changed. Restart the server/);
+    expect(() => valueAt(machine, 5)).toThrow(/old value .* bytes have changed. Restart the server/);
     expect(ask(machine, range('key 3'))).toMatchObject({ kvs: [{ key: key('key 3') }] });
   });
 });

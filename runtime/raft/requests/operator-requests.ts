@@ -101,7 +101,7 @@ function errorOf(kind: Kind, answer: Answer): RaftError {
   if (answer.reason === 'notLeader') {
     const next =
       answer.leaderId === null ? 'Try again when there is a leader.' : `Ask ${answer.leaderId}, the leader.`;
-    return new NotLeaderError(`This server is not the leader. ${next}`);
+    return new NotLeaderError(`This server does not lead. ${next}`);
   }
   return kind === 'transfer'
     ? new TransferRefusedError(answer.reason)

@@ -1,4 +1,4 @@
-/** A copy of spec/ and generated/ that one test edits. */
+/** A copy of spec/ and generated/ that one test edits, with the tools that work on them. */
 
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,14 +8,18 @@ const root = join(import.meta.dirname, '../..');
 export class CopiedSpec {
   readonly folder: string;
 
-  constructor() {
+  /** Tools find the spec by their own real path, so a test that runs them needs copies, not links. */
+  constructor(tools: 'linked' | 'copied' = 'linked') {
     const cache = join(root, '.cache');
     mkdirSync(cache, { recursive: true });
     this.folder = mkdtempSync(join(cache, 'copied-spec-'));
     for (const name of ['spec', 'generated'])
       cpSync(join(root, name), join(this.folder, name), { recursive: true });
     for (const name of ['runtime', 'tools'])
-      symlinkSync(join(root, name), join(this.folder, name), 'junction');
+      if (tools === 'copied') cpSync(join(root, name), join(this.folder, name), { recursive: true });
+      else symlinkSync(join(root, name), join(this.folder, name), 'junction');
+    symlinkSync(join(root, 'node_modules'), join(this.folder, 'node_modules'), 'junction');
+    for (const name of ['package.json', '.biome.json']) cpSync(join(root, name), join(this.folder, name));
   }
 
   /** Replaces a text, which must exist. */
@@ -24,11 +28,6 @@ export class CopiedSpec {
     const text = readFileSync(file, 'utf8');
     if (!text.includes(from)) throw new Error(`${path} does not hold: ${from}`);
     writeFileSync(file, text.replace(from, to));
-  }
-
-  /** Undoes all edits. */
-  restore(): void {
-    cpSync(join(root, 'spec'), join(this.folder, 'spec'), { recursive: true });
   }
 
   read(path: string): string {

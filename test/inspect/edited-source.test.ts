@@ -6,7 +6,7 @@ import { afterAll, expect, it } from 'vitest';
 import { BundledSource } from '../../tools/generate/bundled-source.ts';
 import { translate } from '../../tools/generate/generate.ts';
 import { SpecSource } from '../../tools/generate/source.ts';
-import { changesBetween, isOfMachines, textsIn } from '../../tools/inspect/watch/spec-texts.ts';
+import { filesIn } from '../../tools/inspect/watch/spec-watch.ts';
 import { CopiedSpec } from './copied-spec.ts';
 
 const [before, after] = [new CopiedSpec(), new CopiedSpec()];
@@ -16,20 +16,22 @@ afterAll(() => {
   after.remove();
 });
 
+const sourcesIn = (folder: string) => Object.entries(filesIn(folder, 'spec', '.ts'));
 const rulesOf = ({ folder }: CopiedSpec) =>
-  new Map([...textsIn(folder, 'spec')].filter(([path]) => !isOfMachines(path)));
+  new Map(sourcesIn(folder).filter(([path]) => !path.startsWith('spec/machines/')));
 
 it('a renamed file with rules gives the same code as a specification that is read for the first time', async () => {
   const previous = new BundledSource(before.folder);
   await translate(previous);
-  for (const [path, text] of textsIn(after.folder, 'spec'))
+  for (const [path, text] of sourcesIn(after.folder))
     writeFileSync(join(after.folder, path), text.replaceAll('/replication.ts', '/appending.ts'));
   writeFileSync(join(after.folder, 'spec/rules/appending.ts'), after.read('spec/rules/replication.ts'));
   rmSync(join(after.folder, 'spec/rules/replication.ts'));
 
-  const edits = changesBetween(rulesOf(before), rulesOf(after)).map(
-    (file) => [file.path, file.after] as const,
-  );
+  const [oldRules, newRules] = [rulesOf(before), rulesOf(after)];
+  const edits = [...new Set([...oldRules.keys(), ...newRules.keys()])]
+    .filter((path) => oldRules.get(path) !== newRules.get(path))
+    .map((path) => [path, newRules.get(path) ?? null] as const);
   const edited = await translate(new BundledSource(after.folder, previous, new Map(edits)));
 
   expect(edits.length).toBeGreaterThan(2);

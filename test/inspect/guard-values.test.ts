@@ -12,8 +12,8 @@ import { drawRound } from '../../tools/cluster/search/rounds.ts';
 import { Run } from '../../tools/cluster/search/run.ts';
 import { RunEffects } from '../../tools/cluster/search/run-effects.ts';
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
-import { momentsIn } from '../../tools/inspect/compare/find-harm.ts';
 import { Playground } from '../../tools/inspect/playground/playground.ts';
+import { formatOf } from '../../tools/inspect/protocol/trace-format.ts';
 import { Timeline } from '../../tools/inspect/timeline/timeline.ts';
 import { type Condition, conditionsIn } from '../../tools/inspect/why/attempts.ts';
 import { Explainer } from '../../tools/inspect/why/explainer.ts';
@@ -62,7 +62,8 @@ test.each([1, 2, 3, 4, 5, 6])('in the random run %i', async (seed) => {
 
   const timeline = new Timeline();
   const { lines } = recordRun({ kind: 'cluster', violation, settings, actions }, generatedCore);
-  for (const moment of await momentsIn(lines)) timeline.take(moment);
+  const format = await formatOf(lines[0] ?? '');
+  for (const moment of lines.flatMap((line) => format.take(JSON.parse(line)))) timeline.take(moment);
 
   expect(unreadableIn(timeline)).toEqual([]);
 });

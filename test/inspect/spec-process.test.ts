@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { endProcess, startProcess } from '../../tools/inspect/watch/spec-process.ts';
+import { runTool } from '../../tools/inspect/watch/spec-process.ts';
 
 /** A program that starts another one, which returns all that it receives from this port. */
 function programWithChild(port: number): string {
@@ -27,11 +27,13 @@ it('a process ends together with those that it has started, such as the compiler
   const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
-  const child = startProcess(programWithChild((server.address() as AddressInfo).port));
+  const abort = new AbortController();
+  const running = runTool(tmpdir(), [programWithChild((server.address() as AddressInfo).port)], abort.signal);
   const [socket] = await once(server, 'connection');
   onTestFinished(() => void socket.destroy());
 
-  await endProcess(child);
+  abort.abort();
 
+  await expect(running).rejects.toThrow('aborted');
   expect(await isAnswering(socket.resume())).toBe(false);
 });

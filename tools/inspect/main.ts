@@ -35,7 +35,7 @@ async function main(words: readonly string[]): Promise<void> {
       : '';
   console.log(`The inspector ${shown} at ${server.url}${opened}`);
   if (settings.stately) console.log(statelyNotice(server.url, settings.statelyValues));
-  if (spec !== null) console.log('Edit a file in spec/ and save it: the page says what the edit changes.');
+  if (spec !== null) console.log('Save a file in spec/ to see the edited chart and verify it.');
   const [kind, addresses] =
     settings.hosts.length > 0 ? ['Hosts', settings.hosts] : ['Servers', settings.endpoints];
   console.log(`${kind}: ${addresses.join(', ') || 'none'}. Press Ctrl-C to stop.`);
@@ -48,7 +48,11 @@ async function main(words: readonly string[]): Promise<void> {
 /** Loaded only for --watch: the generator is not part of the published package. */
 async function watchOwnSpec() {
   const { SpecWatch } = await import('./watch/spec-watch.ts');
-  return SpecWatch.start(repository);
+  const watch = new SpecWatch(repository);
+  watch.listen(({ output }) => {
+    if (output !== '') console.log(`\n${output.trim()}`);
+  });
+  return watch;
 }
 
 await main(process.argv.slice(2)).catch((cause: unknown) => reportFailure(command, cause));

@@ -41,7 +41,7 @@ export async function buildPage(outDir: string): Promise<void> {
     base: './',
     logLevel: 'warn',
     mode: 'production',
-    // The comparison imports specifications at run time.
+    // The trace worker imports the reader for each format on demand.
     worker: { format: 'es' },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
     build: {

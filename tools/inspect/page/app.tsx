@@ -9,11 +9,11 @@ import { lazyComponent } from './lazy-component.tsx';
 import { ActionBar, NowView } from './now/now-view.tsx';
 import { routeOf } from './sources/open.ts';
 import { TopBar } from './top-bar.tsx';
-import { errorMessage, isEditShown, isOtherProgram, source, timeline, view } from './view-state.ts';
+import { errorMessage, isOtherProgram, source, timeline, view } from './view-state.ts';
 
 /** Loaded after the cluster is shown. */
 const ChartSection = lazyComponent(async () => (await import('./chart/chart-section.tsx')).ChartSection);
-const Edits = lazyComponent(async () => (await import('./compare/edit-view.tsx')).Edits);
+const EditBar = lazyComponent(async () => (await import('./watch/edit-bar.tsx')).EditBar);
 const HealthView = lazyComponent(async () => (await import('./health/health-view.tsx')).HealthView);
 const Help = lazyComponent(async () => (await import('./help.tsx')).Help);
 const Nothing = lazyComponent(async () => (await import('./nothing.tsx')).Nothing);
@@ -33,8 +33,8 @@ export function App() {
           <CloseButton label="Close" onClick={setting(errorMessage, null)} />
         </p>
       )}
-      {edits !== undefined && <Edits route={edits} />}
-      {!isEditShown.value && <Run />}
+      {edits !== undefined && <EditBar route={edits} />}
+      <Run />
       <Help />
     </>
   );

@@ -11,7 +11,11 @@ import { searchText } from './time/search-field.tsx';
 import { nextStep, previousStep } from './tours/tour-state.ts';
 import * as state from './view-state.ts';
 
-const { goTo, isHelpOpen, isStateOpen, showView, shownMoment, speed, timeline } = state;
+const { goTo, isHelpOpen, isStateOpen, shownMoment, speed, timeline } = state;
+
+function showView(name: typeof state.view.value): void {
+  state.view.value = name;
+}
 
 type Keys = Readonly<Record<string, readonly (readonly [key: string, does: string, act: () => unknown])[]>>;
 

@@ -109,12 +109,12 @@ const views = [
 ] as const;
 
 function ViewSwitch() {
-  const [sign, shown] = [state.healthSign.value, state.isEditShown.value ? null : state.view.value];
+  const [sign, shown] = [state.healthSign.value, state.view.value];
   const offered = views.filter(({ name }) => name !== 'health' || sign !== '');
   return (
     <fieldset class="view-switch" aria-label="View">
       {offered.map(({ name, text, title }) => (
-        <Button key={name} aria-pressed={name === shown} title={title} onClick={() => state.showView(name)}>
+        <Button key={name} aria-pressed={name === shown} title={title} onClick={setting(state.view, name)}>
           {name === 'health' && name !== shown ? `${text} ${sign}` : text}
         </Button>
       ))}

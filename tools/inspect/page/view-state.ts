@@ -2,7 +2,7 @@
 
 import { computed, signal } from '@preact/signals';
 import { Timeline } from '../timeline/timeline.ts';
-import type { Source } from './sources/source.ts';
+import type { EditedSpec, Source } from './sources/source.ts';
 
 export const source = signal<Source | null>(null);
 /** It changes only with the source. */
@@ -57,13 +57,9 @@ export const isHelpOpen = signal(false);
  * operators of a live cluster.
  */
 export const view = signal<'health' | 'now' | 'time'>('now');
-/** True while the page shows the comparison of an edit instead of the run. Only the user changes it. */
-export const isEditShown = signal(false);
 
-export function showView(name: typeof view.value): void {
-  view.value = name;
-  isEditShown.value = false;
-}
+/** The spec that --watch compiled last. New simulations and traces use it instead of the built-in one. */
+export const editedSpec = signal<EditedSpec | undefined>(undefined);
 
 /** How the live cluster does, as one character. Empty: no server has answered. */
 export const healthSign = signal('');

@@ -48,7 +48,10 @@ export function inspectCommand(): Command {
       "also show the charts in Stately's inspector. It is a page of stately.ai, and gets states and event names.",
     )
     .option('--stately-values', "the same, and Stately's page also gets all keys, values and other contents")
-    .option('--watch', 'after each save in spec/, show what the edit changes')
+    .option(
+      '--watch',
+      'after each save in spec/, show the edited chart, run verify and open its counterexample',
+    )
     .option('--allow-faults', 'let the page cut links and trigger elections. The servers need the same flag.')
     .addHelpText(
       'after',

@@ -21,7 +21,7 @@ import { LiveServer } from './live-server.ts';
 import { builtPage, sendFile } from './page-files.ts';
 import { ProgramIds } from './program-ids.ts';
 import { MAX_WAIT_MS, ProgramSteps, readMessage } from './program-steps.ts';
-import { answerCommand, answerSpecRequest, streamHealth, TraceRoutes } from './routes.ts';
+import { answerCommand, streamEdits, streamHealth, TraceRoutes } from './routes.ts';
 import { STATELY_PAGE, withoutValues } from './stately.ts';
 import type { WatchedServer } from './trace-connection.ts';
 
@@ -121,7 +121,7 @@ export class InspectorServer {
     else if (path === '/stately' && stately)
       response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end(STATELY_PAGE);
     else if (path === '/health' && this.#health !== null) streamHealth(this.#health, response);
-    else if (spec !== undefined && answerSpecRequest(spec, path, response)) return;
+    else if (path === '/edits' && spec !== undefined) streamEdits(spec, response);
     else if (this.#traces.answer(path, response)) return;
     else if (page === null) response.writeHead(503, text).end(PAGE_NOT_BUILT);
     else sendFile(page, path, response, this.#head);

@@ -8,7 +8,6 @@ import { readBody } from '../../../runtime/server/api/http/request-body.ts';
 import type { LiveControls } from '../controls/live-controls.ts';
 import type { HealthWatch } from '../health/health-watch.ts';
 import type { HealthSample } from '../health/sample.ts';
-import type { SpecModules } from '../watch/edited-spec.ts';
 import type { SpecWatch } from '../watch/spec-watch.ts';
 
 /** The trace files that the command line names. The page can read these files and no others. */
@@ -53,22 +52,8 @@ async function sendTrace(file: FileHandle, response: ServerResponse): Promise<vo
   await pipeline(file.createReadStream(), response).catch(() => undefined);
 }
 
-/** Returns false if `path` is none of these routes. */
-export function answerSpecRequest(watch: SpecWatch, path: string, response: ServerResponse): boolean {
-  if (path === '/edits') {
-    streamEdits(watch, response);
-    return true;
-  }
-  const [, kind, number] = /^\/core\/(player|engine)-(\d+)\.js$/.exec(path) ?? [];
-  const module = kind === undefined ? null : watch.moduleAt(Number(number), kind as keyof SpecModules);
-  if (module === null) return false;
-  response.writeHead(200, { 'content-type': 'text/javascript; charset=utf-8', 'cache-control': 'no-store' });
-  response.end(module);
-  return true;
-}
-
-/** Sends server-sent events. */
-function streamEdits(watch: SpecWatch, response: ServerResponse): void {
+/** Streams the progress of each check as server-sent events. */
+export function streamEdits(watch: SpecWatch, response: ServerResponse): void {
   response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
   response.write(': watching the specification\n\n');
   const end = watch.listen((edit) => response.write(`data: ${JSON.stringify(edit)}\n\n`));

@@ -1,34 +1,53 @@
-/** Runs a program of this folder in its own process, always from its sources. */
+/** Runs a tool from its sources in a child process, because Node.js never reloads an imported module. */
 
-import { type ChildProcess, fork } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
-import { resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
-import { repository } from '../../build/repository.ts';
 
 const loader = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
 
-export function startProcess(program: string): ChildProcess {
-  const child = fork(resolve(repository, 'tools/inspect/watch', program), {
-    cwd: repository,
-    // In a process group of its own, which Windows does not have.
-    detached: process.platform !== 'win32',
-    execArgv: ['--import', loader],
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-  });
-  child.on('error', () => {});
-  return child;
+export interface ToolResult {
+  readonly isSuccess: boolean;
+  readonly stdout: string;
+  readonly stderr: string;
 }
 
-/** Kills the process and its compiler, which would still write files. Resolves when the process has ended. */
-export async function endProcess(child: ChildProcess | null): Promise<void> {
-  if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
+/**
+ * `command` is a script, relative to `root`, and its arguments. An abort kills the tool and its own children,
+ * such as the compiler, which would otherwise go on writing files. The promise rejects once they have exited.
+ */
+export async function runTool(
+  root: string,
+  command: readonly string[],
+  signal: AbortSignal,
+): Promise<ToolResult> {
+  signal.throwIfAborted();
+  const child = spawn(process.execPath, ['--import', loader, ...command], {
+    cwd: root,
+    // Starts a new process group. Windows has none.
+    detached: process.platform !== 'win32',
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const kill = () => {
+    try {
+      process.kill(-(child.pid as number), 'SIGKILL');
+    } catch {
+      // There is no process group.
+      child.kill('SIGKILL');
+    }
+  };
+  signal.addEventListener('abort', kill);
   try {
-    process.kill(-child.pid, 'SIGKILL');
-  } catch {
-    // The process has no group.
-    child.kill('SIGKILL');
+    const [stdout, stderr] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, 'close'),
+    ]);
+    signal.throwIfAborted();
+    return { isSuccess: child.exitCode === 0, stdout, stderr };
+  } finally {
+    signal.removeEventListener('abort', kill);
   }
-  await once(child, 'exit');
 }

@@ -21,6 +21,14 @@ const followerPicture = lazy(
   async () => (await import('../../../../generated/followerProgress.svg?raw')).default,
 );
 
+/** Null while the built-in diagram is loading. */
+function diagramOf(child: string): string | null {
+  const edited = source.value?.spec?.diagrams;
+  return child === ''
+    ? (edited?.['generated/server.svg'] ?? serverPicture())
+    : (edited?.['generated/followerProgress.svg'] ?? followerPicture());
+}
+
 export function AllTransitions({ server, onClose }: { readonly server: string; onClose(): void }) {
   // A leader has a chart for each follower. '' is the server's own chart, and -1 no branch.
   const [{ follower, branch }, choose] = useState({ follower: '', branch: -1 });
@@ -36,8 +44,7 @@ export function AllTransitions({ server, onClose }: { readonly server: string; o
       : some.find((one) => taken.includes(one));
     choose({ follower, branch: next ?? some[0] ?? branch });
   };
-  // There is no picture of an edited specification.
-  const hasPicture = !isNarrow.value && source.value?.Explainer === undefined;
+  const hasPicture = !isNarrow.value;
   const tools = (
     <>
       <Charts followers={Object.keys(followers)} onChoose={(one) => choose({ follower: one, branch: -1 })} />
@@ -50,7 +57,7 @@ export function AllTransitions({ server, onClose }: { readonly server: string; o
     <Dialog class="all-transitions" title={`Transitions of ${server}`} tools={tools} onClose={onClose}>
       {hasPicture && (
         <ChartView
-          svg={child === '' ? serverPicture() : followerPicture()}
+          svg={diagramOf(child)}
           name={server}
           state={(child === '' ? snapshot?.value : followers[follower]?.role) ?? ''}
           taken={taken}

@@ -9,7 +9,7 @@ import { isPlaying, shownMoment, source, timeline } from '../view-state.ts';
 import { lastTransitions, type TakenTransition } from './taken-transitions.ts';
 
 /** An edited specification has its own transitions. */
-const branches = computed(() => source.value?.Explainer?.branchesOf('') ?? ownBranches);
+const branches = computed(() => source.value?.spec?.Explainer.branchesOf('') ?? ownBranches);
 const outline = computed(() => roleOutline(branches.value));
 
 /** The roles stand on a ring, clockwise from the top left. The tracks between them are for arrows. */

@@ -1,7 +1,6 @@
 /** Runs the commands of the user. In the past of a simulation, a command starts a new run from there. */
 
 import { signal } from '@preact/signals';
-import { ScenarioError } from '../../../cluster/scenario/script.ts';
 import type { Playground } from '../../playground/playground.ts';
 import { openSimulation } from '../sources/simulation.ts';
 import {
@@ -26,7 +25,8 @@ export function changeSimulation(change: (playground: Playground) => unknown): v
     change(source.value.playground as Playground);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    errorMessage.value = error instanceof ScenarioError ? error.message.replace(/^\S+: /, '') : error.message;
+    // Not `instanceof`: the bundle of an edited spec has its own copy of the class.
+    errorMessage.value = error.name === 'ScenarioError' ? error.message.replace(/^\S+: /, '') : error.message;
   }
   timelineChanged();
 }
@@ -57,7 +57,7 @@ export function areActionsPossible(): boolean {
 
 /** A command that had begun by then is completed. */
 export function forkHere(): void {
-  const { playground = null, title = 'Simulation', Explainer } = source.value ?? {};
+  const { playground = null, title = 'Simulation', spec } = source.value ?? {};
   if (playground === null) {
     errorMessage.value = 'Only a simulation can be forked. Choose "Simulation" or a tour.';
     return;
@@ -66,10 +66,7 @@ export function forkHere(): void {
   for (let number = timeline.value.first; number <= shownMoment.value; number += 1)
     if (timeline.value.moment(number)?.note?.kind === 'command') count += 1;
   const forkTitle = `${title.replace(/ \(fork\)$/, '')} (fork)`;
-  openSimulation(
-    { title: forkTitle, isFork: true, ...(Explainer === undefined ? {} : { Explainer }) },
-    (onMoment) => playground.fork(count, onMoment),
-  );
+  openSimulation({ title: forkTitle, isFork: true, spec }, (onMoment) => playground.fork(count, onMoment));
 }
 
 /** Each is sent after the answer to the last one. The page shows the newest moment, on which they act. */

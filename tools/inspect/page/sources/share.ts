@@ -2,7 +2,7 @@
 
 import { Playground } from '../../playground/playground.ts';
 import { currentStep } from '../tours/tour-state.ts';
-import { shownMoment, source, timeline, view } from '../view-state.ts';
+import { editedSpec, shownMoment, source, timeline, view } from '../view-state.ts';
 import { openSimulation, simulate } from './simulation.ts';
 
 const script = () => source.value?.playground?.script() ?? '';
@@ -66,5 +66,6 @@ export async function commandsIn(text: string): Promise<readonly string[]> {
 export async function openSharedRun(packed: string): Promise<void> {
   const lines = await commandsIn(packed);
   if (!lines.some((line) => /^\d+@/.test(line))) return simulate(lines);
-  openSimulation({}, (onMoment) => Playground.repeat(lines, { onMoment }));
+  const spec = editedSpec.value;
+  openSimulation({ spec }, (onMoment) => (spec?.Playground ?? Playground).repeat(lines, { onMoment }));
 }

@@ -3,25 +3,26 @@
 import { Playground } from '../../playground/playground.ts';
 import type { TracedMoment } from '../../protocol/inspection.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import { isPlaying, prefersReducedMotion, source } from '../view-state.ts';
+import { editedSpec, isPlaying, prefersReducedMotion, source } from '../view-state.ts';
 import { type Source, showSource } from './source.ts';
 
-/** `from` is the moment to show. `make` creates a playground that sends its messages to `onMoment`. */
+/** `make` creates a playground that sends its moments to `onMoment`. */
 export function openSimulation(
-  { from, ...about }: Partial<Source> & { readonly from?: number | undefined },
+  about: Partial<Source>,
   make: (onMoment: (message: TracedMoment) => void, timeline: Timeline) => Playground,
 ): void {
   const timeline = new Timeline();
   const playground = make((message) => timeline.take(message), timeline);
   // The way back to a tour stays open.
   const tour = about.isFork === true ? source.value?.tour : undefined;
-  showSource({ kind: 'simulation', playground, tour, ...about }, timeline, from);
+  showSource({ kind: 'simulation', playground, tour, ...about }, timeline);
 }
 
 /** Opens a cluster that waits for more commands. Throws ScenarioError. */
 export function simulate(commands: readonly string[]): void {
-  openSimulation({}, (onMoment) => {
-    const playground = new Playground({ onMoment });
+  const spec = editedSpec.value;
+  openSimulation({ spec }, (onMoment) => {
+    const playground = new (spec?.Playground ?? Playground)({ onMoment });
     for (const command of commands) playground.perform(command);
     return playground;
   });
@@ -38,8 +39,9 @@ const MAX_EVENTS = 400;
  */
 export function openRunningCluster(): void {
   const isStill = prefersReducedMotion();
-  openSimulation({}, (onMoment) => {
-    const playground = new Playground({ onMoment, hasClient: true });
+  const spec = editedSpec.value;
+  openSimulation({ spec }, (onMoment) => {
+    const playground = new (spec?.Playground ?? Playground)({ onMoment, hasClient: true });
     playground.perform('cluster n1 n2 n3 n4 n5');
     // The leader applies a value first, and answers the client: that is worth an explanation.
     const isReady = () => playground.servers.some(({ machine }) => machine.length >= 2);

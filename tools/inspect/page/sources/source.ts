@@ -4,8 +4,18 @@ import type { Playground } from '../../playground/playground.ts';
 import type { Tour } from '../../playground/tours.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { Explainer } from '../../why/explainer.ts';
+import type { RuleSource } from '../../why/rule-source.ts';
 import { marked } from '../controls/marked.ts';
 import * as state from '../view-state.ts';
+
+/** A spec that --watch has compiled after the inspector was built. */
+export interface EditedSpec {
+  readonly Playground: typeof Playground;
+  readonly Explainer: typeof Explainer;
+  /** SVG, by path. */
+  readonly diagrams: Readonly<Record<string, string>>;
+  readonly rules: ReadonlyMap<string, RuleSource>;
+}
 
 export interface Source {
   readonly kind: 'live' | 'trace' | 'simulation' | 'tour';
@@ -16,8 +26,8 @@ export interface Source {
   readonly tour?: Tour | undefined;
   /** True: it continues the run that was shown before it, with the same servers. */
   readonly isFork?: boolean;
-  /** The explainer of an edited specification; absent for the one of the page. */
-  readonly Explainer?: typeof Explainer | undefined;
+  /** Absent if the run uses the spec with which the inspector was built. */
+  readonly spec?: EditedSpec | undefined;
   /** Says which information a trace in an old format has. */
   readonly unsaid?: string | null;
   stop?(): void;
@@ -26,7 +36,7 @@ export interface Source {
 /** Stops the previous source, and shows this one at the moment `from`. */
 export function showSource(source: Source, timeline: Timeline, from = timeline.last): void {
   state.source.value?.stop?.();
-  state.showView(source.kind !== 'live' && state.view.value === 'health' ? 'now' : state.view.value);
+  if (source.kind !== 'live' && state.view.value === 'health') state.view.value = 'now';
   // The servers of another run may have the same names.
   if (source.isFork !== true) {
     state.chosenActor.value = null;

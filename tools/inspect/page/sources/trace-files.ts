@@ -49,7 +49,8 @@ export async function openTraceFiles(files: readonly File[], from?: number): Pro
   };
   const names = files.map(({ name }) => name).join(', ');
   const title = part.group === null ? names : `group ${part.group}: ${names}`;
-  showSource({ kind: 'trace', title, playground: null, unsaid: part.unsaid, stop }, timeline, from);
+  const spec = state.editedSpec.value;
+  showSource({ kind: 'trace', title, playground: null, unsaid: part.unsaid, spec, stop }, timeline, from);
   // The trace that was shown before has restored it.
   const viewBefore = state.view.value;
   if (from === undefined && timeline.violations.length === 0) {

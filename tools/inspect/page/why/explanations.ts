@@ -9,15 +9,14 @@ const ownClass = lazy(async () => (await import('../../why/explainer.ts')).Expla
 const ownRules = lazy(async () => (await import('./rule-files.ts')).rules);
 
 /** A run of an edited specification needs the explainer of that specification. */
-const explainerClass = computed(() => source.value?.Explainer ?? ownClass());
+const explainerClass = computed(() => source.value?.spec?.Explainer ?? ownClass());
 const explainer = computed(() => explainerClass.value && new explainerClass.value(openedTimeline.value));
 
 /** The branches of a server's own chart (''), or of a child's chart. Empty while the code is loading. */
 export const shownBranches = (child: string) => explainerClass.value?.branchesOf(child) ?? [];
 
-/** Undefined until the sources are loaded, and for an edited specification. */
-export const ruleSource = (name: string) =>
-  source.value?.Explainer === undefined ? ownRules()?.get(name) : undefined;
+/** Undefined until the sources are loaded. */
+export const ruleSource = (name: string) => (source.value?.spec?.rules ?? ownRules())?.get(name);
 
 /** Reading so many moments takes less than a frame. */
 const READ_AT_ONCE = 2_000;

@@ -1,0 +1,89 @@
+/** For --watch: shows the verdict on the latest edit of the spec, and opens its chart and counterexample. */
+
+import './edit-bar.css';
+import { signal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
+import type { SpecBuild, SpecEdit } from '../../watch/spec-edit.ts';
+import { rulesIn } from '../../why/rule-source.ts';
+import { simulate } from '../sources/simulation.ts';
+import type { EditedSpec } from '../sources/source.ts';
+import { openTraceFiles } from '../sources/trace-files.ts';
+import { editedSpec, showError } from '../view-state.ts';
+
+/** By `SpecEdit.status`. */
+const summaries: Readonly<Record<string, string>> = {
+  generating: 'Compiling your edit…',
+  verifying: 'Showing the edited chart. npm run verify is running…',
+  failed: '✕ The check failed.',
+  invalid: '✕ The spec does not compile.',
+  unsafe: '✕ Unsafe: verify found a safety violation.',
+  stuck: '✕ Stuck: verify found a liveness violation.',
+  'not checked': '! Not checked: no run reached the edited code.',
+  uncertain: '! Not shown to be safe: the edit breaks a test of a safety property.',
+  different: '! No violation found, but tests or scenarios behave differently.',
+  untidy: '! No violation found, but a check of types, style or coverage fails.',
+  'no difference': '✓ No difference found.',
+  unchanged: '✓ No violation found.',
+};
+
+const latest = signal<SpecEdit | null>(null);
+const isDisconnected = signal(false);
+
+export function EditBar({ route }: { readonly route: string }) {
+  useEffect(() => followEdits(route), []);
+  const { status, output = '' } = latest.value ?? {};
+  return (
+    <section class="edit-bar" aria-label="Edit of the spec">
+      <p role="status">{summary()}</p>
+      {output !== '' && (
+        <details open={status === 'invalid' || status === 'failed'}>
+          <summary>Details</summary>
+          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
+          <pre tabIndex={0}>{output.trim()}</pre>
+        </details>
+      )}
+    </section>
+  );
+}
+
+function summary(): string {
+  if (isDisconnected.value) return 'The inspector has stopped. Restart it: npm run inspect -- --watch';
+  if (latest.value === null) return 'Save a file in spec/ to see the edited chart and verify it.';
+  return summaries[latest.value.status] ?? latest.value.status;
+}
+
+function followEdits(route: string): void {
+  const events = new EventSource(route);
+  // Messages are handled one at a time, so that a slow import cannot replace the result of a later edit.
+  let handled = Promise.resolve();
+  events.onmessage = ({ data }) => {
+    handled = handled.then(() => show(JSON.parse(String(data)))).catch(showError);
+  };
+  // The browser reconnects by itself.
+  events.onerror = () => (isDisconnected.value = true);
+  events.onopen = () => (isDisconnected.value = false);
+}
+
+async function show(edit: SpecEdit): Promise<void> {
+  const previous = latest.value?.id === edit.id ? latest.value : null;
+  // After a reconnect, the server repeats its last message.
+  if (previous?.status === edit.status) return;
+  latest.value = edit;
+  if (edit.build !== undefined && previous?.build === undefined) {
+    editedSpec.value = await load(edit.build);
+    // The cluster waits for commands, so an endless loop in a rule that handles events does not run yet.
+    simulate(['cluster n1 n2 n3']);
+  }
+  if (edit.counterexample !== undefined)
+    await openTraceFiles([new File([edit.counterexample], 'Counterexample')]);
+}
+
+async function load({ code, diagrams, rules }: SpecBuild): Promise<EditedSpec> {
+  const url = URL.createObjectURL(new Blob([code], { type: 'text/javascript' }));
+  try {
+    const { Playground, Explainer }: EditedSpec = await import(/* @vite-ignore */ url);
+    return { Playground, Explainer, diagrams, rules: rulesIn(rules) };
+  } finally {
+    URL.revokeObjectURL(url);
+  }
+}

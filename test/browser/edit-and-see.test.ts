@@ -34,7 +34,7 @@ it('each save shows the error of the generator, or the edited chart, the verdict
 
   await eventually(status).toContain('safety violation');
   await eventually(() => page.locator('header .title').textContent()).toContain('Counterexample');
-  expect(await page.locator('.edit-bar pre').textContent()).toContain('UNSAFE');
+  expect(await page.locator('.edit-bar pre').textContent()).toContain('npm run validate-trace');
   await page.click('button:text-is("all transitions")');
   for (const shown of ['dialog fieldset', 'dialog .chart-picture'])
     await eventually(() => page.locator(shown).textContent()).toContain('countVote, countVote');

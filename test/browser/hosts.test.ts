@@ -25,7 +25,7 @@ it('the view Health shows the groups of hosts that have no leader, and which hos
     '1 of 2 groups has had no leader',
   );
   await eventually(() => page.locator('[data-member=h2] .now').textContent()).toContain('down');
-  expect(await page.locator('.help-parts').textContent()).toContain('Start h2 again');
+  expect(await page.locator('.help-parts').textContent()).toContain('Restart h2');
   expect(await page.locator('.groups tr.is-off').textContent()).toBe('●✕ordersno leader');
   expect(await page.locator('[data-member=h1] .now').textContent()).toContain('leads 1 of 2');
   expect(errors).toEqual([]);

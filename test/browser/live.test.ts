@@ -18,7 +18,7 @@ describe('the view Health', () => {
     const headline = page.locator('.verdict h2');
     const returns = page.getByRole('cell', { name: 'n3 is back' });
 
-    await eventually(() => headline.textContent()).toContain('All is well');
+    await eventually(() => headline.textContent()).toContain('The cluster is healthy');
     // If n3 has started after the others, they remember it as down.
     const returnsBefore = await returns.count();
     const stopped = Number(cluster.pidsOf('n3').at(-1));
@@ -27,7 +27,7 @@ describe('the view Health', () => {
     expect(await page.title()).toMatch(/^! /);
     expect(await page.locator('[data-member=n3] .now').textContent()).toContain('down');
     process.kill(stopped, 'SIGCONT');
-    await eventually(() => headline.textContent()).toContain('All is well');
+    await eventually(() => headline.textContent()).toContain('The cluster is healthy');
 
     expect(await returns.count()).toBe(returnsBefore + 1);
     expect(errors).toEqual([]);
@@ -38,7 +38,7 @@ describe('the view Health', () => {
     const writes = page.locator('.writes .big');
     let isCounted = false;
 
-    const counted = eventually(() => writes.textContent()).not.toBe('0 a second');
+    const counted = eventually(() => writes.textContent()).not.toBe('0 writes/s');
     void counted.finally(() => {
       isCounted = true;
     });

@@ -145,7 +145,7 @@ it('says why no server is shown, and has no lane for its address', async () => {
   const address = `http://127.0.0.1:${(other.address() as AddressInfo).port}`;
   const { page, errors, url } = await openInspector(address);
   await eventually(() => page.locator('main').textContent()).toContain(
-    `${address} does not send its trace: /trace answers with status 404.`,
+    `${address} is not sending its trace: /trace responds with status 404.`,
   );
 
   inspected(shop, url).start();

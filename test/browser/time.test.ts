@@ -78,7 +78,7 @@ it('a search without a result says so', async () => {
   await page.fill('#search', 'zebra');
 
   await eventually(() => page.locator('.search output').textContent()).toBe('none found');
-  expect(await page.locator('.search .results').textContent()).toContain('No event has these words');
+  expect(await page.locator('.search .results').textContent()).toContain('No event matches');
 });
 
 it('a step of a request offers to follow it, and both views show its way', async () => {
@@ -162,7 +162,7 @@ it('the slider tells a screen reader the time and the event', async () => {
 
 it('the wheel zooms, and the ends of the window over the whole run change with it', async () => {
   const page = await openRun('leader-crash');
-  const end = page.getByRole('slider', { name: 'End of the shown part' });
+  const end = page.getByRole('slider', { name: 'End of the visible range' });
   const before = Number(await end.getAttribute('aria-valuenow'));
   const box = await page.locator('.time-main .lanes').boundingBox();
 
@@ -211,7 +211,7 @@ it('on a phone, the state of each server stands above its lane', async () => {
 
 it('a run that plays stands still when the user looks elsewhere', async () => {
   const page = await openRun('leader-crash');
-  const begin = page.getByRole('slider', { name: 'Start of the shown part' });
+  const begin = page.getByRole('slider', { name: 'Start of the visible range' });
   const box = await page.locator('.time-main .lanes').boundingBox();
   await page.mouse.move((box?.x ?? 0) + 700, (box?.y ?? 0) + 200);
   await page.mouse.wheel(0, -900);

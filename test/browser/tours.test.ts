@@ -15,7 +15,7 @@ beforeAll(async () => {
 const openStill = (place: string) =>
   openPage(pages.browser, `${pages.address}${place}`, { reducedMotion: 'reduce' });
 
-const placeIn = (page: Page) => page.locator('.tour .turn span').textContent();
+const fractionOf = (page: Page) => page.locator('.tour .turn span').textContent();
 const sentenceIn = (page: Page) => page.locator('.tour .story').textContent();
 const roleOf = (page: Page, id: string) => page.getAttribute(`[data-server=${id}]`, 'data-role');
 const taskOf = (page: Page) => page.getAttribute('.tour', 'data-task');
@@ -41,13 +41,13 @@ describe('a tour', () => {
     const { page, errors } = await openStill('');
     await page.click('button:text-is("Tours")');
     await page.click('[data-tour=normal-election]');
-    await eventually(() => placeIn(page)).toBe('1 of 7');
+    await eventually(() => fractionOf(page)).toBe('1 of 7');
     expect(await page.locator('[data-server]').count()).toBe(3);
     expect(await roleOf(page, 'n1')).toBe('follower');
 
     for (let place = 2; place <= 7; place += 1) {
       await page.click('.tour button:text-is("Next")');
-      await eventually(() => placeIn(page)).toBe(`${place} of 7`);
+      await eventually(() => fractionOf(page)).toBe(`${place} of 7`);
     }
 
     expect(await sentenceIn(page)).toContain('make n2 the leader');
@@ -66,15 +66,15 @@ describe('a tour', () => {
 
   it('leads to a solved task with the keyboard', async () => {
     const { page, errors } = await openStill('#tour=replication');
-    await eventually(() => placeIn(page)).toBe('1 of 8');
+    await eventually(() => fractionOf(page)).toBe('1 of 8');
     await page.keyboard.press('ArrowRight');
-    await eventually(() => placeIn(page)).toBe('2 of 8');
+    await eventually(() => fractionOf(page)).toBe('2 of 8');
     await page.keyboard.press('ArrowLeft');
-    await eventually(() => placeIn(page)).toBe('1 of 8');
+    await eventually(() => fractionOf(page)).toBe('1 of 8');
 
     for (let place = 2; place <= 8; place += 1) {
       await page.keyboard.press('ArrowRight');
-      await eventually(() => placeIn(page)).toBe(`${place} of 8`);
+      await eventually(() => fractionOf(page)).toBe(`${place} of 8`);
     }
     while ((await page.locator('[data-server=n3][aria-pressed=true]').count()) === 0)
       await page.keyboard.press('s');
@@ -117,13 +117,13 @@ describe('a tour', () => {
 
   it('takes an action after its last step as the beginning of the task', async () => {
     const { page } = await openStill('#tour=normal-election&step=6');
-    await eventually(() => placeIn(page)).toBe('6 of 7');
+    await eventually(() => fractionOf(page)).toBe('6 of 7');
     await eventually(() => page.locator('[data-link="n1 n2"][data-pointed]').count()).toBeGreaterThan(0);
 
     await page.click('[data-server=n2]');
     await page.click('button:text-is("Time out now")');
 
-    await eventually(() => placeIn(page)).toBe('7 of 7');
+    await eventually(() => fractionOf(page)).toBe('7 of 7');
     await eventually(() => taskOf(page)).toBe('solved');
   });
 
@@ -142,7 +142,7 @@ describe('a tour', () => {
 
   it('says what is missing in a task, and begins it again', async () => {
     const { page } = await openStill('#tour=leader-crash&step=7');
-    await eventually(() => placeIn(page)).toBe('7 of 7');
+    await eventually(() => fractionOf(page)).toBe('7 of 7');
     await page.click('.tour button:text-is("Hint")');
     await eventually(() => sentenceIn(page)).toContain('Select n4, and press "Kill"');
 
@@ -171,7 +171,7 @@ describe('a tour', () => {
     await eventually(() => sentenceIn(page)).toContain('your own run');
     await eventually(() => roleOf(page, 'n2')).toBe('down');
     await page.click('button:text-is("Back to the tour")');
-    await eventually(() => placeIn(page)).toBe('2 of 7');
+    await eventually(() => fractionOf(page)).toBe('2 of 7');
     await eventually(() => roleOf(page, 'n2')).toBe('follower');
   });
 });
@@ -209,13 +209,13 @@ describe('the opening page', () => {
     await eventually(() => roleOf(page, one)).toBe('down');
     await page.click(`[data-server=${other}]`);
     await page.click('button:text-is("Kill")');
-    await told(page, 'two of five are no majority');
+    await told(page, 'two of five are not a majority');
     await told(page, 'they can neither elect a leader nor commit');
     await page.click(`[data-server=${leader}]`);
     await page.click('button:text-is("Start")');
 
-    // Why is an entry of an old term not committed by counting copies?
-    await told(page, 'do not commit an entry of an old term');
+    // Why is an entry of an old term not committed by counting replicas?
+    await told(page, 'does not commit an entry of an old term');
     await page.click('.tour button:text-is("See why")');
     await eventually(() => page.locator('header .title').textContent()).toContain('Figure 8');
     expect(errors).toEqual([]);
@@ -249,12 +249,12 @@ describe('a link that is followed in an open page', () => {
   it.each(guidedTours)('opens the tour %s, which plays to its task', async (name) => {
     const { page, errors } = opened;
     await page.goto(`${pages.address}#tour=${name}`);
-    await eventually(() => placeIn(page)).toContain('1 of ');
-    const count = Number((await placeIn(page))?.split(' ').at(-1));
+    await eventually(() => fractionOf(page)).toContain('1 of ');
+    const count = Number((await fractionOf(page))?.split(' ').at(-1));
 
     for (let place = 2; place <= count; place += 1) await page.keyboard.press('ArrowRight');
 
-    await eventually(() => placeIn(page)).toBe(`${count} of ${count}`);
+    await eventually(() => fractionOf(page)).toBe(`${count} of ${count}`);
     expect(await taskOf(page)).toBe('open');
     expect(errors).toEqual([]);
   });

@@ -117,8 +117,8 @@ it('the traces of servers open with the whole run, at its last moment', async ()
     for (const command of ['cluster n1 n2 n3', 'elect n1', 'settle']) playground.perform(command);
     playground.advance(60_000);
   });
-  const start = page.locator('[aria-label="Start of the shown part"]');
-  const end = page.locator('[aria-label="End of the shown part"]');
+  const start = page.locator('[aria-label="Start of the visible range"]');
+  const end = page.locator('[aria-label="End of the visible range"]');
 
   // The simulation runs while the user opens the files.
   await choose(page, {

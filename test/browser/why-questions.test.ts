@@ -20,7 +20,7 @@ const twoFrames = (page: Page) =>
     'new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(resolve))))',
   );
 
-it('finds out why an entry of an old term is not committed by counting copies', async () => {
+it('finds out why an entry of an old term is not committed by counting replicas', async () => {
   const { page, errors } = await openPage(pages.browser, `${pages.address}#tour=figure-8&step=4`);
 
   await page.locator('[data-log=S1] .entry.open', { hasText: 'a' }).click();
@@ -50,7 +50,7 @@ it('reads the rule of an answer in the view Time, where the answer hides the cau
 it('finds out why a client in a minority gets no answer, with the keyboard', async () => {
   const { page, errors } = await openPage(pages.browser, `${pages.address}#tour=leader-in-minority&step=3`);
 
-  await page.locator('button:text-is("Why does the client get no answer?")').press('Enter');
+  await page.locator('button:text-is("Why does the client get no response?")').press('Enter');
 
   await eventually(() => answer(page).textContent()).toContain('3 are needed');
   expect(await answer(page).locator('li', { hasText: 'cut off from A' }).count()).toBe(3);
@@ -63,7 +63,7 @@ it('keeps an answer closed that was closed while the step of a tour was played',
   const { page, errors } = await openPage(pages.browser, `${pages.address}#tour=leader-in-minority&step=3`);
 
   // A click would wait until nothing moves.
-  await page.dispatchEvent('button:text-is("Why does the client get no answer?")', 'click');
+  await page.dispatchEvent('button:text-is("Why does the client get no response?")', 'click');
   await page.dispatchEvent('button[aria-label="Close the answer"]', 'click');
   await page.locator('.tour:not([data-playing])').waitFor();
   await twoFrames(page);

@@ -77,7 +77,7 @@ describe('the verdict on groups', () => {
   it('is good if each has a leader, and counts the writes of all', () => {
     const { headline, more, last } = judge(shop, {}, {});
 
-    expect([headline, more]).toEqual(['All is well.', '5 of 5 groups have a leader.']);
+    expect([headline, more]).toEqual(['The cluster is healthy.', '5 of 5 groups have a leader.']);
     expect(last.doneWrites).toBe(5);
     expect(last.members[0]).toMatchObject({ name: 'h1', address: 'h1:9090', leads: { led: 4, of: 4 } });
   });
@@ -105,24 +105,20 @@ describe('the verdict on groups', () => {
 
     expect(headline).toBe('2 of 5 groups have had no leader for 6 s: writes to them fail.');
     expect(help?.clientsSee).toContain('time out in the groups carts and events. Everything else works.');
-    expect(help?.toDo).toBe('Start h2 or h5 again with its data: one is enough for both groups.');
+    expect(help?.toDo).toBe('Restart h2 or h5 with its data: one is enough for both groups.');
     expect(otherProblems(samples)).toEqual([]);
     expect(eventsIn(samples).map(({ text, effect }) => `${text}: ${effect}`)).toEqual([
       'h5 stopped: 2 groups without a leader',
-      'h2 stopped: the others went on',
+      'h2 stopped: the others kept serving',
     ]);
     expect(rows[0]).toMatchObject({ hosts: named('125'), missing: named('25'), names: ['carts', 'events'] });
     expect(samples.filter(({ groups }) => groups?.details !== null)).toHaveLength(1);
   });
 
   it.each([
-    [{ a: '124', b: '134' }, '234', 'Start h4 again with its data: that is enough for both groups.'],
-    [
-      { a: '123', b: '145' },
-      '2345',
-      'Start h2 and h4 again with their data: that is enough for both groups.',
-    ],
-    [{ a: '123', b: '4' }, '123', 'Start h1 and h2 again with their data: that is enough for this group.'],
+    [{ a: '124', b: '134' }, '234', 'Restart h4 with its data: that is enough for both groups.'],
+    [{ a: '123', b: '145' }, '2345', 'Restart h2 and h4 with their data: that is enough for both groups.'],
+    [{ a: '123', b: '4' }, '123', 'Restart h1 and h2 with their data: that is enough for this group.'],
   ])('names the fewest hosts to start: %j without %s', (groups, down, toDo) => {
     expect(judge({ groups }, {}, ...polls(3, { down })).help?.toDo).toBe(toDo);
   });

@@ -18,8 +18,8 @@ describe('the verdict on a cluster', () => {
   it('is good if a leader has all members', () => {
     expect(judge(...times(3))).toMatchObject({
       severity: 'well',
-      headline: 'All is well.',
-      more: 'n1 leads. Any one member can fail without harm.',
+      headline: 'The cluster is healthy.',
+      more: 'n1 leads. The cluster tolerates 1 failure.',
     });
   });
 
@@ -35,7 +35,7 @@ describe('the verdict on a cluster', () => {
       headline: 'No leader for 6 s: all writes fail.',
       others: [],
     });
-    expect(verdict.help?.toDo).toContain('Start n1 or n3 again with its data: one is enough.');
+    expect(verdict.help?.toDo).toContain('Restart n1 or n3 with its data: one is enough.');
   });
 
   it('does not call writes slow that time out without a leader', () => {
@@ -52,7 +52,7 @@ describe('the verdict on a cluster', () => {
 
     expect(judge({}, ...silent('no answer within 1.5 s'))).toMatchObject({
       severity: 'unknown',
-      headline: 'No member has answered for 6 s.',
+      headline: 'No member has responded for 6 s.',
     });
     expect(judge({}, ...silent('connection refused')).severity).toBe('bad');
   });
@@ -67,7 +67,7 @@ describe('the verdict on a cluster', () => {
       { leader: 'n2', term: 2 },
     );
 
-    expect(headline).toBe('All is well again.');
+    expect(headline).toBe('The cluster is healthy again.');
     expect(help?.clientsSee).toContain('(up to 4 s without a leader), and 12 failed');
     expect(help?.toDo).toContain('The log of n1 may say why it stopped.');
   });
@@ -80,7 +80,7 @@ describe('the verdict on a cluster', () => {
 
   it('does not blame a disk that takes a small part of the time of a write', () => {
     expect(judge(...times(17, { answerMs: 350, changes: { diskMs: 14 } }))).toMatchObject({
-      headline: 'Writes take 350 ms.',
+      headline: 'Writes are slow: p99 latency is 350 ms.',
       more: '',
     });
   });
@@ -95,7 +95,7 @@ describe('the verdict on a cluster', () => {
   it('puts refused writes before a member that is down', () => {
     const verdict = judge({}, ...times(3, { isStoreFull: true, down: ['n2'] }));
 
-    expect(verdict.headline).toBe('The store has been full for 4 s: every put is refused.');
+    expect(verdict.headline).toBe('The store has been full for 4 s: every put is rejected.');
     expect(verdict.others).toEqual(['n2 has been down for 4 s. If another member fails, all writes fail.']);
   });
 
@@ -110,7 +110,7 @@ describe('the verdict on a cluster', () => {
 
     expect(verdict).toMatchObject({
       severity: 'risk',
-      headline: 'Writes take 490 ms.',
+      headline: 'Writes are slow: p99 latency is 490 ms.',
       more: 'The disk of n1, the leader, is slow.',
     });
     expect(verdict.help?.command).toBe('etcdctl --endpoints=n1:2379 move-leader id-of-n3');
@@ -146,7 +146,7 @@ describe('the verdict on a cluster', () => {
   it('names the member whose disk or files run out', () => {
     const resources = [{ kind: 'files', member: 'n3', used: 95, limit: 100 }] as const;
 
-    expect(judge({ resources }).headline).toBe('n3 has 95 % of its files open.');
+    expect(judge({ resources }).headline).toBe('n3 uses 95 % of its file descriptors.');
     expect(judge({ changes: { isDiskFull: true } }).headline).toBe('The disk of n1, n2 and n3 is full.');
   });
 
@@ -169,7 +169,7 @@ describe('the verdict on a cluster', () => {
   it('does not say that all is well if its values are old', () => {
     expect(verdictOn(samplesOf({}), 27_000)).toMatchObject({
       severity: 'unknown',
-      headline: 'This page is 27 s behind.',
+      headline: 'This data is 27 s old.',
     });
   });
 });

@@ -51,25 +51,27 @@ describe('the addresses of hosts', () => {
       hosts: ['http://h1:9090/health', 'https://h2/raft'],
       endpoints: [],
     });
-    expect(() => readCommandLine(['--hosts', 'h1:9090,'])).toThrow('--hosts: "" is not the URL of a page.');
+    expect(() => readCommandLine(['--hosts', 'h1:9090,'])).toThrow('--hosts: "" is not an HTTP URL.');
     expect(() => readCommandLine(['--hosts', 'h1:1', '--endpoints', 'n1:2'])).toThrow(
-      'a page shows one cluster',
+      'an inspector shows one cluster',
     );
   });
 
   it('may be of a host that is down, if another one answers', async () => {
     const down = `http://127.0.0.1:${await freePortRun(1)}/health`;
-    const note = `${down} does not answer (connection refused).`;
+    const note = `${down} does not respond (connection refused).`;
 
     expect(await checkHosts([await serveHealth(() => textOf('h1')), down])).toEqual([note]);
-    await expect(checkHosts([down])).rejects.toThrow(`Cannot show any host: ${note} Check that they run.`);
+    await expect(checkHosts([down])).rejects.toThrow(
+      `Cannot show any host: ${note} Check that they are running.`,
+    );
   });
 
   it('are refused if they are of no host, of another cluster, or of the same host', async () => {
     const first = await serveHealth(() => textOf('h1'));
     const refused = (other: string) => expect(checkHosts([first, other])).rejects;
 
-    await refused(`${first}z`).toThrow(`Cannot show ${first}z: it answers with status 404. Name the pages`);
+    await refused(`${first}z`).toThrow(`Cannot show ${first}z: it answers with status 404. Pass the URLs`);
     await refused(await serveHealth(async () => '{"health":"true"}')).toThrow('not the text of hostHealth');
     await refused(await changed({ version: 2 })).toThrow('has version 2 of the format');
     await refused(await changed({ cluster: 'bank' })).toThrow(

@@ -120,7 +120,7 @@ describe('a server of a cluster', () => {
     const note = await page.until(isNote('down'));
 
     expect(note).toMatchObject({
-      note: { server: gone.url, text: `${gone.url} does not send its trace: connection refused.` },
+      note: { server: gone.url, text: `${gone.url} is not sending its trace: connection refused.` },
     });
   });
 });

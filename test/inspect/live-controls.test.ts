@@ -72,7 +72,7 @@ describe('the controls of a live cluster', () => {
     const controls = new LiveControls({ servers: () => [], processes: null, notify: () => {} });
 
     await expect(controls.perform('crash n1')).rejects.toThrow(
-      'Cannot control n1: servers are followed only while a page is open.',
+      'Cannot control n1: the inspector connects to servers only while it is open in a browser.',
     );
   });
 
@@ -117,7 +117,7 @@ describe('the controls of a live cluster', () => {
 
     for (const command of ['crash n2', 'restart n2', 'pause n1']) await controls.perform(command);
     await expect(controls.perform('elect n1')).rejects.toThrow(
-      'n1 is paused and does not answer. Resume it first.',
+      'n1 is paused and cannot respond. Resume it first.',
     );
     await controls.perform('cut n1->n3');
     const whilePaused = n1.orders.length;

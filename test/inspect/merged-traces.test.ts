@@ -80,7 +80,9 @@ describe('merged trace files', () => {
     const lastHeard = history.contactsOf('n2').findLast((moment) => timeline.moment(moment)?.from === 'n1');
     expect(timeline.isRunningAt('n1', lastHeard ?? -1)).toBe(true);
     expect(history.leaderAt(lastHeard ?? -1)?.leader).toBe('n1');
-    expect(merged.warning).toContain('copied earlier.ndjson ends before the other files, but n1 went on');
+    expect(merged.warning).toContain(
+      'copied earlier.ndjson ends before the other files, but n1 kept running',
+    );
   });
 
   it('name the leader that the others follow, also if its own file is missing', async () => {
@@ -189,7 +191,7 @@ describe('merged trace files', () => {
     [
       'a part of a packed file',
       new Uint8Array(gzipSync(recorded.n1 ?? '')).subarray(0, 500),
-      'it is packed with gzip, and incomplete or damaged. Copy it again',
+      'its gzip data is incomplete or corrupt. Copy it again',
     ],
     [
       'a file that was packed twice',
@@ -197,7 +199,7 @@ describe('merged trace files', () => {
       'it is packed with gzip twice. Unpack it with `gunzip`',
     ],
     ['a binary file', new Uint8Array([0x89, 0x50, 0, 0xff]), 'not UTF-8'],
-    ['another text', 'Notes\n', 'the line is not JSON. Open what `raftchart serve --trace`'],
+    ['another text', 'Notes\n', 'the line is not JSON. Open a file written by `raftchart serve --trace`'],
     ['a newer format', `{"kind":"life","format":"raftchart-trace","version":99}\n`, 'it has version 99'],
   ])('refuse %s, and say why', async (_, content, reason) => {
     const reading = read(file('n1.ndjson', content));

@@ -96,7 +96,7 @@ describe('the commands of a playground', () => {
       ...['command', 'partition', 'lost', 'lost', 'command', 'partition'],
     ]);
     expect(sides).toEqual([['n1'], ['n2', 'n3']]);
-    expect(textsOf(moments, 'partition')).toEqual(['n1 | n2 n3', 'Nothing is cut off any more.']);
+    expect(textsOf(moments, 'partition')).toEqual(['n1 | n2 n3', 'All links are restored.']);
     expect(playground.sides).toEqual([]);
   });
 

@@ -50,7 +50,7 @@ describe('the words of a run', () => {
       'n2 stores x=3',
       'n3 stores x=3',
       'x=3 is committed',
-      'n1 answers the client: x=3 is done',
+      'n1 responds to the client: x=3 is done',
     ]);
   });
 
@@ -205,7 +205,7 @@ describe('the history of a run', () => {
     const { history } = historyOf([...elected, 'transfer n1 n2', 'settle']);
 
     expect(history.leaderChanges).toMatchObject([
-      { cause: { text: 'n1 is asked to hand over to n2' }, result: { text: 'n2 leads term 2' } },
+      { cause: { text: 'n1 is asked to transfer leadership to n2' }, result: { text: 'n2 leads term 2' } },
     ]);
     expect(history.leaderChanges[0]?.withoutLeaderMs).toBeLessThan(20);
   });

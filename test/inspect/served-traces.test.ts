@@ -105,14 +105,14 @@ describe('the check of trace files', () => {
 
   it.each([
     ['none.ndjson', 'there is no file /'],
-    ['folder', 'it is not a regular file. Name the trace files themselves.'],
+    ['folder', 'it is not a regular file. Pass the trace files themselves.'],
     ['empty.ndjson', 'it is empty. Record the run again.'],
     ['blank.ndjson', 'it is empty. Record the run again.'],
-    ['notes.txt', 'its line 2 is not a line of a trace. Name a file that `npm run verify`'],
-    ['package.json', 'its line 1 is not a line of a trace.'],
-    ['other.ndjson', 'its line 1 is not a line of a trace.'],
-    ['incomplete.ndjson', 'its line 1 is not a line of a trace.'],
-    ['picture.png', 'its line 1 is not a line of a trace.'],
+    ['notes.txt', 'its line 2 is not a trace line. Pass a file written by `npm run verify`'],
+    ['package.json', 'its line 1 is not a trace line.'],
+    ['other.ndjson', 'its line 1 is not a trace line.'],
+    ['incomplete.ndjson', 'its line 1 is not a trace line.'],
+    ['picture.png', 'its line 1 is not a trace line.'],
     ['newer.ndjson', 'it has version 99 of the format'],
     ['part.ndjson.gz', 'it is packed with gzip, and incomplete. Copy it again.'],
   ])('refuses %s: %s', async (name, reason) => {

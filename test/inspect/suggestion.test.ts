@@ -47,7 +47,7 @@ describe('the sentences of the opening page', () => {
       'with a leader of a minority',
       [...replaced, 'crash n3', 'crash n4'],
       ledTwice,
-      'no majority, so it cannot commit. The others could elect a leader without its entries.',
+      'not a majority, so it cannot commit. The others could elect a leader without its entries.',
     ],
     [
       'with a leader that is cut off',
@@ -59,7 +59,7 @@ describe('the sentences of the opening page', () => {
       'without a majority',
       [...replaced, 'crash n3', 'crash n2'],
       everything,
-      'Two of five servers are no majority: they can neither elect a leader nor commit. Start n1 again.',
+      'Two of five servers are not a majority: they can neither elect a leader nor commit. Start n1 again.',
     ],
     [
       'with a majority again',

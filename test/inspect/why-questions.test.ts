@@ -44,7 +44,7 @@ describe('why an entry is not committed', () => {
     const answer = ask(a);
 
     expect(answer.text).toBe(
-      '3 of 5 servers have it, but it is from term 1: S1 commits only entries of its own term 3 by counting copies.',
+      '3 of 5 servers have it, but it is from term 1: S1 commits only entries of its own term 3 by counting replicas.',
     );
     expect(answer.more).toContain('The later entry no-op is from term 3, and 2 of 5 servers have it.');
     expect(answer.rule).toBe('majorityHoldsNewEntry');
@@ -162,7 +162,7 @@ describe('why there is no leader', () => {
   test('if too few servers run', () => {
     const { ask } = playedUntil('cluster n1 n2 n3\nelect n1\nsettle\ncrash n1\ncrash n2');
 
-    expect(ask({ kind: 'noLeader' }).text).toBe('Only 1 of 3 servers run; a leader needs 2 votes.');
+    expect(ask({ kind: 'noLeader' }).text).toBe('Only 1 of 3 servers are up; a leader needs 2 votes.');
   });
 });
 
@@ -172,7 +172,7 @@ describe('why a client gets no answer', () => {
 
     const answer = askForClient();
 
-    expect(answer.text).toBe('A answers when x=2 is committed. 2 of 5 servers have it; 3 are needed.');
+    expect(answer.text).toBe('A responds when x=2 is committed. 2 of 5 servers have it; 3 are needed.');
     expect(rowsOf(answer).at(-1)).toBe('✕ E does not have it: it is cut off from A');
   });
 

@@ -1,4 +1,4 @@
-/** Builds the page for `npm run build`. */
+/** Builds the inspector's web app for `npm run build`. */
 
 import { BUILT_PAGE } from './built-page.ts';
 import { buildPage } from './page-builder.ts';

@@ -1,4 +1,4 @@
-/** The folder of the built page. */
+/** The output folder of the inspector's web app. */
 
 import { join } from 'node:path';
 import { repository } from '../build/repository.ts';

@@ -1,4 +1,4 @@
-/** `npm run inspect`: shows servers and other XState programs in a page on this machine. */
+/** `npm run inspect`: serves the inspector for Raft servers and other XState programs on localhost. */
 
 import { repository } from '../build/repository.ts';
 import { reportFailure } from '../build/script-command.ts';
@@ -17,7 +17,7 @@ async function main(words: readonly string[]): Promise<void> {
   await checkTraceFiles(settings.traces);
   if (settings.hosts.length > 0)
     for (const note of await checkHosts(settings.hosts, client)) console.error(note);
-  if (builtPage() === null) console.error('The page is not built yet. Build it: npm run build');
+  if (builtPage() === null) console.error('The inspector is not built yet. Build it: npm run build');
   const servers = settings.endpoints.map((endpoint) => ({ endpoint, client }));
   const spec = settings.watch ? await watchOwnSpec() : null;
   const controls = settings.allowFaults ? { controls: { processes: null } } : {};
@@ -28,7 +28,7 @@ async function main(words: readonly string[]): Promise<void> {
     throw new Error(`Port ${settings.port} is in use. Choose another one with --port.`, { cause });
   });
   const shown = settings.traces.length === 0 ? 'is' : `shows ${settings.traces.join(', ')}`;
-  // Without servers, the page of an edited specification begins with a simulation.
+  // With --watch and nothing else to show, the inspector starts with a simulation.
   const opened =
     spec !== null && settings.endpoints.length + settings.hosts.length + settings.traces.length === 0
       ? '/#simulation'

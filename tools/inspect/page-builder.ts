@@ -1,15 +1,15 @@
-/** Builds the page as static files. Simulation, tours and traces work on any web server. */
+/** Builds the inspector as static files. Simulations, tours and traces work on any web server. */
 
 import { join } from 'node:path';
 import { build } from 'vite';
 import { repository } from '../build/repository.ts';
 
-/** Needed only for tours and to explain steps, so it is loaded later. */
+/** Modules that only tours and explanations need, which are loaded lazily. */
 const LOADED_LATER =
   'played-tour|situation|suggestion|' +
   'event-fields|node/|tour|guide|task|script-lines|machines|messages/|.*branches|rules/well-formed|state.ts|.*svg|.*raw';
 
-/** The parts of page/ that load first. */
+/** The modules of page/ that the first render needs. */
 const FIRST_PAGE_PARTS =
   'app|button|top-bar|sources/(open|simulation)|view-state|controls/(perform|cut-off|marked)|playback|' +
   'now/(?!client|message)';
@@ -29,15 +29,15 @@ const groups = [
 ];
 
 /**
- * Empties the folder first. Sets NODE_ENV, because vite would use larger development builds of packages in a
- * test.
+ * Empties the folder first. Sets NODE_ENV, because under vitest vite would bundle the larger development
+ * builds of packages.
  */
 export async function buildPage(outDir: string): Promise<void> {
   process.env.NODE_ENV = 'production';
   await build({
     configFile: false,
     root: join(repository, 'tools/inspect/page'),
-    // Relative addresses work in any folder of a web server.
+    // Relative URLs work in any folder of a web server.
     base: './',
     logLevel: 'warn',
     mode: 'production',

@@ -1,4 +1,4 @@
-/** `npm run picture`: makes the light and the dark picture of the README from the page. */
+/** `npm run picture`: takes the light and dark screenshots for the README. */
 
 import { fileURLToPath } from 'node:url';
 import { openBrowser } from './browser/browser.ts';

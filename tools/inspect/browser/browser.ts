@@ -5,16 +5,20 @@ import { delimiter, join } from 'node:path';
 import { type Browser, chromium, type LaunchOptions } from 'playwright-core';
 import { installBrowser } from './install.ts';
 
-const programNames = [
-  ...['chromium-headless-shell', 'chromium', 'chromium-browser'],
-  ...['google-chrome', 'google-chrome-stable', 'microsoft-edge'],
+const executableNames = [
+  'chromium-headless-shell',
+  'chromium',
+  'chromium-browser',
+  'google-chrome',
+  'google-chrome-stable',
+  'microsoft-edge',
 ];
 
-/** What `playwright-core install` has downloaded, and the places where Chrome and Edge install themselves. */
+/** Playwright's own download, and the default install locations of Chrome and Edge. */
 const knownToPlaywright: readonly LaunchOptions[] = [{}, { channel: 'chrome' }, { channel: 'msedge' }];
 
-/** Longer than a page takes on a busy machine. */
-const HUNG_MS = 240_000;
+/** Generous, so that only a hung browser exceeds it, even on a busy machine. */
+const LAUNCH_TIMEOUT_MS = 240_000;
 
 /** `flags` are added to the command line of the browser. */
 export async function openBrowser(flags: readonly string[] = []): Promise<Browser> {
@@ -24,13 +28,13 @@ export async function openBrowser(flags: readonly string[] = []): Promise<Browse
   return (await openInstalled(flags)) ?? (await launch({}, flags));
 }
 
-/** The variable `CHROME_PATH` may name the program. */
+/** `CHROME_PATH` overrides the search for the executable. */
 async function openInstalled(flags: readonly string[]): Promise<Browser | undefined> {
-  const executablePath = process.env.CHROME_PATH ?? programOnPath();
+  const executablePath = process.env.CHROME_PATH ?? executableOnPath();
   if (executablePath !== undefined) return await launch({ executablePath }, flags);
-  for (const place of knownToPlaywright) {
+  for (const options of knownToPlaywright) {
     try {
-      return await launch(place, flags);
+      return await launch(options, flags);
     } catch (error) {
       if (!/Executable doesn't exist|is not found/.test((error as Error).message)) throw error;
     }
@@ -38,18 +42,18 @@ async function openInstalled(flags: readonly string[]): Promise<Browser | undefi
   return undefined;
 }
 
-function programOnPath(): string | undefined {
+function executableOnPath(): string | undefined {
   const folders = (process.env.PATH ?? '').split(delimiter);
-  return programNames.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
+  return executableNames.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
 }
 
-const launch = (place: LaunchOptions, flags: readonly string[]) =>
+const launch = (options: LaunchOptions, flags: readonly string[]) =>
   chromium.launch({
-    ...place,
+    ...options,
     args: ['--disable-gpu', ...flags],
-    // Chromium sets this variable in one thread while others read the environment. That can end the process,
-    // unless the variable exists already.
+    // Chromium sets this variable in one thread while others read the environment, which can crash it.
+    // Setting it in advance avoids the race.
     env: { ...process.env, FC_FONTATIONS: '1' },
     headless: true,
-    timeout: HUNG_MS,
+    timeout: LAUNCH_TIMEOUT_MS,
   });

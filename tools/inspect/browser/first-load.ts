@@ -1,4 +1,4 @@
-/** Measures what the page downloads before it shows the cluster. */
+/** Measures how much the inspector downloads before it first renders the cluster. */
 
 import { gzipSync } from 'node:zlib';
 import type { Page, Response } from 'playwright-core';
@@ -10,7 +10,7 @@ const NOTE_FIRST_SERVER_SCRIPT = `new MutationObserver((_, observer) => {
   observer.disconnect();
 }).observe(document, { childList: true, subtree: true })`;
 
-/** The addresses that the page had requested when it showed the first server. */
+/** The URLs that had been requested when the first server was rendered. */
 const REQUESTED_BEFORE_SCRIPT = `[
   location.href,
   ...performance
@@ -19,12 +19,12 @@ const REQUESTED_BEFORE_SCRIPT = `[
     .map(({ name }) => name),
 ]`;
 
-/** Opens the address in a new page. Returns the gzipped size of each file, by its address. */
+/** Opens the URL in a fresh page. Returns the gzipped size of each file, by URL. */
 export async function firstLoad(page: Page, address: string): Promise<ReadonlyMap<string, number>> {
   const reads = new Map<string, Promise<number>>();
   page.on('response', (response) => {
-    const size = packedSize(response);
-    // A file that is loaded later may be cut off by the end of the page.
+    const size = gzippedSize(response);
+    // Closing the page may abort a lazily loaded file.
     size.catch(() => {});
     reads.set(response.url(), size);
   });
@@ -33,11 +33,11 @@ export async function firstLoad(page: Page, address: string): Promise<ReadonlyMa
   await page.waitForSelector('[data-server=n3]');
   const before = (await page.evaluate(REQUESTED_BEFORE_SCRIPT)) as readonly string[];
   const sizes = before.map(async (file) => {
-    // The page may know about the file before this process does.
-    const size = reads.get(file) ?? page.waitForResponse(file).then(packedSize);
+    // The page may see the response before this process is notified of it.
+    const size = reads.get(file) ?? page.waitForResponse(file).then(gzippedSize);
     return [file, await size] as const;
   });
   return new Map(await Promise.all(sizes));
 }
 
-const packedSize = async (response: Response) => gzipSync(await response.body()).length;
+const gzippedSize = async (response: Response) => gzipSync(await response.body()).length;

@@ -1,4 +1,4 @@
-/** Installs a browser on a machine without one, from the distribution or from the makers of Playwright. */
+/** Installs a browser from Debian's packages or from Playwright's download site. */
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -19,7 +19,7 @@ const download: Installer = {
   commands: [[process.execPath, join(playwright, 'cli.js'), 'install', '--only-shell', 'chromium']],
 };
 
-/** The packages that a browser depends on include a font. */
+/** The browser's dependencies include a font. */
 const debian: Installer = {
   name: 'apt-get',
   commands: [
@@ -48,7 +48,7 @@ export async function installBrowser(
     [
       'Cannot install a browser, and this machine has none:',
       ...failures,
-      'Install Chromium, Chrome or Edge, or set CHROME_PATH to the program of one. Then try again.',
+      'Install Chromium, Chrome or Edge, or set CHROME_PATH to the executable. Then try again.',
     ].join('\n'),
   );
 }

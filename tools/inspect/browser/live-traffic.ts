@@ -7,7 +7,7 @@ import { RaftMessages } from '../protocol/raft-messages.ts';
 export interface LiveTraffic {
   /** The messages up to the first election. */
   readonly beginning: readonly string[];
-  /** The messages of `cycleMs`. They can be repeated. */
+  /** The messages of one period of `cycleMs`, which can be replayed in a loop. */
   readonly cycle: readonly string[];
   readonly cycleMs: number;
 }

@@ -1,4 +1,4 @@
-/** Serves the built page as static files. */
+/** Serves the built inspector as static files. */
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -20,7 +20,7 @@ export async function openSite(folder: string): Promise<StaticSite> {
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
-        // A browser opens connections in advance. `close` would wait for their first request.
+        // Browsers open connections speculatively, and `close` would wait for their first request.
         server.closeAllConnections();
       }),
   };

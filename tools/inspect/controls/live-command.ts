@@ -1,4 +1,4 @@
-/** The commands for a live cluster. They are a part of the scenario language. */
+/** Parses the commands for a live cluster, which are a subset of the scenario language. */
 
 export type LiveCommand =
   | { readonly verb: ServerVerb; readonly server: string }
@@ -12,7 +12,7 @@ export type LiveCommand =
 const serverVerbs = ['crash', 'restart', 'pause', 'resume', 'elect', 'heartbeat', 'snapshot'] as const;
 type ServerVerb = (typeof serverVerbs)[number];
 
-/** The key of `propose` and `read` without a key. */
+/** The key that `propose` and `read` use if none is given. */
 const DEFAULT_KEY = 'x';
 
 const usages: Readonly<Record<string, string>> = {
@@ -39,7 +39,7 @@ export function parseLiveCommand(text: string): LiveCommand {
     throw new Error(`${UNSUPPORTED_COMMAND}: ${verb}. Possible commands: ${Object.keys(usages).join(', ')}.`);
   if (verb === 'crash' && words.length > 1) throw new Error(CANNOT_LOSE_UNSYNCED);
   const command = commandOf(verb, words);
-  if (command === null) throw new Error(`Cannot read the command. Usage: ${usage}`);
+  if (command === null) throw new Error(`Cannot parse the command. Usage: ${usage}`);
   return command;
 }
 
@@ -68,7 +68,7 @@ function partitionOf(words: readonly string[]): LiveCommand | null {
   return sides.length > 1 && sides.every((side) => side.length > 0) ? { verb: 'partition', sides } : null;
 }
 
-/** "x=1"; a text without = is only a value. */
+/** Parses "x=1". A string without `=` is a value for the default key. */
 function pairIn(word: string): { readonly key: string; readonly value: string } {
   const text = word.startsWith('"') ? (JSON.parse(word) as string) : word;
   const position = text.indexOf('=');

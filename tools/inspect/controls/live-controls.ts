@@ -8,11 +8,11 @@ import { type LiveCommand, parseLiveCommand } from './live-command.ts';
 import { type ControlledServer, put, read, requestFault, UnreachableServerError } from './server-requests.ts';
 
 export interface LiveControlsOptions {
-  /** The servers whose traces are followed now. */
+  /** The servers whose traces are currently being streamed. */
   servers(): readonly ControlledServer[];
-  /** Null: this process has not started the servers. */
+  /** Null if this process did not start the servers. */
   readonly processes: ProcessFaults | null;
-  /** Sends a note to every page. */
+  /** Sends a note to every connected browser. */
   readonly notify: (note: ClusterNote['note']) => void;
 }
 
@@ -25,7 +25,7 @@ const processVerbs = { crash: 'kill', restart: 'start', pause: 'pause', resume: 
 export class LiveControls {
   readonly #options: LiveControlsOptions;
   readonly #cuts = new CutLinks();
-  /** A paused process does not answer, so requests to it would wait until it resumes. */
+  /** Requests to a paused process would hang until it resumes. */
   readonly #paused = new Set<string>();
   #sendingCuts: Promise<unknown> = Promise.resolve();
 
@@ -33,7 +33,7 @@ export class LiveControls {
     this.#options = options;
   }
 
-  /** Resolves when the command is done. Rejects with an Error that says why it is not. */
+  /** Resolves when the command has completed. Rejects with the reason if it fails. */
   async perform(text: string): Promise<void> {
     const command = parseLiveCommand(text);
     this.#checkServersExist(command);
@@ -46,15 +46,13 @@ export class LiveControls {
     this.#options.notify(partitionNote(this.#cuts));
   }
 
-  /**
-   * Sends the cuts to a server that has just started. Until it has them, the other ends keep the links cut.
-   */
+  /** Sends the cut links to a server that has just started. Until it has them, its peers enforce the cuts. */
   noticeUp(server: ControlledServer): void {
     const { sides, cuts } = this.#cuts;
     if (sides.length + cuts.length > 0) void this.#sendCutsToAll([server]);
   }
 
-  /** Sends one update after the other, so that the last one wins. */
+  /** Serializes the updates, so that an older one cannot overwrite a newer one. */
   #sendCutsToAll(servers: readonly ControlledServer[]): Promise<unknown> {
     const sent = this.#sendingCuts.then(() => Promise.all(servers.map((server) => this.#sendCuts(server))));
     this.#sendingCuts = sent.catch(() => {});
@@ -65,7 +63,7 @@ export class LiveControls {
     const { verb, server: name } = command;
     if (verb === 'crash' || verb === 'restart' || verb === 'pause' || verb === 'resume')
       return this.#signal(verb, name);
-    if (this.#paused.has(name)) throw new Error(`${name} is paused and does not answer. Resume it first.`);
+    if (this.#paused.has(name)) throw new Error(`${name} is paused and cannot respond. Resume it first.`);
     const server = this.#serverNamed(name);
     try {
       if (verb === 'propose') await put(server, command.key, command.value);
@@ -109,7 +107,7 @@ export class LiveControls {
 
   #reportRead(name: string, key: string, value: string | null): void {
     const text =
-      value === null ? `${name} answers: ${key} does not exist.` : `${name} answers: ${key} is "${value}".`;
+      value === null ? `${name} returns: ${key} does not exist.` : `${name} returns: ${key} is "${value}".`;
     this.#options.notify({ kind: 'story', text });
   }
 
@@ -119,7 +117,7 @@ export class LiveControls {
     const known = this.#options.servers().map((server) => server.name);
     if (known.length === 0)
       throw new Error(
-        `Cannot control ${name}: servers are followed only while a page is open. Open the page in a browser.`,
+        `Cannot control ${name}: the inspector connects to servers only while it is open in a browser. Open it first.`,
       );
     throw new Error(`There is no server ${name}. Choose one of: ${known.join(', ')}.`);
   }
@@ -132,7 +130,7 @@ export class LiveControls {
   }
 }
 
-/** The links of a live cluster that are cut now. */
+/** The links of a live cluster that are currently cut. */
 class CutLinks implements Partition {
   #sides: Partition['sides'] = [];
   readonly #cuts = new Set<string>();

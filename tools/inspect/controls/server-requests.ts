@@ -1,6 +1,4 @@
-/**
- * Requests to one server: faults, triggers, puts and reads. A refusal is an Error with the server's reason.
- */
+/** Requests to one server: faults, triggers, puts and reads. A rejected request throws the server's error. */
 
 import type { FaultOrder } from '../../../runtime/node/faults.ts';
 import {
@@ -11,7 +9,7 @@ import {
 
 /** Longer than a server takes to report an unknown outcome. */
 const REQUEST_TIMEOUT_MS = 10_000;
-/** A server cuts a link without asking other servers, so it answers quickly. */
+/** Cutting a link is local to the server, so the response is quick. */
 const CUT_TIMEOUT_MS = 1000;
 
 /** The server is down or paused. */
@@ -24,15 +22,15 @@ const base64 = (text: string) => Buffer.from(text).toString('base64');
 export interface ControlledServer {
   readonly name: string;
   readonly endpoint: string;
-  /** Default: one without a user and certificates. */
+  /** Default: a client without credentials or certificates. */
   readonly client?: ClusterClient | undefined;
-  /** What the server calls members that were added later, by their names. */
+  /** The Raft IDs of members that were added at runtime, by member name. */
   readonly ids?: ReadonlyMap<string, string>;
 }
 
 export async function requestFault(server: ControlledServer, fault: FaultOrder): Promise<void> {
   const order = withIds(fault, server.ids);
-  await ask(server, '/faults', order, fault.order === 'cut' ? CUT_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
+  await post(server, '/faults', order, fault.order === 'cut' ? CUT_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
 }
 
 function withIds(fault: FaultOrder, ids: ReadonlyMap<string, string> = new Map()): FaultOrder {
@@ -42,26 +40,26 @@ function withIds(fault: FaultOrder, ids: ReadonlyMap<string, string> = new Map()
 }
 
 export async function put(server: ControlledServer, key: string, value: string): Promise<void> {
-  await ask(server, '/v3/kv/put', { key: base64(key), value: base64(value) });
+  await post(server, '/v3/kv/put', { key: base64(key), value: base64(value) });
 }
 
 /** Null: the key does not exist. */
 export async function read(server: ControlledServer, key: string): Promise<string | null> {
-  const answer = await ask(server, '/v3/kv/range', { key: base64(key) });
+  const answer = await post(server, '/v3/kv/range', { key: base64(key) });
   const [found] = (answer as { kvs?: readonly { value?: string }[] }).kvs ?? [];
   return found === undefined ? null : Buffer.from(found.value ?? '', 'base64').toString();
 }
 
-async function ask(
+async function post(
   { endpoint, client = new ClusterClient() }: ControlledServer,
   path: string,
   body: unknown,
-  waitMs = REQUEST_TIMEOUT_MS,
+  timeoutMs = REQUEST_TIMEOUT_MS,
 ): Promise<unknown> {
   try {
-    return await client.json(endpoint, path, { body, signal: AbortSignal.timeout(waitMs) });
+    return await client.json(endpoint, path, { body, signal: AbortSignal.timeout(timeoutMs) });
   } catch (thrown) {
     if (thrown instanceof ServerRefusalError) throw thrown;
-    throw new UnreachableServerError(`the server does not answer: ${reasonOf(thrown, waitMs)}.`);
+    throw new UnreachableServerError(`the server does not respond: ${reasonOf(thrown, timeoutMs)}.`);
   }
 }

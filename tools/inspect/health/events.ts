@@ -1,4 +1,4 @@
-/** What happened to a cluster, from the differences between its samples. */
+/** Derives events, such as leader changes, from consecutive samples. */
 
 import { DOWN_MS, type HealthSample, type MemberSample } from './sample.ts';
 import { duration } from './time-words.ts';
@@ -11,12 +11,12 @@ export interface HealthEvent {
   readonly effect: string;
 }
 
-const GOES_ON = 'the others went on';
+const NO_OUTAGE = 'the others kept serving';
 
-/** The page asks every second, also if there is no new sample. */
+/** A cache: the view renders every second, even without a new sample. */
 const known = new WeakMap<readonly HealthSample[], readonly HealthEvent[]>();
 
-/** The latest one first. */
+/** Newest first. */
 export function eventsIn(samples: readonly HealthSample[]): readonly HealthEvent[] {
   const events = known.get(samples) ?? findEvents(samples);
   known.set(samples, events);
@@ -60,14 +60,14 @@ function changesOfMembers(before: HealthSample, after: HealthSample): readonly C
   );
   const changes = [
     ...added.map(({ name, isLearner }) => `${name} was added${isLearner ? ' as a learner' : ''}`),
-    ...promoted.map(({ name }) => `${name} votes from now on`),
+    ...promoted.map(({ name }) => `${name} was promoted to a voter`),
     ...removed.map(({ name }) => `${name} was removed`),
     ...returned.map(({ name }) => `${name} is back`),
   ];
   return changes.map((text) => [text, '']);
 }
 
-/** A member is known to be down after some seconds. It stopped when it first gave no answer. */
+/** A member is declared down only after a few seconds. The event is dated to its first missed poll. */
 function stopsAt(samples: readonly HealthSample[], at: number): readonly HealthEvent[] {
   const isDown = (name: string, place: number) => memberOf(samples[place], name)?.role === 'down';
   const stopped = (samples[at]?.members ?? []).filter(
@@ -76,9 +76,9 @@ function stopsAt(samples: readonly HealthSample[], at: number): readonly HealthE
   return stopped.map(({ name }) => {
     const answered = samples.slice(0, at).findLastIndex((sample) => !isSilent(memberOf(sample, name)));
     const wasLeader = memberOf(samples[answered], name)?.role === 'leader';
-    // A member that is only slow, or cut off from the inspector, gives no answer either.
+    // A timeout may also mean that the member is slow, or unreachable from the inspector.
     const isLate = memberOf(samples[at], name)?.reason?.startsWith('no answer') === true;
-    const verb = answered === -1 ? 'was down already' : isLate ? 'stopped answering' : 'stopped';
+    const verb = answered === -1 ? 'was down already' : isLate ? 'stopped responding' : 'stopped';
     return {
       timeMs: (samples[answered + 1] as HealthSample).timeMs,
       text: wasLeader ? `${name}, the leader, ${verb}` : `${name} ${verb}`,
@@ -99,40 +99,44 @@ function changesOfStore(
   { isStoreFull: was }: HealthSample,
   { isStoreFull: is }: HealthSample,
 ): readonly Change[] {
-  if (is && !was) return [['the store became full', 'puts were refused']];
-  return was && !is ? [['the store has room again', 'puts are accepted']] : [];
+  if (is && !was) return [['the store became full', 'puts were rejected']];
+  return was && !is ? [['the store has free space again', 'puts are accepted']] : [];
 }
 
-/** How many groups have lost their leader for good between the two samples. Null without groups. */
+/**
+ * How many groups lost their leader between the two samples and did not elect another. Null without groups.
+ */
 function effectOnGroups(samples: readonly HealthSample[], from: number, to: number): string | null {
   if (samples[to]?.groups === undefined) return null;
-  // Many elections take some more seconds.
+  // With many groups, the elections take a few more seconds.
   const after = Math.min(...samples.slice(to, to + 5).map(({ groups }) => groups?.leaderless ?? 0));
   const lost = after - (samples[from]?.groups?.leaderless ?? after);
   if (samples[from] === undefined) return '';
-  return lost > 0 ? `${counted(lost)} ${lost === 1 ? 'group' : 'groups'} without a leader` : GOES_ON;
+  return lost > 0 ? `${counted(lost)} ${lost === 1 ? 'group' : 'groups'} without a leader` : NO_OUTAGE;
 }
 
-/** How long there was no leader, if there was none between the two samples. */
+/** Describes how long the cluster had no leader, if it lost its leader between the two samples. */
 function effectBetween(samples: readonly HealthSample[], from: number, to: number): string {
   const lost = samples.findIndex(({ leader }, at) => at >= from && at <= to && leader === null);
-  if (lost === -1) return GOES_ON;
+  if (lost === -1) return NO_OUTAGE;
   const next = samples.slice(lost).find(({ leader }) => leader !== null);
   if (next === undefined) return 'no leader since then';
   const last = samples[lost - 1] ?? (samples[lost] as HealthSample);
   return `up to ${duration(next.timeMs - last.timeMs)} without a leader`;
 }
 
-/** The time from which on all samples have been so; null if the last one is not. */
+/**
+ * The time since which the predicate has held for every sample. Null if it does not hold for the last one.
+ */
 export function sinceWhen(
   samples: readonly HealthSample[],
-  isSo: (sample: HealthSample, at: number) => boolean,
+  holds: (sample: HealthSample, at: number) => boolean,
 ): number | null {
-  const before = samples.findLastIndex((sample, at) => !isSo(sample, at));
+  const before = samples.findLastIndex((sample, at) => !holds(sample, at));
   return samples[before + 1]?.timeMs ?? null;
 }
 
-/** The events at that time, and the last ones before. */
+/** The last three events up to the start of a problem. */
 export function beganAt(samples: readonly HealthSample[], sinceMs: number): readonly HealthEvent[] {
   return eventsIn(samples)
     .filter(({ timeMs }) => timeMs <= sinceMs + DOWN_MS)

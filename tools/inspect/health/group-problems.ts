@@ -1,4 +1,4 @@
-/** What can be wrong with the groups of hosts. */
+/** Detects problems of the Raft groups on a set of hosts. */
 
 import { beganAt, sinceWhen } from './events.ts';
 import type { Verdict } from './problems.ts';
@@ -6,7 +6,7 @@ import { DOWN_MS, type GroupsSample, type HealthSample } from './sample.ts';
 import { duration } from './time-words.ts';
 import { counted, inWords } from './words.ts';
 
-/** Programs open their groups one after the other. */
+/** A grace period, because an application opens its groups one at a time. */
 const NOT_OPEN_MS = 30_000;
 
 export function withLeaderlessGroups(samples: readonly HealthSample[], groups: GroupsSample): Verdict | null {
@@ -14,7 +14,7 @@ export function withLeaderlessGroups(samples: readonly HealthSample[], groups: G
   if (failure === null) return null;
   const { count, firstMs, lastMs, clientsSee, toDo, names } = failure;
   const lasted = duration((samples.at(-1) as HealthSample).timeMs - firstMs);
-  // Hosts do not remember what happened before the first poll.
+  // Hosts keep no history, so an outage may have begun before the first poll.
   const about = lastMs - firstMs > DOWN_MS ? 'up to ' : firstMs === samples[0]?.timeMs ? 'at least ' : '';
   const [have, them] = count === 1 ? ['has', 'it'] : ['have', 'them'];
   return {
@@ -26,8 +26,8 @@ export function withLeaderlessGroups(samples: readonly HealthSample[], groups: G
   };
 }
 
-/** The host runs, but the copy does not. */
-export function withClosedCopies(samples: readonly HealthSample[], groups: GroupsSample): Verdict | null {
+/** The host is running, but its replica of a group is not. */
+export function withClosedReplicas(samples: readonly HealthSample[], groups: GroupsSample): Verdict | null {
   const since = sinceWhen(samples, (sample) => (sample.groups?.notOpen ?? 0) > 0);
   if (since === null || (samples.at(-1) as HealthSample).timeMs - since < NOT_OPEN_MS) return null;
   const hosts = inWords(groups.details?.notOpenOn ?? [], 'or');
@@ -36,7 +36,7 @@ export function withClosedCopies(samples: readonly HealthSample[], groups: Group
     headline: `${someOf(groups.notOpen, groups)} ${groups.notOpen === 1 ? 'does' : 'do'} not run on ${hosts}.`,
     more: riskOf(groups),
     help: {
-      clientsSee: 'Nothing, while a majority of the copies of each group runs.',
+      clientsSee: "Nothing, as long as a majority of each group's replicas is running.",
       toDo: 'Open each group on all of its members. If a group has stopped itself, onFailure says why.',
       command: null,
       began: [],
@@ -45,9 +45,9 @@ export function withClosedCopies(samples: readonly HealthSample[], groups: Group
   };
 }
 
-/** What the next failure would do. */
+/** Describes the impact of one more host failure. */
 export function riskOf(groups: GroupsSample): string {
-  if (groups.withoutSpare === 0) return 'Another host can fail without harm.';
+  if (groups.withoutSpare === 0) return 'The cluster tolerates one more host failure.';
   return `If another host fails, writes to up to ${someOf(groups.withoutSpare, groups)} fail.`;
 }
 

@@ -1,12 +1,14 @@
-/** Polls a cluster, and keeps the samples of the last hour for pages that open later. */
+/** Polls a cluster, and keeps the last hour of samples for browsers that connect later. */
 
 import { appended, type HealthSample } from './sample.ts';
 
 const POLL_MS = 2000;
-export const ANSWER_MS = 1500;
+export const POLL_TIMEOUT_MS = 1500;
 
 export interface Poller {
-  /** Resolves with the new samples: none until the cluster has answered. Never rejects. */
+  /**
+   * Resolves with the new samples, of which there are none until the cluster first responds. Never rejects.
+   */
   poll(): Promise<readonly HealthSample[]>;
 }
 

@@ -1,4 +1,4 @@
-/** The rows of the view "Health", as parts of the shown period. */
+/** Computes the timelines and charts of the Health view for the displayed period. */
 
 import type { HealthSample, MemberRole } from './sample.ts';
 
@@ -10,12 +10,12 @@ export interface Period {
   readonly lengthMs: number;
 }
 
-/** The page has missed two polls. */
-export const OLD_MS = 5000;
+/** Samples are stale after two missed polls. */
+export const STALE_MS = 5000;
 
 /**
- * It ends with the last sample, or now if that is old. Without a chosen length, it is the shortest period
- * that has all samples.
+ * The period ends at the last sample, or now if that sample is stale. Unless the user chose a length, it is
+ * the shortest period that contains all samples.
  */
 export function periodOf(
   samples: readonly HealthSample[],
@@ -24,18 +24,18 @@ export function periodOf(
 ): Period {
   const firstMs = samples[0]?.timeMs ?? 0;
   const lastSampleMs = samples.at(-1)?.timeMs ?? 0;
-  const lastMs = nowMs - lastSampleMs > OLD_MS ? nowMs : lastSampleMs;
+  const lastMs = nowMs - lastSampleMs > STALE_MS ? nowMs : lastSampleMs;
   const fitting = PERIODS_MS.find((length) => lastMs - firstMs <= length);
   const lengthMs = chosenMs ?? fitting ?? (PERIODS_MS.at(-1) as number);
   return { fromMs: lastMs - lengthMs, lengthMs };
 }
 
-/** From 0 to 1, and beyond the period outside of it. */
-export function placeIn({ fromMs, lengthMs }: Period, timeMs: number): number {
+/** The position of a time in the period, from 0 to 1. Times outside the period are not clamped. */
+export function fractionOf({ fromMs, lengthMs }: Period, timeMs: number): number {
   return (timeMs - fromMs) / lengthMs;
 }
 
-/** The times of the period without samples. */
+/** The intervals of the period that have no samples. */
 export function gapsIn(
   samples: readonly HealthSample[],
   { fromMs, lengthMs }: Period,
@@ -43,11 +43,11 @@ export function gapsIn(
   const times = [...samples.map(({ timeMs }) => timeMs), fromMs + lengthMs];
   return times.slice(1).flatMap((toMs, at) => {
     const beganMs = times[at] as number;
-    return toMs - beganMs > OLD_MS ? [{ fromMs: beganMs, toMs }] : [];
+    return toMs - beganMs > STALE_MS ? [{ fromMs: beganMs, toMs }] : [];
   });
 }
 
-export interface LanePart {
+export interface LaneSegment {
   readonly role: MemberRole;
   readonly term: number;
   /** The number of groups that a host leads. */
@@ -56,11 +56,11 @@ export interface LanePart {
   readonly toMs: number;
 }
 
-/** The times during which the member had the same role in the same term, or led as many groups. */
-export function laneOf(samples: readonly HealthSample[], id: string): readonly LanePart[] {
-  const parts: LanePart[] = [];
+/** The intervals in which the member kept its role and term, or a host led the same number of groups. */
+export function laneOf(samples: readonly HealthSample[], id: string): readonly LaneSegment[] {
+  const parts: LaneSegment[] = [];
   const own = samples.map(({ members }) => members.find((each) => each.id === id));
-  // A member is known to be down after some seconds. It has been since it first gave no answer.
+  // A member is declared down only after a few seconds, so this is backdated to its first missed poll.
   const isDown: boolean[] = [];
   for (let at = own.length - 1; at >= 0; at -= 1)
     isDown[at] = own[at]?.role === 'down' || (own[at]?.reason != null && isDown[at + 1] === true);
@@ -78,14 +78,14 @@ export function laneOf(samples: readonly HealthSample[], id: string): readonly L
   return parts;
 }
 
-/** The mean of the samples in each part of the period; 0 if there are none. */
+/** The mean of the samples in each column of the period, or 0 for a column without samples. */
 export function columnsOf(
   samples: readonly HealthSample[],
   { period, count, read }: ColumnOptions,
 ): readonly number[] {
   const groups = Array.from({ length: count }, (): number[] => []);
   for (const sample of samples) {
-    const at = Math.min(count - 1, Math.floor(placeIn(period, sample.timeMs) * count));
+    const at = Math.min(count - 1, Math.floor(fractionOf(period, sample.timeMs) * count));
     groups[at]?.push(read(sample));
   }
   return groups.map((group) => group.reduce((sum, value) => sum + value, 0) / Math.max(1, group.length));
@@ -97,7 +97,7 @@ export interface ColumnOptions {
   readonly read: (sample: HealthSample) => number;
 }
 
-/** True if the value was above the limit for half a minute without a break, and so is worth a chart. */
+/** True if the value stayed above its limit for half a minute, which earns it a chart. */
 export function wasHigh(
   samples: readonly HealthSample[],
   { fromMs }: Period,

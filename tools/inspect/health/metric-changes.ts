@@ -1,4 +1,4 @@
-/** What has changed between two readings of the metrics of a server. */
+/** Computes deltas between two scrapes of a server's metrics. */
 
 import type { HistogramBuckets } from '../../../runtime/node/histogram.ts';
 import type { Metrics } from '../../members/metrics-text.ts';
@@ -10,7 +10,7 @@ interface Readings {
   readonly after: Metrics;
 }
 
-/** The increase of each series that the filter accepts. A server that has restarted begins at 0. */
+/** The increase of each series that the filter accepts. A decrease is a counter reset after a restart. */
 function changes(
   { before, after }: Readings,
   name: string,

@@ -1,4 +1,4 @@
-/** The samples before the first poll, from what the members remember of their last hour. */
+/** Backfills the samples before the first poll from the last hour of history that each member keeps. */
 
 import {
   HISTORY_STEP_MS,
@@ -6,14 +6,14 @@ import {
   type PastValues,
 } from '../../../runtime/server/api/pages/metrics/server-history.ts';
 import type { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
-import { type HealthSample, KEPT_MS, type MemberSample, NO_CONNECTION } from './sample.ts';
+import { type HealthSample, type MemberSample, NO_CONNECTION, RETENTION_MS } from './sample.ts';
 
 export interface PastOfServer {
   readonly roles: readonly PastRole[];
   readonly values: readonly PastValues[];
 }
 
-/** Resolves with null if the server does not answer, or is of a version without a history. */
+/** Resolves with null if the server does not respond, or if its version keeps no history. */
 export async function pastOf(
   client: ClusterClient,
   endpoint: string,
@@ -29,19 +29,19 @@ export async function pastOf(
   }
 }
 
-/** What one server says about one moment. */
+/** What one server reports about one point in time. */
 interface View {
   readonly id: string;
   readonly role: PastRole;
   readonly values: PastValues;
 }
 
-/** `pasts` are by the id of the member. `first` is the first sample that was polled. */
+/** `pasts` is keyed by member ID. `first` is the first polled sample. */
 export function pastSamples(
   first: HealthSample,
   pasts: ReadonlyMap<string, PastOfServer>,
 ): readonly HealthSample[] {
-  const steps = KEPT_MS / HISTORY_STEP_MS - 1;
+  const steps = RETENTION_MS / HISTORY_STEP_MS - 1;
   const times = Array.from({ length: steps }, (_, at) => first.timeMs - (steps - at) * HISTORY_STEP_MS);
   return times.flatMap((timeMs) => {
     const views = [...pasts].flatMap(([id, past]) => viewAt(id, past, timeMs) ?? []);
@@ -49,7 +49,7 @@ export function pastSamples(
   });
 }
 
-/** Null if the server did not run. */
+/** Null if the server was not running at that time. */
 function viewAt(id: string, { roles, values }: PastOfServer, timeMs: number): View | null {
   const role = roles.findLast((each) => each.timeMs <= timeMs);
   const latest = values.findLast((each) => each.timeMs <= timeMs);
@@ -78,7 +78,7 @@ function sampleFrom(first: HealthSample, views: readonly View[], timeMs: number)
   };
 }
 
-/** A server that has restarted remembers nothing from before. Then the others say whether it ran. */
+/** A restart erases a server's history. Its peers then show whether it was running. */
 function memberFrom(member: MemberSample, views: readonly View[], leaderId: string | null): MemberSample {
   const own = views.find(({ id }) => id === member.id);
   const isDown = own === undefined && views.every(({ role }) => role.unreachable.includes(member.id));

@@ -1,7 +1,7 @@
-/** What can be wrong with a cluster: what clients notice, what to do, and when it began. */
+/** Detects the problems of a cluster, with their impact on clients, the remedy and the start time. */
 
 import { beganAt, type HealthEvent, sinceWhen } from './events.ts';
-import { riskOf, withClosedCopies, withLeaderlessGroups } from './group-problems.ts';
+import { riskOf, withClosedReplicas, withLeaderlessGroups } from './group-problems.ts';
 import {
   type HealthSample,
   LEADERLESS_MS,
@@ -13,7 +13,7 @@ import {
 import { dateAndTime, duration, shortTime } from './time-words.ts';
 import { inWords } from './words.ts';
 
-/** `bad`: requests fail. `risk`: they are slower, or soon may fail. `unknown`: the values are old. */
+/** `bad`: requests fail. `risk`: they are slow, or may fail soon. `unknown`: the data is stale. */
 export type Severity = 'bad' | 'risk' | 'well' | 'unknown';
 
 export interface Verdict {
@@ -21,7 +21,7 @@ export interface Verdict {
   readonly headline: string;
   /** The rest of the first line. */
   readonly more: string;
-  /** Null: clients notice nothing, and nothing is to do. */
+  /** Null if clients are unaffected and no action is needed. */
   readonly help: Help | null;
   /** When the problem began; null without one. */
   readonly sinceMs: number | null;
@@ -33,41 +33,41 @@ export interface Help {
   /** To copy into a shell. */
   readonly command: string | null;
   readonly began: readonly HealthEvent[];
-  /** The groups that are concerned. */
+  /** The affected groups. */
   readonly groups?: readonly string[];
 }
 
-/** Writes are slow if they take this many times as long as usual, but not below the first limit. */
+/** Writes are slow at this multiple of the usual p99 latency, but never below `NEVER_SLOW_MS`. */
 const SLOW_TIMES = 5;
 const NEVER_SLOW_MS = 50;
-/** Slow, whatever is usual: a problem that lasts becomes usual. */
+/** An absolute limit, because a lasting problem would otherwise become the baseline. */
 const ALWAYS_SLOW_MS = 250;
 const SLOW_FOR_MS = 30_000;
 const SLOW_DISK_MS = 100;
-/** One working week. Certificates that are renewed automatically are newer. */
+/** A week. Certificates that are renewed automatically do not get this close to their expiry. */
 const CERTIFICATE_MS = 7 * 24 * 60 * 60_000;
 const NEARLY_USED_UP = 0.9;
 
-/** The worst one first. */
+/** Worst first. */
 export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[] {
   const last = samples.at(-1);
   if (last === undefined) return [];
-  const silence = withoutAnswers(samples, last);
+  const silence = withoutResponses(samples, last);
   if (silence !== null) return [silence];
   const { groups } = last;
   const leaderless =
     groups === undefined ? withoutLeader(samples, last) : withLeaderlessGroups(samples, groups);
-  // Writes that time out are not slow ones.
+  // Writes that time out for lack of a leader are not reported as slow.
   const slowWrites = leaderless === null ? withSlowWrites(samples, last) : null;
   const all = [
     leaderless,
     withFullStore(samples, last),
     slowWrites,
-    // The members that are down are the reason, and the help for it names them.
+    // Without a leader, that problem's advice already names the members that are down.
     leaderless === null ? withoutMember(samples, last) : null,
-    groups === undefined ? null : withClosedCopies(samples, groups),
+    groups === undefined ? null : withClosedReplicas(samples, groups),
     withFullDisk(samples, last),
-    withOldCertificates(last),
+    withExpiringCertificates(last),
     withSlowDisk(samples, last, slowWrites !== null),
     ...last.resources.map((resource) => nearlyUsedUp(samples, resource)),
   ];
@@ -76,18 +76,18 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
     .sort((one, other) => Number(other.severity === 'bad') - Number(one.severity === 'bad'));
 }
 
-/** The inspector itself may be cut off, so it cannot tell what clients see. */
-function withoutAnswers(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
+/** The inspector itself may be partitioned from the cluster, so the impact on clients is unknown. */
+function withoutResponses(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
   const since = sinceWhen(samples, ({ members }) => members.every(({ reason }) => reason !== null));
   const haveEnded = last.members.filter(({ reason }) => reason === REFUSED).length > last.members.length / 2;
   if (since === null || haveEnded || last.timeMs - since < LEADERLESS_MS) return null;
   return {
     severity: 'unknown',
-    headline: `No ${last.groups === undefined ? 'member' : 'host'} has answered for ${duration(last.timeMs - since)}.`,
+    headline: `No ${last.groups === undefined ? 'member' : 'host'} has responded for ${duration(last.timeMs - since)}.`,
     more: '',
     help: {
-      clientsSee: 'Not known. If they get no answers either, all requests fail.',
-      toDo: 'Check the network between the inspector and the cluster. Then check that its machines run, and are not overloaded.',
+      clientsSee: 'Unknown. If they get no responses either, all requests fail.',
+      toDo: 'Check the network between the inspector and the cluster. Then check that its machines are up and not overloaded.',
       command: null,
       began: [],
     },
@@ -102,17 +102,17 @@ function withoutLeader(samples: readonly HealthSample[], last: HealthSample): Ve
   const needed = -spareMembers(last);
   const toDo =
     needed > 0
-      ? `Start ${listOf(down, 'or')} again with its data: ${needed === 1 ? 'one is enough' : `${needed} are needed`}. ` +
-        'If their disks are lost for ever, make a new cluster from the data of a server that is left: see ' +
-        '"Recovery without a majority" in the documents.'
-      : 'A majority runs. Check the network between the members: each must reach a majority.';
+      ? `Restart ${listOf(down, 'or')} with its data: ${needed === 1 ? 'one is enough' : `${needed} are needed`}. ` +
+        'If their disks are permanently lost, create a new cluster from the data of a surviving member: see ' +
+        '"Recover from the loss of a majority" in docs/server/backup.md.'
+      : 'A majority is running. Check the network between the members: each must reach a majority.';
   return {
     severity: 'bad',
     headline: `No leader for ${duration(last.timeMs - since)}: all writes fail.`,
     more: '',
     help: {
       clientsSee:
-        'Writes and linearizable reads time out. Serializable reads work on the members that run. No acknowledged write is lost.',
+        'Writes and linearizable reads time out. Serializable reads work on the members that are up. No acknowledged write is lost.',
       toDo,
       command: null,
       began: beganAt(samples, since),
@@ -126,11 +126,11 @@ function withFullStore(samples: readonly HealthSample[], last: HealthSample): Ve
   if (since === null) return null;
   return {
     severity: 'bad',
-    headline: `The store has been full for ${duration(last.timeMs - since)}: every put is refused.`,
+    headline: `The store has been full for ${duration(last.timeMs - since)}: every put is rejected.`,
     more: '',
     help: {
       clientsSee: 'Puts fail with "database space exceeded". Reads and deletions work.',
-      toDo: 'Remove the old versions of all keys, which cannot be undone, and allow puts again. If the store stays full, delete keys and repeat this, or raise --quota-backend-bytes.',
+      toDo: 'Compact the history, which cannot be undone, and disarm the alarm. If the store stays full, delete keys and repeat this, or raise --quota-backend-bytes.',
       command: `${compaction(last)}\n${etcdctl(last, 'alarm disarm')}`,
       began: beganAt(samples, since),
     },
@@ -139,7 +139,7 @@ function withFullStore(samples: readonly HealthSample[], last: HealthSample): Ve
 }
 
 function withSlowWrites(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
-  const usual = usualAnswerMs(samples);
+  const usual = usualLatencyMs(samples);
   const limitMs = Math.max(NEVER_SLOW_MS, Math.min(ALWAYS_SLOW_MS, SLOW_TIMES * (usual ?? ALWAYS_SLOW_MS)));
   // A single fast sample does not end the problem.
   const isSlow = (_: HealthSample, at: number) =>
@@ -147,7 +147,7 @@ function withSlowWrites(samples: readonly HealthSample[], last: HealthSample): V
   const since = sinceWhen(samples, isSlow);
   if (since === null || last.answerMs === null || last.timeMs - since < SLOW_FOR_MS) return null;
   const leader = last.members.find(({ name }) => name === last.leader);
-  // A write waits for at most two writes of the disk, and the buckets of both times are coarse.
+  // A write waits for at most two fsyncs. The factor also allows for the coarse buckets of both histograms.
   const isDisk = (leader?.diskMs ?? 0) > Math.max(LIMITS.diskMs, last.answerMs / 8);
   const other = last.members.find(
     (member) => member.role === 'follower' && (member.diskMs ?? 0) <= LIMITS.diskMs,
@@ -155,13 +155,13 @@ function withSlowWrites(samples: readonly HealthSample[], last: HealthSample): V
   const canMove = isDisk && other !== undefined;
   return {
     severity: 'risk',
-    headline: `Writes take ${shortTime(last.answerMs)}.`,
+    headline: `Writes are slow: p99 latency is ${shortTime(last.answerMs)}.`,
     more: isDisk ? `The disk of ${leader?.name}, the leader, is slow.` : '',
     help: {
-      clientsSee: `Writes take up to ${shortTime(last.answerMs)}${usual === null || 2 * usual > last.answerMs ? '' : ` instead of ${shortTime(usual)}`}. None fails for this reason.`,
+      clientsSee: `A p99 write latency of ${shortTime(last.answerMs)}${usual === null || 2 * usual > last.answerMs ? '' : ` instead of ${shortTime(usual)}`}. No write fails for this reason.`,
       toDo: canMove
-        ? `Let ${other.name} lead: its disk is fast. Then see what else uses the disk of ${leader?.name}, for example with iostat -x 2.`
-        : 'Compare the disks, the network and the processors of the members below.',
+        ? `Transfer leadership to ${other.name}, whose disk is fast. Then see what else uses the disk of ${leader?.name}, for example with iostat -x 2.`
+        : 'Compare the disk latency, network latency and CPU usage of the members below.',
       command: canMove ? etcdctl(last, `move-leader ${other.id}`, leader) : null,
       began: [{ timeMs: since, text: 'writes became slow', effect: '' }],
     },
@@ -169,7 +169,7 @@ function withSlowWrites(samples: readonly HealthSample[], last: HealthSample): V
   };
 }
 
-/** Slow for clients only if the member leads, which `withSlowWrites` reports. */
+/** Only a slow disk on the leader delays clients, and `withSlowWrites` reports that case. */
 function withSlowDisk(
   samples: readonly HealthSample[],
   last: HealthSample,
@@ -189,11 +189,11 @@ function withSlowDisk(
   return {
     severity: 'risk',
     headline: `The ${slow.length === 1 ? 'disk' : 'disks'} of ${listOf(slow, 'and')} ${slow.length === 1 ? 'is' : 'are'} slow.`,
-    more: `A disk write takes ${shortTime(Math.max(...slow.map(({ ms }) => ms)))}.`,
+    more: `p99 fsync latency is ${shortTime(Math.max(...slow.map(({ ms }) => ms)))}.`,
     help: {
       clientsSee:
         last.groups === undefined
-          ? 'Nothing, while a majority has fast disks. If another member fails, all writes are slow.'
+          ? 'Nothing, as long as a majority has fast disks. If another member fails, all writes are slow.'
           : `Writes are slow in the groups that ${listOf(slow, 'or')} leads.`,
       toDo: `See what else uses the disk, on ${first.name}:`,
       command: 'iostat -x 2',
@@ -207,22 +207,24 @@ function withoutMember(samples: readonly HealthSample[], last: HealthSample): Ve
   const down = last.members.filter(({ role, isLearner }) => role === 'down' && !isLearner);
   const [first] = down;
   if (first === undefined) return null;
-  // The first of them that stopped. It is known to be down some seconds later.
+  // When the first of them stopped, which is a few seconds before it was declared down.
   const since = Math.min(...down.map(({ name }) => silentSince(samples, name)));
   const spare = spareMembers(last);
   const hasEnded = first.reason === REFUSED;
   const canReplace = !hasEnded && last.groups === undefined;
   const replace = 'If its disk is lost, remove the member, and add it again with an empty directory:';
   const more =
-    spare > 0 ? `${spare} more can fail without harm.` : 'If another member fails, all writes fail.';
+    spare > 0
+      ? `The cluster tolerates ${spare} more ${spare === 1 ? 'failure' : 'failures'}.`
+      : 'If another member fails, all writes fail.';
   return {
     severity: 'risk',
     headline: `${listOf(down, 'and')} ${down.length === 1 ? 'has' : 'have'} been down for ${duration(last.timeMs - since)}.`,
     more: last.groups === undefined ? more : riskOf(last.groups),
     help: {
-      clientsSee: `Nothing: a majority runs. Only clients that ask ${listOf(down, 'or')} alone get no answer.`,
+      clientsSee: `Nothing: a majority is running. Only clients with no endpoint other than ${listOf(down, 'or')} get no response.`,
       toDo: hasEnded
-        ? `Start ${first.name} again with its data; it catches up by itself. Its process has ended, and its log may say why.`
+        ? `Restart ${first.name} with its data; it catches up by itself. Its process has exited, and its log may say why.`
         : `${first.name}: ${first.reason}. Check its process, its machine and its network.${canReplace ? ` ${replace}` : ''}`,
       command: canReplace ? etcdctl(last, `member remove ${first.id}`) : null,
       began: beganAt(samples, since),
@@ -239,10 +241,10 @@ function withFullDisk(samples: readonly HealthSample[], last: HealthSample): Ver
   return {
     severity: last.failedWrites >= 0.5 ? 'bad' : 'risk',
     headline: `The disk of ${names} is full.`,
-    more: 'A member without space takes no puts, and falls behind.',
+    more: 'A member with a full disk rejects puts and falls behind.',
     help: {
-      clientsSee: `Puts through ${names} are refused. The other members take them, while a majority has space.`,
-      toDo: `Make room on the disk of ${names}. No restart is needed. Do not remove files of the data directory.`,
+      clientsSee: `Puts through ${names} are rejected. The other members accept them, as long as a majority has free space.`,
+      toDo: `Free up space on the disk of ${names}. No restart is needed. Do not remove files of the data directory.`,
       command: null,
       began: [{ timeMs: since, text: `the disk of ${names} was full`, effect: '' }],
     },
@@ -250,7 +252,7 @@ function withFullDisk(samples: readonly HealthSample[], last: HealthSample): Ver
   };
 }
 
-function withOldCertificates({ members, timeMs }: HealthSample): Verdict | null {
+function withExpiringCertificates({ members, timeMs }: HealthSample): Verdict | null {
   const leftMs = ({ certificateEndsMs }: MemberSample) => (certificateEndsMs ?? Infinity) - timeMs;
   const old = members.filter((member) => leftMs(member) < CERTIFICATE_MS);
   const [first] = old.toSorted((one, other) => leftMs(one) - leftMs(other));
@@ -271,7 +273,7 @@ function withOldCertificates({ members, timeMs }: HealthSample): Verdict | null 
     headline: `${whose} ${verb}${isOver ? '' : ` in ${duration(leftMs(first))}`}.`,
     more: isOver ? `It was valid until ${end}.` : `Until ${end}, clients notice nothing.`,
     help: {
-      clientsSee: `${isOver ? 'No' : `Nothing yet. From ${end} on, no`} new connection succeeds. Connections that are open continue.`,
+      clientsSee: `${isOver ? 'No' : `Nothing yet. From ${end} on, no`} new connection succeeds. Open connections keep working.`,
       toDo: 'Write a new certificate to the same path, on each of these members. No restart is needed. Then check the new date:',
       command: `openssl s_client -connect ${first.address} </dev/null 2>/dev/null | openssl x509 -noout -enddate`,
       began: [],
@@ -289,18 +291,18 @@ function nearlyUsedUp(samples: readonly HealthSample[], resource: Resource): Ver
   const words: Readonly<Record<Resource['kind'], readonly [string, string, string]>> = {
     store: [
       `The store is ${share} full.`,
-      'When it is full, every put is refused.',
-      'Delete keys that are not needed, and remove the old versions of all keys, which cannot be undone:',
+      'When it is full, every put is rejected.',
+      'Delete keys that are not needed, and compact the history, which cannot be undone:',
     ],
     disk: [
       `The disk of ${member} is ${share} full.`,
-      'When it is full, this member takes no puts.',
-      `Make room on the disk of ${member}, or give it a larger one.`,
+      'When it is full, this member rejects puts.',
+      `Free up space on the disk of ${member}, or give it a larger one.`,
     ],
     files: [
-      `${member} has ${share} of its files open.`,
+      `${member} uses ${share} of its file descriptors.`,
       'When none is left, it refuses new clients.',
-      `Each connection is a file. Close connections that are not needed, or raise the limit (LimitNOFILE= of systemd, ulimit -n) and restart ${member}.`,
+      `Each connection uses a file descriptor. Close connections that are not needed, or raise the limit (LimitNOFILE= of systemd, ulimit -n) and restart ${member}.`,
     ],
   };
   const [headline, more, toDo] = words[kind];
@@ -318,7 +320,7 @@ function nearlyUsedUp(samples: readonly HealthSample[], resource: Resource): Ver
   };
 }
 
-/** For a member that answers: the given one, or else any. */
+/** An etcdctl command for the given member, or else for any voter that is up. */
 export function etcdctl(last: HealthSample, words: string, member?: MemberSample): string {
   return `etcdctl --endpoints=${member?.address ?? addressIn(last)} ${words}`;
 }
@@ -332,22 +334,22 @@ function addressIn({ members }: HealthSample): string {
   return (voters.find(({ role }) => role !== 'down') ?? voters[0])?.address ?? '';
 }
 
-/** How many more members may fail. Negative: so many are missing for a majority. */
+/** How many more members may fail. If negative, how many are missing for a majority. */
 export function spareMembers({ members }: HealthSample): number {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const running = voters.filter(({ role }) => role !== 'down');
   return running.length - (Math.floor(voters.length / 2) + 1);
 }
 
-/** The time of the first poll that the member did not answer. */
+/** The time of the first of the polls that the member has missed. */
 function silentSince(samples: readonly HealthSample[], name: string): number {
   return sinceWhen(samples, ({ members }) =>
     members.some((member) => member.name === name && member.reason !== null),
   ) as number;
 }
 
-/** The median before the last minute. Null if there were few writes. */
-export function usualAnswerMs(samples: readonly HealthSample[]): number | null {
+/** The median p99 write latency, excluding the last minute. Null if too few samples had writes. */
+export function usualLatencyMs(samples: readonly HealthSample[]): number | null {
   const lastMs = samples.at(-1)?.timeMs ?? 0;
   const earlier = samples.flatMap(({ timeMs, answerMs }) =>
     answerMs === null || lastMs - timeMs < 60_000 ? [] : answerMs,

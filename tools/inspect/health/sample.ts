@@ -1,4 +1,4 @@
-/** How a cluster does at one moment, as the view "Health" shows it. */
+/** The state of a cluster at one point in time, as the Health view shows it. */
 
 export interface HealthSample {
   /** In milliseconds since 1970. */
@@ -6,17 +6,17 @@ export interface HealthSample {
   readonly term: number;
   /** The name of the leader; null if there is none. */
   readonly leader: string | null;
-  /** Writes of all clients in a second, since the sample before. */
+  /** Successful writes per second, of all clients, since the previous sample. */
   readonly doneWrites: number;
   readonly failedWrites: number;
-  /** 99 of 100 writes were answered within this time. Null: there were none. */
+  /** The p99 write latency. Null if there were no writes. */
   readonly answerMs: number | null;
-  /** In the order of their names. */
+  /** Sorted by name. */
   readonly members: readonly MemberSample[];
   readonly resources: readonly Resource[];
   /** True while the alarm NOSPACE is raised. */
   readonly isStoreFull: boolean;
-  /** The revision of the store, if a member has answered. */
+  /** The revision of the store, if any member responded. */
   readonly revision?: number;
   /** Only for hosts with many groups. The members are then hosts, without a common term or leader. */
   readonly groups?: GroupsSample;
@@ -26,11 +26,11 @@ export interface GroupsSample {
   readonly count: number;
   /** The groups without a leader at this moment, also during an election. */
   readonly leaderless: number;
-  /** The groups that lack a copy, and lose their majority with one more. */
+  /** The groups that are missing a replica, and would lose their majority with one more failure. */
   readonly withoutSpare: number;
-  /** The groups with a voter on which they do not run, although the host does. */
+  /** The groups with a replica that is not open although its host is running. */
   readonly notOpen: number;
-  /** The open requests of groups without a leader. */
+  /** The pending requests of groups without a leader. */
   readonly waitingRequests: number;
   /** Only the latest sample keeps them. */
   readonly details: GroupDetails | null;
@@ -51,11 +51,11 @@ export interface GroupDetails {
   } | null;
 }
 
-/** Groups with copies on the same hosts. */
+/** Groups whose replicas are on the same hosts. */
 export interface GroupRow {
-  /** Empty in the last row, if it has the groups of all other hosts. */
+  /** Empty in a last row that sums up the remaining groups. */
   readonly hosts: readonly string[];
-  /** The hosts whose copies do not run. */
+  /** The hosts whose replicas are not running. */
   readonly missing: readonly string[];
   readonly count: number;
   readonly leaderless: number;
@@ -75,60 +75,62 @@ export interface MemberSample {
   readonly role: MemberRole;
   readonly isLearner: boolean;
   readonly term: number;
-  /** Why a member that is down does not answer. */
+  /** Why the member did not respond. Null if it did. */
   readonly reason: string | null;
-  /** How long ago the leader appended the last entry that this member has. */
+  /** Replication lag: how long ago the leader appended the last entry that this member has. */
   readonly behindMs: number | null;
-  /** The share of the leader's log that a learner has. Null for other members, and if it is unknown. */
+  /** The fraction of the leader's log that a learner has. Null for other members, or if unknown. */
   readonly learned: number | null;
-  /** 99 of 100 writes to its disk take less. */
+  /** The p99 fsync latency. */
   readonly diskMs: number | null;
-  /** 99 of 100 round trips from the leader take less. */
+  /** The p99 round-trip time from the leader. */
   readonly networkMs: number | null;
-  /** The share of one core. */
+  /** CPU usage, as a fraction of one core. */
   readonly processor: number | null;
-  /** True: its disk has no space, so it takes no puts. */
+  /** True if its disk is full, so that it rejects puts. */
   readonly isDiskFull: boolean;
-  /** In milliseconds since 1970. Null: its clients need no TLS, or it has not answered. */
+  /**
+   * The certificate's expiry, in milliseconds since 1970. Null without TLS, or before the first handshake.
+   */
   readonly certificateEndsMs: number | null;
-  /** Only for a host: how many groups it leads, of those that it has a copy of. */
+  /** Only for a host: how many groups it leads, and how many it has a replica of. */
   readonly leads?: { readonly led: number; readonly of: number };
 }
 
-/** Something that can run out. */
+/** A resource that can be exhausted. */
 export interface Resource {
   readonly kind: 'store' | 'disk' | 'files';
-  /** The member with the least left. */
+  /** The member with the highest usage. */
   readonly member: string;
   readonly used: number;
   readonly limit: number;
 }
 
-/** Values above these limits are not normal. */
+/** Values above these thresholds are highlighted. */
 export const LIMITS = { behindMs: 1000, diskMs: 10, networkMs: 10, processor: 0.8 } as const;
 
-/** The time that the view "Health" shows. */
-export const KEPT_MS = 60 * 60_000;
+/** How much history the Health view keeps. */
+export const RETENTION_MS = 60 * 60_000;
 
-/** No answer for so long: the member is down. One poll may be late. */
+/** A member that has not responded for this long is down. It allows for one late poll. */
 export const DOWN_MS = 5000;
 
-/** An election takes less than a second. */
+/** A missing leader is reported after this time. An election takes less than a second. */
 export const LEADERLESS_MS = 2000;
 
-/** Why a member is down, if its machine answers: the process has ended. */
+/** The `reason` of a member whose machine is up but whose process has exited. */
 export const REFUSED = 'connection refused';
 
-/** Why a member is down, if only the others can tell. */
+/** The `reason` of a member that is only known to be down from its peers. */
 export const NO_CONNECTION = 'no connection';
 
-/** The samples of the last hour. After a lost connection, `added` has earlier ones again. */
+/** Appends samples, and keeps the last hour. After a reconnect, `added` overlaps the existing ones. */
 export function appended(
   samples: readonly HealthSample[],
   added: readonly HealthSample[],
 ): readonly HealthSample[] {
   const [firstMs, lastMs] = [added[0]?.timeMs ?? 0, added.at(-1)?.timeMs ?? 0];
-  const before = samples.filter(({ timeMs }) => timeMs < firstMs && lastMs - timeMs < KEPT_MS);
+  const before = samples.filter(({ timeMs }) => timeMs < firstMs && lastMs - timeMs < RETENTION_MS);
   const brief = (sample: HealthSample) =>
     sample.groups?.details ? { ...sample, groups: { ...sample.groups, details: null } } : sample;
   return [...before.map(brief), ...added];

@@ -1,4 +1,4 @@
-/** Makes a sample from each poll of the servers. */
+/** Turns each poll of the servers into a sample. */
 
 import { ninetyNinthMs } from '../../../runtime/node/histogram.ts';
 import { WRITES } from '../../../runtime/server/api/pages/metrics/server-history.ts';
@@ -10,7 +10,7 @@ import { DOWN_MS, type HealthSample, type MemberRole, type MemberSample, type Re
 
 const isWrite = ({ grpc_method = '' }: Readonly<Record<string, string>>) => WRITES.test(grpc_method);
 
-/** The end of the leader's log at a time. */
+/** The leader's last log index at a point in time. */
 interface LogEnd {
   readonly timeMs: number;
   readonly index: number;
@@ -18,25 +18,25 @@ interface LogEnd {
 
 export interface Poll {
   readonly status: ClusterStatus;
-  /** By the id of the member. */
+  /** By member ID. */
   readonly answers: ReadonlyMap<string, ServerAnswer>;
   readonly isStoreFull: boolean;
-  /** When they end, by endpoint. */
+  /** Expiry times, by endpoint. */
   readonly certificates: ReadonlyMap<string, number>;
 }
 
-/** On a busy machine, answers may be late, and the polls, too. */
+/** A member is down only after this many missed polls: on a busy machine, responses and polls may be late. */
 export const DOWN_POLLS = 3;
-/** Entries older than this count as this old. */
+/** Replication lag is capped at this value. */
 const REMEMBERED_MS = 10 * 60_000;
 
 export class Sampler {
   #before = new Map<string, Metrics>();
   #beforeMs = 0;
   #logEnds: LogEnd[] = [];
-  /** How many polls in a row each member has not answered. */
+  /** The number of consecutive polls that each member has missed. */
   readonly #missed = new Map<string, number>();
-  /** The round-trip time of each member, which is measured less often than it is read. */
+  /** The last round-trip time to each member. Servers measure it less often than it is polled. */
   readonly #networkMs = new Map<string, number>();
 
   take({ status, answers, isStoreFull, certificates }: Poll): HealthSample {
@@ -92,7 +92,7 @@ export class Sampler {
     const before = this.#before.get(id);
     const readings = after === undefined || before === undefined ? null : { before, after };
     const leaderId = status.members.find((each) => each.name === status.leader)?.id ?? '';
-    // A new learner has no address for clients until it has caught up. The leader knows whether it runs.
+    // A new learner has no client URL until it has caught up, so only the leader knows whether it is up.
     const peers = answers.get(leaderId)?.metrics.get('raftchart_peer_reachable') ?? [];
     const isLearning = isLearner && peers.some(({ labels, value }) => labels.member === id && value === 1);
     return {
@@ -116,7 +116,7 @@ export class Sampler {
     };
   }
 
-  /** Call it once for each poll. */
+  /** Counts missed polls, so it must be called exactly once per member and poll. */
   #isDown({ id, silence }: MemberStatus): boolean {
     const missed = silence === null ? 0 : (this.#missed.get(id) ?? 0) + 1;
     this.#missed.set(id, missed);
@@ -141,7 +141,7 @@ export class Sampler {
     this.#logEnds = this.#logEnds.filter((end) => timeMs - end.timeMs < REMEMBERED_MS);
   }
 
-  /** Null for the leader, and if no leader answers. */
+  /** Null for the leader, and if no leader responds. */
   #behindMs({ lag, name }: MemberStatus, { timeMs, leader }: ClusterStatus): number | null {
     const last = this.#logEnds.at(-1);
     if (lag === null || leader === name || last === undefined) return null;
@@ -150,7 +150,7 @@ export class Sampler {
     const at = this.#logEnds.findLastIndex((end) => end.index <= index);
     const [before, after] = [this.#logEnds[at], this.#logEnds[at + 1]];
     if (before === undefined || after === undefined) return timeMs - (this.#logEnds[0] as LogEnd).timeMs;
-    // The leader has appended the entries between two polls one after the other.
+    // Interpolates, assuming that the leader appended entries at a constant rate between two polls.
     const share = (index - before.index) / (after.index - before.index);
     return timeMs - (before.timeMs + share * (after.timeMs - before.timeMs));
   }
@@ -174,7 +174,7 @@ function roleOf({ name, own, isLearner }: MemberStatus, leader: string | null): 
   return /candidate/i.test(own?.role ?? '') ? 'candidate' : 'follower';
 }
 
-/** Those of the member with the least left. */
+/** For each kind of resource, the usage of the member that is closest to its limit. */
 export function resourcesOf(members: readonly (readonly [name: string, Metrics])[]): readonly Resource[] {
   const all = (kind: Resource['kind'], usedName: string, limitName: string): Resource[] =>
     members.flatMap(([member, metrics]) => {

@@ -1,11 +1,11 @@
-/** Asks the servers of a cluster how they do. */
+/** Polls the status and metrics of a cluster's servers. */
 
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { askServer, type ServerAnswer } from '../../members/ask-server.ts';
 import type { ClusterStatus } from '../../members/cluster-status.ts';
 import { ClusterWatcher } from '../../members/cluster-watcher.ts';
 import { Certificates } from './certificates.ts';
-import { ANSWER_MS, type Poller } from './health-watch.ts';
+import { POLL_TIMEOUT_MS, type Poller } from './health-watch.ts';
 import { pastOf, pastSamples } from './past-samples.ts';
 import type { HealthSample } from './sample.ts';
 import { Sampler } from './sampler.ts';
@@ -16,15 +16,15 @@ export class ServerPoller implements Poller {
   readonly #sampler = new Sampler();
   readonly #certificates = new Certificates();
   readonly #answers = new Map<string, ServerAnswer>();
-  /** Of a member that has answered the latest poll. */
+  /** The endpoint of a member that responded to the latest poll. */
   #endpoint: string | undefined;
   #isFirst = true;
-  /** The last answer holds while no member gives one. */
+  /** Keeps its last value while no member responds. */
   #isStoreFull = false;
 
   constructor(endpoints: readonly string[], client = new ClusterClient()) {
     this.#client = client;
-    const ask = askServer(ANSWER_MS, client);
+    const ask = askServer(POLL_TIMEOUT_MS, client);
     this.#watcher = new ClusterWatcher({
       endpoints,
       areGuessed: false,
@@ -49,32 +49,32 @@ export class ServerPoller implements Poller {
     this.#certificates.ask(endpoints);
     const certificates = this.#certificates.endsMs;
     const sample = this.#sampler.take({ status, answers: this.#answers, isStoreFull, certificates });
-    const before = this.#isFirst ? await recall(this.#client, sample, status) : [];
+    const before = this.#isFirst ? await backfill(this.#client, sample, status) : [];
     this.#isFirst = false;
     return [...before, sample];
   }
 }
 
-/** What happened before this program was started. */
-async function recall(
+/** Fetches the history from before the inspector started. */
+async function backfill(
   client: ClusterClient,
   sample: HealthSample,
   { members }: ClusterStatus,
 ): Promise<readonly HealthSample[]> {
   const pasts = await Promise.all(
     members.map(async ({ id, endpoint, own }) => {
-      const past = own === null || endpoint === null ? null : await pastOf(client, endpoint, ANSWER_MS);
+      const past = own === null || endpoint === null ? null : await pastOf(client, endpoint, POLL_TIMEOUT_MS);
       return past === null ? [] : [[id, past] as const];
     }),
   );
   return pastSamples(sample, new Map(pasts.flat()));
 }
 
-/** The page /health needs no user, unlike the list of alarms. Null: the member does not answer. */
+/** Uses /health because, unlike the alarm list, it needs no authentication. Null: no response. */
 async function hasNoSpace(client: ClusterClient, endpoint: string): Promise<boolean | null> {
   try {
     const response = await client.send(`${endpoint}/health?serializable=true`, {
-      signal: AbortSignal.timeout(ANSWER_MS),
+      signal: AbortSignal.timeout(POLL_TIMEOUT_MS),
     });
     return (await response.text()).includes('NOSPACE');
   } catch {

@@ -1,4 +1,4 @@
-/** Times in the words of the view "Health". */
+/** Formats times and durations for the Health view. */
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;

@@ -1,32 +1,32 @@
-/** The sentence at the top of the view "Health". */
+/** The summary at the top of the Health view. */
 
 import { eventsIn, type HealthEvent } from './events.ts';
-import { OLD_MS } from './lanes.ts';
+import { STALE_MS } from './lanes.ts';
 import { etcdctl, type Help, problemsOf, spareMembers, type Verdict } from './problems.ts';
 import { type HealthSample, LIMITS, type MemberSample } from './sample.ts';
 import { clockTime, duration } from './time-words.ts';
 import { counted } from './words.ts';
 
 const RECENT_MS = 10 * 60_000;
-/** Events and failures so near to an election belong to it. */
+/** Events and failed writes within this time of an election are attributed to it. */
 const NEAR_MS = 10_000;
-/** Over which the speed of a learner is measured. */
+/** The window over which a learner's catch-up rate is measured. */
 const SPEED_MS = 30_000;
 
 export function verdictOn(samples: readonly HealthSample[], nowMs: number): Verdict {
   const last = samples.at(-1);
-  if (last === undefined) return unknown('Waiting for the first answer of the servers.', '');
-  if (nowMs - last.timeMs > OLD_MS) {
+  if (last === undefined) return unknown('Waiting for the first response from the servers.', '');
+  if (nowMs - last.timeMs > STALE_MS) {
     const age = duration(nowMs - last.timeMs);
-    const then = problemsOf(samples)[0]?.headline ?? 'All was well.';
+    const then = problemsOf(samples)[0]?.headline ?? 'The cluster was healthy.';
     return {
       ...unknown(
-        `This page is ${age} behind.`,
-        `At ${clockTime(last.timeMs)}: ${then} What has happened since is not known.`,
+        `This data is ${age} old.`,
+        `At ${clockTime(last.timeMs)}: ${then} What has happened since is unknown.`,
       ),
       help: {
-        clientsSee: 'Nothing of this: the cluster does not wait for this page.',
-        toDo: `The inspector, which serves this page, sends no values: look whether it still runs.${last.groups === undefined ? ' Meanwhile, ask the cluster itself:' : ''}`,
+        clientsSee: 'Nothing of this: the cluster does not depend on the inspector.',
+        toDo: `The inspector sends no data. Check that its process is still running.${last.groups === undefined ? ' Meanwhile, query the cluster directly:' : ''}`,
         command: last.groups === undefined ? etcdctl(last, 'endpoint status --cluster -w table') : null,
         began: [],
       },
@@ -50,33 +50,32 @@ function well(samples: readonly HealthSample[], last: HealthSample): Verdict {
   const calm = { severity: 'well', help: null, sinceMs: null } as const;
   const fields = Object.keys(LIMITS) as (keyof typeof LIMITS)[];
   const isHigh = last.members.some((member) => fields.some((field) => (member[field] ?? 0) > LIMITS[field]));
-  const high = isHigh ? ' The marked values below matter only if they last.' : '';
+  const high = isHigh ? ' The highlighted values below matter only if they persist.' : '';
   if (last.groups !== undefined) {
     const { count, leaderless } = last.groups;
     const more = `${counted(count - leaderless)} of ${counted(count)} groups have a leader.${high}`;
-    return { ...calm, headline: 'All is well.', more };
+    return { ...calm, headline: 'The cluster is healthy.', more };
   }
   if (change !== undefined && learner === undefined) {
     return {
       ...calm,
-      headline: 'All is well again.',
+      headline: 'The cluster is healthy again.',
       more: `The leader changed ${duration(last.timeMs - change.timeMs)} ago: ${last.leader} leads now.${high}`,
       help: afterChange(samples, change),
     };
   }
   if (learner !== undefined)
-    return { ...calm, headline: 'All is well.', ...aboutLearner(samples, learner, last) };
+    return { ...calm, headline: 'The cluster is healthy.', ...aboutLearner(samples, learner, last) };
   const spare = spareMembers(last);
-  const reserve =
-    spare < 1 ? '' : ` Any ${spare === 1 ? 'one member' : `${spare} members`} can fail without harm.`;
+  const reserve = spare < 1 ? '' : ` The cluster tolerates ${spare} ${spare === 1 ? 'failure' : 'failures'}.`;
   return {
     ...calm,
-    headline: 'All is well.',
+    headline: 'The cluster is healthy.',
     more: `${last.leader ?? 'A new leader'} leads.${reserve}${high}`,
   };
 }
 
-/** What the change of the leader has meant for clients. */
+/** The impact of a leader change on clients. */
 function afterChange(samples: readonly HealthSample[], change: HealthEvent): Help {
   const isNear = ({ timeMs }: { readonly timeMs: number }) => Math.abs(timeMs - change.timeMs) <= NEAR_MS;
   const near = samples.filter(isNear);
@@ -93,8 +92,8 @@ function afterChange(samples: readonly HealthSample[], change: HealthEvent): Hel
     clientsSee: `Nothing now. ${waited}${failures}`,
     toDo:
       stop === undefined
-        ? 'Nothing: all members run. If leaders change often, compare their disks, network and processors below.'
-        : `Nothing: all members run again. The log of ${stop.text.split(', the leader')[0]} may say why it stopped.`,
+        ? 'Nothing: all members are up. If the leader changes often, compare disk latency, network latency and CPU usage below.'
+        : `Nothing: all members are up again. The log of ${stop.text.split(', the leader')[0]} may say why it stopped.`,
     command: null,
     began: events.filter(isNear).slice(0, 3),
   };
@@ -114,18 +113,18 @@ function aboutLearner(
   return {
     more: role === 'down' ? stopped : hasAll ? `${name} has caught up, and does not vote yet.` : progress,
     help: {
-      clientsSee: `Nothing. ${name} is a learner: a new member that gets the data, and does not vote yet.`,
+      clientsSee: `Nothing. ${name} is a learner: a new member that receives the log but does not vote yet.`,
       toDo:
         role === 'down'
           ? `Start ${name}, for the first time with --initial-cluster-state existing.`
-          : `Let ${name} vote${hasAll ? ':' : ' when it has caught up. Until then, the command is refused:'}`,
+          : `Promote ${name}${hasAll ? ':' : ' when it has caught up. Until then, the command is rejected:'}`,
       command: role === 'down' ? null : etcdctl(last, `member promote ${id}`),
       began: eventsIn(samples).filter(({ text }) => text.startsWith(`${name} was added`)),
     },
   };
 }
 
-/** Null if it cannot be told. */
+/** Estimates how long a learner needs to catch up. Null if it has made no measurable progress. */
 function timeLeft(samples: readonly HealthSample[], name: string, learned: number): number | null {
   const lastMs = samples.at(-1)?.timeMs ?? 0;
   const earlier = samples.find(({ timeMs }) => lastMs - timeMs <= SPEED_MS);

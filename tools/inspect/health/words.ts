@@ -1,4 +1,4 @@
-/** Numbers and lists in the words of the view "Health". */
+/** Formats numbers and lists for the Health view. */
 
 const numbers = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
 const names = new Intl.Collator('en', { numeric: true });
@@ -11,7 +11,7 @@ export function inWords(items: readonly string[], word: 'and' | 'or'): string {
   return items.length < 2 ? (items[0] ?? '') : `${items.slice(0, -1).join(', ')} ${word} ${items.at(-1)}`;
 }
 
-/** Each name once, and n2 before n10. */
+/** Removes duplicates and sorts naturally: n2 before n10. */
 export function inOrder(all: readonly string[]): readonly string[] {
   return [...new Set(all)].sort(names.compare);
 }

@@ -1,6 +1,6 @@
 /**
- * The layout of the page. Two views show the same moment: "Now" is the cluster at that moment, with the
- * timeline below it; "Time" is the timeline in full size. The chart and the explanation belong to both.
+ * The layout of the inspector. Two views show the same moment: "Now" is the cluster at that moment, with the
+ * timeline below it; "Time" is the timeline at full size. Both include the chart and the explanation.
  */
 
 import './layout.css';
@@ -19,7 +19,7 @@ const Help = lazyComponent(async () => (await import('./help.tsx')).Help);
 const Nothing = lazyComponent(async () => (await import('./nothing.tsx')).Nothing);
 const ProgramView = lazyComponent(async () => (await import('./program/program-view.tsx')).ProgramView);
 const TimeView = lazyComponent(async () => (await import('./time/time-view.tsx')).TimeView);
-const TourBar = lazyComponent(async () => (await import('./tours/tour-bar.tsx')).TourBar, TourPlace);
+const TourBar = lazyComponent(async () => (await import('./tours/tour-bar.tsx')).TourBar, TourPlaceholder);
 const WhySection = lazyComponent(async () => (await import('./why/why-section.tsx')).WhySection);
 
 export function App() {
@@ -40,8 +40,8 @@ export function App() {
   );
 }
 
-/** Keeps the place of the sentence, so that the servers do not move when it appears. */
-function TourPlace() {
+/** Reserves space for the caption, so that the servers do not shift when it appears. */
+function TourPlaceholder() {
   const { tour, playground } = source.value ?? {};
   return tour !== undefined || playground?.options.hasClient === true ? <div class="tour-place" /> : null;
 }

@@ -1,9 +1,9 @@
-/** Buttons, and what most of them do. */
+/** Buttons, and a helper for their most common handler. */
 
 import type { Signal } from '@preact/signals';
 import type { JSX } from 'preact';
 
-/** It does not send the form around it. */
+/** Does not submit the surrounding form. */
 export const Button = (props: JSX.IntrinsicElements['button']) => <button type="button" {...props} />;
 
 /** For `onClick`. */

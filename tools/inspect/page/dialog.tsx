@@ -17,7 +17,7 @@ export function Dialog({ title, tools, children, ...rest }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
   const close = () => dialog.current?.close();
-  // The keys of the page would act on the cluster.
+  // Otherwise the global shortcuts would act on the cluster behind the dialog.
   const takeKey = (event: KeyboardEvent) => (event.key === '?' ? close() : event.stopPropagation());
   return (
     <dialog ref={dialog} aria-label={title} closedby="any" onKeyDown={takeKey} {...rest}>

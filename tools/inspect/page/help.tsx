@@ -1,4 +1,4 @@
-/** What explains the page: tips, the events for screen readers, and a dialog with all signs and keys. */
+/** Tooltips, announcements for screen readers, and the help dialog with the legend and all shortcuts. */
 
 import './help.css';
 import { useSignal, useSignalEffect } from '@preact/signals';
@@ -18,20 +18,20 @@ export const Help = () => (
   </>
 );
 
-/** Events that follow each other sooner are said together. */
+/** Events within this interval are announced together. */
 const PAUSE_MS = 600;
 
-/** While the run moves, a screen reader hears only the important events. */
+/** During playback, only headline events are announced. */
 function Announcements() {
   const text = useSignal('');
   useSignalEffect(() => {
     if (!isMoving.value) return;
-    // The moments of another run have nothing to do with those that were said.
+    // Subscribes to the timeline, so that the effect restarts for another run.
     openedTimeline.value;
-    let said = shownMoment.peek();
+    let announced = shownMoment.peek();
     const timer = setInterval(() => {
-      const events = run.value.eventsBetween(said + 1, shownMoment.value, 'headline');
-      said = shownMoment.value;
+      const events = run.value.eventsBetween(announced + 1, shownMoment.value, 'headline');
+      announced = shownMoment.value;
       if (events.length > 0) text.value = events.map((event) => `${event.text}.`).join(' ');
     }, PAUSE_MS);
     return () => clearInterval(timer);
@@ -43,7 +43,7 @@ function Announcements() {
   );
 }
 
-/** The styles draw each sign. */
+/** The legend. CSS draws each symbol. */
 const signs = {
   leader: 'The leader is filled. The colour is its term.',
   follower: 'A follower is a ring. The arc around it is its election timeout.',
@@ -73,7 +73,11 @@ const keyNames: Readonly<Record<string, string>> = {
 function HelpDialog() {
   const isRaft = !isOtherProgram.value;
   return (
-    <Dialog class="help" title={isRaft ? 'Signs and keys' : 'Keys'} onClose={setting(isHelpOpen, false)}>
+    <Dialog
+      class="help"
+      title={isRaft ? 'Legend and shortcuts' : 'Shortcuts'}
+      onClose={setting(isHelpOpen, false)}
+    >
       {isRaft && (
         <ul class="legend" style={termStyle(3)}>
           {Object.entries(signs).map(([sign, text]) => (

@@ -23,12 +23,12 @@ const server = () => state.actorInView.value ?? '';
 const forward = () => (state.source.value?.kind === 'tour' ? nextStep() : stepOn());
 const back = () => (state.source.value?.kind === 'tour' ? previousStep() : stepBack());
 
-/** These also apply to programs that are no Raft servers. */
+/** These also apply to XState programs other than Raft servers. */
 export const generalKeys: Keys = {
   Time: [
     [' ', 'play or pause', togglePlay],
-    ['ArrowRight', 'one step forward; in a tour, the next sentence', forward],
-    ['ArrowLeft', 'one step back; in a tour, the previous sentence', back],
+    ['ArrowRight', 'one step forward; in a tour, the next caption', forward],
+    ['ArrowLeft', 'one step back; in a tour, the previous caption', back],
     ['l', 'one event forward; at the end of a simulation, run the next one', stepOn],
     ['j', 'one event back', stepBack],
     ['PageDown', 'fifty events forward', () => goTo(shownMoment.value + 50)],
@@ -43,9 +43,13 @@ export const generalKeys: Keys = {
   'What is shown': [
     ['1', 'Now: the state at one moment', () => showView('now')],
     ['2', 'Time: the whole run', () => showView('time')],
-    ['3', 'Health: is the live cluster fine?', () => state.healthSign.value !== '' && showView('health')],
+    [
+      '3',
+      'Health: the status of the live cluster',
+      () => state.healthSign.value !== '' && showView('health'),
+    ],
     ['0', 'zoom out to the whole run, or back', showWholeRun],
-    ['/', 'find events by their words', findEvents],
+    ['/', 'search events', findEvents],
     ['s', 'select the next server or actor', chooseNext],
     ['w', 'show or hide its whole state', () => (isStateOpen.value = !isStateOpen.value)],
     ['?', 'show or hide this help', () => (isHelpOpen.value = !isHelpOpen.value)],
@@ -60,7 +64,7 @@ const keysOf = (actions: readonly Action[]) =>
 
 export const clusterKeys: Keys = {
   'The selected server': [
-    ['p', 'put the value in the field of the client', putEntered],
+    ['p', 'put the value that is in the client field', putEntered],
     ...keysOf(serverActions),
   ],
   Links: [
@@ -119,7 +123,7 @@ function chooseNext(): void {
   state.chosenActor.value = ids[(ids.indexOf(server()) + 1) % ids.length] ?? null;
 }
 
-/** True: keys are for the search field, which is not there yet. */
+/** True while the search field is still loading. Keystrokes are buffered for it. */
 let isSearchAwaited = false;
 
 async function findEvents(): Promise<void> {

@@ -1,4 +1,4 @@
-/** Code and pictures that are loaded when the page first needs them, but never before the first servers. */
+/** Lazy loading of code and diagrams. Nothing is fetched before the servers are first rendered. */
 
 import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
@@ -13,25 +13,27 @@ export function serversAreShown(): Promise<void> {
   return shown;
 }
 
-/** The returned function gives null until the value is loaded. Its component then renders again. */
+/**
+ * The returned function yields null until the value has loaded, and then re-renders the calling component.
+ */
 export function lazy<Value>(load: () => Promise<Value>): () => Value | null {
   const loaded = signal<Value | null>(null);
-  let isAsked = false;
+  let isRequested = false;
   return () => {
-    if (!isAsked) void serversAreShown().then(async () => (loaded.value = await load()));
-    isAsked = true;
+    if (!isRequested) void serversAreShown().then(async () => (loaded.value = await load()));
+    isRequested = true;
     return loaded.value;
   };
 }
 
-/** Until its code is loaded, the component renders `Place`. */
+/** Renders `Placeholder` until the component's code has loaded. */
 export function lazyComponent<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
-  Place: ComponentType<Props> = () => null,
+  Placeholder: ComponentType<Props> = () => null,
 ): ComponentType<Props> {
   const loaded = lazy(load);
   return (props) => {
-    const Part = loaded() ?? Place;
-    return <Part {...props} />;
+    const Component = loaded() ?? Placeholder;
+    return <Component {...props} />;
   };
 }

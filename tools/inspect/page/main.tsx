@@ -1,4 +1,4 @@
-/** The entry point of the page. */
+/** The entry point of the web app. */
 
 import './theme.css';
 import './base.css';
@@ -13,7 +13,7 @@ render(<App />, document.body);
 beginPlayback();
 addEventListener('hashchange', openAddress);
 
-// The first key waits until the code for keys is loaded.
+// The first key press waits until the shortcuts have loaded.
 const keyboard = serversAreShown().then(() => import('./keyboard.ts'));
 addEventListener('keydown', async (event) => (await keyboard).takeKey(event));
 

@@ -1,4 +1,4 @@
-/** The page while there is no event: says what to do. */
+/** The empty state, which tells the user what to do. */
 
 import { Button } from './button.tsx';
 import { run } from './run-state.ts';
@@ -19,7 +19,7 @@ export function Nothing() {
       <h2>No server is connected yet</h2>
       <p>
         Servers appear here when they start. <code>npm start</code> starts three of them, and others need the
-        flag <code>--watchable</code>. Hosts with many groups have only the view Health.
+        flag <code>--watchable</code>. Hosts with many groups have only the Health view.
       </p>
       {reasons.map(({ moment, text }) => (
         <p key={moment}>{text}.</p>

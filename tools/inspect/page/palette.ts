@@ -1,4 +1,6 @@
-/** The colours of terms, from theme.css. Colour-blind people can distinguish any six terms in a row. */
+/**
+ * The colours of terms, from theme.css. Any six consecutive terms are distinguishable with colour blindness.
+ */
 
 const TERM_COLOURS = 6;
 

@@ -32,7 +32,7 @@ function step(direction: 1 | -1): void {
 }
 
 let lastInputMs = 0;
-/** The part of a moment that is left over from the last frame. */
+/** The fraction of a moment that is carried over from the last frame. */
 let due = 0;
 
 /** Call this once. The run advances while `isPlaying` is true. A hidden page gets no frames, and waits. */

@@ -1,4 +1,4 @@
-/** What happened in the shown run. The first view does not need it, so it is loaded after the servers. */
+/** The history of the shown run. The first render does not need it, so it is loaded after the servers. */
 
 import { computed } from '@preact/signals';
 import { RunHistory } from '../run/run-history.ts';

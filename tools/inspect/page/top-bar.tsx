@@ -43,7 +43,7 @@ export function TopBar() {
             </Button>
           </>
         )}
-        <Button title="Keys and signs (?)" onClick={setting(state.isHelpOpen, true)}>
+        <Button title="Legend and shortcuts (?)" onClick={setting(state.isHelpOpen, true)}>
           Help
         </Button>
       </div>
@@ -54,7 +54,10 @@ export function TopBar() {
   );
 }
 
-/** In "Time" they stand beside their lanes. A phone has no space for them there, but for the actions. */
+/**
+ * In the Time view, the servers are beside their lanes. A phone omits them there, so the actions get the
+ * focus.
+ */
 function focusServers(): void {
   const first = '.server[tabindex="0"], .server-state button, .program-actors button, .actions button';
   document.querySelector<HTMLElement | SVGElement>(first)?.focus();
@@ -103,7 +106,7 @@ function SourceButtons() {
 }
 
 const views = [
-  { name: 'health', text: 'Health', title: 'Is the cluster fine? (3)' },
+  { name: 'health', text: 'Health', title: 'The status of the live cluster (3)' },
   { name: 'now', text: 'Now', title: 'The state at one moment (1)' },
   { name: 'time', text: 'Time', title: 'The whole run, with time to the right (2)' },
 ] as const;

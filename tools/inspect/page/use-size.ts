@@ -9,7 +9,7 @@ type Size = Signal<{ width: number; height: number }>;
 export const useSize = (element: RefObject<Element | null>) =>
   useMeasuring(element, useSignal({ width: 0, height: 0 }));
 
-/** Keeps the size in a signal that other parts of the page read. */
+/** Keeps the size in a signal that other components read. */
 export function useMeasuring(element: RefObject<Element | null>, size: Size): Size {
   useLayoutEffect(() => {
     if (element.current === null) return;

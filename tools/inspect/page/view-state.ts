@@ -1,4 +1,4 @@
-/** The state that the components of the page share. */
+/** The state that all components share. */
 
 import { computed, signal } from '@preact/signals';
 import { Timeline } from '../timeline/timeline.ts';
@@ -19,10 +19,10 @@ export const timeline = {
 
 /** The selected moment; -1: before the first one. */
 export const selectedMoment = signal(-1);
-/** True: the page always shows the newest moment. */
+/** True while the newest moment is selected automatically. */
 export const isFollowing = signal(true);
 export const isPlaying = signal(false);
-/** True: the page follows a live cluster. */
+/** True while following a live cluster. */
 export const isFollowingLive = computed(() => isFollowing.value && source.value?.kind === 'live');
 /** True: the shown moment changes by itself. */
 export const isMoving = computed(() => isPlaying.value || isFollowingLive.value);
@@ -61,7 +61,7 @@ export const view = signal<'health' | 'now' | 'time'>('now');
 /** The spec that --watch compiled last. New simulations and traces use it instead of the built-in one. */
 export const editedSpec = signal<EditedSpec | undefined>(undefined);
 
-/** How the live cluster does, as one character. Empty: no server has answered. */
+/** The status of the live cluster as one character. Empty until a server has responded. */
 export const healthSign = signal('');
 
 /** True: the explanation shows the whole state of the server. */
@@ -87,7 +87,7 @@ export const actorInView = computed(() => {
   return acting != null && isKnown(acting) ? acting : (known[0]?.id ?? null);
 });
 
-/** Increases with every selection, also with that of the moment that is shown already. */
+/** Increases with every selection, even of the moment that is already shown. */
 export const selectionCount = signal(0);
 
 export function goTo(number: number): void {
@@ -118,7 +118,7 @@ export function isProgram(id: string | null | undefined): boolean {
   return snapshot !== null && snapshot.view === null && timeline.value.actor(id)?.definition != null;
 }
 
-/** True if the page shows an XState program, which has no leader, log or votes. */
+/** True if the actor in view belongs to another XState program, which has no leader, log or votes. */
 export const isOtherProgram = computed(() => isProgram(actorInView.value));
 
 export const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;

@@ -1,4 +1,4 @@
-/** The commands and stories of a playground, in order. */
+/** The commands and narration of a playground, in order. */
 
 interface Story {
   readonly kind: 'story';
@@ -14,7 +14,7 @@ interface PerformedCommand {
   /** The time at its start. */
   readonly atMs: number;
   /** False for events that the playground ran by itself. */
-  readonly isByHand: boolean;
+  readonly isManual: boolean;
   /** True if a server threw after some steps. */
   readonly failed: boolean;
 }
@@ -26,7 +26,7 @@ interface Input {
   readonly command: string | null;
 }
 
-/** Reads '17@120 crash n1'. Other texts have no input. */
+/** Parses '17@120 crash n1'. Returns an empty list for any other string. */
 export function readInput(text: string): readonly Input[] {
   const [, count, atMs, command = null] = /^(\d+)@(\d+)(?: (.*))?$/.exec(text) ?? [];
   return count === undefined ? [] : [{ count: Number(count), atMs: Number(atMs), command }];
@@ -43,14 +43,14 @@ export class History {
     this.#events.push(one);
   }
 
-  /** The commands of the user as texts for `readInput`. The last one has the time at which the run ends. */
+  /** The user's commands, encoded for `readInput`. The last element has the time at which the run ends. */
   inputs(endMs: number): readonly string[] {
     const inputs: string[] = [];
     let count = 0;
     for (const one of this.#events) {
       if (one.kind === 'story') continue;
-      if (one.isByHand) inputs.push(`${count}@${one.atMs} ${one.text}`);
-      count = one.isByHand ? 0 : count + 1;
+      if (one.isManual) inputs.push(`${count}@${one.atMs} ${one.text}`);
+      count = one.isManual ? 0 : count + 1;
     }
     return [...inputs, `${count}@${endMs}`];
   }

@@ -1,4 +1,4 @@
-/** A client that puts a value now and then, so that an unattended cluster has something to replicate. */
+/** A client that writes periodically, so that an unattended cluster has something to replicate. */
 
 import type { ScenarioCluster } from '../../cluster/scenario/scenario-cluster.ts';
 import type { Due } from './schedule.ts';
@@ -13,7 +13,7 @@ export class PeriodicClient {
   #nextMs: number | null = null;
   #leader: string | null = null;
 
-  /** Its next command; null while no server leads. */
+  /** Its next command. Null while there is no leader. */
   get due(): Due | null {
     if (this.#leader === null || this.#nextMs === null) return null;
     const text = `${keys[this.#puts % keys.length]}=${this.#puts + 1}`;
@@ -21,7 +21,7 @@ export class PeriodicClient {
   }
 
   /** Called after each command. `isOwn` is true if it was the put that was due. */
-  look({ servers }: ScenarioCluster, nowMs: number, isOwn: boolean): void {
+  afterCommand({ servers }: ScenarioCluster, nowMs: number, isOwn: boolean): void {
     if (isOwn) {
       this.#puts += 1;
       this.#nextMs = nowMs + INTERVAL_MS;

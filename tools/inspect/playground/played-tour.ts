@@ -1,4 +1,4 @@
-/** Plays a tour, and finds the moment that each step shows: the one that its sentence is about. */
+/** Plays a tour, and finds for each step the moment that its caption describes. */
 
 import type { Target } from '../../cluster/scenario/guide.ts';
 import type { RunHistory } from '../run/run-history.ts';
@@ -7,18 +7,18 @@ import type { Timeline } from '../timeline/timeline.ts';
 import type { Playground } from './playground.ts';
 import type { Tour } from './tours.ts';
 
-/** A step with a sentence, whose commands were played. All numbers are moments. */
+/** A step with a caption, after its commands have run. All numbers are moments of the timeline. */
 export interface PlayedStep {
   readonly sentence: string;
   /** The last moment before the step. */
   readonly begin: number;
   readonly end: number;
-  /** The newest moment at its line `point at`, if that line is not the first one. */
+  /** The last moment before its `point at` line. Null if no command precedes that line. */
   readonly shown: number | null;
   readonly targets: readonly Target[];
 }
 
-/** Returns the steps with a sentence. The timeline must get the messages of the playground. */
+/** Returns the steps that have a caption. The playground must be feeding `timeline`. */
 export function playTour({ steps }: Tour, playground: Playground, timeline: Timeline): readonly PlayedStep[] {
   const played: PlayedStep[] = [];
   for (const { sentence, commands, targets, shownAfter } of steps) {
@@ -33,8 +33,8 @@ export function playTour({ steps }: Tour, playground: Playground, timeline: Time
 }
 
 /**
- * The moment that the script selects, or the election at which the step points. Otherwise the last moment
- * that is worth an explanation: first one of a server at which the step points, then any.
+ * The moment that the script selects, or else the election that the step points at. Otherwise the last
+ * notable moment, preferably of a server that the step points at.
  */
 export function shownMomentOf(step: PlayedStep, timeline: Timeline, run: RunHistory): number {
   const { begin, shown, end, targets } = step;

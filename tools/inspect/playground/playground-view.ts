@@ -1,4 +1,4 @@
-/** The servers and messages of a playground, as the page shows them. */
+/** The servers and messages of a playground, prepared for display. */
 
 import type { ServerMessage } from '../../../spec/messages.ts';
 import type { ScenarioCluster } from '../../cluster/scenario/scenario-cluster.ts';
@@ -10,11 +10,11 @@ import type { Schedule } from './schedule.ts';
 export interface PlaygroundServer {
   readonly id: string;
   readonly isRunning: boolean;
-  /** It runs, and takes no steps until it is resumed. */
+  /** The server is up, but takes no steps until it is resumed. */
   readonly isPaused: boolean;
   /** The state in the chart, or 'down'. */
   readonly role: string;
-  /** The running timers. The first one expires first. */
+  /** The running timers, sorted by expiry. */
   readonly timers: readonly PlaygroundTimer[];
   /** Writes in progress, and messages that wait for them. The command `saved` completes them. */
   readonly unsaved: readonly string[];
@@ -70,7 +70,12 @@ export function messagesOf(
       const { id, sentMs, arrivesMs } = schedule.flightOf(one);
       const { from, to, message } = one;
       return {
-        ...{ id, from, to, message, sentMs, isHeld },
+        id,
+        from,
+        to,
+        message,
+        sentMs,
+        isHeld,
         text: formatMessage(message),
         selection: selectionOf(one, all.slice(0, position)),
         arrivesMs: isHeld ? null : arrivesMs,

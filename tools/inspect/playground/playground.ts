@@ -1,6 +1,6 @@
 /**
- * A simulated cluster that the user controls. Every event in it is a command of the scenario language. So the
- * commands are its whole history, and a copy can continue after any of them.
+ * A simulated cluster that the user controls. Every event is a command of the scenario language, so the
+ * commands are its complete history, and it can be forked after any of them.
  */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
@@ -20,22 +20,22 @@ import { type Due, Schedule } from './schedule.ts';
 import { TracedCores } from './traced-cores.ts';
 
 export interface PlaygroundOptions {
-  /** Gets all steps and notes for the page, in order. */
+  /** Receives all steps and notes, in order. */
   readonly onMoment?: (one: TracedMoment) => void;
   /** The seed for the delays of messages, disks and timers. */
   readonly seed?: number;
   /** The code that steps the servers; the generated core if absent. */
   readonly core?: ServerCore;
-  /** True: a client puts a value now and then. */
+  /** Adds a client that writes periodically. */
   readonly hasClient?: boolean;
   /**
-   * True: a manual step takes about as long as a message, and a manual timeout waits for its timer. So a
-   * scenario has realistic times.
+   * Makes a manual step take about as long as a message, and a manual timeout wait for its timer, so that a
+   * scenario has realistic timing.
    */
   readonly isPaced?: boolean;
 }
 
-/** The first inputs name these options. */
+/** The options that a shared link preserves, by the line that stands for them in `inputs`. */
 const sharedOptions = { 'with a client': 'hasClient', paced: 'isPaced' } as const;
 
 /** The virtual duration of a manual step. */
@@ -44,7 +44,7 @@ const PACED_STEP_MS = 5;
 
 export class Playground {
   readonly options: PlaygroundOptions;
-  /** The first broken rule of the design, and the first harm: see `Invariant.isHarm`. */
+  /** The first violated internal invariant, and the first safety violation. */
   readonly violations: Violation[] = [];
   readonly #history = new History();
   readonly #schedule: Schedule;
@@ -52,10 +52,10 @@ export class Playground {
   readonly #client: PeriodicClient | null;
   #cluster: ScenarioCluster | null = null;
   #now = 0;
-  #isByHand = true;
+  #isManual = true;
   /** The number of steps of all servers. */
   #steps = 0;
-  /** Steps and notes of the current command. They are published only if the command was possible. */
+  /** Steps and notes of the current command. They are published only if the command was valid. */
   #moments: TracedMoment[] = [];
 
   constructor(options: PlaygroundOptions = {}) {
@@ -114,14 +114,14 @@ export class Playground {
   }
 
   /**
-   * Runs a command of the user: tools/cluster/scenario/README.md lists them. The first one must be `cluster`. Throws
-   * ScenarioError if the command is impossible, and then changes nothing. If a server throws after some
-   * steps, the command fails, but stays in the history.
+   * Runs a user command (see tools/cluster/scenario/README.md). The first one must be `cluster`. An invalid
+   * command throws ScenarioError and changes nothing. If a server throws after some steps, the command fails
+   * but stays in the history.
    */
   perform(command: string): void {
-    // A whole number, so that a link can contain it.
+    // Rounded, because the times in a shared link are integers.
     this.#now = Math.ceil(this.#now);
-    this.#carryOut(command.trim(), true);
+    this.#execute(command.trim(), true);
   }
 
   /** Adds a sentence that explains the next commands. */
@@ -135,7 +135,7 @@ export class Playground {
     const due = this.upcoming;
     if (due === null) return null;
     this.#now = due.atMs;
-    this.#carryOut(due.command, false);
+    this.#execute(due.command, false);
     return due.command;
   }
 
@@ -146,13 +146,13 @@ export class Playground {
     this.#now = endMs;
   }
 
-  /** What the user did, and when: enough to repeat the run. */
+  /** The user's commands with their times, from which the run can be reproduced. */
   get inputs(): readonly string[] {
     const options = Object.entries(sharedOptions).filter(([, name]) => this.options[name] === true);
     return [...options.map(([text]) => text), ...this.#history.inputs(Math.ceil(this.#now))];
   }
 
-  /** Repeats the run with these `inputs`. Throws ScenarioError if a command is impossible. */
+  /** Reproduces a run from its `inputs`. Commands that fail are skipped. */
   static repeat(inputs: readonly string[], options: PlaygroundOptions = {}): Playground {
     const shared = Object.entries(sharedOptions).map(([text, name]) => [name, inputs.includes(text)]);
     const playground = new Playground({ ...options, ...Object.fromEntries(shared) });
@@ -171,8 +171,8 @@ export class Playground {
     for (const one of this.#history.first(count)) {
       other.#now = one.atMs;
       if (one.kind === 'story') other.addStory(one.text);
-      else if (one.failed) other.#attempt(one.text, one.isByHand);
-      else other.#carryOut(one.text, one.isByHand);
+      else if (one.failed) other.#attempt(one.text, one.isManual);
+      else other.#execute(one.text, one.isManual);
     }
     return other;
   }
@@ -182,18 +182,18 @@ export class Playground {
     return this.#history.script();
   }
 
-  #attempt(text: string, isByHand: boolean): void {
+  #attempt(text: string, isManual: boolean): void {
     try {
-      this.#carryOut(text, isByHand);
+      this.#execute(text, isManual);
     } catch (cause) {
       if (!(cause instanceof ScenarioError)) throw cause;
     }
   }
 
-  #carryOut(text: string, isByHand: boolean): void {
+  #execute(text: string, isManual: boolean): void {
     const command = parseCommand(text, text);
     const begin = { atMs: this.#now, steps: this.#steps };
-    this.#isByHand = isByHand;
+    this.#isManual = isManual;
     this.#moments = [];
     if (command.verb !== 'expect') this.#note({ kind: 'command', text });
     const problem = this.#act(command);
@@ -202,10 +202,10 @@ export class Playground {
     if (this.#cluster !== null) this.#cluster.trace = [];
     if (failed && this.#steps === begin.steps) throw new ScenarioError(text, problem);
     if (this.#cluster !== null) {
-      this.#client?.look(this.#cluster, this.#now, !isByHand && command.verb === 'propose');
-      this.#schedule.look(this.#cluster, this.#now);
+      this.#client?.afterCommand(this.#cluster, this.#now, !isManual && command.verb === 'propose');
+      this.#schedule.afterCommand(this.#cluster, this.#now);
     }
-    this.#history.add({ kind: 'command', text, trace, atMs: begin.atMs, isByHand, failed });
+    this.#history.add({ kind: 'command', text, trace, atMs: begin.atMs, isManual, failed });
     const moments = this.#moments;
     this.#moments = [];
     for (const one of moments) this.options.onMoment?.(one);
@@ -240,7 +240,7 @@ export class Playground {
     if (verb === 'restart' || verb === 'add' || verb === 'given')
       this.#note({ kind: 'up', server: command.server, text: `${command.server} starts.` });
     const position = this.#moments.length;
-    if (verb === 'timeout' && this.#isByHand && this.options.isPaced === true)
+    if (verb === 'timeout' && this.#isManual && this.options.isPaced === true)
       this.#wait((this.#schedule.timersOf(command.server as NodeId).get(command.timer) ?? 0) - this.#now);
     perform(cluster, command);
     if (verb === 'crash')
@@ -254,10 +254,10 @@ export class Playground {
 
   #beginStep(): void {
     this.#steps += 1;
-    if (this.#isByHand) this.#wait(this.options.isPaced === true ? PACED_STEP_MS : MANUAL_STEP_MS);
+    if (this.#isManual) this.#wait(this.options.isPaced === true ? PACED_STEP_MS : MANUAL_STEP_MS);
   }
 
-  /** All scheduled events move by the same time. */
+  /** Advances the clock, and postpones all scheduled events by the same time. */
   #wait(ms: number): void {
     if (ms <= 0) return;
     this.#now += ms;

@@ -1,5 +1,5 @@
 /**
- * The scheduled events of a playground. Delays are random, from a seed; timers last as long as in the
+ * The scheduled events of a playground. Delays are drawn from a seed, and timers last as long as in the
  * runtime.
  */
 
@@ -12,7 +12,7 @@ import { SeededRandom } from '../../explore/seeded-random.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
 
 const lengths = { electionTimeoutMs: 150, heartbeatIntervalMs: 50 };
-const latency = { leastMs: 10, mostMs: 20 };
+const latency = { minMs: 10, maxMs: 20 };
 const WRITE_MS = 5;
 const SNAPSHOT_MS = 20;
 
@@ -32,7 +32,7 @@ interface Flight {
   arrivesMs: number;
 }
 
-/** The end of a write. Another `what` means that a new write has begun. */
+/** The completion time of a write. A different `what` means that a new write has begun. */
 interface Write {
   readonly what: unknown;
   atMs: number;
@@ -52,7 +52,7 @@ export class Schedule {
     this.#random = new SeededRandom(seed, 'playground');
   }
 
-  /** Starts and stops timers as a trace line of this server says. */
+  /** Starts and cancels timers according to the effects in a trace line of this server. */
   follow(server: NodeId, line: TraceLine, nowMs: number): void {
     if (line.kind === 'life') this.#forget(server);
     if (line.kind !== 'step') return;
@@ -77,7 +77,7 @@ export class Schedule {
   }
 
   /** Called after each command: schedules new writes and messages, and removes those that have ended. */
-  look({ servers, network }: ScenarioCluster, nowMs: number): void {
+  afterCommand({ servers, network }: ScenarioCluster, nowMs: number): void {
     for (const [id, one] of servers) {
       if (!one.running) this.#forget(id);
       renew(this.#writes, id, one.hasUnsaved ? 'writes' : null, nowMs + WRITE_MS);
@@ -113,7 +113,7 @@ export class Schedule {
     return this.#flights.get(one) as Flight;
   }
 
-  /** The next event. At the same time, messages come before writes, and writes before timers. */
+  /** The next event. Ties are broken in the order messages, writes, timers. */
   next({ servers, network }: ScenarioCluster): Due | null {
     const due: (Due & { readonly server: NodeId })[] = network.inFlight.map((one) => ({
       server: one.to,
@@ -150,7 +150,7 @@ export class Schedule {
   }
 
   #latencyMs({ from, to }: InFlight): number {
-    return this.#stream(`${from}->${to}`).between(latency.leastMs, latency.mostMs);
+    return this.#stream(`${from}->${to}`).between(latency.minMs, latency.maxMs);
   }
 
   #forget(server: NodeId): void {

@@ -1,4 +1,4 @@
-/** Who leads the shown cluster, and whether a majority of its servers is connected. */
+/** Determines the current leader, and whether a majority of the servers is connected. */
 
 import { majority } from '../../../spec/rules/quorum.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
@@ -7,14 +7,14 @@ import type { Timeline } from '../timeline/timeline.ts';
 
 export interface Situation {
   readonly servers: readonly string[];
-  /** Those that run and are not paused. */
+  /** The servers that are up and not paused. */
   readonly running: readonly string[];
   readonly quorum: number;
-  /** The running leader of the newest term; null: none leads. */
+  /** The running leader with the highest term, or null. */
   readonly leader: string | null;
-  /** The last server that led. */
+  /** The most recent leader, even if it no longer leads. */
   readonly lastLeader: string | null;
-  /** The servers that exchange messages with the leader, and the leader itself. */
+  /** The leader, and the servers that are connected to it in both directions. */
   readonly reached: readonly string[];
   readonly isMajorityConnected: boolean;
   readonly isAnyLinkCut: boolean;
@@ -37,7 +37,10 @@ export function situationAt(timeline: Timeline, run: RunHistory, moment: number)
     );
   const leader = newest?.leader ?? null;
   return {
-    ...{ servers, running, quorum, leader },
+    servers,
+    running,
+    quorum,
+    leader,
     lastLeader: leaderships.at(-1)?.leader ?? null,
     reached: leader === null ? [] : reachedFrom(leader),
     isMajorityConnected: running.some((id) => reachedFrom(id).length >= quorum),

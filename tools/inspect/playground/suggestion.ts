@@ -1,6 +1,6 @@
 /**
- * The sentences of the opening page: what happens in the cluster now, and the next experiment. They lead a
- * newcomer from the first leader to a majority that is missing, and from there to the tour about Figure 8.
+ * The captions of the opening simulation: what is happening now, and what to try next. They lead a newcomer
+ * from the first election to a loss of quorum, and then to the tour about Figure 8.
  */
 
 import { listOf } from '../run/words/step.ts';
@@ -8,15 +8,15 @@ import type { Situation } from './situation.ts';
 
 export interface Suggestion {
   readonly text: string;
-  /** The server on which the user should act. The page marks it. */
+  /** The server that the user should act on, which is highlighted. */
   readonly server?: string | undefined;
   /** The tour that answers the question in the text. */
   readonly tour?: string;
 }
 
-/** What the reader has seen in this run. */
+/** What the user has seen in this run. */
 export interface Seen {
-  /** A second server has begun to lead. */
+  /** A second leader was elected. */
   readonly isNewLeader: boolean;
   /** No majority was connected. */
   readonly isMinority: boolean;
@@ -34,7 +34,7 @@ export function suggestionFor(now: Situation, seen: Seen, isPlaying: boolean): S
 function whileLed({ reached, quorum }: Situation, leader: string, seen: Seen): Suggestion {
   if (seen.isMinority)
     return {
-      text: `${leader} leads. Its first entry commits the older ones with it: copies alone do not commit an entry of an old term.`,
+      text: `${leader} leads. Its first entry commits the older ones with it: replication alone does not commit an entry of an old term.`,
       tour: 'figure-8',
     };
   const fact = `because a majority has voted for it.`;
@@ -55,7 +55,7 @@ function withoutQuorum({ servers, reached, isMajorityConnected }: Situation, lea
   const fact = `${leader} reaches ${others.length === 0 ? 'no other server' : `only ${listOf(others)}`}`;
   if (isMajorityConnected) return `${fact}, so it cannot commit. The others elect a new leader.`;
   const reason = 'The others could elect a leader without its entries.';
-  return `${fact}: ${share(reached, servers)} are no majority, so it cannot commit. ${reason}`;
+  return `${fact}: ${share(reached, servers)} are not a majority, so it cannot commit. ${reason}`;
 }
 
 function withoutMajority({ servers, running, isAnyLinkCut }: Situation): Suggestion {
@@ -66,7 +66,7 @@ function withoutMajority({ servers, running, isAnyLinkCut }: Situation): Suggest
   const [stopped] = servers.filter((id) => !running.includes(id));
   const left = capitalized(`${share(running, servers)} servers`);
   return {
-    text: `${left} are no majority: they can neither elect a leader nor commit. Start ${stopped} again.`,
+    text: `${left} are not a majority: they can neither elect a leader nor commit. Start ${stopped} again.`,
     server: stopped,
   };
 }
@@ -81,7 +81,7 @@ function withoutLeader({ servers, lastLeader, running, isAnyLinkCut }: Situation
     : `${lastLeader} has stopped. Without its heartbeats, the others elect a new leader.`;
 }
 
-/** A suggestion that the reader sees, and the cluster when it appeared. */
+/** A suggestion on display, and the state of the cluster when it appeared. */
 export interface ShownSuggestion {
   readonly suggestion: Suggestion;
   readonly situation: Situation;
@@ -89,8 +89,8 @@ export interface ShownSuggestion {
 }
 
 /**
- * The suggestion for the page at this time. A sentence stays until it can have been read, although the
- * cluster goes on, unless the user has changed the cluster or another server leads.
+ * The suggestion to display now. A caption stays long enough to be read while the cluster moves on, unless
+ * the user has changed the cluster or the leader has changed.
  */
 export function nextSuggestion(
   before: ShownSuggestion | undefined,

@@ -1,4 +1,7 @@
-/** The titles of the guided tours, in the order of the paper. The files have them, too, but load later. */
+/**
+ * The titles of the guided tours, in the order of the paper. They repeat the scenario files, which load
+ * lazily.
+ */
 export const tourTitles: Readonly<Record<string, string>> = {
   'normal-election': 'Electing a leader',
   'split-vote': 'Two candidates split the vote',
@@ -15,5 +18,5 @@ export const tourTitles: Readonly<Record<string, string>> = {
   'deposed-read': 'A replaced leader answers no read',
 };
 
-/** Their names. The other scenarios follow by name. */
+/** Their file names. The menu lists the other scenarios after them, alphabetically. */
 export const guidedTours: readonly string[] = Object.keys(tourTitles);

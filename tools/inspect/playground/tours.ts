@@ -1,4 +1,4 @@
-/** Turns the scenarios of test/scenarios into guided tours: sentences with their commands, and a task. */
+/** Turns the scenarios of test/scenarios into guided tours: captions with their commands, and a task. */
 
 import type { Hint, Target } from '../../cluster/scenario/guide.ts';
 import { parseScript, type ScriptLine } from '../../cluster/scenario/script-lines.ts';
@@ -15,23 +15,23 @@ export interface Tour {
 }
 
 export interface TourStep {
-  /** Empty: these commands only prepare the cluster, and are not told. */
+  /** The caption. Empty if the commands only set up the cluster. */
   readonly sentence: string;
   readonly commands: readonly string[];
-  /** The parts of the page that the step is about. */
+  /** The elements to highlight. */
   readonly targets: readonly Target[];
   /**
-   * The number of commands after which the step is shown: those above its line `point at`. The rest is played
-   * with the next step. Null: the page chooses the moment.
+   * The number of commands after which the step is shown: those above its `point at` line. The rest run with
+   * the next step. If null, `shownMomentOf` chooses the moment.
    */
   readonly shownAfter: number | null;
 }
 
-/** Something to do for the user at the end of a tour. */
+/** An exercise for the user at the end of a tour. */
 export interface TourTask {
   readonly sentence: string;
   readonly conditions: readonly Condition[];
-  /** The page shows the first one whose conditions hold. */
+  /** The first hint whose conditions hold is shown. */
   readonly hints: readonly Hint[];
   /** Why the solution works. */
   readonly because: string;
@@ -83,8 +83,8 @@ function pointAt(step: OpenStep | undefined, targets: readonly Target[]): void {
 }
 
 /**
- * A comment after an empty line begins a step. One directly below a command is a note for readers of the
- * file, and is not told.
+ * A comment after an empty line begins a step. A comment directly below a command is only for readers of the
+ * file, and is dropped.
  */
 function withoutNotes(lines: readonly ScriptLine[]): readonly ScriptLine[] {
   let isNote = false;

@@ -1,4 +1,4 @@
-/** Cores that trace their servers. */
+/** Wraps the core of each simulated server, so that its steps are traced. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
@@ -18,7 +18,7 @@ export interface TracedCoresOptions {
 
 export class TracedCores {
   readonly #options: TracedCoresOptions;
-  /** Each server keeps its own when it restarts. */
+  /** A server keeps its trace across restarts. */
   readonly #traces = new Map<NodeId, ServerTrace>();
 
   constructor(options: TracedCoresOptions) {

@@ -1,4 +1,6 @@
-/** What a timeline takes: steps of Raft servers, notes about the cluster, and messages of XState programs. */
+/**
+ * The inputs of a timeline: steps of Raft servers, notes about the cluster, and messages of XState programs.
+ */
 
 import type { StatelyActorEvent, StatelyEventEvent, StatelySnapshotEvent } from '@statelyai/inspect';
 import type {
@@ -21,21 +23,21 @@ export interface TracedStep {
   readonly type: '@raftchart.step';
   readonly server: string;
   readonly timeMs: number;
-  /** In their order: the beginning of a life and log lines come before the step that follows them. */
+  /** In order: a `life` line and `log` lines come before the step that follows them. */
   readonly lines: readonly TraceLine[];
   /** The state after them. */
   readonly view: KnownView;
 }
 
 /**
- * A message of @statelyai/inspect, which any XState program can send. An actor begins with `@xstate.actor`. Each
- * step is one `@xstate.event` and then one `@xstate.snapshot` with the same event.
+ * A message of @statelyai/inspect, which any XState program can send. An actor begins with `@xstate.actor`.
+ * Each step is one `@xstate.event` and then one `@xstate.snapshot` with the same event.
  */
 export type Inspection = ActorInspection | EventInspection | SnapshotInspection | ClusterNote;
 
-/** The inspector's server describes Raft servers in these messages, too: see `raft-messages.ts`. */
+/** The inspector's server also translates Raft steps into these messages: see `raft-messages.ts`. */
 interface OfRaftServer {
-  /** The step, on the snapshot of the server. Null on the other messages, which say nothing more. */
+  /** The step, attached to the server's snapshot message. Null on the other messages, which add nothing. */
   readonly raft?: TracedStep | null;
 }
 
@@ -43,7 +45,9 @@ export type ActorInspection = StatelyActorEvent & OfRaftServer;
 export type EventInspection = StatelyEventEvent & OfRaftServer;
 export type SnapshotInspection = StatelySnapshotEvent & OfRaftServer & { readonly known?: KnownStep };
 
-/** What the explorer and the simulator of tools/system say about a step, and XState's inspector does not. */
+/**
+ * Details of a step that the explorer and simulator of tools/system record, but XState's inspector does not.
+ */
 export interface KnownStep {
   readonly sent: readonly { readonly to: string; readonly event: { readonly type: string } }[];
   /** The transitions that were taken: 'lent Acquire 1' is the second one of this state for this event. */
@@ -73,18 +77,18 @@ export interface ClusterNote {
         readonly kind: 'down' | 'up';
         readonly server: string;
         readonly text: string;
-        /** It has never said its name, so `server` is the address at which it was expected. */
+        /** The server has never reported its name, so `server` is the address at which it was expected. */
         readonly isUnnamed?: true;
       }
     /** A paused server takes no steps until it resumes. */
     | { readonly kind: 'pause' | 'resume'; readonly server: string; readonly text: string }
     | { readonly kind: 'lost'; readonly from: string; readonly to: string; readonly text: string }
     | ({ readonly kind: 'partition'; readonly text: string } & Partition)
-    /** Number of messages that were left out because the reader was too slow. */
+    /** The number of messages that were dropped because the consumer was too slow. */
     | { readonly kind: 'dropped'; readonly server: string | null; readonly count: number }
     /**
-     * An invariant of spec/invariants.ts does not hold any more, or `id` names another promise. Null: the text
-     * is a whole sentence.
+     * A violation of an invariant of spec/invariants.ts, or of another property that `id` names. If `id` is
+     * null, the text is a complete sentence.
      */
     | {
         readonly kind: 'violation';
@@ -92,6 +96,6 @@ export interface ClusterNote {
         readonly id: string | null;
         readonly text: string;
       }
-    /** A sentence of a story, or a command of a script. */
+    /** A caption of a tour, or a command of a script. */
     | { readonly kind: 'story' | 'command'; readonly text: string };
 }

@@ -1,4 +1,4 @@
-/** A machine of XState, from the JSON text of its config: nested states, and their transitions as text. */
+/** Parses the JSON config of an XState machine into nested states, with their transitions as text. */
 
 export interface StateOutline {
   /** '' for the machine itself. */
@@ -29,7 +29,7 @@ export interface TransitionOutline {
   readonly event: string;
   readonly guard: string;
   readonly target: string;
-  /** The paths of the targets. Empty: it leaves no state. */
+  /** The paths of the targets. Empty for a targetless transition. */
   readonly targets: readonly string[];
   readonly actions: string;
   readonly description: string;
@@ -37,7 +37,7 @@ export interface TransitionOutline {
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Null: the text is no machine. */
+/** Null if the string is not a machine config. */
 export function outlineOf(definition: string): StateOutline | null {
   try {
     const config: unknown = JSON.parse(definition);
@@ -123,11 +123,11 @@ function transitionsOf(config: Json, position: Position): readonly TransitionOut
     ...listed('done', `xstate.done.state.${id}`, onDone),
     ...listOf(invoke)
       .filter(isJson)
-      .flatMap((one, place) => [
-        ...listed(`done of ${invoked[place]?.name}`, `xstate.done.actor.${invoked[place]?.id}`, one.onDone),
+      .flatMap((one, index) => [
+        ...listed(`done of ${invoked[index]?.name}`, `xstate.done.actor.${invoked[index]?.id}`, one.onDone),
         ...listed(
-          `error of ${invoked[place]?.name}`,
-          `xstate.error.actor.${invoked[place]?.id}`,
+          `error of ${invoked[index]?.name}`,
+          `xstate.error.actor.${invoked[index]?.id}`,
           one.onError,
         ),
       ]),

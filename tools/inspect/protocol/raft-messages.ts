@@ -1,6 +1,6 @@
 /**
- * Describes a Raft server in the messages of @statelyai/inspect, for Stately's inspector and other programs.
- * The child charts of a leader, one for each follower, are actors while the server leads: 'n1/follower:n2'.
+ * Translates the steps of a Raft server into messages of @statelyai/inspect, for Stately's inspector and
+ * other consumers. A leader's child charts, one per follower, appear as child actors: 'n1/follower:n2'.
  */
 
 import type { AnyStateMachine } from 'xstate';
@@ -44,7 +44,7 @@ export class RaftMessages {
     return [...messages, ...this.#changeFollowers(step, view.followers ?? {}, event)];
   }
 
-  /** The number of missing steps comes before the first state, but after the registration. */
+  /** A note about dropped steps precedes the server's first state, but must follow its registration. */
   #note(note: ClusterNote): readonly Inspection[] {
     const server = 'server' in note.note ? note.note.server : null;
     if (this.#isRegistered || server === null) return [note];
@@ -56,7 +56,7 @@ export class RaftMessages {
     return this.#registration(moment, moment.server, { status: 'active' });
   }
 
-  /** Messages for the children that are new, that have changed, or that have ended. */
+  /** Messages for the child actors that have started, changed or stopped. */
   #changeFollowers(step: TracedStep, after: Followers, event: StepEvent): readonly Inspection[] {
     const before = this.#followers;
     this.#followers = after;
@@ -73,7 +73,7 @@ export class RaftMessages {
     });
   }
 
-  /** The last event of each child. The branch that it took has its name. */
+  /** The last event that each child handled in this step, looked up from the branch that it took. */
   #ownEvents({ lines }: TracedStep): ReadonlyMap<string, StepEvent> {
     const line = lines.at(-1);
     const events = new Map<string, StepEvent>();
@@ -126,11 +126,11 @@ function snapshotOf({ lines, view }: TracedStep): object {
 interface ChartDefinitions {
   readonly server: string;
   readonly follower: string;
-  /** The event of each branch of a follower's chart. The page does not need this table. */
+  /** The event of each branch of a follower's chart. */
   readonly followerEvents: readonly string[];
 }
 
-/** Made once: they are the same for every server. */
+/** Computed once, because they are the same for every server. */
 export function chartDefinitions(): ChartDefinitions {
   definitions ??= {
     server: JSON.stringify(displayConfig(serverMachine, branches)),
@@ -147,7 +147,7 @@ type Config = Readonly<Record<string, unknown>>;
 const displayConfig = ({ config }: AnyStateMachine, rows: readonly Branch[]) =>
   displayState(config as Config, '', rows);
 
-/** Functions, like that of the context, do not survive as JSON. */
+/** Functions, such as guards, cannot be serialized, so their text is taken from the table of branches. */
 function displayState(config: Config, path: string, rows: readonly Branch[]): Config {
   const { on, after, always, states, ...rest } = config;
   const listOf = (trigger: string, given: unknown) =>
@@ -178,7 +178,7 @@ function mapped(given: unknown, change: (name: string, value: unknown) => unknow
   );
 }
 
-/** The rows stand in the order of the chart, one for each alternative. */
+/** `rows` has one branch for each alternative, in the order of the chart. */
 function displayTransitions(given: unknown, rows: readonly Branch[]): unknown {
   const alternatives = Array.isArray(given) ? given : [given];
   return alternatives.map((alternative: unknown, position) => {

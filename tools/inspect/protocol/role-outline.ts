@@ -31,7 +31,7 @@ export function roleOutline(branches: readonly Branch[]): RoleOutline {
 function leads(branch: Branch, from: string, to: string, all: readonly Branch[]): boolean {
   if (branch.target === null || roleOf(branch.target) !== to) return false;
   if (branch.state !== '') return roleOf(branch.state) === from;
-  // A role that always handles the event itself never asks the branches of every state.
+  // A role with an unguarded handler for the event never falls through to the root's branches.
   return !all.some(({ state, on, guard }) => state === from && on === branch.on && guard === null);
 }
 
@@ -40,7 +40,7 @@ const MAX_LABEL = 30;
 
 /** The usual reason for the transition, in a few words: 'a majority voted for it', 'election timeout'. */
 export function edgeLabel({ from, branches }: RoleEdge): string {
-  // Transitions without an event belong to the normal course of the protocol.
+  // Eventless transitions describe the normal course of the protocol, so they make the best label.
   const own = branches.find(({ state, on }) => roleOf(state) === from && on === 'always');
   const usual = mostCommon(branches);
   const branch = usual.length > 1 ? usual[0] : (own ?? usual[0]);
@@ -56,7 +56,7 @@ function mostCommon(branches: readonly Branch[]): readonly Branch[] {
   return groups.reduce((largest, group) => (group.length > largest.length ? group : largest), []);
 }
 
-/** The beginning of the reason in the specification: 'a majority voted for it'. */
+/** The first clause of the branch's description in the spec: 'a majority voted for it'. */
 export function reasonOf({ why }: Branch): string {
   const [clause = ''] = why.split(/[,.:;](?:\s|$)/);
   const text = clause.replace(/^The server\b/, 'it').replace(/\bthis server\b/i, 'it');

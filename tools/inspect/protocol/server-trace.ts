@@ -1,27 +1,27 @@
-/** Follows the trace of one server, from life to life, and finds its state after every step. */
+/** Replays the trace of one server, across restarts, and computes its state after every step. */
 
 import type { GapLine, LifeLine, StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
 import type { TraceView } from '../../../runtime/raft/trace/trace-view.ts';
 import { senderIn } from '../../trace/torn-lines.ts';
 import type { ClusterNote, KnownView, TracedMoment, TracedStep, TraceLine } from './inspection.ts';
 
-/** Steps of older formats have the whole state. Other steps never change all of these. */
+/** A step that has all of these fields is from an older format, and carries the whole state. */
 const mainFields = ['role', 'currentTerm', 'commitIndex', 'lastLogIndex', 'logStart'];
 
 export class ServerTrace {
   #server: string;
   #life: LifeLine | null = null;
-  /** After the last step; null before the first step of a life. */
+  /** The state after the last step. Null before the first step after a start. */
   #view: TraceView | null = null;
-  /** The same view if no step has it, so that further steps may change it in place. */
+  /** Equal to `#view` if no published step refers to it, so that `follow` may update it in place. */
   #ownView: TraceView | null = null;
   readonly #log = new LogTerms();
-  /** Lines that belong to the next step, or to a log whose rest has not arrived. */
+  /** Lines that belong to the next step, or to a log that is still incomplete. */
   #waiting: TraceLine[] = [];
-  /** Its log is not complete yet. */
+  /** A gap whose log lines have not all arrived yet. */
   #gap: GapLine | null = null;
 
-  /** `server` is the name until a life line gives it: a trace may begin with a gap. */
+  /** `server` is the name until a `life` line provides it, since a trace may begin with a gap. */
   constructor(server = 'server') {
     this.#server = server;
   }
@@ -33,7 +33,7 @@ export class ServerTrace {
       for (const entry of line.entries) this.#log.add(entry as TracedPosition);
       return this.#isLogComplete() ? this.#endGap() : [];
     }
-    if (this.#leavesOut(line)) return [];
+    if (this.#shouldSkip(line)) return [];
     const before = this.#endGap();
     switch (line.kind) {
       case 'life':
@@ -49,10 +49,10 @@ export class ServerTrace {
   }
 
   /**
-   * A file may have only the end of a trace. Its steps say what they change, and are of use from the first
-   * complete state on.
+   * A file may contain only the tail of a trace. Steps are deltas, so they are skipped until the first
+   * complete state.
    */
-  #leavesOut(line: TraceLine): boolean {
+  #shouldSkip(line: TraceLine): boolean {
     if (line.kind !== 'step' && line.kind !== 'end') return false;
     if (this.#life !== null || this.#view !== null || this.#gap !== null) return false;
     if (line.kind === 'step' && mainFields.every((field) => field in line.after)) return false;
@@ -60,7 +60,7 @@ export class ServerTrace {
     return true;
   }
 
-  /** Takes a step without returning it. Returns false, and does nothing, if other lines belong to it. */
+  /** Applies a step without publishing it. Returns false, and does nothing, if other lines belong to it. */
   follow(line: TraceLine): boolean {
     if (line.kind !== 'step' || this.#view === null || this.#gap !== null || this.#waiting.length > 0)
       return false;
@@ -84,7 +84,7 @@ export class ServerTrace {
     return this.#arrive(line.time, viewAfter(this.#view, line.after));
   }
 
-  /** The order to save contains all entries, so the log can be derived from it. */
+  /** The `saveEntries` effects contain every entry, so the log can be rebuilt from them. */
   #followLog({ orders }: StepLine): void {
     for (const order of orders) {
       if (order[0] === 'saveEntries')
@@ -106,7 +106,7 @@ export class ServerTrace {
     return this.#gap !== null && this.#log.lastIndex >= this.#gap.lastLogIndex;
   }
 
-  /** With the entries that are known by now: a trace may break off. */
+  /** Ends the gap with the entries known so far, because the trace may be truncated. */
   #endGap(): readonly TracedMoment[] {
     const line = this.#gap;
     if (line === null) return [];
@@ -135,22 +135,22 @@ export class ServerTrace {
   }
 }
 
-/** The same object where nothing has changed, as in most steps of a quiet cluster. */
+/** Returns the same object if nothing changed, as in most steps of an idle cluster. */
 export function viewAfter<View extends KnownView>(before: View | null, changes: StepLine['after']): View {
   if (before === null) return changes as unknown as View;
   for (const _ in changes) return { ...before, ...changes };
   return before;
 }
 
-/** It has lists where a view has only their lengths, and no fields that the log contains. */
+/** The state in a gap line. It has lists where a view has their lengths, and omits what the log implies. */
 type GapState = Omit<TraceView, 'pendingProposals' | 'pendingReads' | 'lastLogIndex' | 'lastLogTerm'> & {
   readonly pendingProposals: readonly unknown[];
   readonly pendingReads: readonly unknown[];
 };
 
 /**
- * The line of a gap has the whole state. `life` determines which fields this server has. Null: the stream
- * begins with the gap, so the server runs now, and uses leases. `lastLogTerm` comes from the log.
+ * A gap line has the whole state, and `life` determines which optional fields the server has. If `life` is
+ * null, the stream began with the gap: it comes from a running server, which uses leases.
  */
 function viewAfterGap(line: GapLine, life: LifeLine | null, lastLogTerm: number): TraceView {
   const { pendingProposals, pendingReads, ...state } = line.state as GapState;
@@ -174,13 +174,13 @@ interface TracedPosition {
   readonly term: number;
 }
 
-/** The terms of a log, by their first entries: a million entries have only a few terms. */
+/** The terms of a log, stored as the first index of each: a million entries span only a few terms. */
 class LogTerms {
   /** Where each term begins, in the order of the log. */
   #beginnings: TracedPosition[] = [];
   lastIndex = 0;
 
-  /** An entry replaces the one at its index, and all after it. */
+  /** An entry replaces the one at its index, and truncates all later ones. */
   add({ index, term }: TracedPosition): void {
     this.cut(index - 1);
     if (this.#beginnings.at(-1)?.term !== term) this.#beginnings.push({ index, term });
@@ -193,10 +193,10 @@ class LogTerms {
     this.lastIndex = Math.min(this.lastIndex, index);
   }
 
-  /** Begins again after this position. */
-  begin(place: TracedPosition): void {
-    this.#beginnings = [place];
-    this.lastIndex = place.index;
+  /** Resets the log to start after this position. */
+  begin(position: TracedPosition): void {
+    this.#beginnings = [position];
+    this.lastIndex = position.index;
   }
 
   get lastTerm(): number {

@@ -1,4 +1,4 @@
-/** Finds out the format of a trace, and reads its lines. */
+/** Detects the format of a trace, and parses its lines. */
 
 import {
   type ClusterLine,
@@ -14,27 +14,27 @@ import { ServerTrace } from './server-trace.ts';
 export interface TraceFormat {
   /** True: the file holds the trace of one server. False: of a whole cluster. */
   readonly isOfServer: boolean;
-  /** Of an old format, whose lines are converted first: a sentence about what it contains. */
-  readonly unsaid?: string;
-  /** A line, as JSON.parse returns it. Throws an Error if it is no line of a trace. */
+  /** For an old format, whose lines are converted first: a notice about what the trace lacks. */
+  readonly formatNotice?: string;
+  /** Takes a parsed line. Throws if it is not a trace line. */
   take(line: unknown): readonly (TracedMoment | Inspection)[];
-  /** Takes a step of a server without returning it. False: the line needs `take`. */
+  /** Applies a step of a server without returning it. Returns false if the line needs `take`. */
   follow?(line: unknown): boolean;
 }
 
 /**
- * By the first line. The code for old formats is only loaded if it is needed. Rejects if the format has
- * another version.
+ * Detects the format from the first line. The converters for old formats are loaded on demand. Rejects if the
+ * format version is not supported.
  */
 export async function formatOf(text: string): Promise<TraceFormat> {
   const first = parsed(firstLineOf(text));
   if (inspectionTypes.includes(first.type)) return new ProgramLines();
   if (typeof first.version === 'number' && first.version !== TRACE_VERSION)
     throw new Error(
-      `it has version ${first.version} of the format, and this page reads version ${TRACE_VERSION}. Open it with ` +
+      `it has version ${first.version} of the format, and this inspector reads version ${TRACE_VERSION}. Open it with ` +
         'the version of raftchart that wrote it',
     );
-  // Only in the trace of a whole cluster, each step names its server. Its header may be missing.
+  // Steps name their server only in a trace of a whole cluster, whose header may be missing.
   const isOfCluster = first.kind !== 'life' && serverKinds.includes(first.kind) && 'server' in first;
   if (first.kind === 'cluster' || isOfCluster) return new ClusterLines();
   if (!('tick' in first || ('steps' in first && 'server' in first))) return new ServerLines();
@@ -44,7 +44,8 @@ export async function formatOf(text: string): Promise<TraceFormat> {
   const lines = new ClusterLines();
   return {
     isOfServer: false,
-    unsaid: 'An older version wrote it. It has the main fields of each server, but not all of its state.',
+    formatNotice:
+      'An older version wrote it. It has the main fields of each server, but not all of its state.',
     take: (line) => convert(line).flatMap((one) => lines.take(one)),
   };
 }
@@ -68,11 +69,17 @@ function parsed(line: string): Readonly<Record<string, unknown>> {
 
 const serverKinds: readonly unknown[] = ['life', 'log', 'step', 'gap', 'end'];
 const incidentKinds: readonly unknown[] = [
-  ...['cluster', 'crash', 'replaced', 'lost', 'links', 'violation', 'note'],
+  'cluster',
+  'crash',
+  'replaced',
+  'lost',
+  'links',
+  'violation',
+  'note',
 ];
 
 export const whatToOpen =
-  'Open what `raftchart serve --trace`, `npm run simulate -- --trace` or `npm run explore` has written.';
+  'Open a file written by `raftchart serve --trace`, `npm run simulate -- --trace` or `npm run explore`.';
 
 /** Throws an Error if the line is of another kind. */
 function checked<Line extends TraceLine | ClusterLine | IncidentLine>(
@@ -80,20 +87,23 @@ function checked<Line extends TraceLine | ClusterLine | IncidentLine>(
   kinds: readonly unknown[],
 ): Line {
   if (kinds.includes((line as Line | null)?.kind)) return line as Line;
-  throw new Error(`it is no line of a trace. ${whatToOpen}`);
+  throw new Error(`it is not a trace line. ${whatToOpen}`);
 }
 
 const inspectionTypes: readonly unknown[] = [
-  ...['@xstate.actor', '@xstate.event', '@xstate.snapshot', '@raftchart.note'],
+  '@xstate.actor',
+  '@xstate.event',
+  '@xstate.snapshot',
+  '@raftchart.note',
 ];
 
-/** Messages of other XState programs, such as a run that `raftchart verify` has found. */
+/** Messages of other XState programs, such as a counterexample of `raftchart verify`. */
 class ProgramLines implements TraceFormat {
   readonly isOfServer = false;
 
   take(line: unknown): readonly Inspection[] {
     if (inspectionTypes.includes((line as Inspection | null)?.type)) return [line as Inspection];
-    throw new Error('it is no message of @statelyai/inspect. Record the run again.');
+    throw new Error('it is not a message of @statelyai/inspect. Record the run again.');
   }
 }
 
@@ -137,7 +147,7 @@ class ClusterLines implements TraceFormat {
   }
 }
 
-/** Null: the line is for programs only. */
+/** Null if the line has nothing to display. */
 function noteOf(line: IncidentLine): ClusterNote['note'] | null {
   switch (line.kind) {
     case 'crash':

@@ -1,8 +1,8 @@
-/** The requests of clients, from their arrival to their answer. */
+/** Tracks client requests from their arrival to their response. */
 
 import { firstFrom } from '../timeline/sorted.ts';
-import type { ArrivedRequest, GivenAnswer } from '../timeline/step-facts.ts';
-import { commandText, isOfServer } from './entry-text.ts';
+import type { ArrivedRequest, StepResponse } from '../timeline/step-facts.ts';
+import { commandText, isServerCommand } from './entry-text.ts';
 import type { ClientRequest, LoggedEntry } from './what-happened.ts';
 
 type OpenRequest = { -readonly [Name in keyof ClientRequest]: ClientRequest[Name] };
@@ -11,7 +11,7 @@ const none: readonly ClientRequest[] = [];
 
 export class ClientRequests {
   #all: OpenRequest[] = [];
-  /** By server: the requests that wait, by token. */
+  /** The pending requests, by server and token. */
   readonly #open = new Map<string, Map<number, OpenRequest>>();
 
   /** In the order of their arrival. */
@@ -30,7 +30,7 @@ export class ClientRequests {
     const open = this.#open.get(server) ?? new Map<number, OpenRequest>();
     this.#open.set(server, open);
     return arrived.flatMap(({ token, kind, base64, text }, position) => {
-      if (kind === 'put' && isOfServer(base64)) return [];
+      if (kind === 'put' && isServerCommand(base64)) return [];
       const entry = kind === 'read' ? undefined : appended[position];
       const request: OpenRequest = {
         server,
@@ -48,7 +48,7 @@ export class ClientRequests {
     });
   }
 
-  answer(server: string, answers: readonly GivenAnswer[], moment: number): readonly ClientRequest[] {
+  answer(server: string, answers: readonly StepResponse[], moment: number): readonly ClientRequest[] {
     const open = this.#open.get(server);
     if (answers.length === 0 || open === undefined) return none;
     const answered: ClientRequest[] = [];
@@ -65,7 +65,7 @@ export class ClientRequests {
     return answered;
   }
 
-  /** The server is down, so no answer comes. */
+  /** The server is down, so the outcome of its pending requests is unknown. */
   abandon(server: string, moment: number): void {
     for (const request of this.#open.get(server)?.values() ?? []) {
       request.answeredIn = moment;

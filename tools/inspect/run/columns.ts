@@ -1,4 +1,4 @@
-/** Counts what happened in each column of a picture, so that a long run fits into its width. */
+/** Aggregates a run into pixel columns, so that a long run fits the width of the timeline. */
 
 import { firstFrom, firstNumberFrom } from '../timeline/sorted.ts';
 import type { ServerRecord } from './server-record.ts';
@@ -48,7 +48,7 @@ function periodsIn(periods: readonly Period[], edges: ArrayLike<number>): readon
       const period = periods[position] as Period;
       if (best === null || rankOf(period) >= rankOf(best)) best = period;
     }
-    // A column without a moment of its own continues the one before it.
+    // An empty column repeats the previous one.
     shown.push(best ?? (begin === end ? (shown[column - 1] ?? null) : null));
   }
   return shown;

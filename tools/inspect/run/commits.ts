@@ -1,6 +1,6 @@
 /**
- * When entries were committed. A leader commits an entry after a majority has stored it; the other servers
- * learn it later. So the first server that knows it gives the moment, and it is the same for all copies.
+ * When each entry was committed. The leader commits it once a majority has stored it, and the other servers
+ * learn that later. The first server to know determines the moment for all replicas.
  */
 
 interface Position {
@@ -8,7 +8,7 @@ interface Position {
   readonly term: number;
 }
 
-/** Terms stay far below 2 ** 21, so the number is exact. */
+/** Exact, because terms stay far below 2 ** 21. */
 const keyOf = ({ index, term }: Position) => term * 2 ** 32 + index;
 
 export class Commits {
@@ -17,8 +17,8 @@ export class Commits {
   #lastForgotten: { readonly index: number; readonly moment: number } | null = null;
 
   /**
-   * In this moment, a server has learned that these entries are committed. Returns those that no server knew
-   * to be committed before.
+   * Records that a server learned at this moment that the entries are committed. Returns those that no server
+   * knew to be committed before.
    */
   follow<Entry extends Position>(entries: readonly Entry[], moment: number): readonly Entry[] {
     const fresh = entries.filter((entry) => this.momentOf(entry) === null);

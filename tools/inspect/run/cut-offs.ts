@@ -8,15 +8,17 @@ type OpenCutOff = { -readonly [Name in keyof CutOff]: CutOff[Name] };
 
 export class CutOffs {
   #all: OpenCutOff[] = [];
-  /** By server: those that last. */
+  /** The ongoing periods, by server. */
   readonly #open = new Map<string, OpenCutOff>();
 
-  /** In the order of their beginnings. */
+  /** Sorted by start. */
   get all(): readonly CutOff[] {
     return this.#all;
   }
 
-  /** From `moment` on, these links are cut. Returns the servers whose state has changed. */
+  /**
+   * Records the links that are cut from `moment` on. Returns the servers that became isolated or reconnected.
+   */
   follow(servers: readonly string[], partition: Partition, moment: number) {
     const [begun, ended]: [string[], string[]] = [[], []];
     for (const server of servers) {
@@ -42,7 +44,7 @@ export class CutOffs {
   }
 }
 
-/** True if the server reaches, or hears, less than half of the others. */
+/** True if the server and the peers that it is connected to in both directions are not a majority. */
 function isOnSmallerSide(server: string, servers: readonly string[], partition: Partition): boolean {
   const others = servers.filter((other) => other !== server);
   const reached = others.filter(

@@ -1,7 +1,4 @@
-/**
- * The name of an entry, which is the same in all parts of the page: 'x=1', 'no-op', 'config', '+n4'. Nothing else
- * makes names of entries.
- */
+/** The label of a log entry: 'x=1', 'no-op', 'config', '+n4'. All views get their labels from here. */
 
 import type { Configuration } from '../../../generated/vocabulary.ts';
 import { decodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
@@ -9,7 +6,7 @@ import { hasPrefix, isForStore, withoutMark } from '../../../runtime/shared/stor
 import type { TracedEntry } from '../timeline/traced-log.ts';
 
 const MAX_CHARACTERS = 40;
-/** Equal commands are in the logs of all servers. */
+/** A cache, because the same commands appear in the logs of all servers. */
 const texts = new Map<string, string>();
 const MAX_TEXTS = 10_000;
 
@@ -35,17 +32,17 @@ export function commandText(base64: string | null): string {
   return short === '' ? 'command' : short;
 }
 
-/** True if a server sent the command by itself. */
-export const isOfServer = (base64: string) => isInternalCommand(bytesOf(base64.slice(0, 4)));
+/** True if a server, not a client, issued the command. */
+export const isServerCommand = (base64: string) => isInternalCommand(bytesOf(base64.slice(0, 4)));
 
 function bytesOf(base64: string): Uint8Array {
   const text = atob(base64);
   const bytes = new Uint8Array(text.length);
-  for (let place = 0; place < bytes.length; place += 1) bytes[place] = text.charCodeAt(place);
+  for (let position = 0; position < bytes.length; position += 1) bytes[position] = text.charCodeAt(position);
   return bytes;
 }
 
-/** What the configuration changes: '+n4', '-n1', 'n4: voter'. */
+/** Describes the membership change: '+n4', '-n1', 'n4: voter'. */
 function configurationText(now: Configuration, previous: TracedEntry | null): string {
   let before: Configuration | null = null;
   for (let one = previous; one !== null && before === null; one = one.previous) before = one.configuration;
@@ -88,7 +85,7 @@ function storeText(bytes: Uint8Array): string {
   return `${plainText(bytes) === 'transaction' ? 'expiry' : 'renewal'} of lock ${name}`;
 }
 
-/** Only the printable parts, which are the keys and values. */
+/** Extracts the printable runs, which are the keys and values. */
 function printable(bytes: Uint8Array): string {
   const text = new TextDecoder('utf-8').decode(bytes);
   return (text.match(/[\p{L}\p{N}\p{P}\p{S} ]+/gu) ?? [])
@@ -112,13 +109,13 @@ const names: Readonly<Record<number, string>> = {
   [TAKE_EXPIRY_TOKEN]: 'lease token',
 };
 
-/** True for commands that the servers send by themselves. */
+/** True for commands that the servers issue themselves. */
 const isInternalCommand = (bytes: Uint8Array) => bytes[0] === ANNOUNCE || bytes[0] === TAKE_EXPIRY_TOKEN;
 
 /** Null: it is not a command of the store. */
 function keyValueText(bytes: Uint8Array): string | null {
   const text = textOf(bytes);
-  // Another state machine may have commands that begin in the same way.
+  // Commands of another state machine may happen to start with the same bytes.
   return text !== null && /^[^\p{Cc}\uFFFD]*$/u.test(text) ? text : null;
 }
 
@@ -137,7 +134,7 @@ function textOf(bytes: Uint8Array): string | null {
 
 const decoder = new TextDecoder();
 
-/** Four bytes with the length, then UTF-8. */
+/** Reads a 4-byte length, followed by that many bytes of UTF-8. */
 function textAt(bytes: Uint8Array, start: number): { readonly text: string; readonly end: number } {
   if (start + 4 > bytes.length) return { text: '', end: bytes.length };
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(start, true);

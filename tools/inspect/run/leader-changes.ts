@@ -1,49 +1,49 @@
-/** The changes of leadership: what happened to the old leader, and how long there was no new one. */
+/** Tracks leader changes: what happened to the old leader, and how long the cluster had none. */
 
 import type { RunClock } from './run-clock.ts';
 import type { LeaderChange, Leadership, RunEvent } from './what-happened.ts';
 
 /** An event that may end a leadership. */
-export interface Trouble {
+export interface Disruption {
   readonly event: RunEvent;
-  /** Since then, no leader is heard. Null: the leader leads until the next election. */
+  /** When the cluster lost its leader. Null if the leader stays in place until the next election. */
   readonly sinceMs: number | null;
 }
 
 export class LeaderChanges {
   #all: LeaderChange[] = [];
-  /** By leader: the first trouble that lasts. */
-  readonly #troubles = new Map<string, Trouble>();
-  /** The one with the newest term; null: there was none. */
+  /** By leader: the first disruption that has not been resolved. */
+  readonly #disruptions = new Map<string, Disruption>();
+  /** The leadership with the highest term so far. */
   #newest: Leadership | null = null;
 
   /** `nowMs` is the time of the newest moment. */
   upTo(nowMs: number): readonly LeaderChange[] {
-    const trouble = this.#troubles.get(this.#newest?.leader ?? '');
-    if (trouble === undefined || trouble.sinceMs === null) return this.#all;
-    const open = { cause: trouble.event, result: null, withoutLeaderMs: nowMs - trouble.sinceMs };
+    const disruption = this.#disruptions.get(this.#newest?.leader ?? '');
+    if (disruption === undefined || disruption.sinceMs === null) return this.#all;
+    const open = { cause: disruption.event, result: null, withoutLeaderMs: nowMs - disruption.sinceMs };
     return [...this.#all, open];
   }
 
-  trouble(leader: string, event: RunEvent, sinceMs: number | null): void {
-    if (!this.#troubles.has(leader)) this.#troubles.set(leader, { event, sinceMs });
+  disruption(leader: string, event: RunEvent, sinceMs: number | null): void {
+    if (!this.#disruptions.has(leader)) this.#disruptions.set(leader, { event, sinceMs });
   }
 
-  /** The server works as before. */
+  /** The disruption of this server is over. */
   recover(server: string): void {
-    this.#troubles.delete(server);
+    this.#disruptions.delete(server);
   }
 
-  /** `candidacy` is the beginning of the election; null: unknown. */
-  lead(leadership: Leadership, result: RunEvent, candidacy: Trouble | null, clock: RunClock): void {
+  /** Records a new leader. `candidacy` is the start of its election, or null if that is unknown. */
+  lead(leadership: Leadership, result: RunEvent, candidacy: Disruption | null, clock: RunClock): void {
     const old = this.#newest;
     if (old !== null && leadership.term <= old.term) return;
     this.#newest = leadership;
     const nowMs = clock.timeAt(result.moment);
-    const trouble = this.#troubles.get(old?.leader ?? '');
-    const cause = (trouble ?? candidacy)?.event ?? result;
-    const sinceMs = trouble?.sinceMs ?? candidacy?.sinceMs ?? nowMs;
-    this.#troubles.clear();
+    const disruption = this.#disruptions.get(old?.leader ?? '');
+    const cause = (disruption ?? candidacy)?.event ?? result;
+    const sinceMs = disruption?.sinceMs ?? candidacy?.sinceMs ?? nowMs;
+    this.#disruptions.clear();
     if (old === null) return;
     this.#all.push({ cause, result, withoutLeaderMs: Math.max(0, nowMs - sinceMs) });
   }
@@ -55,25 +55,25 @@ export class LeaderChanges {
 
 type OpenLeadership = { -readonly [Name in keyof Leadership]: Leadership[Name] };
 
-/** The servers that led, one after the other. Two may lead at the same time, in different terms. */
+/** The periods in which each server was leader. Two may overlap, in different terms. */
 export class Leaderships {
   #all: OpenLeadership[] = [];
-  /** By leader: those that last. */
+  /** The ongoing periods, by leader. */
   readonly #open = new Map<string, OpenLeadership>();
 
-  /** In the order of their beginnings. */
+  /** Sorted by start. */
   get all(): readonly Leadership[] {
     return this.#all;
   }
 
-  /** Its leadership that lasts; null: it does not lead. */
+  /** The server's ongoing leadership, or null if it is not a leader. */
   of(server: string): Leadership | null {
     return this.#open.get(server) ?? null;
   }
 
   /**
-   * `term` is the term in which the server leads after `moment`; null: it does not lead. Returns a leadership
-   * that has just begun, or null.
+   * `term` is the term in which the server is leader after `moment`, or null if it is not. Returns the
+   * leadership if it has just begun.
    */
   follow(server: string, term: number | null, moment: number): Leadership | null {
     const open = this.#open.get(server);

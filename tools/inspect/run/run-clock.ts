@@ -1,4 +1,4 @@
-/** The time of each moment. It never decreases, although the clocks of the servers differ. */
+/** The time of each moment. It is monotonic even if the servers' clocks are skewed. */
 
 export class RunClock {
   #times: number[] = [];

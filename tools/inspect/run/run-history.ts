@@ -1,14 +1,13 @@
 /**
- * What happened in a run, derived from its timeline. `update` takes the new moments; everything else only
- * reads. Lists are in the order of time. They grow in place, so a component must not compare them to see a
- * change.
+ * What happened in a run, derived from its timeline. `update` consumes the new moments, and all other methods
+ * only read. Lists are chronological and grow in place, so components cannot detect a change by identity.
  */
 
 import type { Flight } from '../timeline/flights.ts';
 import type { Moment } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { columnsOf } from './columns.ts';
-import type { LogCopies } from './log-copies.ts';
+import type { LogHistory } from './log-history.ts';
 import { RunRecorder } from './run-recorder.ts';
 import type {
   ClientRequest,
@@ -55,7 +54,7 @@ export class RunHistory {
     return this.#recorder.servers.get(server)?.periods ?? [];
   }
 
-  /** In the order in which they were appended, with those that were removed later. */
+  /** In append order, including entries that were removed later. */
   entriesOf(server: string): readonly LoggedEntry[] {
     return this.#recorder.servers.get(server)?.log.all ?? [];
   }
@@ -65,12 +64,12 @@ export class RunHistory {
     return this.#recorder.servers.get(server)?.log.lastAt(moment, count) ?? [];
   }
 
-  /** The copy of an entry in the log of a server; null: the server never had it. */
+  /** The entry as it appears in this server's log. Null if the server never had it. */
   entryOf(server: string, { index, term }: EntryPosition): LoggedEntry | null {
     return this.#recorder.servers.get(server)?.log.find(index, term) ?? null;
   }
 
-  /** The moment in which a leader committed the entry; null: none has. Other servers learn it later. */
+  /** The moment at which a leader committed the entry, or null. Other servers learn of the commit later. */
   commitOf(entry: EntryPosition): number | null {
     return this.#recorder.commits.momentOf(entry);
   }
@@ -80,7 +79,7 @@ export class RunHistory {
     return this.#recorder.servers.get(server)?.heartbeats ?? [];
   }
 
-  /** The moments in which the leader was heard, with or without entries. */
+  /** The moments at which a message from the leader arrived, with or without entries. */
   contactsOf(server: string): readonly number[] {
     return this.#recorder.servers.get(server)?.contacts ?? [];
   }
@@ -93,7 +92,7 @@ export class RunHistory {
     return this.#recorder.leaderships.all;
   }
 
-  /** The latest of those that lead at that moment. Null: no server leads. */
+  /** The most recently elected of the servers that are leader at this moment, or null. */
   leaderAt(moment: number): Leadership | null {
     return (
       this.leaderships.findLast(({ since, until }) => since <= moment && (until ?? Infinity) > moment) ?? null
@@ -126,19 +125,21 @@ export class RunHistory {
     const [from, to] = [Math.max(0, first - this.#first), Math.max(0, last + 1 - this.#first)];
     if (weight === 'routine') return this.#events.slice(from, to);
     const events: RunEvent[] = [];
-    for (let place = from; place < Math.min(to, this.#events.length); place += 1) {
-      const event = this.#events[place] as RunEvent;
+    for (let position = from; position < Math.min(to, this.#events.length); position += 1) {
+      const event = this.#events[position] as RunEvent;
       if (event.weight === 'headline' || event.weight === weight) events.push(event);
     }
     return events;
   }
 
-  /** The moments with these words, in order: 'x=1', 'n4 votes', 'term 4', 'AppendEntriesRequest'. */
+  /**
+   * Searches the event descriptions, for example for 'x=1', 'n4 votes', 'term 4' or 'AppendEntriesRequest'.
+   */
   find(text: string): readonly number[] {
     return findMoments(text, this.#events, this.#timeline);
   }
 
-  /** The entry of a request in the logs of all servers, in the order in which they got it. */
+  /** The entry of a request in each server's log, in the order in which they appended it. */
   copiesOf({ index, term }: ClientRequest): readonly LoggedEntry[] {
     if (index === null || term === null) return [];
     const copies = [...this.#recorder.servers.values()].flatMap(({ log }) => log.find(index, term) ?? []);
@@ -146,8 +147,8 @@ export class RunHistory {
   }
 
   /**
-   * Counts what happened in each column of a picture. Column `c` shows the moments from edges[c] to
-   * edges[c + 1] - 1. The edges must not decrease.
+   * Aggregates the run into columns. Column `c` covers the moments from edges[c] to edges[c + 1] - 1. The
+   * edges must not decrease.
    */
   columnsOf(edges: ArrayLike<number>): Columns {
     return columnsOf(edges, this.#recorder.servers.values(), this.requests);
@@ -161,8 +162,8 @@ export class RunHistory {
 }
 
 /**
- * The moments whose words, or whose type of event, contain all words of `text`, in order. "term 4" is one
- * word. A number must match as a whole: "x=1" does not find x=12.
+ * The moments whose description or event type contains all words of `text`. "term 4" counts as one word.
+ * Numbers match as a whole: "x=1" does not find x=12.
  */
 function findMoments(text: string, events: readonly RunEvent[], timeline: Timeline): readonly number[] {
   const patterns = (text.match(/term \d+|\S+/gi) ?? []).map(patternOf);
@@ -190,11 +191,11 @@ const kinds: Readonly<Record<string, MessageKind>> = {
   TimeoutNow: 'transfer',
 };
 
-/** The most entries that a message names. */
+/** The maximum number of entries that are listed for a message. */
 const MAX_ENTRIES = 20;
 
 /** `log` is the log of the sender; null: unknown. */
-function drawnMessage(flight: Flight, log: LogCopies | null): DrawnMessage {
+function drawnMessage(flight: Flight, log: LogHistory | null): DrawnMessage {
   const { message } = flight;
   const kind = kinds[message.type.replace(/Request$|Response$/, '')] ?? 'other';
   return {
@@ -206,9 +207,12 @@ function drawnMessage(flight: Flight, log: LogCopies | null): DrawnMessage {
   };
 }
 
-function entryTexts({ entries, sentIn, endedIn }: Flight, log: LogCopies | null): readonly string[] {
+function entryTexts({ entries, sentIn, endedIn }: Flight, log: LogHistory | null): readonly string[] {
   if (entries === null) return [];
   const moment = sentIn ?? endedIn ?? 0;
   const count = Math.min(MAX_ENTRIES, entries.last - entries.first + 1);
-  return Array.from({ length: count }, (_, place) => log?.at(entries.first + place, moment)?.text ?? '?');
+  return Array.from(
+    { length: count },
+    (_, position) => log?.at(entries.first + position, moment)?.text ?? '?',
+  );
 }

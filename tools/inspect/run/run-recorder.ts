@@ -1,4 +1,4 @@
-/** Derives what happened from the moments of a timeline, one after the other. */
+/** Derives the history of a run from the moments of a timeline, one at a time. */
 
 import type { Moment } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
@@ -8,7 +8,7 @@ import { CutOffs } from './cut-offs.ts';
 import { LeaderChanges, Leaderships } from './leader-changes.ts';
 import { RunClock } from './run-clock.ts';
 import { ServerRecord } from './server-record.ts';
-import { standingAt } from './standing.ts';
+import { serverStatusAt } from './server-status.ts';
 import type { RunEvent } from './what-happened.ts';
 import { noteWords } from './words/notes.ts';
 import { programWords } from './words/programs.ts';
@@ -34,13 +34,13 @@ export class RunRecorder {
     const { number, actor, note } = moment;
     const [text, importance] = this.#wordsOf(moment);
     const record = actor === null ? null : this.#recordOf(actor);
-    const isRepeated = importance === 'step' && text === record?.lastStory;
+    const isRepeated = importance === 'step' && text === record?.lastNotableText;
     const weight = isRepeated ? 'routine' : importance;
-    if (record !== null && weight !== 'routine') record.lastStory = text;
+    if (record !== null && weight !== 'routine') record.lastNotableText = text;
     const event = { moment: number, server: actor, text, weight };
     if (note !== null) this.#follow(event, note);
     if (moment.event?.type === 'TransferRequested' && actor !== null) this.#handOver(actor, event, moment);
-    if (record !== null) this.#stand(record, event);
+    if (record !== null) this.#updateStatus(record, event);
     return event;
   }
 
@@ -69,7 +69,7 @@ export class RunRecorder {
     const view = snapshot?.view ?? null;
     if (actor === null || view === null) return null;
     const record = this.#recordOf(actor);
-    if (moment.event?.type === 'Booted') this.#noticeDeath(record, number);
+    if (moment.event?.type === 'Booted') this.#detectCrash(record, number);
     const { heardMs, isBack } = record;
     const log = record.log.follow(this.#timeline.logAt(actor, number), view, number);
     const newlyCommitted = this.commits.follow(log.committed, number);
@@ -92,11 +92,11 @@ export class RunRecorder {
     return step;
   }
 
-  /** The server starts, and no note has said that it was down: it was, since its last step. */
-  #noticeDeath(record: ServerRecord, number: number): void {
+  /** A server that boots without a preceding 'down' note is taken to have been down since its last step. */
+  #detectCrash(record: ServerRecord, number: number): void {
     const since = this.#timeline.lastChangeAt(record.server, number - 1) + 1;
     if (record.view === null || since === number || record.periods.at(-1)?.availability === 'down') return;
-    record.fall(since);
+    record.markDown(since);
     this.requests.abandon(record.server, since);
     this.leaderships.follow(record.server, null, since);
   }
@@ -105,29 +105,29 @@ export class RunRecorder {
     const { moment, server } = event;
     if (note.kind === 'partition') {
       const { begun, ended } = this.cutOffs.follow([...this.servers.keys()], note, moment);
-      for (const each of begun) this.#trouble(each, event);
+      for (const each of begun) this.#disruption(each, event);
       for (const each of ended) this.leaderChanges.recover(each);
     }
     if (server === null) return;
     if (note.kind === 'down') this.requests.abandon(server, moment);
-    if (note.kind === 'down' || note.kind === 'pause') this.#trouble(server, event);
+    if (note.kind === 'down' || note.kind === 'pause') this.#disruption(server, event);
     if (note.kind === 'resume') this.leaderChanges.recover(server);
   }
 
-  /** The target of the transfer takes over in its own time. */
+  /** A leadership transfer explains the next leader change, but the leader stays in place until then. */
   #handOver(server: string, event: RunEvent, { facts }: Moment): void {
     if (this.leaderships.of(server) !== null && facts?.answers.length === 0)
-      this.leaderChanges.trouble(server, event, null);
+      this.leaderChanges.disruption(server, event, null);
   }
 
-  /** The event may end the leadership of the server. */
-  #trouble(server: string, event: RunEvent): void {
+  /** Records an event that may end the server's leadership. */
+  #disruption(server: string, event: RunEvent): void {
     if (this.leaderships.of(server) !== null)
-      this.leaderChanges.trouble(server, event, this.clock.timeAt(event.moment));
+      this.leaderChanges.disruption(server, event, this.clock.timeAt(event.moment));
   }
 
-  /** A leader may have no trace of its own. Then it leads while another server follows it. */
-  #hearOf(leader: string, event: RunEvent): void {
+  /** The leader's own trace may be missing. It then counts as leader while any other server follows it. */
+  #inferLeadership(leader: string, event: RunEvent): void {
     const own = this.servers.get(leader)?.view ?? null;
     if (own !== null) return;
     const followers = [...this.servers.values()].filter(({ leaderId }) => leaderId === leader);
@@ -137,32 +137,32 @@ export class RunRecorder {
     if (leadership !== null) this.leaderChanges.lead(leadership, event, null, this.clock);
   }
 
-  #stand(record: ServerRecord, event: RunEvent): void {
+  #updateStatus(record: ServerRecord, event: RunEvent): void {
     const { server, view } = record;
     const { moment } = event;
     // Most steps change nothing.
     const period = record.periods.at(-1);
     if (
       view !== null &&
-      view === record.standingView &&
+      view === record.statusView &&
       period?.availability === 'up' &&
       event.weight === 'routine'
     )
       return;
-    record.standingView = view;
-    const standing = standingAt(this.#timeline, server, moment);
-    record.stand(standing, event, this.clock.timeAt(moment));
-    const isRunning = standing.availability !== 'down';
+    record.statusView = view;
+    const status = serverStatusAt(this.#timeline, server, moment);
+    record.updateStatus(status, event, this.clock.timeAt(moment));
+    const isRunning = status.availability !== 'down';
     const before = record.leaderId;
     record.leaderId = isRunning ? (view?.leaderId ?? null) : null;
-    for (const leader of [before, record.leaderId]) if (leader !== null) this.#hearOf(leader, event);
-    // It takes no steps here, so only the others know whether it leads.
+    for (const leader of [before, record.leaderId]) if (leader !== null) this.#inferLeadership(leader, event);
+    // The run has no steps of this server, so only its peers can show whether it is leader.
     if (view === null) return;
-    const isLeading = isRunning && standing.role === 'leader';
+    const isLeading = isRunning && status.role === 'leader';
     const old = this.leaderships.of(server);
-    // A newer term is no reason: the election has one.
-    if (isRunning && !isLeading && old?.term === standing.term) this.#trouble(server, event);
-    const leadership = this.leaderships.follow(server, isLeading ? standing.term : null, moment);
+    // Stepping down for a newer term is not a cause in itself: the election that began that term has one.
+    if (isRunning && !isLeading && old?.term === status.term) this.#disruption(server, event);
+    const leadership = this.leaderships.follow(server, isLeading ? status.term : null, moment);
     if (leadership !== null) this.leaderChanges.lead(leadership, event, record.candidacy, this.clock);
   }
 }

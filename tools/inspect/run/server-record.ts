@@ -1,40 +1,40 @@
-/** The run of one server: its periods, its entries and its heartbeats. */
+/** The history of one server: its roles, log entries and heartbeats. */
 
 import type { KnownView } from '../protocol/inspection.ts';
 import type { Moment } from '../timeline/moment.ts';
-import type { Trouble } from './leader-changes.ts';
-import { LogCopies } from './log-copies.ts';
-import { downStanding, roleOf, type Standing } from './standing.ts';
+import type { Disruption } from './leader-changes.ts';
+import { LogHistory } from './log-history.ts';
+import { downStatus, roleOf, type ServerStatus } from './server-status.ts';
 import type { Period, RunEvent } from './what-happened.ts';
 
 type OpenPeriod = { -readonly [Name in keyof Period]: Period[Name] };
 
 export class ServerRecord {
   readonly server: string;
-  readonly log: LogCopies;
+  readonly log: LogHistory;
   /** The moments in which heartbeats without entries arrived. */
   heartbeats: number[] = [];
-  /** The moments in which the leader was heard, with or without entries. */
+  /** The moments at which a message from the leader arrived, with or without entries. */
   contacts: number[] = [];
   /** The state after its last step; null: it has taken none. */
   view: KnownView | null = null;
-  /** The time of the last step in which it heard a leader, or led; null: none since it started. */
+  /** When it last heard from a leader or was leader itself. Null if not since it started. */
   heardMs: number | null = null;
   /** The leader that it follows, or itself; null: it knows none, or is down. */
   leaderId: string | null = null;
   /** The state that the last period was derived from. */
-  standingView: KnownView | null = null;
-  /** True from a restart until it follows or leads. */
+  statusView: KnownView | null = null;
+  /** True from a restart until it follows a leader or becomes one. */
   isBack = false;
-  /** The beginning of its present attempt to lead; null: it makes none. */
-  candidacy: Trouble | null = null;
+  /** The start of its current campaign. Null if it is not campaigning. */
+  candidacy: Disruption | null = null;
   /** Its last event that was not routine. */
-  lastStory = '';
+  lastNotableText = '';
   #periods: OpenPeriod[] = [];
 
   constructor(server: string) {
     this.server = server;
-    this.log = new LogCopies(server);
+    this.log = new LogHistory(server);
   }
 
   get periods(): readonly Period[] {
@@ -60,24 +60,24 @@ export class ServerRecord {
     if (message.type === 'AppendEntriesRequest' && !message.hasEntries) this.heartbeats.push(number);
   }
 
-  /** It has been down since that moment, which may be long ago. */
-  fall(moment: number): void {
+  /** Marks the server as down since this moment, which may be long past. */
+  markDown(moment: number): void {
     const last = this.#periods.at(-1);
     if (last === undefined) return;
     last.until = moment;
-    this.#periods.push({ ...last, ...downStanding, since: moment, until: null });
+    this.#periods.push({ ...last, ...downStatus, since: moment, until: null });
   }
 
-  /** After this event, it stands like this. */
-  stand(standing: Standing, event: RunEvent, nowMs: number): void {
+  /** Starts a new period if this event has changed the server's status. */
+  updateStatus(status: ServerStatus, event: RunEvent, nowMs: number): void {
     const { moment } = event;
     const last = this.#periods.at(-1);
-    if (last !== undefined && isSame(last, standing)) return;
-    const { role } = standing;
+    if (last !== undefined && isSame(last, status)) return;
+    const { role } = status;
     if (role === 'follower') this.candidacy = null;
     else if (role !== 'leader') this.candidacy ??= { event, sinceMs: this.heardMs ?? nowMs };
     if (last !== undefined) last.until = moment;
-    this.#periods.push({ ...standing, since: moment, until: null });
+    this.#periods.push({ ...status, since: moment, until: null });
   }
 
   forgetBefore(moment: number): void {
@@ -88,7 +88,7 @@ export class ServerRecord {
   }
 }
 
-const isSame = (one: Standing, other: Standing) =>
+const isSame = (one: ServerStatus, other: ServerStatus) =>
   one.role === other.role &&
   one.term === other.term &&
   one.availability === other.availability &&

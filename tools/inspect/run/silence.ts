@@ -1,11 +1,11 @@
-/** How long a server had heard no leader, and whether the leader stood still meanwhile. */
+/** Finds out how long a server heard from no leader, and whether the leader was stalled meanwhile. */
 
 import type { Timeline } from '../timeline/timeline.ts';
 import type { RunHistory } from './run-history.ts';
 
 /**
- * The moment of the last message of a leader, with or without entries. A server expects none while it leads
- * or is down, so the silence begins after such a period. Null: it has heard no leader yet.
+ * The moment of the last message from a leader. A server expects none while it is leader or down, so the
+ * silence begins no earlier than the end of such a period. Null if it has never heard from a leader.
  */
 export function silentSince(history: RunHistory, server: string, moment: number): number | null {
   const heard = history.contactsOf(server).findLast((contact) => contact < moment) ?? null;
@@ -27,8 +27,8 @@ export interface Silence {
 
 /** The silences after which this follower began an election, from moment `first` to `last`. */
 export function silencesOf(history: RunHistory, server: string, first: number, last: number): Silence[] {
-  return history.periodsOf(server).flatMap(({ role, since: until }, place, all) => {
-    const before = all[place - 1];
+  return history.periodsOf(server).flatMap(({ role, since: until }, position, all) => {
+    const before = all[position - 1];
     const hasFollowed = before?.role === 'follower' && before.availability === 'up';
     const isElection = hasFollowed && (role === 'preCandidate' || role === 'candidate');
     const since = isElection && until >= first && until <= last ? silentSince(history, server, until) : null;
@@ -36,7 +36,10 @@ export function silencesOf(history: RunHistory, server: string, first: number, l
   });
 }
 
-/** The process or its machine did not run. Null: the leader worked, so its messages were late or lost. */
+/**
+ * The period in which the leader's process or machine was stalled. Null if the leader kept running, in which
+ * case its messages were delayed or lost.
+ */
 export function stopOfLeader(history: RunHistory, timeline: Timeline, silence: Silence): Silence | null {
   const server = history.leaderships.findLast(({ since }) => since < silence.since)?.leader ?? '';
   const since = timeline.lastChangeAt(server, silence.until);

@@ -1,14 +1,13 @@
 /**
- * What happened in a run, in the terms that the page draws: roles, entries, messages, requests, and events in
- * words. `RunHistory` derives it from the timeline. All numbers named `…In`, `since` and `until` are
- * moments.
+ * The types that describe a run for display: roles, entries, messages, requests and events. `RunHistory`
+ * derives them from the timeline. All numbers named `…In`, `since` and `until` are moments.
  */
 
 import type { Flight } from '../timeline/flights.ts';
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader' | 'halted' | 'other';
 
-/** A period in which nothing of this changes on a server. */
+/** A period in which a server's role, term and availability do not change. */
 export interface Period {
   readonly since: number;
   /** Null: it lasts until the newest moment. */
@@ -21,7 +20,7 @@ export interface Period {
   readonly availability: 'up' | 'down' | 'paused';
 }
 
-/** A copy of an entry in the log of one server. */
+/** An entry in the log of one server. */
 export interface LoggedEntry {
   readonly server: string;
   readonly index: number;
@@ -45,22 +44,22 @@ export interface DrawnMessage {
   readonly flight: Flight;
   readonly kind: MessageKind;
   readonly isResponse: boolean;
-  /** True for a vote that was not granted, and for entries that did not match. */
+  /** True for a vote that was not granted, and for a rejected AppendEntries. */
   readonly isRefusal: boolean;
   /** The entries that it carries: 'x=1'. */
   readonly entries: readonly string[];
 }
 
-/** A request of a client, from its arrival to its answer. */
+/** A client request, from its arrival to its response. */
 export interface ClientRequest {
   readonly server: string;
   readonly kind: 'put' | 'read' | 'other';
   readonly text: string;
   readonly askedIn: number;
-  /** Null: the client still waits. */
+  /** Null while the request is pending. */
   readonly answeredIn: number | null;
   readonly outcome: 'done' | 'refused' | 'unknown' | null;
-  /** The index of its entry. For an answered read: the index that it must see. Null: it has none. */
+  /** The index of its entry, or the read index of a completed read. Null if it has neither. */
   readonly index: number | null;
   /** The term of its entry; null: it has none. */
   readonly term: number | null;
@@ -83,11 +82,11 @@ export interface LeaderChange {
   readonly withoutLeaderMs: number;
 }
 
-/** What happened in each column of a picture: see `columnsOf`. */
+/** A run aggregated into columns: see `columnsOf`. */
 export interface Columns {
   /** Column `c` shows the moments from edges[c] to edges[c + 1] - 1. */
   readonly edges: ArrayLike<number>;
-  /** The number of client requests that arrived, without those that were refused. */
+  /** The number of client requests that arrived, excluding rejected ones. */
   readonly requests: Uint32Array;
   readonly servers: ReadonlyMap<string, ServerColumns>;
 }
@@ -97,11 +96,11 @@ export interface ServerColumns {
   readonly entries: Uint32Array;
   /** 1: a message of the leader arrived. */
   readonly isHeard: Uint8Array;
-  /** The most important period: leading counts more than a candidacy, and that more than following. */
+  /** The most significant period of each column: leader before candidate before follower. */
   readonly periods: readonly (Period | null)[];
 }
 
-/** A period in which a server was cut off from at least one other. */
+/** A period in which a server was cut off from the majority. */
 export interface CutOff {
   readonly server: string;
   readonly since: number;
@@ -109,12 +108,12 @@ export interface CutOff {
 }
 
 /**
- * 'headline': visible from far away (a new leader, a killed server, a broken invariant). 'step': part of the
- * story (a vote, a put, a commit). 'routine': heartbeats, disk writes and other steps that are folded.
+ * 'headline': shown at every zoom level (a new leader, a crash, a violated invariant). 'step': notable (a
+ * vote, a put, a commit). 'routine': heartbeats, disk writes and other steps that are collapsed.
  */
 export type Weight = 'headline' | 'step' | 'routine';
 
-/** A moment in words: 's4 leads term 4', 's1 votes for s4', 'x=3 is committed'. */
+/** The description of a moment: 's4 leads term 4', 's1 votes for s4', 'x=3 is committed'. */
 export interface RunEvent {
   readonly moment: number;
   readonly server: string | null;

@@ -1,4 +1,4 @@
-/** Checks the trace files of the command line before the server starts. */
+/** Validates the trace files given on the command line before the server starts. */
 
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -7,10 +7,10 @@ import { lacksBeginning } from '../../trace/torn-lines.ts';
 import { TracedGroup } from '../../trace/traced-group.ts';
 import { formatOf, type TraceFormat } from '../protocol/trace-format.ts';
 
-/** The first line of a trace is much shorter. A larger file without a line break is not read to its end. */
+/** Far more than the first line of any trace. It avoids reading all of a large file without line breaks. */
 const MAX_FIRST_LINE_BYTES = 16 * 1_048_576;
 
-/** Rejects with an Error that says which file cannot be shown, why, and what to do. */
+/** Rejects with an error that names the file, the problem and the fix. */
 export async function checkTraceFiles(paths: readonly string[]): Promise<void> {
   const group = new TracedGroup();
   for (const path of paths) {
@@ -28,7 +28,7 @@ async function beginningOf(path: string): Promise<{ readonly format: TraceFormat
     throw new Error(`Cannot open ${path}: ${reason}. Check the path.`, { cause });
   });
   if (!found.isFile())
-    throw new Error(`Cannot open ${path}: it is not a regular file. Name the trace files themselves.`);
+    throw new Error(`Cannot open ${path}: it is not a regular file. Pass the trace files themselves.`);
   const line = await firstLineOf(path).catch((cause: Error) => {
     throw new Error(`Cannot open ${path}: ${cause.message}.`, { cause });
   });
@@ -42,8 +42,8 @@ async function beginningOf(path: string): Promise<{ readonly format: TraceFormat
     return { format, first };
   } catch (cause) {
     throw new Error(
-      `Cannot open ${path}: its line ${line.number} is not a line of a trace. Name a file that ` +
-        '`npm run verify`, `npm run explore`, `npm run simulate -- --trace` or `raftchart serve --trace` has written.',
+      `Cannot open ${path}: its line ${line.number} is not a trace line. Pass a file written by ` +
+        '`npm run verify`, `npm run explore`, `npm run simulate -- --trace` or `raftchart serve --trace`.',
       { cause },
     );
   }

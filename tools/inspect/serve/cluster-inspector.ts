@@ -6,10 +6,10 @@ import type { StartInspector } from '../../../runtime/server/command-line/start/
 import { InspectorServer } from './inspector-server.ts';
 import { builtPage } from './page-files.ts';
 
-/** The inspector reads the steps of servers only while a page is open, so it costs nothing otherwise. */
+/** It streams the servers' traces only while a browser is connected, so it costs nothing otherwise. */
 export const startClusterInspector: StartInspector = (...given) => inspectorWith(builtPage(), ...given);
 
-/** `page` is the folder of the built page. Resolves with null if it is not built. */
+/** `page` is the folder of the built web app. Resolves with null if the app is not built. */
 export async function inspectorWith(
   page: string | null,
   ...[members, { port, user, processes }]: Parameters<StartInspector>

@@ -13,12 +13,12 @@ export interface InspectSettings {
   /** The paths of recorded traces. */
   readonly traces: readonly string[];
   readonly endpoints: readonly string[];
-  /** The addresses at which programs serve `hostHealth`. */
+  /** The URLs at which applications serve `hostHealth`. */
   readonly hosts: readonly string[];
   readonly client: ClusterClient;
   readonly port: number;
   readonly stately: boolean;
-  /** Whether Stately's page gets keys and values, too. */
+  /** Whether Stately's inspector also receives keys and values. */
   readonly statelyValues: boolean;
   readonly watch: boolean;
   readonly allowFaults: boolean;
@@ -26,33 +26,33 @@ export interface InspectSettings {
 
 const DEFAULT_PORT = 2390;
 
-const SECOND_PAGE = 'Start a second inspector, with another --port.';
+const SECOND_INSPECTOR = 'Start a second inspector, with another --port.';
 
 export function inspectCommand(): Command {
-  return withClientFlags(scriptCommand('inspect'), 'a user with the role root, if the cluster has users')
+  return withClientFlags(scriptCommand('inspect'), 'a user with the role root, if authentication is enabled')
     .description(
-      'Shows Raft servers and other XState programs in a page on this machine. The servers need --watchable; ' +
+      'Shows Raft servers and other XState programs in the browser, on localhost. The servers need --watchable; ' +
         '--endpoints "" watches none.',
     )
-    .argument(
-      '[traces...]',
-      'files of recorded traces to show. Servers are then watched only with --endpoints.',
-    )
+    .argument('[traces...]', 'trace files to open. Servers are then watched only with --endpoints.')
     .option(
       '--hosts <urls>',
-      'show the health of hosts with many groups: the pages at which their programs serve hostHealth, separated by commas. The default path is /health.',
+      'show the health of hosts with many groups: the comma-separated URLs at which they serve hostHealth. The default path is /health.',
     )
-    .option('--port <n>', 'port of the page; 0 takes a free one', String(DEFAULT_PORT))
+    .option('--port <n>', 'port to listen on; 0 picks a free one', String(DEFAULT_PORT))
     .option(
       '--stately',
-      "also show the charts in Stately's inspector. It is a page of stately.ai, and gets states and event names.",
+      "also show the charts in Stately's inspector, which is hosted by stately.ai and receives states and event names.",
     )
-    .option('--stately-values', "the same, and Stately's page also gets all keys, values and other contents")
+    .option('--stately-values', 'like --stately, but also send all keys, values and other payloads')
     .option(
       '--watch',
       'after each save in spec/, show the edited chart, run verify and open its counterexample',
     )
-    .option('--allow-faults', 'let the page cut links and trigger elections. The servers need the same flag.')
+    .option(
+      '--allow-faults',
+      'allow cutting links and triggering elections from the browser. The servers need the same flag.',
+    )
     .addHelpText(
       'after',
       `\nAny XState program can be watched: createWebSocketInspector({ url: 'ws://127.0.0.1:${DEFAULT_PORT}' }).`,
@@ -60,8 +60,8 @@ export function inspectCommand(): Command {
 }
 
 /** Throws an Error that says which flag is wrong. */
-export function readCommandLine(words: readonly string[], command = inspectCommand()): InspectSettings {
-  command.parse(words, { from: 'user' });
+export function readCommandLine(args: readonly string[], command = inspectCommand()): InspectSettings {
+  command.parse(args, { from: 'user' });
   const {
     hosts,
     port,
@@ -85,12 +85,12 @@ export function readCommandLine(words: readonly string[], command = inspectComma
   const isDefault = flags.endpoints === undefined;
   if (hosts !== undefined && (!isDefault || traces.length > 0))
     throw new Error(
-      `Cannot use --hosts with ${isDefault ? 'traces' : '--endpoints'}: a page shows one cluster. ${SECOND_PAGE}`,
+      `Cannot use --hosts with ${isDefault ? 'traces' : '--endpoints'}: an inspector shows one cluster. ${SECOND_INSPECTOR}`,
     );
   return {
     traces,
     endpoints: (traces.length > 0 || hosts !== undefined) && isDefault ? [] : endpoints,
-    hosts: hosts?.split(',').map((part) => hostPageIn(part.trim(), scheme)) ?? [],
+    hosts: hosts?.split(',').map((part) => hostUrlIn(part.trim(), scheme)) ?? [],
     client: new ClusterClient({ user, tls }),
     port: portIn(port),
     stately: stately || statelyValues,
@@ -100,12 +100,10 @@ export function readCommandLine(words: readonly string[], command = inspectComma
   };
 }
 
-function hostPageIn(text: string, scheme: 'http' | 'https'): string {
+function hostUrlIn(text: string, scheme: 'http' | 'https'): string {
   const given = text.includes('://') ? text : `${scheme}://${text}`;
   if (!/^https?:/i.test(given) || !URL.canParse(given))
-    throw new Error(
-      `--hosts: "${text}" is not the URL of a page. Write it like http://10.0.0.1:9090/health.`,
-    );
+    throw new Error(`--hosts: "${text}" is not an HTTP URL. Write it like http://10.0.0.1:9090/health.`);
   const url = new URL(given);
   if (url.pathname === '/' && !given.endsWith('/')) url.pathname = '/health';
   return url.href;

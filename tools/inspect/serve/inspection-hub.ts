@@ -1,5 +1,6 @@
 /**
- * Passes messages from programs and servers to pages. A page that connects late gets the stored ones first.
+ * Fans out messages from programs and servers to the connected browsers (pages). A page that connects late
+ * first receives the buffered messages.
  */
 
 import { InspectionSource } from './inspection-source.ts';
@@ -13,7 +14,7 @@ export interface HubOptions {
 }
 
 const defaultBounds: BufferLimits = { messages: 20_000, characters: 16 * 1_048_576 };
-/** The number of disconnected programs that new pages still get. */
+/** The number of disconnected programs whose messages are kept for new pages. */
 const MAX_CLOSED_SOURCES = 8;
 
 export class InspectionHub {
@@ -29,7 +30,7 @@ export class InspectionHub {
     this.#bounds = bounds;
   }
 
-  /** `renew` asks the source to start again with `begin`. A source without it cannot do that. */
+  /** `renew` asks the source to resend its whole state through `begin`. Omit it if the source cannot. */
   open(renew?: () => void): InspectionSource {
     const source = new InspectionSource({
       pages: this.#pages,
@@ -41,7 +42,7 @@ export class InspectionHub {
     return source;
   }
 
-  /** The messages of the source stay for new pages until several other sources have closed. */
+  /** Its messages are kept for new pages until `MAX_CLOSED_SOURCES` other sources have closed. */
   close(source: InspectionSource): void {
     this.#gone.push(source);
     if (this.#gone.length <= MAX_CLOSED_SOURCES) return;
@@ -52,9 +53,7 @@ export class InspectionHub {
     this.#sources.delete(source);
   }
 
-  /**
-   * Sends the page the stored messages of all sources in the order of their arrival, and then every new one.
-   */
+  /** Sends the page the buffered messages of all sources in arrival order, and then every new one. */
   addPage(socket: PageSocket, wants: 'everything' | 'essentials' = 'everything'): PageConnection {
     const messages = [...this.#sources]
       .flatMap(({ buffer }) => (wants === 'everything' ? buffer.all : buffer.essentials()))

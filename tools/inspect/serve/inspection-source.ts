@@ -1,4 +1,4 @@
-/** One program or server. Its messages go to every page, and are stored for pages that connect later. */
+/** One program or server. Its messages go to every page, and are buffered for pages that connect later. */
 
 import type { Inspection } from '../protocol/inspection.ts';
 import { type BufferedMessage, type BufferLimits, MessageBuffer } from './message-buffer.ts';
@@ -8,7 +8,7 @@ export interface SourceDependencies {
   readonly pages: ReadonlySet<PageConnection>;
   readonly nextOrder: () => number;
   readonly bounds: BufferLimits;
-  /** Asks the source to start again with its whole state; absent if it cannot. */
+  /** Asks the source to resend its whole state. Absent if it cannot. */
   readonly renew?: () => void;
 }
 
@@ -33,8 +33,8 @@ export class InspectionSource {
   }
 
   /**
-   * The source starts again with its whole state. If `isSeamless`, nothing is missing before it, and only
-   * pages that have missed messages get it.
+   * Replaces the buffer with the source's whole state. If `isSeamless`, no step was lost before it, so it is
+   * sent only to pages that have missed messages.
    */
   begin(messages: readonly Inspection[], isSeamless: boolean): void {
     this.#isRenewing = false;
@@ -66,7 +66,7 @@ export class InspectionSource {
     return text;
   }
 
-  /** Asks for a renewal. If it is late or not possible, drops the older half. */
+  /** Asks the source for a renewal. If that is impossible or takes too long, drops the older half. */
   #dropOlder(latest: Inspection): void {
     if (this.#dependencies.renew !== undefined && !this.#isRenewing) return this.#renew();
     if (this.#isRenewing && this.#buffer.all.length < 2 * this.#dependencies.bounds.messages) return;

@@ -1,6 +1,6 @@
 /**
  * The inspector's server. Programs send it messages about their machines over a WebSocket
- * (`createWebSocketInspector` of @statelyai/inspect), and pages receive them. It only accepts local
+ * (`createWebSocketInspector` of @statelyai/inspect), and it forwards them to browsers. It accepts only local
  * connections.
  */
 
@@ -21,39 +21,39 @@ import { LiveServer } from './live-server.ts';
 import { builtPage, sendFile } from './page-files.ts';
 import { ProgramIds } from './program-ids.ts';
 import { MAX_WAIT_MS, ProgramSteps, readMessage } from './program-steps.ts';
-import { answerCommand, streamEdits, streamHealth, TraceRoutes } from './routes.ts';
+import { handleCommand, streamEdits, streamHealth, TraceRoutes } from './routes.ts';
 import { STATELY_PAGE, withoutValues } from './stately.ts';
 import type { WatchedServer } from './trace-connection.ts';
 
 export interface InspectorOptions {
-  /** 0 takes a free port. */
+  /** 0 picks a free port. */
   readonly port: number;
   readonly servers: readonly WatchedServer[];
-  /** The addresses of `hostHealth`. "Health" then shows these hosts instead of the servers. */
+  /** The URLs of `hostHealth`. The Health view then shows these hosts instead of the servers. */
   readonly hosts?: readonly string[];
-  /** For the hosts. Default: one without certificates. */
+  /** The client for the hosts. Default: one without certificates. */
   readonly client?: ClusterClient;
-  /** True: servers are followed even while no page is open, so that a new page sees what happened before. */
+  /** Streams the servers' traces even while no browser is connected, so that a new one sees the past. */
   readonly isAlwaysOn: boolean;
-  /** True: /stately shows Stately's inspector, which is loaded from the web. */
+  /** Serves Stately's inspector at /stately. It is loaded from the web. */
   readonly stately: boolean;
-  /** True: Stately's page also gets the contexts of actors and the contents of events. */
+  /** Also sends actor contexts and event payloads to Stately's inspector. */
   readonly statelyValues?: boolean;
-  /** The folder of the built page; dist/inspect if absent, null if the page is not built. */
+  /** The folder of the built web app. Default: dist/inspect. Null if the app is not built. */
   readonly page?: string | null;
   /**
-   * Lets pages control the servers, which need --allow-faults. `processes` is null if another process has
+   * Lets the browser control the servers, which need --allow-faults. `processes` is null if another process
    * started them.
    */
   readonly controls?: { readonly processes: ProcessFaults | null };
-  /** The specification whose edits the pages show. */
+  /** The source of edits for --watch. */
   readonly spec?: SpecWatch;
-  /** The trace files that the page opens at first. */
+  /** The trace files to open initially. */
   readonly traces?: readonly string[];
 }
 
-const PAGE_NOT_BUILT = 'The page is not built yet. Run `npm run build`, and reload this page.\n';
-/** The page reads from these tags which functions the server has, and their addresses. */
+const PAGE_NOT_BUILT = 'The inspector is not built yet. Run `npm run build`, and reload this page.\n';
+/** These tags tell the web app which features the server has, and their routes. */
 const WATCH_META = '<meta name="watch" content="inspect?watch" />';
 const HEALTH_META = '<meta name="health" content="health" />';
 const COMMANDS_META = '<meta name="commands" content="commands" />';
@@ -80,7 +80,7 @@ export class InspectorServer {
     this.#health = watchHealth(options);
     this.#hub = new InspectionHub({ nowMs: this.#nowMs });
     this.#controls = options.controls === undefined ? null : this.#openControls(options.controls.processes);
-    this.#http = createServer((request, response) => this.#answer(request, response));
+    this.#http = createServer((request, response) => this.#handle(request, response));
     this.#http.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
       this.#upgrade(request, socket, head),
     );
@@ -110,19 +110,19 @@ export class InspectorServer {
     await closed;
   }
 
-  #answer(request: IncomingMessage, response: ServerResponse): void {
+  #handle(request: IncomingMessage, response: ServerResponse): void {
     const text = { 'content-type': 'text/plain; charset=utf-8' };
     const path = request.url?.split('?')[0] ?? '/';
     const { page = builtPage(), stately, spec } = this.#options;
     if (!isLocalRequest(request))
-      response.writeHead(403, text).end('This page only accepts requests from this machine.\n');
+      response.writeHead(403, text).end('The inspector only accepts requests from this machine.\n');
     else if (path === '/commands' || path === '/hands')
-      return void answerCommand(this.#controls, request, response);
+      return void handleCommand(this.#controls, request, response);
     else if (path === '/stately' && stately)
       response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end(STATELY_PAGE);
     else if (path === '/health' && this.#health !== null) streamHealth(this.#health, response);
     else if (path === '/edits' && spec !== undefined) streamEdits(spec, response);
-    else if (this.#traces.answer(path, response)) return;
+    else if (this.#traces.handle(path, response)) return;
     else if (page === null) response.writeHead(503, text).end(PAGE_NOT_BUILT);
     else sendFile(page, path, response, this.#head);
     request.resume();
@@ -190,7 +190,7 @@ export class InspectorServer {
     const source = this.#hub.open();
     const steps = new ProgramSteps((message) => source.publish(message), this.#nowMs);
     let timer: NodeJS.Timeout | undefined;
-    // A timer may fire a little early, so the steps can still be waiting then.
+    // A timer may fire slightly early, so steps can still be pending when it does.
     const release = () => {
       steps.release();
       clearTimeout(timer);

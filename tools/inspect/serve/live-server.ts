@@ -1,4 +1,4 @@
-/** Follows the trace of a running server, publishes it to the pages, and reconnects after a failure. */
+/** Streams the trace of a running server to the hub, and reconnects after a failure. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ClusterClient, reasonOf } from '../../../runtime/server/command-line/client/cluster-client.ts';
@@ -13,7 +13,7 @@ export interface LiveServerOptions {
   readonly hub: InspectionHub;
   readonly server: WatchedServer;
   readonly nowMs: () => number;
-  /** The time between two attempts to connect. */
+  /** The delay between connection attempts. */
   readonly retryMs?: number;
   /** Called when the trace begins, and when it begins again after a failure. */
   readonly onUp?: (server: LiveServer) => void;
@@ -34,7 +34,7 @@ export class LiveServer {
   #renewal: Promise<TraceConnection | null> | null = null;
   #nextStep = 0;
   #isUp: boolean | null = null;
-  /** The first messages of a new connection. They are published together when the first view is complete. */
+  /** The first messages of a new connection, held back until the server's state is complete. */
   #beginning: Inspection[] | null = null;
 
   constructor(options: LiveServerOptions) {
@@ -114,7 +114,7 @@ export class LiveServer {
     if (line.kind === 'gap') this.#nextStep = line.step;
   }
 
-  /** The connection has begun when its first view is complete. */
+  /** Publishes the held messages as soon as they contain a complete state. */
   #begin(messages: readonly Inspection[], isSeamless: boolean): void {
     this.#beginning?.push(...messages);
     if (!messages.some(({ type }) => type === '@xstate.snapshot')) return;
@@ -141,7 +141,7 @@ export class LiveServer {
       kind: 'down',
       server: this.#name,
       ...(this.#name === this.endpoint ? { isUnnamed: true } : {}),
-      text: `${this.#name} does not send its trace: ${reason}.`,
+      text: `${this.#name} is not sending its trace: ${reason}.`,
     });
   }
 

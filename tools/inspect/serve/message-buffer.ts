@@ -1,4 +1,4 @@
-/** The stored messages of one source, up to a limit, for pages that connect later. */
+/** A bounded buffer of one source's messages, for pages that connect later. */
 
 import type { Inspection } from '../protocol/inspection.ts';
 
@@ -9,7 +9,7 @@ export interface BufferedMessage {
   readonly type: Inspection['type'];
   /** Empty: the message belongs to no actor. */
   readonly sessionId: string;
-  /** The last snapshot of an actor that has stopped. */
+  /** True for the last snapshot of an actor that has stopped. */
   readonly isLast: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The connection to one page. If the page is too slow, messages are skipped, and a note says how many. */
+/** The connection to one browser. If it is too slow, messages are dropped, and a note says how many. */
 
 import type { ClusterNote } from '../protocol/inspection.ts';
 import type { InspectionSource } from './inspection-source.ts';
@@ -6,20 +6,20 @@ import type { InspectionSource } from './inspection-source.ts';
 /** The part of a WebSocket that is used here. */
 export interface PageSocket {
   send(text: string): void;
-  /** The number of bytes that wait to be sent. */
+  /** The number of bytes queued for sending. */
   readonly bufferedAmount: number;
 }
 
-/** The limit for a slow page. */
+/** Messages are dropped while more than this is queued. */
 const MAX_BUFFERED_BYTES = 16 * 1_048_576;
 
 export class PageConnection {
   readonly #socket: PageSocket;
   readonly #nowMs: () => number;
-  /** Sources with skipped messages. The page gets nothing more from them before they start again. */
+  /** Sources with dropped messages. The page gets nothing more from them until they resend their state. */
   readonly #missed = new Set<InspectionSource>();
   #dropped = 0;
-  /** The size of the stored messages that the page got at first. They do not count towards the limit. */
+  /** The size of the initial backlog, which does not count towards the limit. */
   #allowance: number;
 
   constructor(socket: PageSocket, nowMs: () => number, allowance = 0) {

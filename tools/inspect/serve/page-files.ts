@@ -1,4 +1,4 @@
-/** Serves the built page, which `npm run build` puts into dist/inspect. */
+/** Serves the web app that `npm run build` puts into dist/inspect. */
 
 import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
@@ -16,14 +16,14 @@ const contentTypes: Readonly<Record<string, string>> = {
   '.woff2': 'font/woff2',
 };
 
-/** Null if the page is not built. */
+/** Null if the app is not built. */
 export function builtPage(): string | null {
   return existsSync(join(BUILT_PAGE, 'index.html')) ? BUILT_PAGE : null;
 }
 
 /**
- * `path` is the path of the URL. Answers 404 if the folder has no such file. `head` is added to the head of
- * HTML.
+ * `path` is the path of the URL. Responds with 404 if the folder has no such file. `head` is appended to the
+ * <head> of an HTML file.
  */
 export function sendFile(folder: string, path: string, response: ServerResponse, head = ''): void {
   const file = fileAt(folder, path);

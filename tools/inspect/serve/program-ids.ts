@@ -1,6 +1,6 @@
 /**
- * Names actors by what they are called, because every XState program has an 'x:0'. If a name is in use, the
- * later actor gets a number: 'warehouse 2'.
+ * Identifies actors by name instead of session ID, because every XState program has an 'x:0'. If a name is
+ * taken, the later actor gets a number: 'warehouse 2'.
  */
 
 import type { Inspection } from '../protocol/inspection.ts';
@@ -8,7 +8,7 @@ import { outlineOf, type StateOutline } from '../protocol/machine-outline.ts';
 
 type ActorInspection = Extract<Inspection, { readonly type: '@xstate.actor' }>;
 
-/** Those without an id of their own. */
+/** The invoked actors that have no explicit ID. */
 const invokedIn = ({ invoked, children }: StateOutline): StateOutline['invoked'] => [
   ...invoked.filter(({ id, name }) => /^\d+\./.test(id) && name !== 'an actor'),
   ...children.flatMap(invokedIn),
@@ -18,7 +18,7 @@ export class ProgramIds {
   readonly #taken: Map<string, ProgramIds>;
   /** By session id. */
   readonly #names = new Map<string, string>();
-  /** The names of actors to which the program gives no id, by the id that XState derives. */
+  /** The names of actors without an explicit ID, by the ID that XState derives. */
   readonly #unnamed = new Map<string, string>();
 
   /** All connected programs share `taken`. */
@@ -58,7 +58,7 @@ export class ProgramIds {
   #nameOf(id: string, called = id): string {
     const known = this.#names.get(id);
     if (known !== undefined) return known;
-    // A slash separates a server from its parts.
+    // A slash is reserved to separate a server from its child actors.
     const wanted = called.replaceAll('/', '.') || id;
     let name = wanted;
     for (let number = 2; this.#taken.has(name); number += 1) name = `${wanted} ${number}`;

@@ -1,6 +1,6 @@
 /**
- * Puts the messages of an XState program in order: an event, and then the state to which it led. XState
- * reports the state of a sender only after those of all actors that handled its messages.
+ * Reorders the messages of an XState program, so that each event is followed by the state that it led to.
+ * XState reports a sender's state only after those of all actors that handled its messages.
  */
 
 import type { Inspection } from '../protocol/inspection.ts';
@@ -15,7 +15,7 @@ interface Step {
   snapshot: Snapshot | null;
 }
 
-/** An event without a state after this time will get none: its actor had stopped. A busy program is slow. */
+/** An event that has no snapshot after this time went to a stopped actor. It allows for a busy program. */
 export const MAX_WAIT_MS = 500;
 
 export class ProgramSteps {
@@ -29,7 +29,7 @@ export class ProgramSteps {
     this.#nowMs = nowMs;
   }
 
-  /** The caller calls `release` again after `MAX_WAIT_MS`. */
+  /** If true, the caller must call `release` again after `MAX_WAIT_MS`. */
   get isWaiting(): boolean {
     return this.#steps.length > 0;
   }
@@ -50,13 +50,13 @@ export class ProgramSteps {
     );
     for (const { event, snapshot } of this.#steps.splice(0, open === -1 ? this.#steps.length : open)) {
       if (event !== null) this.#publish(event);
-      // Otherwise a cause could be later than its effect.
+      // Uses the time of the event, or a cause could appear later than its effect.
       const createdAt = event?.createdAt ?? snapshot?.createdAt;
       if (snapshot !== null) this.#publish({ ...snapshot, createdAt } as Snapshot);
     }
   }
 
-  /** False: no event led to this state. */
+  /** Attaches the snapshot to its event. Returns false if there is none. */
   #settle(snapshot: Snapshot): boolean {
     const step = this.#steps.find(
       (one) =>

@@ -1,4 +1,4 @@
-/** The routes for the page, other than its own files: traces, edits of the specification, and commands. */
+/** The dynamic routes: trace files, edits of the spec, health samples and commands. */
 
 import { type FileHandle, open } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -10,26 +10,26 @@ import type { HealthWatch } from '../health/health-watch.ts';
 import type { HealthSample } from '../health/sample.ts';
 import type { SpecWatch } from '../watch/spec-watch.ts';
 
-/** The trace files that the command line names. The page can read these files and no others. */
+/** Serves the trace files given on the command line, and no other files. */
 export class TraceRoutes {
-  /** The path of each file, by its address. */
+  /** The path of each file, by route. */
   readonly #files: ReadonlyMap<string, string>;
 
   constructor(paths: readonly string[]) {
-    // Files of different folders may have the same name, so the address also has a number.
+    // Files in different folders may have the same name, so the route includes a number.
     this.#files = new Map(
       paths.map((path, position) => [`/traces/${position + 1}/${encodeURIComponent(basename(path))}`, path]),
     );
   }
 
-  /** A tag that tells the page the addresses. They contain no spaces and no quotation marks. */
+  /** A <meta> tag that lists the routes. They contain no spaces or quotation marks. */
   get meta(): string {
     const addresses = [...this.#files.keys()].map((address) => address.slice(1));
     return addresses.length === 0 ? '' : `<meta name="traces" content="${addresses.join(' ')}" />`;
   }
 
   /** Returns false if `address` is none of these routes. */
-  answer(address: string, response: ServerResponse): boolean {
+  handle(address: string, response: ServerResponse): boolean {
     const path = this.#files.get(address);
     if (path === undefined) return false;
     void open(path).then(
@@ -41,14 +41,14 @@ export class TraceRoutes {
   }
 }
 
-/** Sends the file in pieces, because it may be larger than the memory. */
+/** Streams the file, because it may not fit in memory. */
 async function sendTrace(file: FileHandle, response: ServerResponse): Promise<void> {
   response.writeHead(200, {
     'content-type': 'application/x-ndjson',
     'x-content-type-options': 'nosniff',
     'cache-control': 'no-store',
   });
-  // An error ends the connection, from which the page learns that the trace is incomplete.
+  // An error destroys the connection, which tells the browser that the trace is incomplete.
   await pipeline(file.createReadStream(), response).catch(() => undefined);
 }
 
@@ -74,24 +74,24 @@ const FAULTS_NOT_ALLOWED =
   '`npm start -- --allow-faults`.\n';
 const MAX_COMMAND_BYTES = 65_536;
 
-/** Answers when the command is done: 200, or 409 with the reason why it failed. */
-export async function answerCommand(
+/** Responds when the command has completed: 200, or 409 with the reason why it failed. */
+export async function handleCommand(
   controls: LiveControls | null,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const answer = (status: number, text: string) =>
+  const respond = (status: number, text: string) =>
     response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(text);
   if (controls === null || request.method !== 'POST') {
     request.resume();
     return void (controls === null
-      ? answer(403, FAULTS_NOT_ALLOWED)
-      : answer(405, 'Send commands with POST.\n'));
+      ? respond(403, FAULTS_NOT_ALLOWED)
+      : respond(405, 'Send commands with POST.\n'));
   }
   try {
     await controls.perform((await readBody(request, MAX_COMMAND_BYTES)) ?? '');
-    answer(200, '');
+    respond(200, '');
   } catch (thrown) {
-    answer(409, thrown instanceof Error ? thrown.message : String(thrown));
+    respond(409, thrown instanceof Error ? thrown.message : String(thrown));
   }
 }

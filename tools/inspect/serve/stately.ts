@@ -1,11 +1,11 @@
-/** A page that embeds Stately's inspector from the web, and the messages that it gets. */
+/** A page that embeds Stately's hosted inspector, and the filter for the messages that it receives. */
 
 import type { Inspection } from '../protocol/inspection.ts';
 import type { PageSocket } from './page-connection.ts';
 
 const STATELY_ORIGIN = 'https://stately.ai';
 
-/** Says at the start what leaves this machine. */
+/** The startup notice about which data leaves this machine. */
 export function statelyNotice(url: string, hasValues: boolean): string {
   const sent = hasValues
     ? 'It gets all states and events, with all keys and values.'
@@ -42,7 +42,7 @@ addEventListener('message', ({ source, origin, data }) => {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Sends the page its messages without keys and values. */
+/** Wraps a socket so that keys and values are stripped from all messages. */
 export function withoutValues(socket: PageSocket): PageSocket {
   return {
     get bufferedAmount() {
@@ -55,7 +55,7 @@ export function withoutValues(socket: PageSocket): PageSocket {
   };
 }
 
-/** Null: the message is not for Stately's page. */
+/** Null if the message is not sent to Stately. */
 function structureOf(message: Inspection): object | null {
   if (message.type === '@raftchart.note') return null;
   const { type, sessionId, rootId, id, createdAt, _version } = message;
@@ -72,7 +72,7 @@ const typeOf = (event: unknown) => ({ type: String((event as Fields | undefined)
 
 const snapshotOf = ({ status, value }: Fields = {}) => ({ status, value, context: {}, children: {} });
 
-/** Parts of a chart that may contain data of the program. */
+/** Fields of a machine config that may contain application data. */
 const dataFields = new Set(['context', 'input', 'output', 'params', 'meta', 'data']);
 
 function chartIn(definition: string | undefined): string | undefined {
@@ -84,7 +84,7 @@ function chartIn(definition: string | undefined): string | undefined {
   }
 }
 
-/** The names of states and events are not fields: a state may be called 'output'. */
+/** Keys that name states or events are kept: a state may be called 'output'. */
 function withoutData(value: unknown, isNames = false): unknown {
   if (Array.isArray(value)) return value.map((each) => withoutData(each));
   if (typeof value !== 'object' || value === null) return value;

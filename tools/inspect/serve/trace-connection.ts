@@ -7,7 +7,7 @@ import {
 } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
 
-/** The number of log entries that a server sends first: enough for the page. */
+/** The number of log entries to request initially, which is enough to display the log. */
 const INITIAL_LOG_ENTRIES = 1000;
 
 export interface WatchedServer {
@@ -15,27 +15,27 @@ export interface WatchedServer {
   readonly endpoint: string;
   /** Used until the server sends its own name. */
   readonly name?: string;
-  /** Its user needs the role root. Default: one without a user and certificates. */
+  /** Needs the role root. Default: a client without credentials or certificates. */
   readonly client?: ClusterClient | undefined;
 }
 
 export interface TraceConnection {
   /** Lines in batches, as they arrive. Ends or throws with the connection. */
   readonly batches: AsyncIterable<readonly TraceLine[]>;
-  /** What the server calls members that were added later, by their names. The lines have the names. */
+  /** The Raft IDs of members that were added at runtime, by name. In `batches`, names replace these IDs. */
   readonly ids: ReadonlyMap<string, string>;
 }
 
-/** Rejects if the server cannot be reached or refuses. `reasonOf` turns the error into text. */
+/** Rejects if the server is unreachable or refuses the request. `reasonOf` formats the error. */
 export async function connectToTrace(server: WatchedServer, signal: AbortSignal): Promise<TraceConnection> {
   const { endpoint, client = new ClusterClient() } = server;
-  // The first request authenticates, which may take longer than the list of members may.
+  // This request goes first because it authenticates, which may exceed the timeout for the member list.
   const { body } = await client
     .request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { signal })
     .catch((cause: unknown) => {
       const isOtherServer = cause instanceof ServerRefusalError && cause.message.startsWith('status ');
       throw isOtherServer
-        ? new ServerRefusalError(`/trace answers with status ${cause.status}`, cause.status)
+        ? new ServerRefusalError(`/trace responds with status ${cause.status}`, cause.status)
         : cause;
     });
   const members = await membersAt(client, endpoint);
@@ -49,8 +49,11 @@ export async function connectToTrace(server: WatchedServer, signal: AbortSignal)
   return { batches: batchesOf(body as ReadableStream<Uint8Array>, withNames), ids };
 }
 
-/** Without a leader, a server may not know the names. The trace is needed most then, so it waits briefly. */
-const NAMES_MS = 1000;
+/**
+ * Without a leader, a server may be unable to list the members. That is when the trace matters most, so the
+ * timeout is short.
+ */
+const MEMBER_LIST_TIMEOUT_MS = 1000;
 const memberList = z.object({ members: z.array(z.object({ ID: z.string(), name: z.string().default('') })) });
 
 interface NamedMember {
@@ -60,10 +63,10 @@ interface NamedMember {
 
 async function membersAt(client: ClusterClient, endpoint: string): Promise<readonly NamedMember[]> {
   try {
-    const signal = AbortSignal.timeout(NAMES_MS);
+    const signal = AbortSignal.timeout(MEMBER_LIST_TIMEOUT_MS);
     const list = await client.json(endpoint, '/v3/cluster/member/list', { body: {}, signal });
     const { members } = memberList.parse(list);
-    // Commands are separated by spaces.
+    // A name with spaces could not be used in a command.
     const named = members.filter(({ name }) => /^[\w.-]+$/.test(name));
     return named.map(({ ID, name }) => ({ id: BigInt(ID).toString(16), name }));
   } catch {
@@ -77,10 +80,10 @@ async function* batchesOf(
 ): AsyncGenerator<readonly TraceLine[]> {
   const decoder = new TextDecoder();
   let rest = '';
-  for await (const piece of body) {
-    // Only the middle of a long value has no quotation mark.
-    if (isInLongValue(rest) && !piece.includes(QUOTE)) continue;
-    const text = rest + decoder.decode(piece, { stream: true });
+  for await (const chunk of body) {
+    // A chunk without a quotation mark is entirely inside the long value, and can be skipped.
+    if (isInLongValue(rest) && !chunk.includes(QUOTE)) continue;
+    const text = rest + decoder.decode(chunk, { stream: true });
     const lines = text.replace(longValues, '$1').split('\n');
     rest = lines.pop() ?? '';
     yield lines.map((line) => JSON.parse(withNames(line)) as TraceLine);
@@ -88,8 +91,8 @@ async function* batchesOf(
 }
 
 /**
- * The page shows only the beginning of a value. The rest of large ones would keep it and this process busy
- * for seconds. The number is a multiple of 4, so that the text decodes to whole bytes.
+ * Only the beginning of a value is displayed. Large values would keep this process and the browser busy for
+ * seconds. The limit is a multiple of 4, so that the base64 decodes to whole bytes.
  */
 const KEPT_CHARACTERS = 2000;
 const VALUE = '"base64":"';

@@ -20,7 +20,7 @@ export interface Actor {
 
 type MomentTime = Pick<Moment, 'number' | 'timeMs'>;
 
-/** Some events have no snapshot: those for an actor that has stopped. */
+/** A bound, because events for a stopped actor never get a snapshot. */
 const MAX_ARRIVALS = 100;
 
 export class ActorRecord {
@@ -30,7 +30,7 @@ export class ActorRecord {
   readonly log = new TracedLog();
   readonly logs = new ValueHistory<TracedEntry | null>();
   readonly timers: TimerHistory;
-  /** The events that arrived, and whose snapshots have not. */
+  /** The events that are still waiting for their snapshots. */
   #arrivals: EventInspection[] = [];
 
   /** `onTimerEnd` gets the duration of each timer that expired or was cancelled. */
@@ -39,22 +39,25 @@ export class ActorRecord {
     this.timers = new TimerHistory(onTimerEnd);
   }
 
-  /** The snapshot after this event follows. */
+  /** Queues an event until its snapshot arrives. */
   await(event: EventInspection): void {
     if (this.#arrivals.length >= MAX_ARRIVALS) this.#arrivals = [];
     this.#arrivals.push(event);
   }
 
   /**
-   * `event` is the one that the snapshot names. Other events may have arrived since: an actor handles an event
-   * to the end, and only then the answers to its messages.
+   * `event` is the one that the snapshot names. Other events may have been queued since: an actor runs each
+   * event to completion before it handles the responses to its messages.
    */
   takeArrival(event: { readonly type: string }): EventInspection | undefined {
-    const place = this.#arrivals.findIndex((one) => one.event.type === event.type);
-    return place === -1 ? undefined : this.#arrivals.splice(0, place + 1).at(-1);
+    const position = this.#arrivals.findIndex((one) => one.event.type === event.type);
+    return position === -1 ? undefined : this.#arrivals.splice(0, position + 1).at(-1);
   }
 
-  /** Applies the trace lines of a moment. `step` is the last of them; null: it is no step. */
+  /**
+   * Applies the trace lines of a moment. `step` summarizes the last of them, or is null if that is not a
+   * step.
+   */
   follow(lines: readonly TraceLine[], step: BriefStep | null, { number, timeMs }: MomentTime): void {
     for (const line of lines) {
       this.log.take(line);

@@ -4,7 +4,7 @@ import { ValueHistory } from './value-history.ts';
 
 export type AvailabilityState = 'up' | 'down' | 'paused';
 
-/** The largest difference between the clocks of two processes on one machine. */
+/** The maximum clock skew between two processes on one machine. */
 const MAX_CLOCK_DIFFERENCE_MS = 1000;
 
 export class Availability {
@@ -29,12 +29,18 @@ export class Availability {
     this.#states.add(number, 'up');
   }
 
-  /** A server that was down is up with its first step. This only counts if that has arrived before. */
+  /**
+   * A server that was down is up from its first step on, so this only matters if that step arrived before the
+   * note.
+   */
   start(number: number): void {
     if (this.#lastStep > this.#states.lastChangeAt(number)) this.#states.add(number, 'up');
   }
 
-  /** `isStart`: the first step of a life. Without a note, the server has been down since its last step. */
+  /**
+   * `isStart` marks the first step after a boot. Unless a note said otherwise, the server was down since its
+   * previous step.
+   */
   step(number: number, timeMs: number, isStart: boolean): void {
     const state = this.at(number);
     if (isStart && state !== 'down' && this.#lastStep >= 0 && this.#lastStep + 1 < number)

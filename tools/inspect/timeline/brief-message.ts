@@ -1,17 +1,17 @@
-/** Messages as traces have them, and the few properties of them that stay in memory. */
+/** Messages as they appear in traces, and the summary of them that is kept in memory. */
 
 export interface TracedMessage {
   readonly type: string;
   readonly [field: string]: unknown;
 }
 
-/** The properties of a message that the page draws. Equal messages share one object. */
+/** The properties of a message that are displayed. Equal summaries share one object. */
 export interface BriefMessage {
   readonly type: string;
   /** Null: the message has none. */
   readonly term: number | null;
   readonly hasEntries: boolean;
-  /** True for a vote that was not granted, and for entries that did not match. */
+  /** True for a vote that was not granted, and for a rejected AppendEntries. */
   readonly isRefusal: boolean;
 }
 
@@ -38,7 +38,7 @@ export interface SentMessage {
   readonly brief: BriefMessage;
   /** Null: it carries none. */
   readonly entries: EntryRange | null;
-  /** The same where it is sent and where it arrives. */
+  /** Matches the message in the sender's trace with the one in the receiver's. */
   readonly key: string;
 }
 
@@ -46,13 +46,13 @@ export function sentMessage(message: TracedMessage): SentMessage {
   return { brief: briefOf(message), entries: rangeOf(message), key: keyOf(message) };
 }
 
-/** The positions of its entries in the log, which follow the one at prevLogIndex. Null: it has none. */
+/** The log indexes of its entries, which follow prevLogIndex. Null if it has none. */
 function rangeOf({ entries, prevLogIndex }: TracedMessage): EntryRange | null {
   if (!Array.isArray(entries) || entries.length === 0 || typeof prevLogIndex !== 'number') return null;
   return { first: prevLogIndex + 1, last: prevLogIndex + countOf(entries) };
 }
 
-/** Without the payload, which sender and receiver may write differently. */
+/** Excludes the payload, which sender and receiver may trace differently. */
 export function keyOf(message: TracedMessage): string {
   let key = message.type;
   for (const name of Object.keys(message).sort()) {

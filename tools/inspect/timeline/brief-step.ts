@@ -1,6 +1,6 @@
 /**
- * What the timeline keeps of a step of a server, besides its trace line. It is plain data, so that a worker
- * can derive it and send it to the page.
+ * The summary that the timeline keeps of a server's step, besides its trace line. It is plain data, so that a
+ * worker can compute it and post it to the main thread.
  */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
@@ -19,7 +19,7 @@ export interface BriefStep {
   readonly sent: readonly { readonly to: string; readonly message: SentMessage }[];
   readonly timers: readonly TimerChange[];
   readonly log: readonly LogChange[];
-  /** Null: the step has no requests, answers or votes. */
+  /** Null if the step has no requests, responses or votes. */
   readonly facts: StepFacts | null;
   /** The fields of the state that changed. */
   readonly after: StepLine['after'];
@@ -59,7 +59,7 @@ function sendingsIn({ orders }: StepLine): BriefStep['sent'] {
   }));
 }
 
-/** The fields that the page shows. */
+/** Keeps only the fields that are displayed. */
 function briefEvent({ type, timer, id, peer }: TracedMessage): BriefEvent {
   return {
     type,

@@ -36,7 +36,7 @@ export class Flights {
       this.#add({ from, to, message, moment }, { sentIn: moment, endedIn: isLost ? moment : null, isLost });
   }
 
-  /** The arrival may come before the sending, because the clocks of two servers differ. */
+  /** The arrival may be recorded before the send, because the servers' clocks are skewed. */
   arrived({ from, to, message, moment }: Sending): BriefMessage {
     const flight =
       this.#take(from, to, ({ flight, key }) => flight.sentIn !== null && key === message.key) ??
@@ -68,7 +68,7 @@ export class Flights {
     flight.isLost = true;
   }
 
-  /** Messages on these links do not arrive any more. */
+  /** Marks all messages in flight on broken links as lost. */
   loseAll(isBroken: (from: string, to: string) => boolean, moment: number): void {
     for (const open of this.#open.values())
       for (const { flight } of open) {
@@ -109,7 +109,7 @@ export class Flights {
     const link = linkOf(from, to);
     const open = this.#open.get(link) ?? [];
     open.push({ flight, key: message.key });
-    // Lost messages never arrive. Without a limit, each search would take longer.
+    // Lost messages are never matched. Without a bound, every search would get slower.
     if (open.length > 2 * MAX_OPEN_FLIGHTS) open.splice(0, MAX_OPEN_FLIGHTS);
     this.#open.set(link, open);
     return flight;

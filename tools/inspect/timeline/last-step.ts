@@ -1,8 +1,8 @@
 import type { Timeline } from './timeline.ts';
 
 /**
- * The sentence of a tour and the text of a command are no steps: this gives the last step before them. Any
- * other moment is returned as it is.
+ * Tour captions and commands are not steps, so for them this returns the last step before. Any other moment
+ * is returned unchanged.
  */
 export function lastStepAt(timeline: Timeline, moment: number): number {
   const kindAt = (at: number) => timeline.moment(at)?.note?.kind ?? '';

@@ -10,7 +10,7 @@ export type StateValue = string | { readonly [name: string]: StateValue };
 export interface Moment {
   /** Counts from 0. It does not change when older moments are dropped. */
   readonly number: number;
-  /** By the clock of the server or program that sent it. */
+  /** According to the clock of the server or program that sent it. */
   readonly timeMs: number;
   /** 'n1'; null: it concerns the whole cluster. */
   readonly actor: string | null;
@@ -22,7 +22,7 @@ export interface Moment {
   readonly snapshot: Snapshot | null;
   /** The message that arrived from `from`; null: none. */
   readonly message: BriefMessage | null;
-  /** Of a Raft server; null: the step has no requests, answers or votes. */
+  /** Only for a Raft server. Null if the step has no requests, responses or votes. */
   readonly facts: StepFacts | null;
   readonly note: ClusterNote['note'] | null;
 }
@@ -32,10 +32,10 @@ export interface Snapshot {
   readonly value: StateValue;
   readonly context: unknown;
   readonly status: string;
-  /** Of a Raft server. */
+  /** Only for a Raft server. */
   readonly view: KnownView | null;
   readonly lines: readonly TraceLine[];
-  /** The transitions that an XState program took, if the trace says it: see `KnownStep`. */
+  /** The transitions that an XState program took, if the trace records them: see `KnownStep`. */
   readonly taken?: readonly string[];
 }
 

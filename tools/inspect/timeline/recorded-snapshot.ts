@@ -1,4 +1,6 @@
-/** The state after a step of a recorded trace. Its line stays text, and is parsed when it is shown. */
+/**
+ * The state after a step of a recorded trace. The trace line is kept as text, and parsed only for display.
+ */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
 import type { KnownView } from '../protocol/inspection.ts';
@@ -12,18 +14,18 @@ export interface RecordedStep {
   readonly text: string;
 }
 
-/** The numbers and the times of trace lines, by the clocks of their servers. */
+/** The step numbers of trace lines, and their times by the servers' uncorrected clocks. */
 export interface LineStamps {
   readonly numbers: Float64Array;
   readonly clocksMs: Float64Array;
 }
 
 export interface RecordedLine {
-  /** Its number and its time are those of another line. */
+  /** Shared between equal steps, so the number and time in it may be those of another line. */
   readonly text: string;
   readonly stamps: LineStamps;
-  /** Of the line in `stamps`. */
-  readonly place: number;
+  /** The index of the line in `stamps`. */
+  readonly index: number;
 }
 
 export class RecordedSnapshot implements Snapshot {
@@ -31,13 +33,13 @@ export class RecordedSnapshot implements Snapshot {
   readonly view: KnownView;
   readonly #text: string;
   readonly #stamps: LineStamps;
-  readonly #place: number;
+  readonly #index: number;
 
-  constructor(view: KnownView, { text, stamps, place }: RecordedLine) {
+  constructor(view: KnownView, { text, stamps, index }: RecordedLine) {
     this.view = view;
     this.#text = text;
     this.#stamps = stamps;
-    this.#place = place;
+    this.#index = index;
   }
 
   get value(): string {
@@ -50,14 +52,14 @@ export class RecordedSnapshot implements Snapshot {
 
   get lines(): readonly StepLine[] {
     const { numbers, clocksMs } = this.#stamps;
-    const [step, time] = [numbers[this.#place] as number, clocksMs[this.#place] as number];
+    const [step, time] = [numbers[this.#index] as number, clocksMs[this.#index] as number];
     return [{ ...(JSON.parse(this.#text) as StepLine), step, time }];
   }
 }
 
 const stopped = new WeakMap<Snapshot, Snapshot>();
 
-/** The state of an actor whose process is down. The disk keeps the term, the vote and the log. */
+/** The state of an actor whose process is down: only the term, the vote and the log persist. */
 export function stoppedSnapshot(last: Snapshot): Snapshot {
   const known = stopped.get(last);
   if (known !== undefined) return known;

@@ -1,16 +1,16 @@
 /** Decides how many of the oldest moments a timeline drops to stay within its limits. */
 
 export class Retention {
-  readonly #mostMoments: number;
-  readonly #mostCharacters: number;
+  readonly #maxMoments: number;
+  readonly #maxCharacters: number;
   /** The size of each stored moment. */
   #charactersPerMoment: number[] = [];
   #characters = 0;
   #nextCharacters = 0;
 
-  constructor(mostMoments: number, mostCharacters: number) {
-    this.#mostMoments = mostMoments;
-    this.#mostCharacters = mostCharacters;
+  constructor(maxMoments: number, maxCharacters: number) {
+    this.#maxMoments = maxMoments;
+    this.#maxCharacters = maxCharacters;
   }
 
   /** Adds to the size of the next moment. */
@@ -18,7 +18,7 @@ export class Retention {
     this.#nextCharacters += characters;
   }
 
-  /** Adds a moment. Returns how many of the oldest to drop: seldom any, and then many at once. */
+  /** Adds a moment, and returns how many of the oldest to drop. They are dropped rarely, in large batches. */
   addMoment(): number {
     this.#charactersPerMoment.push(this.#nextCharacters);
     this.#characters += this.#nextCharacters;
@@ -28,7 +28,7 @@ export class Retention {
 
   #isTooMuch(times: number, gone: number): boolean {
     const moments = this.#charactersPerMoment.length - gone;
-    return moments > times * this.#mostMoments || this.#characters > times * this.#mostCharacters;
+    return moments > times * this.#maxMoments || this.#characters > times * this.#maxCharacters;
   }
 
   #dropOldest(): number {

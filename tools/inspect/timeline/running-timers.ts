@@ -11,12 +11,12 @@ export type RunningTimers = ReadonlyMap<string, number>;
 /** The timer was started, or it was cancelled or expired. */
 export type TimerChange = readonly [timer: string, isStarted: boolean];
 
-/** The start time of a timer that does not run. */
+/** The start time of a timer that is not running. */
 const NEVER = Number.POSITIVE_INFINITY;
 
 export class TimerHistory {
   readonly #starts = new Map<string, ValueHistory<number>>();
-  /** The timers that run now. */
+  /** The timers that are currently running. */
   readonly #running = new Map<string, number>();
   readonly #onEnd: (timer: string, lengthMs: number) => void;
 
@@ -53,7 +53,7 @@ export class TimerHistory {
     for (const starts of this.#starts.values()) starts.forgetBefore(number);
   }
 
-  /** After a gap in the trace, exactly these timers run. */
+  /** A gap line lists all running timers, and replaces what was known. */
   #take(timers: readonly string[], sinceMs: number, number: number): void {
     for (const timer of this.#running.keys()) this.#set(timer, NEVER, number);
     for (const timer of timers) this.#set(timer, sinceMs, number);
@@ -70,7 +70,7 @@ export class TimerHistory {
 
 const none: readonly never[] = [];
 
-/** In their order. A start ends the previous run of the timer. */
+/** In order. Starting a timer cancels its previous run. */
 export function timerChangesIn({ event, orders }: StepLine): readonly TimerChange[] {
   const changes = new Map<string, boolean>();
   const expired = timerKeyOf(event as { readonly type: string });

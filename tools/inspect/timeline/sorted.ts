@@ -1,4 +1,4 @@
-/** Searches in lists that are in the order of time. */
+/** Binary search in chronological lists. */
 
 /** The position of the first item whose number is at least `least`; the length if there is none. */
 export function firstFrom<Item>(

@@ -1,4 +1,4 @@
-/** The parts of a step that explain a run. They are taken from its trace line when it arrives. */
+/** The facts of a step that are needed to describe a run, extracted from its trace line on arrival. */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
 import { beginOf, bytesIn } from './traced-log.ts';
@@ -6,9 +6,9 @@ import { beginOf, bytesIn } from './traced-log.ts';
 export interface StepFacts {
   /** The requests of clients that arrived in this step. */
   readonly requests: readonly ArrivedRequest[];
-  readonly answers: readonly GivenAnswer[];
-  /** The answer to a request for a vote; null: the step gave none. */
-  readonly vote: GivenVote | null;
+  readonly answers: readonly StepResponse[];
+  /** The response to a vote request. Null if the step sent none. */
+  readonly vote: VoteResponse | null;
 }
 
 export interface ArrivedRequest {
@@ -16,12 +16,12 @@ export interface ArrivedRequest {
   readonly kind: 'put' | 'read' | 'other';
   /** The command, or the beginning of a long one; otherwise empty. */
   readonly base64: string;
-  /** Of another request: 'add n4', 'hand over to n2'. */
+  /** The description of a request of kind 'other': 'add n4', 'transfer leadership to n2'. */
   readonly text: string;
 }
 
 /** For the tokens from `token` to `token + count - 1`. */
-export interface GivenAnswer {
+export interface StepResponse {
   readonly outcome: 'done' | 'readable' | 'refused' | 'unknown';
   readonly token: number;
   readonly count: number;
@@ -30,9 +30,9 @@ export interface GivenAnswer {
   readonly leaderId?: string | null;
 }
 
-export interface GivenVote {
+export interface VoteResponse {
   readonly isGranted: boolean;
-  /** Of the request. */
+  /** The term of the request. */
   readonly term: number;
   readonly lastLogIndex: number;
   readonly lastLogTerm: number;
@@ -46,24 +46,24 @@ interface TracedEvent {
 
 const none: readonly never[] = [];
 
-/** Null: there are none. */
+/** Null if the step has no requests, responses or votes. */
 export function factsOf({ event, orders }: StepLine): StepFacts | null {
   const requests = requestsIn(event as TracedEvent);
-  let vote: GivenVote | null = null;
-  let answers: GivenAnswer[] | null = null;
+  let vote: VoteResponse | null = null;
+  let answers: StepResponse[] | null = null;
   for (const order of orders) {
     if (order[0] === 'answer') {
       answers ??= [];
-      answers.push(order[1] as GivenAnswer);
+      answers.push(order[1] as StepResponse);
     } else if (order[0] === 'send') vote = voteIn(event as TracedEvent, order[2] as TracedEvent) ?? vote;
   }
   if (requests === none && answers === null && vote === null) return null;
   return { requests, answers: answers ?? none, vote };
 }
 
-function voteIn(event: TracedEvent, { type, voteGranted }: TracedEvent): GivenVote | null {
+function voteIn(event: TracedEvent, { type, voteGranted }: TracedEvent): VoteResponse | null {
   if (type !== 'RequestVoteResponse' && type !== 'PreVoteResponse') return null;
-  const { term, lastLogIndex, lastLogTerm } = event as unknown as Omit<GivenVote, 'isGranted'>;
+  const { term, lastLogIndex, lastLogTerm } = event as unknown as Omit<VoteResponse, 'isGranted'>;
   return { isGranted: voteGranted === true, term, lastLogIndex, lastLogTerm };
 }
 
@@ -80,7 +80,9 @@ function requestsIn(event: TracedEvent): readonly ArrivedRequest[] {
     case 'ClientRead':
       return Array.from({ length: (event.count as number | undefined) ?? 0 }, (_, position) => ({
         token: token + position,
-        ...{ kind: 'read', base64: '', text: 'read' },
+        kind: 'read',
+        base64: '',
+        text: 'read',
       }));
     case 'ReconfigurationRequested':
       return [
@@ -92,7 +94,7 @@ function requestsIn(event: TracedEvent): readonly ArrivedRequest[] {
         },
       ];
     case 'TransferRequested': {
-      const text = event.target == null ? 'hand over' : `hand over to ${event.target}`;
+      const text = event.target == null ? 'transfer leadership' : `transfer leadership to ${event.target}`;
       return [{ token, kind: 'other', base64: '', text }];
     }
     default:

@@ -1,8 +1,7 @@
 /**
- * The time scale of the timeline. It is linear where something happens. A quiet period is folded: it takes
- * little space, however long it is. So an election of 60 ms is as visible as an hour without one.
- *
- * Positions are in steps: the usual distance of two events is 1. The zoom decides how many pixels a step has.
+ * The time scale of the timeline. It is linear where something happens, and idle periods are folded into
+ * little space, so an election of 60 ms is as visible as an idle hour. Positions are measured in steps, where
+ * 1 is the typical distance between two events. The zoom level sets the pixels per step.
  */
 
 export interface ScaledRun {
@@ -25,7 +24,7 @@ const LINEAR_STEPS = 5;
 /** Longer gaps grow with the logarithm of their duration, by this much per doubling. */
 const STEPS_PER_DOUBLING = 0.6;
 /** Two events at the same time are still this far apart. */
-const LEAST_STEPS = 0.4;
+const MIN_STEPS = 0.4;
 /** A compressed gap is marked as folded if it is this many times longer than a linear one. */
 const MARKED_FACTOR = 2;
 
@@ -40,13 +39,15 @@ export class TimeScale {
   /** The number of moments from which `stepMs` was derived. */
   readonly sampled: number;
   readonly #count: number;
-  /** By moment: its position, and its time, which never decreases. They are longer, to grow in place. */
+  /** The position and the monotonic time of each moment. The arrays have spare capacity, to grow in place. */
   readonly #positions: Float64Array;
   readonly #times: Float64Array;
-  /** The place of the last event. New moments may move the routine moments after it. */
+  /** The index of the last non-routine moment. New moments may shift the routine moments after it. */
   #settled = 0;
 
-  /** `earlier` is a scale of the same run with fewer moments. The new one continues it, and replaces it. */
+  /**
+   * `earlier` is a scale of the same run with fewer moments. This one takes over its arrays and extends them.
+   */
   constructor(run: ScaledRun, isFolded: boolean, earlier: TimeScale | null = null) {
     this.first = run.first;
     this.last = run.last;
@@ -55,11 +56,11 @@ export class TimeScale {
     const begun = earlier !== null && canGrow(earlier, run, isFolded) ? earlier : null;
     this.stepMs = begun === null ? usualGapMs(run) : begun.stepMs;
     this.sampled = begun === null ? this.#count : begun.sampled;
-    this.#positions = withSpace(begun === null ? null : begun.#positions, this.#count);
-    this.#times = withSpace(begun === null ? null : begun.#times, this.#count);
+    this.#positions = withCapacity(begun === null ? null : begun.#positions, this.#count);
+    this.#times = withCapacity(begun === null ? null : begun.#times, this.#count);
     this.folds = begun === null ? [] : begun.folds;
     this.#settled = begun === null ? 0 : begun.#settled;
-    this.#place(run);
+    this.#layOut(run);
   }
 
   /** The position of the last moment. */
@@ -68,8 +69,8 @@ export class TimeScale {
   }
 
   positionOf(moment: number): number {
-    const place = Math.max(0, Math.min(moment - this.first, this.#count - 1));
-    return this.#positions[place] ?? 0;
+    const index = Math.max(0, Math.min(moment - this.first, this.#count - 1));
+    return this.#positions[index] ?? 0;
   }
 
   /** The last moment at or before that position. */
@@ -99,19 +100,19 @@ export class TimeScale {
     return between(timeMs, this.#count, [this.#times, this.#positions]);
   }
 
-  #place(run: ScaledRun): void {
+  #layOut(run: ScaledRun): void {
     const settledPosition = this.#positions[this.#settled] ?? 0;
     while ((this.folds.at(-1)?.from ?? -1) > settledPosition) this.folds.pop();
     if (this.#settled === 0 && this.#count > 0) this.#times[0] = run.timeMs(run.first);
     let from = this.#settled;
-    for (let place = from + 1; place < this.#count; place += 1) {
-      // The clocks of two servers may differ.
-      this.#times[place] = Math.max(this.#times[place - 1] as number, run.timeMs(run.first + place));
-      const isEvent = !run.isRoutine(run.first + place);
-      if (!isEvent && place < this.#count - 1) continue;
-      this.#placeGap(from, place);
-      if (isEvent) this.#settled = place;
-      from = place;
+    for (let index = from + 1; index < this.#count; index += 1) {
+      // Keeps time monotonic despite clock skew between servers.
+      this.#times[index] = Math.max(this.#times[index - 1] as number, run.timeMs(run.first + index));
+      const isEvent = !run.isRoutine(run.first + index);
+      if (!isEvent && index < this.#count - 1) continue;
+      this.#placeGap(from, index);
+      if (isEvent) this.#settled = index;
+      from = index;
     }
   }
 
@@ -123,21 +124,21 @@ export class TimeScale {
     const isMarked = this.isFolded && steps > MARKED_FACTOR * LINEAR_STEPS;
     this.#positions[to] = start + width;
     if (isMarked) this.folds.push({ from: start + 1, to: start + width - 1 });
-    for (let place = from + 1; place < to; place += 1) {
-      const passed = ((this.#times[place] as number) - (this.#times[from] as number)) / this.stepMs;
-      this.#positions[place] = start + placeInGap(passed, steps, width, isMarked);
+    for (let index = from + 1; index < to; index += 1) {
+      const passed = ((this.#times[index] as number) - (this.#times[from] as number)) / this.stepMs;
+      this.#positions[index] = start + offsetInGap(passed, steps, width, isMarked);
     }
   }
 }
 
-/** The duration of a step is derived again while a run is short. */
+/** While a run is short, the duration of a step is recomputed each time the run doubles. */
 function canGrow(scale: TimeScale, { first, last }: ScaledRun, isFolded: boolean): boolean {
   const isSampled = scale.sampled >= SAMPLED_MOMENTS || last - first + 1 < 2 * scale.sampled;
   return scale.first === first && scale.isFolded === isFolded && scale.last <= last && isSampled;
 }
 
 /** The first and the last step of a fold are linear. */
-function placeInGap(passed: number, steps: number, width: number, isMarked: boolean): number {
+function offsetInGap(passed: number, steps: number, width: number, isMarked: boolean): number {
   if (steps <= 0) return 0;
   if (!isMarked) return (passed / steps) * width;
   if (passed <= 1) return passed;
@@ -146,11 +147,11 @@ function placeInGap(passed: number, steps: number, width: number, isMarked: bool
 }
 
 function widthOf(steps: number): number {
-  if (steps <= LINEAR_STEPS) return Math.max(LEAST_STEPS, steps);
+  if (steps <= LINEAR_STEPS) return Math.max(MIN_STEPS, steps);
   return LINEAR_STEPS + STEPS_PER_DOUBLING * Math.log2(steps / LINEAR_STEPS);
 }
 
-/** Enough moments to know the usual gap. */
+/** Enough moments to estimate the typical gap. */
 const SAMPLED_MOMENTS = 4_000;
 
 /** A power of two near the median gap between two events, so that new moments seldom change the scale. */
@@ -169,7 +170,7 @@ function usualGapMs({ first, last, timeMs, isRoutine }: ScaledRun): number {
 }
 
 /** The same array if it is long enough. */
-function withSpace(values: Float64Array | null, count: number): Float64Array {
+function withCapacity(values: Float64Array | null, count: number): Float64Array {
   if (values !== null && values.length >= count) return values;
   const longer = new Float64Array(Math.ceil(count * 1.5));
   if (values !== null) longer.set(values);
@@ -188,7 +189,7 @@ function countUpTo(values: Float64Array, count: number, value: number): number {
   return low;
 }
 
-/** Finds `value` in the first array, and interpolates the value at the same place in the other. */
+/** Finds `value` in the first array, and interpolates the value at the same position in the second. */
 function between(value: number, count: number, [from, to]: readonly [Float64Array, Float64Array]): number {
   const next = countUpTo(from, count, value);
   if (next === 0) return to[0] ?? 0;

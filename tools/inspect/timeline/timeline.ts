@@ -1,6 +1,6 @@
 /**
- * The steps of all servers and programs, in the order of their arrival, and the state at any moment.
- * The oldest moments are dropped at a limit, but the state that they led to stays.
+ * The steps of all servers and programs in arrival order, and the state at any moment. At a limit, the oldest
+ * moments are dropped, but the state that they led to is kept.
  */
 
 import type {
@@ -26,7 +26,7 @@ import type { RunningTimers } from './running-timers.ts';
 import type { TracedEntry } from './traced-log.ts';
 import { ValueHistory } from './value-history.ts';
 
-/** A step as it becomes a moment. */
+/** The data from which a step's moment is built. */
 interface Taken extends Pick<Moment, 'timeMs' | 'from'> {
   readonly event: { readonly type: string };
   readonly snapshot: Snapshot;
@@ -47,9 +47,11 @@ export class Timeline {
   /** The moments of violated invariants. */
   readonly violations: number[] = [];
 
-  /** `mostCharacters` limits the sum that `countCharacters` gets, because a few moments may be large. */
-  constructor(capacity = 200_000, mostCharacters = Number.POSITIVE_INFINITY) {
-    this.#retention = new Retention(capacity, mostCharacters);
+  /**
+   * `maxCharacters` limits the total size reported to `countCharacters`, since a few moments may be large.
+   */
+  constructor(capacity = 200_000, maxCharacters = Number.POSITIVE_INFINITY) {
+    this.#retention = new Retention(capacity, maxCharacters);
   }
 
   /** The number of the oldest stored moment, which is also the number of dropped moments. */
@@ -62,7 +64,7 @@ export class Timeline {
     return this.#forgotten + this.#moments.length - 1;
   }
 
-  /** True before the first message of a server or another actor. There may be notes that say why. */
+  /** True before the first message of any actor. The timeline may still have notes that explain why. */
   get isEmpty(): boolean {
     return this.last < this.first || this.#known.size === 0;
   }
@@ -83,7 +85,10 @@ export class Timeline {
     return this.#known.get(id)?.actor ?? null;
   }
 
-  /** Of a server that is down: what its disk has. Its role is 'down', and no state of the chart is active. */
+  /**
+   * For a server that is down, this is its persistent state: the role is 'down', and no chart state is
+   * active.
+   */
   snapshotAt(id: string, number: number): Snapshot | null {
     const snapshot = this.#known.get(id)?.snapshots.at(number) ?? null;
     return snapshot === null || this.isRunningAt(id, number) ? snapshot : stoppedSnapshot(snapshot);
@@ -98,7 +103,7 @@ export class Timeline {
     return this.#known.get(id)?.snapshots.nextChangeAfter(number) ?? null;
   }
 
-  /** A paused server runs, but takes no steps. */
+  /** A paused server is up, but takes no steps. */
   availabilityAt(id: string, number: number): AvailabilityState {
     return this.#known.get(id)?.availability.at(number) ?? 'up';
   }
@@ -144,12 +149,12 @@ export class Timeline {
 
   take(message: TracedStep | Inspection): void {
     if (message.type === '@raftchart.step') return this.#takeTraced(message);
-    if (message.type === '@raftchart.note') return this.#remark(message);
-    // The steps of a live Raft server come within the messages that other programs get.
+    if (message.type === '@raftchart.note') return this.#takeNote(message);
+    // A live Raft server's steps arrive embedded in XState inspection messages.
     if (message.raft != null) return this.#takeTraced(message.raft);
     if (message.raft === null) return;
     if (message.type === '@xstate.actor') return this.#begin(message);
-    if (message.type === '@xstate.event') return this.#know(message.sessionId).await(message);
+    if (message.type === '@xstate.event') return this.#recordOf(message.sessionId).await(message);
     this.#settle(message);
   }
 
@@ -158,20 +163,20 @@ export class Timeline {
     const step = last?.kind === 'step' ? briefStep(last, server) : null;
     const { event, from } = step ?? { event: { type: 'Gap' }, from: null };
     const snapshot = { value: view.role, context: view, status: 'active', view, lines };
-    this.#addStep(this.#know(server), { timeMs, event, from, snapshot, lines }, step);
+    this.#addStep(this.#recordOf(server), { timeMs, event, from, snapshot, lines }, step);
   }
 
   /** Takes a step of a recorded trace. The timeline keeps its text instead of the parsed line. */
   takeStep(step: BriefStep, timeMs: number, line: RecordedLine): void {
     const { event, from, server } = step;
-    const known = this.#know(server);
+    const known = this.#recordOf(server);
     const view = viewAfter(known.snapshots.newest?.view ?? null, step.after);
     const snapshot = new RecordedSnapshot(view, line);
     this.#addStep(known, { timeMs, event, from, snapshot, lines: [] }, step);
   }
 
   #begin({ sessionId, name, definition, parentId, snapshot }: ActorInspection): void {
-    const known = this.#know(sessionId);
+    const known = this.#recordOf(sessionId);
     known.actor = {
       ...known.actor,
       name: name ?? sessionId,
@@ -181,7 +186,7 @@ export class Timeline {
     if (snapshot?.value !== undefined) known.snapshots.add(Math.max(0, this.last), snapshotOf(snapshot));
   }
 
-  #know(id: string): ActorRecord {
+  #recordOf(id: string): ActorRecord {
     const known = this.#known.get(id);
     if (known !== undefined) return known;
     const fresh = new ActorRecord(id, Math.max(0, this.last), (timer, lengthMs) => {
@@ -191,18 +196,19 @@ export class Timeline {
     return fresh;
   }
 
-  #settle({ sessionId, event, createdAt, snapshot, known: said }: SnapshotInspection): void {
-    const known = this.#know(sessionId);
+  #settle({ sessionId, event, createdAt, snapshot, known: details }: SnapshotInspection): void {
+    const known = this.#recordOf(sessionId);
     const pending = known.takeArrival(event);
     const taken = {
       timeMs: Number(createdAt),
       event: pending?.event ?? event,
       from: pending?.sourceId ?? null,
-      snapshot: said === undefined ? snapshotOf(snapshot) : { ...snapshotOf(snapshot), taken: said.taken },
+      snapshot:
+        details === undefined ? snapshotOf(snapshot) : { ...snapshotOf(snapshot), taken: details.taken },
       lines: [],
     };
     this.#addStep(known, taken, null);
-    for (const { to, event: sent } of said?.sent ?? [])
+    for (const { to, event: sent } of details?.sent ?? [])
       this.flights.sent({ from: sessionId, to, message: sentMessage(sent), moment: this.last });
   }
 
@@ -221,7 +227,7 @@ export class Timeline {
       this.flights.sent({ from: id, to, message, moment: number }, this.#isBroken(id, to));
   }
 
-  /** Most other programs do not say what they send, because their actors share a process. */
+  /** Most XState programs do not report what they send, because their actors share a process. */
   #arrive({ from, event }: Taken, to: string, step: BriefStep | null): BriefMessage | null {
     if (from === null) return null;
     const moment = this.last + 1;
@@ -229,12 +235,12 @@ export class Timeline {
     return this.flights.passed({ from, to, message: sentMessage(event as TracedMessage), moment });
   }
 
-  #remark({ timeMs, note }: ClusterNote): void {
+  #takeNote({ timeMs, note }: ClusterNote): void {
     const actor = 'server' in note && !('isUnnamed' in note) ? note.server : null;
     const number = this.last + 1;
     this.#append({ number, timeMs, actor, ...noStep, note });
     if (actor !== null)
-      this.#changeAvailability(note.kind, this.#know(actor).availability, { number, timeMs });
+      this.#changeAvailability(note.kind, this.#recordOf(actor).availability, { number, timeMs });
     if (note.kind === 'partition') this.#partitions.add(number, note);
     if (note.kind === 'partition' || note.kind === 'down')
       this.flights.loseAll((from, to) => this.#isBroken(from, to), number);
@@ -271,7 +277,7 @@ export class Timeline {
     this.#partitions.forgetBefore(this.#forgotten);
     this.flights.forgetBefore(this.#forgotten);
     while ((this.violations[0] ?? Infinity) < this.#forgotten) this.violations.shift();
-    // A program may start any number of actors.
+    // Forgets stopped actors, because a program may spawn any number of them.
     for (const [id, { snapshots }] of this.#known)
       if (
         snapshots.at(this.last)?.status === 'stopped' &&

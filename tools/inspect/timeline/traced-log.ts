@@ -1,6 +1,6 @@
 /**
- * The log of a server at every moment, as a linked list from the last entry back. An appended entry changes
- * no other one, so all moments share their entries. Only the last entries are kept.
+ * The log of a server at every moment, as a persistent list linked from the last entry backwards. Appending
+ * changes no other entry, so all moments share their entries. Only the most recent entries are kept.
  */
 
 import type { Configuration, LogPosition } from '../../../generated/vocabulary.ts';
@@ -13,7 +13,7 @@ export interface TracedEntry {
   readonly kind: string;
   /** The command, or the beginning of a long one; null if the trace only refers to another line. */
   readonly base64: string | null;
-  /** The members; null: it does not change them. */
+  /** Null unless the entry changes the membership. */
   readonly configuration: Configuration | null;
   /** Null: it is the first entry, or the previous one was dropped. */
   previous: TracedEntry | null;
@@ -21,7 +21,7 @@ export interface TracedEntry {
 
 type SavedEntry = Omit<TracedEntry, 'previous'>;
 
-/** Entries that replace what was there and behind them, or a snapshot that replaces the whole log. */
+/** Entries that overwrite the log from their index on, or a snapshot that replaces the whole log. */
 export type LogChange = { readonly entries: readonly SavedEntry[] } | { readonly start: LogPosition };
 
 /** The minimum number of entries that are kept. */
@@ -36,7 +36,7 @@ interface EntryInTrace {
 }
 
 export class TracedLog {
-  /** All kept entries, without a gap. */
+  /** All retained entries, with contiguous indexes. */
   #entries: TracedEntry[] = [];
 
   /** The last entry; null: the log is empty. */
@@ -70,13 +70,15 @@ export class TracedLog {
     (this.#entries[0] as TracedEntry).previous = null;
   }
 
-  /** A snapshot replaces the whole log. Entries that it covers stay, unless they differ from it. */
+  /**
+   * A snapshot replaces the whole log. The entries that it covers are kept for display, unless they conflict.
+   */
   #restart({ index, term }: LogPosition): void {
     this.#keepUpTo(index);
     if (this.last?.term !== term) this.#entries = [];
   }
 
-  /** The log is empty if it does not reach `index`. */
+  /** Truncates the log after `index`. Clears it if it does not contain that index. */
   #keepUpTo(index: number): void {
     const [first, last] = [this.#entries[0], this.last];
     if (first === undefined || last === null || last.index === index) return;
@@ -111,7 +113,7 @@ function savedEntry(
   return { index, term, kind, base64, configuration };
 }
 
-/** A multiple of 4, so that the text decodes to whole bytes. */
+/** A multiple of 4, so that the base64 decodes to whole bytes. */
 const KEPT_CHARACTERS = 400;
 
 /** A substring would keep the whole string in memory, so its characters are copied. */
@@ -120,7 +122,7 @@ export function beginOf(base64: string | null): string | null {
   return [...base64.slice(0, KEPT_CHARACTERS)].join('');
 }
 
-/** The byte strings of an event. The orders of the step refer to them by position. */
+/** The byte strings in an event. The step's effects refer to them by position. */
 export function bytesIn(value: unknown): readonly string[] {
   if (typeof value !== 'object' || value === null) return [];
   const { base64 } = value as { readonly base64?: unknown };

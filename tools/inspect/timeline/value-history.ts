@@ -27,29 +27,29 @@ export class ValueHistory<Value> {
 
   /** Undefined before the first entry. */
   at(number: number): Value | undefined {
-    return this.#values[this.#placeOf(number)];
+    return this.#values[this.#indexAt(number)];
   }
 
   /** The moment since which the value at `number` holds; -1: there is no value. */
   lastChangeAt(number: number): number {
-    return this.#numbers[this.#placeOf(number)] ?? -1;
+    return this.#numbers[this.#indexAt(number)] ?? -1;
   }
 
   /** The moment of the next change after `number`. */
   nextChangeAfter(number: number): number | undefined {
-    return this.#numbers[this.#placeOf(number) + 1];
+    return this.#numbers[this.#indexAt(number) + 1];
   }
 
   /** Drops all entries before the one that holds at `number`. */
   forgetBefore(number: number): void {
-    const position = this.#placeOf(number);
+    const position = this.#indexAt(number);
     if (position <= 0) return;
     this.#numbers.splice(0, position);
     this.#values.splice(0, position);
   }
 
   /** The position of the last entry whose number is not greater; -1: there is none. */
-  #placeOf(number: number): number {
+  #indexAt(number: number): number {
     return firstNumberFrom(this.#numbers, number + 1) - 1;
   }
 }

@@ -1,17 +1,17 @@
 /**
- * Estimates how far the clock of each server is ahead, from the messages between them, as NTP does: a message
- * is received after it was sent. The fastest one in each direction limits the difference.
+ * Estimates each server's clock offset from the messages between servers, as NTP does: a message is received
+ * after it was sent, so the fastest one in each direction bounds the offset.
  */
 
-/** The fastest message from one server to another: its duration, by the clocks of both. */
+/** By link: the shortest apparent transit time, measured with the clocks of sender and receiver. */
 export type FastestMs = ReadonlyMap<string, number>;
 
 export const linkOf = (from: string, to: string) => `${from} ${to}`;
 
-/** Clocks that are this close are equal. */
+/** Clocks within this distance count as equal. */
 const EQUAL_MS = 50;
 
-/** By server, in milliseconds. Null: no messages link it to the others, so its clock is unknown. */
+/** The clock offset of each server, in milliseconds. Null if no messages connect it to the others. */
 export type ClocksAhead = ReadonlyMap<string, number | null>;
 
 export function clocksAhead(servers: readonly string[], fastest: FastestMs): ClocksAhead {
@@ -41,7 +41,7 @@ function follow(server: string, aheadMs: number, search: Search): void {
   }
 }
 
-/** True if messages link all servers, also through others. */
+/** True if messages connect all servers, directly or indirectly. */
 export const isLinked = (servers: readonly string[], fastest: FastestMs) =>
   largestGroup(servers, fastest).length === servers.length;
 
@@ -55,8 +55,8 @@ function largestGroup(servers: readonly string[], fastest: FastestMs): readonly 
 }
 
 /**
- * By how much the clock of `other` is ahead of that of `one`. 0 if all messages arrive after they were sent,
- * so that nothing needs a correction. Null: they have not exchanged messages, or the difference changes.
+ * How far the clock of `other` is ahead of that of `one`. 0 if no message arrives before it was sent, so that
+ * no correction is needed. Null if they have not exchanged messages, or if the offset is not constant.
  */
 function differenceMs(one: string, other: string, fastest: FastestMs): number | null {
   const [there, back] = [fastest.get(linkOf(one, other)), fastest.get(linkOf(other, one))];
@@ -64,19 +64,19 @@ function differenceMs(one: string, other: string, fastest: FastestMs): number | 
   return there >= 0 && back >= 0 ? 0 : (there - back) / 2;
 }
 
-/** The clock that agrees with most others is right. */
+/** The clock that agrees with the most others is the reference. */
 function mostCommon(all: readonly number[]): number {
   const agreeing = (one: number) => all.filter((other) => Math.abs(one - other) < EQUAL_MS).length;
   return all.reduce((best, one) => (agreeing(one) > agreeing(best) ? one : best), all[0] ?? 0);
 }
 
-/** Smaller differences are corrected, but not worth a sentence. */
-const LEAST_TOLD_MS = 10;
+/** Smaller offsets are corrected without a warning. */
+const MIN_REPORTED_MS = 10;
 
-/** What the user must know; null: nothing. */
+/** The warning about clock skew, or null. */
 export function clockWarning(clocks: ClocksAhead): string | null {
   const known = [...clocks].flatMap(([server, ms]) => (ms === null ? [] : [{ server, ms }]));
-  const wrong = known.filter(({ ms }) => Math.abs(ms) >= LEAST_TOLD_MS);
+  const wrong = known.filter(({ ms }) => Math.abs(ms) >= MIN_REPORTED_MS);
   const sentences = wrong.map(
     ({ server, ms }) =>
       `The clock of ${server} is ${durationText(Math.abs(ms))} ${ms > 0 ? 'ahead' : 'behind'}; its times were corrected.`,

@@ -1,28 +1,28 @@
-/** Finds messages that two trace files contain: one has the sending, and the other the arrival. */
+/** Matches messages across trace files: the send in one file with the arrival in another. */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
 import { type FastestMs, isLinked, linkOf } from './clock-differences.ts';
 import { StepLines } from './step-lines.ts';
-import { TextPieces } from './text-pieces.ts';
+import { TextChunks } from './text-chunks.ts';
 
 export interface ServerFile {
   readonly server: string;
   readonly bytes: Uint8Array;
 }
 
-/** Usually, the first piece of each file has the messages of an election. */
-const PIECE_BYTES = 262_144;
-const MAX_PIECES = 256;
+/** The first chunk of each file usually contains the messages of an election. */
+const CHUNK_BYTES = 262_144;
+const MAX_CHUNKS = 256;
 
-/** Reads from the beginning until messages link all servers. */
+/** Reads from the beginning until the messages connect all servers. */
 export function fastestMessages(files: readonly ServerFile[]): FastestMs {
   const servers = [...new Set(files.map(({ server }) => server))];
   const exchanges = new Exchanges();
-  const scans = files.map(({ server, bytes }) => new Scan(server, new TextPieces(bytes, PIECE_BYTES)));
+  const scans = files.map(({ server, bytes }) => new Scan(server, new TextChunks(bytes, CHUNK_BYTES)));
   let fastest: FastestMs = new Map();
-  // After 1, 2, 4, … pieces: comparing the messages takes as long as reading a piece.
-  for (let read = 0, next = 1; read < MAX_PIECES && !isLinked(servers, fastest); next *= 2) {
-    for (; read < next; read += 1) for (const scan of scans) scan.readPiece(exchanges);
+  // Checks after 1, 2, 4, … chunks, because matching the messages costs as much as reading a chunk.
+  for (let read = 0, next = 1; read < MAX_CHUNKS && !isLinked(servers, fastest); next *= 2) {
+    for (; read < next; read += 1) for (const scan of scans) scan.readChunk(exchanges);
     fastest = exchanges.fastest();
     if (scans.every(({ isOver }) => isOver)) break;
   }
@@ -32,22 +32,22 @@ export function fastestMessages(files: readonly ServerFile[]): FastestMs {
 class Scan {
   isOver = false;
   readonly #server: string;
-  readonly #pieces: TextPieces;
+  readonly #chunks: TextChunks;
   readonly #lines = new StepLines();
 
-  constructor(server: string, pieces: TextPieces) {
+  constructor(server: string, chunks: TextChunks) {
     this.#server = server;
-    this.#pieces = pieces;
+    this.#chunks = chunks;
   }
 
-  readPiece(exchanges: Exchanges): void {
+  readChunk(exchanges: Exchanges): void {
     try {
-      const text = this.#pieces.next(1);
+      const text = this.#chunks.next(1);
       this.isOver = text === null;
       for (const line of text?.split('\n') ?? [])
         if (line.startsWith('{"kind":"step"')) this.#take(line, exchanges);
     } catch {
-      // The reader of the file says what is wrong, and where.
+      // `TraceReader` reports the error later, with its line number.
       this.isOver = true;
     }
   }
@@ -78,7 +78,7 @@ class Exchanges {
     this.#of(link, key).arrivedMs.push(timeMs);
   }
 
-  /** Heartbeats are often equal, so only messages that exist once are compared. */
+  /** Heartbeats are often identical, so only unique messages can be matched. */
   fastest(): FastestMs {
     const fastest = new Map<string, number>();
     for (const { link, sentMs, arrivedMs } of this.#all.values()) {

@@ -10,16 +10,16 @@ import { type TraceItem, TraceReader } from './trace-reader.ts';
 
 export class MergedTraces {
   readonly #readers: readonly TraceReader[];
-  /** The end of the file that goes on for longest. */
+  /** The end time of the longest trace. */
   readonly #lastMs: number;
   readonly #clockWarning: string | null;
-  /** Set if the files have no time in common. */
+  /** Set if the files do not overlap in time. */
   readonly #gapWarning: string | null;
   readonly #copiedEarlier: readonly TraceReader[];
   readonly #copyWarning: string | null;
   readonly #group = new TracedGroup();
 
-  /** Rejects with an Error that names the wrong file, and says what to do. */
+  /** Rejects with an error that names the offending file and the fix. */
   static async open(files: readonly TraceFile[]): Promise<MergedTraces> {
     const opened = files.map(async (file): Promise<OpenedTrace> => {
       const bytes = await bytesOf(file);
@@ -35,8 +35,8 @@ export class MergedTraces {
       throw new Error(
         `Cannot open ${whole.name} with other files: it describes a whole cluster. Open it alone.`,
       );
-    for (const reader of this.#readers) this.#refuseOtherGroup(reader);
-    refuseCopies(opened);
+    for (const reader of this.#readers) this.#rejectOtherGroup(reader);
+    rejectDuplicates(opened);
     this.#clockWarning = opened.length === 1 ? null : correctClocks(opened);
     const ends = opened.map(({ reader, bytes }) => endTimeMs(bytes) - reader.clockAheadMs);
     this.#lastMs = Math.max(...ends);
@@ -49,37 +49,34 @@ export class MergedTraces {
     return this.#readers.every(({ isOver }) => isOver);
   }
 
-  get #partRead(): number {
+  get #fractionRead(): number {
     const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
     return (
       sum(this.#readers.map(({ bytesRead }) => bytesRead)) / sum(this.#readers.map(({ bytes }) => bytes))
     );
   }
 
-  /** What the user must know about the files that were read; null: nothing. */
+  /** The warnings about the files read so far, or null. */
   get #warning(): string | null {
     const cut = this.#readers.find(({ cutLine }) => cutLine !== null);
     const cutWarning =
       cut === undefined
         ? null
         : `${cut.name} ends in the middle of line ${cut.cutLine}, which is left out: the server was killed, or the ` +
-          'file was copied while it was written. The page shows all steps before it.';
+          'file was copied while it was being written. The inspector shows all steps before it.';
     const early = this.#readers.find(({ earlySteps }) => earlySteps > 0);
     const earlyWarning =
       early === undefined
         ? null
-        : `${early.name} has only the end of a trace. The page shows it from the first complete state on, without the ` +
+        : `${early.name} has only the end of a trace. The inspector shows it from the first complete state on, without the ` +
           `${early.earlySteps} steps before.`;
     const all = [this.#gapWarning ?? this.#clockWarning, this.#copyWarning, earlyWarning, cutWarning];
     const warnings = all.filter((text) => text !== null);
     return warnings.length === 0 ? null : warnings.join(' ');
   }
 
-  /**
-   * The next steps of all files in the order of their times: about `count` of them, or fewer if their lines
-   * are long.
-   */
-  next(count: number, mostCharacters = Number.POSITIVE_INFINITY): TracePart {
+  /** The next steps of all files in time order: about `count` of them, or fewer if their lines are long. */
+  next(count: number, maxCharacters = Number.POSITIVE_INFINITY): TracePart {
     let characters = 0;
     const items: TraceItem[] = [];
     const [timesMs, numbers, clocksMs]: [number[], number[], number[]] = [[], [], []];
@@ -92,7 +89,7 @@ export class MergedTraces {
     };
     let failure: string | null = null;
     try {
-      while (items.length < count && characters < mostCharacters && !this.#isOver) this.#takeLine(add);
+      while (items.length < count && characters < maxCharacters && !this.#isOver) this.#takeLine(add);
     } catch (error) {
       failure = error instanceof Error ? error.message : String(error);
     }
@@ -100,16 +97,16 @@ export class MergedTraces {
       items,
       timesMs: Float64Array.from(timesMs),
       stamps: { numbers: Float64Array.from(numbers), clocksMs: Float64Array.from(clocksMs) },
-      partRead: this.#partRead,
+      fractionRead: this.#fractionRead,
       isLast: this.#isOver || failure !== null,
       failure,
-      unsaid: this.#readers[0]?.format.unsaid ?? null,
+      formatNotice: this.#readers[0]?.format.formatNotice ?? null,
       group: this.#group.name,
       warning: this.#warning,
     };
   }
 
-  #refuseOtherGroup({ nextLine, name }: TraceReader): void {
+  #rejectOtherGroup({ nextLine, name }: TraceReader): void {
     const conflict = this.#group.conflictIn(nextLine, name);
     if (conflict !== null) throw new Error(`Cannot open ${name}: ${conflict}`);
   }
@@ -117,7 +114,7 @@ export class MergedTraces {
   #takeLine(add: Add): void {
     const first = this.#readers.reduce((one, other) => (other.timeMs < one.timeMs ? other : one));
     const { timeMs, number, clockMs } = first;
-    this.#refuseOtherGroup(first);
+    this.#rejectOtherGroup(first);
     for (const item of first.take()) add(item, { timeMs, number, clockMs });
     const isEnd = first.isOver && !this.#copiedEarlier.includes(first);
     const note = isEnd ? silentEnd(first, this.#lastMs) : null;
@@ -125,14 +122,14 @@ export class MergedTraces {
   }
 }
 
-/** `number` and `clockMs` are those of the line, also if the clock is wrong. */
+/** `number` and `clockMs` are as written in the line, without clock correction. */
 type Add = (
   item: TraceItem,
-  place: { readonly timeMs: number; readonly number: number; readonly clockMs: number },
+  position: { readonly timeMs: number; readonly number: number; readonly clockMs: number },
 ) => void;
 
-/** Two files of one server must be of different times. */
-function refuseCopies(opened: readonly OpenedTrace[]): void {
+/** Two files of the same server must not overlap in time. */
+function rejectDuplicates(opened: readonly OpenedTrace[]): void {
   for (const { reader } of opened)
     for (const { reader: other, bytes } of opened)
       if (
@@ -148,42 +145,42 @@ function refuseCopies(opened: readonly OpenedTrace[]): void {
         );
 }
 
-/** Returns what the user must know about the clocks; null: nothing. */
+/** Sets the clock offset of each reader. Returns a warning about clock skew, or null. */
 function correctClocks(opened: readonly OpenedTrace[]): string | null {
   const files = opened.map(({ reader, bytes }) => ({ server: reader.firstServer ?? reader.name, bytes }));
   const servers = new Set(files.map(({ server }) => server));
   const clocks = clocksAhead([...servers], fastestMessages(files));
-  for (const [place, { reader }] of opened.entries())
-    reader.clockAheadMs = clocks.get((files[place] as (typeof files)[number]).server) ?? 0;
+  for (const [position, { reader }] of opened.entries())
+    reader.clockAheadMs = clocks.get((files[position] as (typeof files)[number]).server) ?? 0;
   return clockWarning(clocks);
 }
 
-/** If a server has several files, the next one may have the rest. */
+/** A server with several files gets no warning, because its next file may have the rest. */
 function copyWarning(early: readonly TraceReader[], all: readonly TraceReader[]): string | null {
   const alone = early.find(
     ({ firstServer }) => all.filter((one) => one.firstServer === firstServer).length === 1,
   );
   if (alone === undefined) return null;
   return (
-    `${alone.name} ends before the other files, but ${alone.firstServer} went on: the page shows its last known ` +
+    `${alone.name} ends before the other files, but ${alone.firstServer} kept running: the inspector shows its last known ` +
     'state. Copy the file again to see the rest.'
   );
 }
 
 function gapWarning(readers: readonly TraceReader[], endsMs: readonly number[]): string | null {
   const latest = readers.reduce((one, other) => (other.timeMs > one.timeMs ? other : one));
-  const before = readers.find((_, place) => {
-    const endMs = endsMs[place] as number;
+  const before = readers.find((_, position) => {
+    const endMs = endsMs[position] as number;
     return Number.isFinite(endMs) && endMs < latest.timeMs;
   });
   if (before === undefined) return null;
   return (
-    `${before.name} ends before ${latest.name} begins. They are of different runs, or the clocks of the servers ` +
-    'differ. Open the files of one run, from servers with equal clocks.'
+    `${before.name} ends before ${latest.name} begins. They are from different runs, or the clocks of the servers ` +
+    'differ. Open the files of one run, from servers with synchronized clocks.'
   );
 }
 
-/** A `File` of the browser. */
+/** The subset of the browser's `File` that is used here. */
 interface TraceFile {
   readonly name: string;
   arrayBuffer(): Promise<ArrayBuffer>;
@@ -201,8 +198,8 @@ async function bytesOf(file: TraceFile): Promise<Uint8Array> {
       ),
   );
   if (!isGzip(bytes)) return bytes;
-  const unpacked = await unpackedParts(bytes).catch((cause) =>
-    refuse(file, 'it is packed with gzip, and incomplete or damaged. Copy it again', cause),
+  const unpacked = await gunzipMembers(bytes).catch((cause) =>
+    refuse(file, 'its gzip data is incomplete or corrupt. Copy it again', cause),
   );
   try {
     refusePackedTwice(unpacked);
@@ -213,10 +210,10 @@ async function bytesOf(file: TraceFile): Promise<Uint8Array> {
 }
 
 /**
- * Files that are packed one by one may be joined. Browsers unpack only one of them at a time, and do not say
- * where it ends, so each possible end is tried.
+ * A gzip file may consist of several concatenated members. Browsers decompress only one at a time and do not
+ * report where it ends, so each possible end is tried.
  */
-async function unpackedParts(bytes: Uint8Array): Promise<Uint8Array> {
+async function gunzipMembers(bytes: Uint8Array): Promise<Uint8Array> {
   const parts: ArrayBuffer[] = [];
   for (let from = 0; from < bytes.length; ) {
     for (let to = nextStart(bytes, from + 1); ; to = nextStart(bytes, to + 1)) {
@@ -238,7 +235,9 @@ function unpacked(bytes: Uint8Array): Promise<ArrayBuffer> {
   return new Response(stream.pipeThrough(new DecompressionStream('gzip'))).arrayBuffer();
 }
 
-/** Where the next packed file may begin; the end of the bytes if nowhere. The method 8 is the only one. */
+/**
+ * The next offset that looks like a gzip header (deflate, 8, is the only method), or the end of the input.
+ */
 function nextStart(bytes: Uint8Array, from: number): number {
   for (let at = bytes.indexOf(0x1f, from); at >= 0; at = bytes.indexOf(0x1f, at + 1))
     if (bytes[at + 1] === 0x8b && bytes[at + 2] === 8 && (bytes[at + 3] as number) < 0x20) return at;

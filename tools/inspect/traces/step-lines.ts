@@ -1,6 +1,6 @@
 /**
- * Parses trace lines. Most steps of a quiet cluster differ only in their number and time, so equal ones are
- * parsed once, and share their parts.
+ * Parses trace lines. Most steps of an idle cluster differ only in their number and time, so equal ones are
+ * parsed once and share their objects.
  */
 
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
@@ -8,7 +8,7 @@ import { briefStep } from '../timeline/brief-step.ts';
 import type { RecordedStep } from '../timeline/recorded-snapshot.ts';
 
 const BEGINNING = /^\{"kind":"step",(?:"server":"([^"]*)",)?"step":(\d+),"time":([\d.]+),/;
-/** More are forgotten, because each keeps a part of the file in memory. */
+/** Bounds the cache, because each key keeps a chunk of the file in memory. */
 const MAX_KNOWN = 5_000;
 
 export class StepLines {

@@ -1,19 +1,19 @@
-/** Finds out from the ends of trace files which servers have no more steps while others go on. */
+/** Infers from the ends of trace files which servers stopped while others kept running. */
 
 import type { ClusterNote } from '../protocol/inspection.ts';
 import type { TraceReader } from './trace-reader.ts';
 
-/** Longer than a running server takes no step: it starts an election, or hears the leader. */
+/** A running server is never idle this long: it hears from the leader, or starts an election. */
 const SILENCE_MS = 3_000;
-/** A busy server handles the last messages of one that was killed later than this. */
+/** A busy server may process the last messages of a killed peer up to this much later. */
 const LATE_MS = 1_000;
 /** Enough for the last lines of a trace. */
 const TAIL_BYTES = 262_144;
 
-/** The time of the last whole line. Minus infinity: the end of the file has none. */
+/** The time of the last complete line, or -Infinity if there is none near the end of the file. */
 export const endTimeMs = (bytes: Uint8Array): number => lastTimeMs(bytes, '');
 
-/** The time of the last whole line with this text. Minus infinity: there is none near the end. */
+/** The time of the last complete line that contains `text`, or -Infinity if there is none near the end. */
 function lastTimeMs(bytes: Uint8Array, text: string): number {
   const lines = new TextDecoder().decode(bytes.subarray(-TAIL_BYTES)).trimEnd().split('\n');
   for (let line = lines.pop(); line !== undefined; line = lines.pop()) {
@@ -38,8 +38,8 @@ export interface OpenedTrace {
 }
 
 /**
- * The traces that end although their servers went on: another one has heard them since. They were copied
- * earlier than the others. `endsMs` are the ends of all traces.
+ * The traces that end early although a peer heard from their server later, which means that the file was
+ * copied before the others. `endsMs` has the end time of each trace.
  */
 export function tracesCopiedEarlier(
   opened: readonly OpenedTrace[],
@@ -51,16 +51,16 @@ export function tracesCopiedEarlier(
       ({ reader, bytes }) =>
         lastTimeMs(bytes, `"from":${JSON.stringify(server)}`) - reader.clockAheadMs > endMs + LATE_MS,
     );
-  return opened.flatMap(({ reader }, place) => {
-    const endMs = endsMs[place] as number;
+  return opened.flatMap(({ reader }, position) => {
+    const endMs = endsMs[position] as number;
     const isEarly = reader.firstServer !== null && lastMs - endMs >= SILENCE_MS;
     return isEarly && isHeardAfter(reader.firstServer, endMs) ? [reader] : [];
   });
 }
 
 /**
- * A server that was killed has not written that it ends. If other files go on for long, it has stopped after
- * its last step. `lastMs` is the end of the longest file. Null: the server may still run.
+ * A killed server writes no `end` line. If other files continue for long, it is taken to have stopped after
+ * its last step. `lastMs` is the end of the longest trace. Null if the server may still be running.
  */
 export function silentEnd(reader: TraceReader, lastMs: number): ClusterNote | null {
   const { server, lastTimeMs: timeMs } = reader;

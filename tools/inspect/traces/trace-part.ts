@@ -1,29 +1,29 @@
-/** A part of the merged traces. It is plain data, so that a worker can read the files for the page. */
+/** A batch of the merged traces. It is plain data, so that a worker can post it to the main thread. */
 
 import type { LineStamps } from '../timeline/recorded-snapshot.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import type { TraceItem } from './trace-reader.ts';
 
 export interface TracePart {
-  /** In the order of time. Equal steps are one object, which is sent once. */
+  /** In time order. Equal steps are the same object, so they are cloned only once. */
   readonly items: readonly TraceItem[];
   readonly timesMs: Float64Array;
   readonly stamps: LineStamps;
-  /** The part of all files that was read so far. */
-  readonly partRead: number;
+  /** The fraction of all files that has been read. */
+  readonly fractionRead: number;
   readonly isLast: boolean;
-  /** Why a line cannot be read. This is the last part then; null: all lines are right. */
+  /** The error for an unreadable line, which makes this the last batch. Otherwise null. */
   readonly failure: string | null;
-  /** A sentence about what an old format contains; null: the format is new. */
-  readonly unsaid: string | null;
-  /** The group of a host that the files are of; null: they are of single servers. */
+  /** A notice about what an old format lacks. Null for the current format. */
+  readonly formatNotice: string | null;
+  /** The Raft group that the files trace. Null for standalone servers. */
   readonly group: string | null;
-  /** What the user must know about the files; null: nothing. */
+  /** The warnings about the files, or null. */
   readonly warning: string | null;
 }
 
 export function takePart(timeline: Timeline, { items, timesMs, stamps }: TracePart): void {
-  for (const [place, item] of items.entries())
+  for (const [index, item] of items.entries())
     if ('type' in item) timeline.take(item);
-    else timeline.takeStep(item.brief, timesMs[place] as number, { text: item.text, stamps, place });
+    else timeline.takeStep(item.brief, timesMs[index] as number, { text: item.text, stamps, index });
 }

@@ -6,20 +6,20 @@ import type { Inspection, TracedMoment } from '../protocol/inspection.ts';
 import { formatOf, type TraceFormat, whatToOpen } from '../protocol/trace-format.ts';
 import type { RecordedStep } from '../timeline/recorded-snapshot.ts';
 import { StepLines } from './step-lines.ts';
-import { TextPieces } from './text-pieces.ts';
+import { TextChunks } from './text-chunks.ts';
 
 export type TraceItem = TracedMoment | Inspection | RecordedStep;
 
 export class TraceReader {
   readonly name: string;
-  /** By how much the clock of the server is ahead. All times of this class are corrected. */
+  /** The offset of the server's clock. All times of this class except `clockMs` are corrected by it. */
   clockAheadMs = 0;
-  readonly #pieces: TextPieces;
+  readonly #chunks: TextChunks;
   readonly #format: TraceFormat;
   readonly #steps = new StepLines();
   #text: string;
   #position = 0;
-  #place = 0;
+  #lineNumber = 0;
   #next: Timed | null;
   #timeMs = 0;
   /** The text of the next line. */
@@ -34,17 +34,17 @@ export class TraceReader {
   /** Rejects with an Error that says why the file cannot be read. */
   static async open(name: string, bytes: Uint8Array): Promise<TraceReader> {
     try {
-      const pieces = new TextPieces(bytes);
-      const text = pieces.next(1) ?? '';
-      return new TraceReader(name, pieces, text, await formatOf(text));
+      const chunks = new TextChunks(bytes);
+      const text = chunks.next(1) ?? '';
+      return new TraceReader(name, chunks, text, await formatOf(text));
     } catch (cause) {
       throw unreadable(name, cause);
     }
   }
 
-  private constructor(name: string, pieces: TextPieces, text: string, format: TraceFormat) {
+  private constructor(name: string, chunks: TextChunks, text: string, format: TraceFormat) {
     this.name = name;
-    this.#pieces = pieces;
+    this.#chunks = chunks;
     this.#text = text;
     this.#format = format;
     this.#next = this.#read();
@@ -61,7 +61,7 @@ export class TraceReader {
     return this.#next === null ? Number.POSITIVE_INFINITY : this.lastTimeMs;
   }
 
-  /** The time of the next line, by the clock of its server. */
+  /** The uncorrected time of the next line. */
   get clockMs(): number {
     return this.#timeMs;
   }
@@ -96,11 +96,11 @@ export class TraceReader {
   }
 
   get bytes(): number {
-    return this.#pieces.bytes;
+    return this.#chunks.bytes;
   }
 
   get bytesRead(): number {
-    return this.#pieces.bytesRead;
+    return this.#chunks.bytesRead;
   }
 
   /** The number of the last line, if it is incomplete. Null: it is complete. */
@@ -108,7 +108,7 @@ export class TraceReader {
     return this.#cutLine;
   }
 
-  /** The number of steps before the first complete state. They are left out. */
+  /** The number of steps before the first complete state, which are skipped. */
   get earlySteps(): number {
     return this.#earlySteps;
   }
@@ -118,7 +118,7 @@ export class TraceReader {
     return this.#next?.step ?? 0;
   }
 
-  /** Throws an Error with the number of a wrong line. */
+  /** Throws an error with the line number if a line is malformed. */
   take(): readonly TraceItem[] {
     const line = this.#next;
     if (this.#failure !== null) throw this.#failure;
@@ -128,7 +128,7 @@ export class TraceReader {
     try {
       this.#next = this.#read();
     } catch (cause) {
-      // The steps before the wrong line are shown.
+      // The error is deferred, so that the steps before the malformed line are still shown.
       this.#failure = cause;
     }
     if (this.#server === null && line.kind === 'step') this.#earlySteps += 1;
@@ -142,14 +142,14 @@ export class TraceReader {
 
   #convert(line: Timed): readonly TraceItem[] {
     const server = this.#server;
-    if (server !== null && this.#understand(() => this.#format.follow?.(line) === true))
+    if (server !== null && this.#withLineNumber(() => this.#format.follow?.(line) === true))
       return [this.#recorded(line, server)];
-    const taken = this.#understand(() => this.#format.take(line));
+    const taken = this.#withLineNumber(() => this.#format.take(line));
     const step = taken.find((one) => one.type === '@raftchart.step');
     this.#server = step?.server ?? this.#server;
-    // The first step of a server comes with other lines, and an old format has other steps.
+    // The compact form does not fit a step that comes with other lines, or one converted from an old format.
     const isAlone = step?.lines.length === 1 && step.lines[0]?.kind === 'step';
-    return isAlone && this.#format.unsaid === undefined
+    return isAlone && this.#format.formatNotice === undefined
       ? [this.#recorded(line, step.server)]
       : taken.map((one) => ('timeMs' in one ? { ...one, timeMs: one.timeMs - this.clockAheadMs } : one));
   }
@@ -158,23 +158,23 @@ export class TraceReader {
     return this.#steps.recorded(line as unknown as StepLine, this.#lineText, server);
   }
 
-  #understand<Result>(read: () => Result): Result {
+  #withLineNumber<Result>(read: () => Result): Result {
     try {
       return read();
     } catch (cause) {
-      throw this.#refusal(cause instanceof Error ? cause.message : String(cause));
+      throw this.#lineError(cause instanceof Error ? cause.message : String(cause));
     }
   }
 
   /** A line without a time has the time of the line before it. */
   #read(): Timed | null {
-    while (this.#position < this.#text.length || this.#beginPiece()) {
+    while (this.#position < this.#text.length || this.#beginChunk()) {
       const found = this.#text.indexOf('\n', this.#position);
       const end = found === -1 ? this.#text.length : found;
       const text = this.#text.slice(this.#position, end);
       this.#position = end + 1;
-      this.#place += 1;
-      if (text.trim() === '' || (this.#place === 1 && found !== -1 && lacksBeginning(text))) continue;
+      this.#lineNumber += 1;
+      if (text.trim() === '' || (this.#lineNumber === 1 && found !== -1 && lacksBeginning(text))) continue;
       const line = this.#parse(text, found === -1);
       if (line === null) return null;
       const { time, tick, step } = line;
@@ -185,9 +185,9 @@ export class TraceReader {
     return null;
   }
 
-  #beginPiece(): boolean {
+  #beginChunk(): boolean {
     try {
-      const text = this.#pieces.next(this.#place + 1);
+      const text = this.#chunks.next(this.#lineNumber + 1);
       this.#text = text ?? '';
       this.#position = 0;
       return text !== null;
@@ -196,20 +196,20 @@ export class TraceReader {
     }
   }
 
-  /** Null: a server that was killed has not written the whole line. */
+  /** Null if the last line is truncated, as it may be when a server was killed. */
   #parse(text: string, isLast: boolean): Timed | null {
     try {
       return this.#steps.parse(text) as Timed;
     } catch {
-      if (this.#last === null) throw this.#refusal(`the line is not JSON. ${whatToOpen}`);
-      if (!isLast) throw this.#refusal('the line is not JSON. The file is damaged: copy it again.');
-      this.#cutLine = this.#place;
+      if (this.#last === null) throw this.#lineError(`the line is not JSON. ${whatToOpen}`);
+      if (!isLast) throw this.#lineError('the line is not JSON. The file is damaged: copy it again.');
+      this.#cutLine = this.#lineNumber;
       return null;
     }
   }
 
-  #refusal(reason: string): Error {
-    return new UnreadableTrace(`Cannot read ${this.name}:${this.#place}: ${reason}`);
+  #lineError(reason: string): Error {
+    return new UnreadableTrace(`Cannot read ${this.name}:${this.#lineNumber}: ${reason}`);
   }
 }
 

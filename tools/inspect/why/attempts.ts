@@ -1,4 +1,4 @@
-/** The part of an explanation that the page shows: the branches that were tried, with their guards. */
+/** The part of an explanation that is displayed: the branches that were tried, with their guards. */
 
 import type { Branch } from '../../../generated/branch.ts';
 import type { Candidate, Decision, Explanation } from './explain.ts';
@@ -11,9 +11,11 @@ export interface Attempt {
   /** '' for the server's own chart, 'follower:n2' for a child's. */
   readonly child: string;
   readonly isTaken: boolean;
-  /** True for a refused branch if the taken one is only its alternative: 'refuseVote' instead of 'grantVote'. */
+  /**
+   * True for a rejected branch if the taken one is merely its fallback: 'refuseVote' instead of 'grantVote'.
+   */
   readonly isDecisive: boolean;
-  /** Of a refused branch: only the condition that made its guard false. */
+  /** For a rejected branch, only the condition that made its guard false. */
   readonly conditions: readonly Condition[];
 }
 
@@ -23,7 +25,7 @@ export interface Condition {
   /** The rules of the specification that it names. */
   readonly rules: readonly string[];
   readonly holds: boolean;
-  /** The values of the event and of the server, in words. */
+  /** The values that it read from the event and from the server's state, formatted for display. */
   readonly event: string;
   readonly server: string;
 }
@@ -49,14 +51,17 @@ function isShown({ on, child }: Decision, { outcome, branch }: Candidate): boole
   return on !== 'always' && child === '';
 }
 
-/** The branch directly before one that has no condition, or that refuses something. */
+/** True for the branch directly before a taken one that is unguarded or rejects something. */
 function isDecisive({ candidates }: Decision, candidate: Candidate): boolean {
   const next = candidates[candidates.indexOf(candidate) + 1];
   if (candidate.outcome !== 'refused' || next?.outcome !== 'taken') return false;
   return next.guard === null || next.branch.actions.some((action) => /^(refuse|reject)/.test(action));
 }
 
-/** A refusal for the reason of the one before it, or a transition that the leader's followers take alike. */
+/**
+ * True for a rejection with the same reason as its neighbour, or a transition that several followers' charts
+ * take.
+ */
 function isRepeated(attempt: Attempt, position: number, all: readonly Attempt[]): boolean {
   const { branch, child, isTaken, conditions } = attempt;
   if (child !== '') return all.some((other) => other.child !== child && other.branch === branch);
@@ -70,11 +75,13 @@ function isRepeated(attempt: Attempt, position: number, all: readonly Attempt[])
 export interface RankedAttempts {
   /** Those that explain the step. The most important one comes first. */
   readonly shown: readonly Attempt[];
-  /** Branches that did not apply, and that say nothing about the taken ones. */
+  /** Branches that did not apply, and that do not help to explain the taken ones. */
   readonly others: readonly Attempt[];
 }
 
-/** A new role matters most, then what followed from the event, then how the event was handled. */
+/**
+ * A role change matters most, then the eventless transitions that followed, then the handling of the event.
+ */
 export function ranked(attempts: readonly Attempt[]): RankedAttempts {
   const own = attempts.filter(({ isTaken, child }) => isTaken && child === '');
   const main =
@@ -100,7 +107,7 @@ function conditionsOf({ guard, outcome }: Candidate): readonly Condition[] {
   return outcome === 'taken' ? conditions : conditions.filter(({ holds }) => !holds).slice(0, 1);
 }
 
-/** The parts that must all hold. */
+/** Flattens a guard into the conditions that must all hold. */
 export function conditionsIn(guard: GuardResult): readonly Condition[] {
   if (guard.kind === 'and') return guard.parts.flatMap(conditionsIn);
   const conditions = guard.kind === 'atom' ? [guard] : decidingConditions(guard);

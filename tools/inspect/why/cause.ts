@@ -1,4 +1,4 @@
-/** Finds the cause of a step: the step that sent its message, started its timer or ordered its write. */
+/** Finds the cause of a step: the step that sent its message, started its timer or requested its write. */
 
 import { timerKey, timerKeyOf } from '../../chart/child-and-timer-names.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
@@ -11,7 +11,7 @@ export interface ServerStep extends StepId {
   readonly server: string;
 }
 
-/** `orderPosition` is the index of the order in that step line. */
+/** `orderPosition` is the index of the effect in the `orders` of that step line. */
 export type Cause =
   | ({
       readonly kind: 'message' | 'timer' | 'write' | 'application';
@@ -37,32 +37,32 @@ interface ServerHistory {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
-type Order = StepLine['orders'][number];
+type TracedEffect = StepLine['orders'][number];
 
 const environmentEvents = new Set(['DiskFilled', 'DiskFreed', 'PeerUnreachable']);
-/** The last two are names of the explorer, whose traces do not say what was written. */
+/** The last two are the explorer's names. Its traces do not record what was written. */
 const writes = new Set(['EntriesSaved', 'SnapshotSaved', 'SnapshotFailed', 'WriteEnded', 'SnapshotWritten']);
-const sendOrders = new Set(['send', 'sendAhead', 'sendPiece']);
+const sendEffects = new Set(['send', 'sendAhead', 'sendPiece']);
 const unknown: Cause = { kind: 'unknown' };
 
 export class CauseIndex {
   readonly #keptSteps: number;
   readonly #histories = new Map<string, ServerHistory>();
-  #places = 0;
+  #stepCount = 0;
 
   /** Keeps at least `keptSteps` steps of each server. */
   constructor(keptSteps = 20_000) {
     this.#keptSteps = keptSteps;
   }
 
-  /** Takes the lines of each server in their order. The servers may alternate in any way. */
+  /** Each server's lines must be in order, but different servers may be interleaved in any way. */
   take(server: string, line: TraceLine): void {
     const history = this.#histories.get(server) ?? { life: -1, steps: [] };
     this.#histories.set(server, history);
     if (line.kind === 'life') history.life += 1;
     if (line.kind !== 'step') return;
-    history.steps.push({ life: history.life, line, order: this.#places });
-    this.#places += 1;
+    history.steps.push({ life: history.life, line, order: this.#stepCount });
+    this.#stepCount += 1;
     if (history.steps.length > this.#keptSteps * 1.25) history.steps = history.steps.slice(-this.#keptSteps);
   }
 
@@ -74,18 +74,18 @@ export class CauseIndex {
     const event = stored.line.event as { readonly type: string } & Fields;
     const earlier = () => backwardsFrom(steps, position - 1, life);
     const timer = timerKeyOf(event);
-    if (timer !== undefined) return lastOrder(server, earlier(), 'timer', startsTimer(timer));
-    if (writes.has(event.type)) return lastOrder(server, earlier(), 'write', ordersWrite(event));
-    if (event.type === 'EntriesApplied') return lastOrder(server, earlier(), 'application', ordersApply);
+    if (timer !== undefined) return lastEffect(server, earlier(), 'timer', startsTimer(timer));
+    if (writes.has(event.type)) return lastEffect(server, earlier(), 'write', requestsWrite(event));
+    if (event.type === 'EntriesApplied') return lastEffect(server, earlier(), 'application', isApply);
     if (environmentEvents.has(event.type)) return { kind: 'environment' };
     if (typeof event.from !== 'string') return { kind: 'request' };
-    return lastOrder(event.from, this.#sentBefore(event.from, stored), 'message', sends(server, event));
+    return lastEffect(event.from, this.#sentBefore(event.from, stored), 'message', sends(server, event));
   }
 
-  /** From the nearest cause back to the first one, at most `most` causes. The step itself is not included. */
-  chainOf(step: ServerStep, most = 50): readonly Cause[] {
+  /** From the nearest cause back to the first, with at most `limit` causes. Excludes the step itself. */
+  chainOf(step: ServerStep, limit = 50): readonly Cause[] {
     const chain: Cause[] = [];
-    for (let at: ServerStep | null = step; at !== null && chain.length < most; ) {
+    for (let at: ServerStep | null = step; at !== null && chain.length < limit; ) {
       const cause: Cause = this.causeOf(at);
       chain.push(cause);
       at = 'server' in cause ? cause : null;
@@ -94,8 +94,8 @@ export class CauseIndex {
   }
 
   /**
-   * The sender's steps: first those before the receiver's step, the latest one first. The clocks of two
-   * machines differ, so the later steps follow.
+   * The sender's steps before the receiver's step, latest first. Its later steps follow, because of clock
+   * skew.
    */
   *#sentBefore(sender: string, { line, order }: StoredStep): Iterable<StoredStep> {
     const steps = this.#histories.get(sender)?.steps ?? [];
@@ -107,7 +107,7 @@ export class CauseIndex {
   }
 }
 
-/** Only steps of this life, if one is given. A long trace is not copied for it. */
+/** Stops at a restart if `life` is given. A generator, so that a long trace is not copied. */
 function* backwardsFrom(steps: readonly StoredStep[], from: number, life?: number): Iterable<StoredStep> {
   for (let position = from; position >= 0; position -= 1) {
     const step = steps[position] as StoredStep;
@@ -116,12 +116,12 @@ function* backwardsFrom(steps: readonly StoredStep[], from: number, life?: numbe
   }
 }
 
-/** The first of these steps with a matching order. */
-function lastOrder(
+/** The first of these steps that has a matching effect. */
+function lastEffect(
   server: string,
   steps: Iterable<StoredStep>,
   kind: 'message' | 'timer' | 'write' | 'application',
-  fits: (order: Order) => boolean,
+  fits: (order: TracedEffect) => boolean,
 ): Cause {
   for (const { life, line } of steps) {
     const orderPosition = line.orders.findLastIndex(fits);
@@ -132,14 +132,14 @@ function lastOrder(
 
 const startsTimer =
   (timer: string) =>
-  ([type, ...given]: Order) =>
+  ([type, ...given]: TracedEffect) =>
     type === 'startTimer' && timerKey(given) === timer;
 
-/** If the state machine is slow, this is the last of several orders that it was still working on. */
-const ordersApply = ([type]: Order) => type === 'apply';
+/** With a slow state machine, this matches the last of several `apply` effects that were still pending. */
+const isApply = ([type]: TracedEffect) => type === 'apply';
 
-/** Matches the order whose completion this event reports. */
-function ordersWrite(event: { readonly type: string } & Fields): (order: Order) => boolean {
+/** Matches the effect whose completion this event reports. */
+function requestsWrite(event: { readonly type: string } & Fields): (order: TracedEffect) => boolean {
   if (event.type !== 'EntriesSaved') {
     const mark = (event.snapshot ?? event) as Fields;
     return ([type, given]) =>
@@ -156,9 +156,9 @@ function ordersWrite(event: { readonly type: string } & Fields): (order: Order) 
   };
 }
 
-/** The payload does not count, because sender and receiver may write it differently. */
-function sends(to: string, message: TracedMessage): (order: Order) => boolean {
+/** Ignores the payload, which sender and receiver may trace differently. */
+function sends(to: string, message: TracedMessage): (order: TracedEffect) => boolean {
   const key = keyOf(message);
   return ([type, receiver, sent]) =>
-    sendOrders.has(type) && receiver === to && keyOf(sent as TracedMessage) === key;
+    sendEffects.has(type) && receiver === to && keyOf(sent as TracedMessage) === key;
 }

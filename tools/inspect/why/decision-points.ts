@@ -23,7 +23,7 @@ export interface DecisionPoint {
   readonly event: EventObject | null;
 }
 
-/** Called at once for each decision point, because a child's snapshot changes afterwards. */
+/** Called synchronously at each decision point, because a child's snapshot changes afterwards. */
 type Judge<Judged> = (situation: DecisionPoint) => Judged;
 
 /** Returns the result of `judge` for each decision point of the step, in order. */

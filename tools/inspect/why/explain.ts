@@ -21,7 +21,7 @@ export interface Explanation {
 
 /** A chart selected a branch: the first candidate whose guard holds. */
 export interface Decision {
-  /** Whose chart: '' is the server itself, 'follower:n2' one of its children. */
+  /** The chart that decided: '' for the server itself, 'follower:n2' for one of its children. */
   readonly child: string;
   /** The state at that point: 'follower.hearing'. */
   readonly role: string;

@@ -1,4 +1,4 @@
-/** Explains the steps on a timeline. It reads the trace lines of the timeline when it is first asked. */
+/** Explains the steps on a timeline. It indexes the trace lines lazily. */
 
 import type { Branch } from '../../../generated/branch.ts';
 import type { Server } from '../../../generated/server/role.ts';
@@ -26,7 +26,7 @@ export interface StepCause {
   readonly moment: number | null;
 }
 
-/** The clocks of two servers differ, so the step that sent a message can come later than its arrival. */
+/** With clock skew, the step that sent a message can appear later than its arrival. */
 const LATER_MOMENTS = 500;
 
 export class Explainer {
@@ -40,14 +40,14 @@ export class Explainer {
   readonly #moments = new Map<string, number>();
   readonly #steps = new Map<number, ServerStep>();
   #next = 0;
-  /** The last explanation: the page asks for it again whenever it renders. */
+  /** Caches the last explanation, which is requested on every render. */
   #answer: { readonly moment: number; readonly explanation: Explanation | string } | null = null;
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
   }
 
-  /** A text says why there is no explanation. */
+  /** Returns a string with the reason if there is no explanation. */
   explanationOf(moment: number): Explanation | string {
     this.#follow(moment);
     if (this.#answer?.moment !== moment) this.#answer = { moment, explanation: this.#explain(moment) };
@@ -62,13 +62,13 @@ export class Explainer {
     return before.kind === 'boot' ? explainBoot(before.image) : explain(before.server, before.event);
   }
 
-  /** Why the step took this branch, or did not. A text says why there is no explanation. */
+  /** Why the step did or did not take this branch. Returns a string with the reason if that is unknown. */
   whyNot(moment: number, branch: number, child = ''): WhyNot | string {
     const explanation = this.explanationOf(moment);
     return typeof explanation === 'string' ? explanation : whyNot(explanation, branch, child);
   }
 
-  /** Answers a question about something that does not happen at that moment. */
+  /** Answers a question about why something has not happened by that moment. */
   answerTo(question: Question, moment: number, run: RunHistory): Answer {
     this.#follow(moment);
     const stateOf = (server: string) => this.#stateOf(server, moment);
@@ -93,12 +93,12 @@ export class Explainer {
     }));
   }
 
-  /** The number of moments that an explanation of this one must read first. */
+  /** The number of moments that must be indexed before this one can be explained. */
   unreadBefore(moment: number): number {
     return moment - Math.max(this.#next, this.#timeline.first);
   }
 
-  /** Reads the next moments, so that a later explanation is quick. */
+  /** Indexes the next moments in advance, so that a later explanation is fast. */
   readOn(count: number): void {
     this.#follow(Math.max(this.#next, this.#timeline.first) + count - LATER_MOMENTS);
   }
@@ -147,7 +147,10 @@ type WhyNot = {
   | { readonly kind: 'notAsked' }
 );
 
-/** `child` is '' for a branch of the server's own chart, and 'follower:n2' for one of a child's. Throws if it has no such branch. */
+/**
+ * `child` is '' for a branch of the server's own chart, and 'follower:n2' for one of a child's. Throws if the
+ * chart has no such branch.
+ */
 export function whyNot({ decisions }: Explanation, branchNumber: number, child = ''): WhyNot {
   const branch = branchesOf(child)[branchNumber];
   if (branch === undefined)

@@ -1,4 +1,4 @@
-/** The way from a step back to the timer, the client or the fault that began it, and the steps beside it. */
+/** The causal chain from a step back to the timer, client or fault that started it, and the related steps. */
 
 import type { Timeline } from '../timeline/timeline.ts';
 import type { Explainer } from './explainer.ts';
@@ -6,9 +6,9 @@ import type { Explainer } from './explainer.ts';
 /** Moments, the selected one first. */
 export type Path = readonly number[];
 
-/** A longer path explains nothing more. */
+/** A longer chain adds nothing to the explanation. */
 const MAX_STEPS = 12;
-/** A fault that happened earlier is not searched for. */
+/** How far back to search for a fault. */
 const MAX_MOMENTS_BACK = 20_000;
 
 export function pathTo(timeline: Timeline, explainer: Explainer, moment: number): Path {
@@ -30,7 +30,9 @@ export function pathTo(timeline: Timeline, explainer: Explainer, moment: number)
   return path;
 }
 
-/** If the trace does not say when a message was sent, the last step of its sender has sent it. */
+/**
+ * If the trace does not record when a message was sent, the sender's last step is assumed to have sent it.
+ */
 function programPath(timeline: Timeline, moment: number): Path {
   const path = [moment];
   for (let at = moment; path.length < MAX_STEPS; path.push(at)) {
@@ -48,7 +50,9 @@ function sentIn(timeline: Timeline, moment: number): number | null {
   return flights.find(({ sentIn, endedIn }) => endedIn === moment && sentIn !== moment)?.sentIn ?? null;
 }
 
-/** Why a follower did not hear its leader: the moment in which the leader crashed, paused or was cut off. */
+/**
+ * Why a follower did not hear from its leader: the moment at which the leader crashed, paused or was cut off.
+ */
 function faultBehind(timeline: Timeline, moment: number): number | null {
   const { actor = null, event = null } = timeline.moment(moment) ?? {};
   if (actor === null || (event as { readonly timer?: string } | null)?.timer !== 'electionTimeout')
@@ -89,11 +93,11 @@ function lastLeaderOf(timeline: Timeline, server: string, moment: number): strin
 interface RelatedStep {
   readonly server: string;
   readonly moment: number;
-  /** Null: the step has no answer, or only later. */
+  /** Whether it rejected a vote request. Null if the step cast no vote. */
   readonly isRefusal: boolean | null;
 }
 
-/** For the latest message on the path that several servers got. */
+/** The steps in which other servers received the latest broadcast on the path. */
 export function relatedSteps(timeline: Timeline, path: Path): readonly RelatedStep[] {
   for (const moment of path) {
     const { actor = null, from = null, event = null } = timeline.moment(moment) ?? {};
@@ -106,14 +110,14 @@ export function relatedSteps(timeline: Timeline, path: Path): readonly RelatedSt
       .filter((flight) => flight.sentIn === own.sentIn && flight.from === from && flight.to !== actor)
       .filter((flight) => flight.message.type === own.message.type && !flight.isLost)
       .flatMap(({ to, endedIn }) =>
-        endedIn === null ? [] : [{ server: to, moment: endedIn, isRefusal: answerIn(timeline, endedIn) }],
+        endedIn === null ? [] : [{ server: to, moment: endedIn, isRefusal: isRefusalAt(timeline, endedIn) }],
       );
   }
   return [];
 }
 
-/** Of a vote; null: the step has given or refused none. */
-function answerIn(timeline: Timeline, moment: number): boolean | null {
+/** Whether the step rejected a vote request. Null if it cast no vote. */
+function isRefusalAt(timeline: Timeline, moment: number): boolean | null {
   const vote = timeline.moment(moment)?.facts?.vote ?? null;
   return vote === null ? null : !vote.isGranted;
 }

@@ -1,6 +1,6 @@
 /**
- * Which transition an XState program took. The messages of XState's inspector contain the states before and
- * after, but no guards, so the result of a guard is concluded from them.
+ * Determines which transition an XState program took. XState's inspection messages have the states before and
+ * after a step, but no guard results, so these are inferred.
  */
 
 import { outlineOf, type StateOutline, type TransitionOutline } from '../protocol/machine-outline.ts';
@@ -24,7 +24,7 @@ interface ProgramStep {
   readonly taken: readonly string[] | null;
 }
 
-/** By their definition. Many actors run the same machine, whose definition may be long. */
+/** A cache by definition: many actors run the same machine, whose definition may be long. */
 const machines = new Map<string, StateOutline | null>();
 
 /** Null: the actor is a promise, a callback or another function. */
@@ -36,7 +36,7 @@ export function machineOf(timeline: Timeline, actor: string): StateOutline | nul
   return machine === null || machine.children.length === 0 ? null : machine;
 }
 
-/** The transitions that the step of this moment tried. Empty if it is no step of a machine. */
+/** The transitions that the step at this moment tried. Empty if it is not a step of a machine. */
 export function candidatesAt(timeline: Timeline, moment: number): readonly ProgramCandidate[] {
   const { actor = null, event = null, snapshot = null } = timeline.moment(moment) ?? {};
   const machine = machineOf(timeline, actor ?? '');
@@ -56,34 +56,34 @@ export function candidatesIn(machine: StateOutline, step: ProgramStep): readonly
   );
   const seen = new Set<TransitionOutline>();
   return innermost.flatMap(({ path }) => {
-    const asked = ancestorsOf(path)
+    const tried = ancestorsOf(path)
       .flatMap((each) => states.filter((state) => state.path === each))
       .flatMap(({ path: state, transitions }) =>
         transitions
           .filter(({ event }) => matches(event, step.event))
           .map((transition) => ({ state, transition })),
       )
-      // Two regions may ask the same ancestor.
+      // Two regions may share an ancestor.
       .filter(({ transition }) => !seen.has(transition));
-    for (const { transition } of asked) seen.add(transition);
+    for (const { transition } of tried) seen.add(transition);
     const taken =
-      step.taken === null ? likely(asked, { states, active, then }) : takenAmong(asked, step.taken);
-    return asked.map((one, place) => ({ ...one, outcome: outcomeAt(place, taken) }));
+      step.taken === null ? likely(tried, { states, active, then }) : takenAmong(tried, step.taken);
+    return tried.map((one, index) => ({ ...one, outcome: outcomeAt(index, taken) }));
   });
 }
 
-type Asked = readonly Omit<ProgramCandidate, 'outcome'>[];
+type Tried = readonly Omit<ProgramCandidate, 'outcome'>[];
 
-/** `taken` is the place of the candidate that was taken; -1: none. */
-function outcomeAt(place: number, taken: number): ProgramCandidate['outcome'] {
-  if (place === taken) return 'taken';
-  return taken !== -1 && place > taken ? 'notReached' : 'refused';
+/** `taken` is the index of the candidate that was taken, or -1. */
+function outcomeAt(index: number, taken: number): ProgramCandidate['outcome'] {
+  if (index === taken) return 'taken';
+  return taken !== -1 && index > taken ? 'notReached' : 'refused';
 }
 
-function takenAmong(asked: Asked, taken: readonly string[]): number {
-  return asked.findIndex(({ state, transition: { event } }, place) => {
-    const earlier = asked
-      .slice(0, place)
+function takenAmong(tried: Tried, taken: readonly string[]): number {
+  return tried.findIndex(({ state, transition: { event } }, index) => {
+    const earlier = tried
+      .slice(0, index)
       .filter((one) => one.state === state && one.transition.event === event);
     return taken.includes(`${state} ${event} ${earlier.length}`);
   });
@@ -95,14 +95,14 @@ interface Change {
   readonly then: ReadonlySet<string>;
 }
 
-/** The place of the candidate that was probably taken; -1: none. */
-function likely(asked: Asked, change: Change): number {
-  const possible = asked.map(({ transition }) => isPossible(transition, change));
-  const hasMoved = asked.findIndex(
+/** The index of the candidate that was most likely taken, or -1. */
+function likely(tried: Tried, change: Change): number {
+  const possible = tried.map(({ transition }) => isPossible(transition, change));
+  const hasMoved = tried.findIndex(
     ({ transition }, position) =>
       possible[position] && transition.targets.some((path) => !change.active.has(path)),
   );
-  const unguarded = asked.findIndex(({ transition }) => transition.guard === '');
+  const unguarded = tried.findIndex(({ transition }) => transition.guard === '');
   // A change of the state proves which one was taken. Without one, the first possible one is the most likely.
   return hasMoved === -1 || (unguarded !== -1 && unguarded < hasMoved) ? possible.indexOf(true) : hasMoved;
 }

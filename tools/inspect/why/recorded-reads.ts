@@ -42,7 +42,7 @@ export class RecordedReads {
   #readField(path: string, target: object, name: string | symbol): unknown {
     const value = Reflect.get(target, name) as unknown;
     if (typeof name === 'symbol' || typeof value === 'function') return value;
-    const position = Array.isArray(target) && name !== 'length' ? placeIn(target, name) : `.${name}`;
+    const position = Array.isArray(target) && name !== 'length' ? subscriptOf(target, name) : `.${name}`;
     return this.#noted(path, `${path}${position}`, value);
   }
 
@@ -67,15 +67,15 @@ export class RecordedReads {
             .map(([, item]) => item)
             [Symbol.iterator]();
       case 'forEach':
-        return (look: (item: unknown, key: unknown) => void) => {
-          for (const [key, item] of items()) look(item, key);
+        return (visit: (item: unknown, key: unknown) => void) => {
+          for (const [key, item] of items()) visit(item, key);
         };
       default:
         return () => items()[Symbol.iterator]();
     }
   }
 
-  /** A read of a field replaces the read of the object that has it. */
+  /** A read of a field supersedes the read of the object that contains it. */
   #noted(parent: string, path: string, value: unknown): unknown {
     if (parent !== path) this.#reads.delete(parent);
     const isKnown = [...this.#reads.keys()].some((known) => known === path || isInside(known, path));
@@ -96,7 +96,7 @@ function isBranching(value: unknown): value is object {
 }
 
 /** A log entry is named by its log index, because a compacted log does not begin at index 1. */
-function placeIn(list: readonly unknown[], name: string): string {
+function subscriptOf(list: readonly unknown[], name: string): string {
   const item = list[Number(name)] as { readonly index?: number; readonly term?: number } | undefined;
   const isEntry = typeof item === 'object' && typeof item?.index === 'number' && 'term' in item;
   return isEntry ? `[index ${item.index}]` : `[${name}]`;
@@ -105,7 +105,7 @@ function placeIn(list: readonly unknown[], name: string): string {
 const MAX_CHARACTERS = 60;
 const MAX_NAMES = 12;
 
-/** Shows a value that a guard has read in a few characters. */
+/** Formats a value that a guard has read, in a few characters. */
 function shortText(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (typeof value === 'string') return value === '' ? "''" : cut(value);

@@ -1,15 +1,13 @@
 /**
- * Restores the whole state of one server before any of its steps, because guards need more than the view in a
- * trace. The lines are stored, and replayed on request.
+ * Restores the full state of one server before any of its steps, because guards need more than a trace's view
+ * has. The lines are stored, and replayed on demand from the nearest keyframe.
  */
 
 import type { TraceLine } from '../protocol/inspection.ts';
 import { type Before, TracedServer } from './traced-server.ts';
 
 export interface StepId {
-  /**
-   * Counts the lives of this server in the trace from 0. A life lasts from a start to the next stop or crash.
-   */
+  /** The server's incarnation in the trace, from 0. A life lasts from a start to the next stop or crash. */
   readonly life: number;
   /** The number in the step line. */
   readonly step: number;
@@ -22,7 +20,7 @@ export interface ReplayLimits {
   readonly keyframeEvery: number;
 }
 
-const usualLimits: ReplayLimits = { keptLines: 20_000, keyframeEvery: 500 };
+const defaultLimits: ReplayLimits = { keptLines: 20_000, keyframeEvery: 500 };
 
 const forgotten: Before = { kind: 'unknown', reason: 'This step is too old: its trace lines were dropped.' };
 const notInTrace: Before = { kind: 'unknown', reason: 'The trace does not contain this step.' };
@@ -34,12 +32,15 @@ export class ServerReplay {
   #begin = 0;
   /** Copies of the state, by the number of the next line. There is always one at `#begin`. */
   readonly #keyframes = new Map<number, TracedServer>([[0, new TracedServer()]]);
-  /** The position of the last request. The next one is often a little later. */
-  #lastAsked = 0;
+  /**
+   * The position of the last lookup, which gets an extra keyframe because the next one is often just after
+   * it.
+   */
+  #lastLookup = 0;
   #lives = 0;
 
   constructor(limits: Partial<ReplayLimits> = {}) {
-    this.#limits = { ...usualLimits, ...limits };
+    this.#limits = { ...defaultLimits, ...limits };
   }
 
   /** The current life; -1 before the first one. */
@@ -54,7 +55,7 @@ export class ServerReplay {
     if (this.#lines.length > this.#limits.keptLines * 1.25) this.#forget();
   }
 
-  /** The caller may change the result. */
+  /** The caller may mutate the result. */
   before({ life, step }: StepId): Before {
     const from = this.#keyframeBefore((server) => isReached(server, { life, step }));
     if (from === null) return forgotten;
@@ -67,8 +68,8 @@ export class ServerReplay {
 
   /** The last keyframe before the step. */
   #keyframeBefore(fits: (server: TracedServer) => boolean): number | null {
-    const places = [...this.#keyframes].flatMap(([position, server]) => (fits(server) ? [position] : []));
-    return places.length === 0 ? null : Math.max(...places);
+    const positions = [...this.#keyframes].flatMap(([position, server]) => (fits(server) ? [position] : []));
+    return positions.length === 0 ? null : Math.max(...positions);
   }
 
   #play(from: number, isWanted: (line: TraceLine, server: TracedServer) => boolean): Before | null {
@@ -91,8 +92,8 @@ export class ServerReplay {
   }
 
   #remember(position: number, server: TracedServer): void {
-    if (this.#lastAsked % this.#limits.keyframeEvery !== 0) this.#keyframes.delete(this.#lastAsked);
-    this.#lastAsked = position;
+    if (this.#lastLookup % this.#limits.keyframeEvery !== 0) this.#keyframes.delete(this.#lastLookup);
+    this.#lastLookup = position;
     this.#keyframes.set(position, server);
   }
 

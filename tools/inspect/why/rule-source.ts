@@ -1,4 +1,4 @@
-/** Finds the rules of the specification in its source, so that a guard can be read where it is used. */
+/** Extracts the rules from the source of the spec, so that a guard's code can be shown where it is used. */
 
 export interface RuleSource {
   /** 'spec/rules/terms.ts'. */
@@ -14,7 +14,7 @@ export interface RuleSource {
 const RULE =
   /(?:^\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n)?^export (?:function (\w+)[\s\S]*?^\}|const (\w+)[\s\S]*?;)$/gm;
 
-/** Takes the texts of files by path. */
+/** Takes the contents of the files, by path. */
 export function rulesIn(files: Readonly<Record<string, string>>): ReadonlyMap<string, RuleSource> {
   const rules = new Map<string, RuleSource>();
   for (const [path, content] of Object.entries(files)) {

@@ -1,4 +1,4 @@
-/** Restores a server from its trace: the generated code takes the same steps again, line by line. */
+/** Restores a server from its trace by replaying each step on the generated code. */
 
 import { chartDigests } from '../../../generated/chart-digests.ts';
 import type { Server, StepEffects } from '../../../generated/server/role.ts';
@@ -39,7 +39,7 @@ const noLife: Known = {
   reason: 'The trace does not begin with a start of the server.',
 };
 
-/** The state after the step that `before` belongs to. Changes the given state. Null: it is unknown. */
+/** The state after the step that `before` belongs to, or null if unknown. Mutates the given state. */
 export function stateAfter(before: Before): Server | null {
   if (before.kind === 'unknown') return null;
   if (before.kind === 'boot') return start(bootServerState(before.image), silent);
@@ -68,7 +68,7 @@ export class TracedServer {
     return copy;
   }
 
-  /** The state before the step of `line`, which was not taken yet. */
+  /** The state before the step of `line`, which must not have been replayed yet. */
   before(line: LineOf<'step'>): Before {
     if (this.#known.kind !== 'live') return this.#known;
     try {
@@ -166,8 +166,8 @@ export class TracedServer {
     const chart = this.#beginning?.chart;
     throw new MalformedTrace(
       chart === chartDigests.server
-        ? `The replayed server has another ${field} than the trace.`
-        : `The server runs chart ${chart}, but this page has chart ${chartDigests.server}, which gives another ${field}.`,
+        ? `The replayed server differs from the trace in ${field}.`
+        : `The server runs chart ${chart}, but this inspector has chart ${chartDigests.server}, which gives a different ${field}.`,
     );
   }
 
@@ -186,7 +186,7 @@ function copyServer(server: Server): Server {
   return { ...copyServerState(server), role: server.role };
 }
 
-/** A few fields are enough to notice that the trace belongs to another version. */
+/** A few fields are enough to detect a trace from another version of the chart. */
 function differingField(server: Server, { after }: LineOf<'step'>): string | undefined {
   const { role, currentTerm, votedFor, commitIndex, logStart, log } = server;
   const found = { role, currentTerm, votedFor, commitIndex, lastLogIndex: logStart.index + log.length };

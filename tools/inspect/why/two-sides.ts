@@ -1,4 +1,4 @@
-/** The values that a guard has read, on both sides: those of the event, and those of the server. */
+/** Formats the values that a guard has read, in two columns: those of the event, and those of the server. */
 
 import { spacedName } from '../protocol/role-outline.ts';
 import type { Read } from './recorded-reads.ts';
@@ -10,7 +10,7 @@ export interface TwoSides {
   readonly server: string;
 }
 
-/** `guard` is the name of the guard: a value that it names needs no other name. */
+/** `guard` is the guard's name. A value that this name already mentions is shown without a label. */
 export function twoSides(reads: readonly Read[], guard = ''): TwoSides {
   const said = reads.filter(({ path }) => path.startsWith('event.'));
   const own = reads.filter(({ path }) => !path.startsWith('event.') && path !== '…');
@@ -21,11 +21,11 @@ export function twoSides(reads: readonly Read[], guard = ''): TwoSides {
 }
 
 function valuesIn(reads: readonly Read[]): readonly Value[] {
-  // The number of items says nothing more if the items were read.
+  // The length of a list is redundant if its items were read.
   const isCounted = ({ path }: Read) =>
     path.endsWith('.length') && reads.some((other) => other.path.startsWith(`${path.slice(0, -7)}[`));
   const values = reads.flatMap((read) => (isCounted(read) ? [] : (valueIn(read) ?? [])));
-  // Of several positions in the log, the last one is the limit.
+  // If several log indexes with the same name were read, only the last one is shown.
   const isPassed = ({ name, of }: Value, position: number) =>
     of === '' &&
     name.endsWith('Index') &&
@@ -34,7 +34,10 @@ function valuesIn(reads: readonly Read[]): readonly Value[] {
   return ofFollowers(read.length === 0 ? values.slice(0, 1) : read);
 }
 
-/** 'matchIndex of n2 4' and 'matchIndex of n3 2' become 'matchIndex n2 4, n3 2'. The voters are known then. */
+/**
+ * Merges 'matchIndex of n2 4' and 'matchIndex of n3 2' into 'matchIndex n2 4, n3 2', which also lists the
+ * voters.
+ */
 function ofFollowers(values: readonly Value[]): readonly Value[] {
   const isGrouped = ({ name, of }: Value) =>
     of !== '' && values.some((other) => other.name === name && other.of !== '' && other.of !== of);
@@ -54,7 +57,7 @@ function sideText(values: readonly Value[], guard: string): string {
   return shown
     .map(({ name, text, of }) => {
       const isTruth = text === 'yes' || text === 'no';
-      // A name alone is clear, but a number is not.
+      // A name is clear without a label, but a number is not.
       const isClear = !isTruth && !/^([\d,]+|none)$/.test(text);
       const [kind = ''] = isTruth ? [name] : spacedName(name).split(' ').slice(-1);
       if (name === '' || (values.length === 1 && (isClear || names(guard, kind)))) return text;
@@ -63,7 +66,7 @@ function sideText(values: readonly Value[], guard: string): string {
     .join('; ');
 }
 
-/** 'voteIsGranted' names 'voteGranted'. */
+/** True if the guard's name mentions the value: 'voteIsGranted' mentions 'voteGranted'. */
 function names(guard: string, name: string): boolean {
   const words = spacedName(guard).split(' ');
   return spacedName(name)
@@ -112,12 +115,12 @@ function withoutLogStart(reads: readonly Read[]): readonly Read[] {
 }
 
 interface Value {
-  /** As in the state: 'commitIndex'; '' if the text says enough. */
+  /** The field name: 'commitIndex'. '' if the text needs no label. */
   readonly name: string;
   readonly text: string;
   /** The follower that it belongs to; '' for other values. */
   readonly of: string;
-  /** False: the guard has only asked whether the value exists. Other values say more. */
+  /** False if the guard only checked that the value exists. Other values take precedence. */
   readonly isRead: boolean;
 }
 
@@ -131,7 +134,7 @@ const words: Readonly<Record<string, string>> = {
   false: 'no',
 };
 
-/** Null: it says nothing to a reader, who sees the server and its members. */
+/** Null for values that add nothing, because the server and its members are already on screen. */
 function valueIn({ path, value }: Read): Value | null {
   const [, index, entryField] = /\.log\[index (\d+)\]\.(\w+)$/.exec(path) ?? [];
   if (index !== undefined) return named('', entryField === 'term' ? `${index} in term ${value}` : value);
@@ -153,7 +156,7 @@ function valueIn({ path, value }: Read): Value | null {
 
 const named = (name: string, text: string): Value => ({ name, text, of: '', isRead: true });
 
-/** The fields of an item need the name of the item: 'configuration index 6'. */
+/** Labels a field of a list item with the item's name: 'configuration index 6'. */
 function itemValue(list: string, name: string, value: string): Value | null {
   if (list === 'addresses') return null;
   if (name === 'id') return named('', value);

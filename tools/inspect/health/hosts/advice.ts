@@ -1,10 +1,10 @@
-/** What to do for groups without a leader. */
+/** Advises the operator on how to recover groups that have no leader. */
 
 import { counted, inOrder, inWords } from '../words.ts';
 import { type Group, spareOf } from './groups.ts';
 
-/** With more hosts that are down, there are too many choices to try. */
-const MOST_TRIED = 12;
+/** The search tries every subset of the hosts that are down, so their number is limited. */
+const MAX_SEARCHED_HOSTS = 12;
 
 export function adviceFor(failing: readonly Group[], running: ReadonlySet<string>): string {
   const lacking = failing.filter((group) => spareOf(group) < 0);
@@ -25,9 +25,9 @@ export function adviceFor(failing: readonly Group[], running: ReadonlySet<string
   const sentences = [
     stopped.length > 0 && startAdvice(stopped, running, these(stopped.length)),
     closed.length > 0 &&
-      `Open ${these(closed.length)} on ${inWords(closedOn, 'and')}: the program runs there, but the group does not. If it has stopped itself, onFailure says why.`,
+      `Open ${these(closed.length)} on ${inWords(closedOn, 'and')}: the process is running there, but the group is not. If it has stopped itself, onFailure says why.`,
     cutOff > 0 &&
-      `A majority runs for ${these(cutOff)}. Check the network between the hosts, and their load.`,
+      `A majority is running for ${these(cutOff)}. Check the network between the hosts, and their load.`,
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }
@@ -37,14 +37,14 @@ function startAdvice(groups: readonly Group[], running: ReadonlySet<string>, the
   const choices = fewestHosts(groups, down);
   const [first = down] = choices;
   if (choices.length > 1 && first.length === 1)
-    return `Start ${inWords(choices.flat(), 'or')} again with its data: one is enough for ${these}.`;
+    return `Restart ${inWords(choices.flat(), 'or')} with its data: one is enough for ${these}.`;
   const whose = first.length === 1 ? 'its' : 'their';
-  return `Start ${inWords(first, 'and')} again with ${whose} data: that is enough for ${these}.`;
+  return `Restart ${inWords(first, 'and')} with ${whose} data: that is enough for ${these}.`;
 }
 
-/** All smallest sets of hosts whose start gives each group a majority. */
+/** All smallest sets of hosts whose restart would give every group a majority. */
 function fewestHosts(groups: readonly Group[], down: readonly string[]): readonly (readonly string[])[] {
-  if (down.length > MOST_TRIED) return [down];
+  if (down.length > MAX_SEARCHED_HOSTS) return [down];
   const kinds = [
     ...new Map(groups.map((group) => [JSON.stringify([group.voters, group.missing]), group])).values(),
   ];

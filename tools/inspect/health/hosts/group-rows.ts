@@ -1,15 +1,15 @@
-/** Lists groups by the hosts that have their copies, because these hosts are why they fail. */
+/** Buckets groups by the hosts of their replicas, because groups on the same hosts fail together. */
 
 import type { GroupRow } from '../sample.ts';
 import { type Group, spareOf } from './groups.ts';
 import { labelOf } from './keys.ts';
 
-/** Five hosts with three copies of each group give ten combinations. */
-const MOST_ROWS = 10;
-/** If a row has more groups, all rows only count theirs. */
-const MOST_NAMED = 4;
+/** Five hosts with three replicas per group give ten combinations. */
+const MAX_ROWS = 10;
+/** If any row has more groups than this, all rows show counts instead of names. */
+const MAX_NAMED = 4;
 
-/** The worst one first. If there are too many, the last row has the rest. */
+/** Worst first. If there are too many rows, the last one sums up the rest. */
 export function rowsOf(groups: readonly Group[], failing: ReadonlySet<Group>): readonly GroupRow[] {
   const alike = new Map<string, Group[]>();
   for (const group of groups) {
@@ -18,7 +18,7 @@ export function rowsOf(groups: readonly Group[], failing: ReadonlySet<Group>): r
     if (known === undefined) alike.set(key, [group]);
     else known.push(group);
   }
-  const areNamed = [...alike.values()].every(({ length }) => length <= MOST_NAMED);
+  const areNamed = [...alike.values()].every(({ length }) => length <= MAX_NAMED);
   const rows = [...alike]
     .sort(([one], [other]) => one.localeCompare(other, 'en', { numeric: true }))
     .map(([, same]): GroupRow => {
@@ -35,8 +35,8 @@ export function rowsOf(groups: readonly Group[], failing: ReadonlySet<Group>): r
       };
     })
     .sort((one, other) => Math.sign(other.leaderless) - Math.sign(one.leaderless) || one.spare - other.spare);
-  if (rows.length <= MOST_ROWS) return rows;
-  const rest = rows.slice(MOST_ROWS - 1);
+  if (rows.length <= MAX_ROWS) return rows;
+  const rest = rows.slice(MAX_ROWS - 1);
   const sum = (field: 'count' | 'leaderless') => rest.reduce((total, row) => total + row[field], 0);
   const spare = Math.min(...rest.map((row) => row.spare));
   const others = {
@@ -47,5 +47,5 @@ export function rowsOf(groups: readonly Group[], failing: ReadonlySet<Group>): r
     leaderless: sum('leaderless'),
     spare,
   };
-  return [...rows.slice(0, MOST_ROWS - 1), others];
+  return [...rows.slice(0, MAX_ROWS - 1), others];
 }

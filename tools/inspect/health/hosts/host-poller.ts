@@ -1,16 +1,16 @@
-/** Asks the hosts of one cluster how they do. */
+/** Polls the health endpoints of a cluster's hosts. */
 
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
 import { visibleText } from '../../../../runtime/raft/trace/visible-text.ts';
 import { ClusterClient } from '../../../../runtime/server/command-line/client/cluster-client.ts';
 import { askHost, type NoHost } from '../../../members/ask-host.ts';
-import { ANSWER_MS, type Poller } from '../health-watch.ts';
+import { POLL_TIMEOUT_MS, type Poller } from '../health-watch.ts';
 import type { HealthSample } from '../sample.ts';
 import { HostSampler } from './host-sampler.ts';
 
-/** The first request of a process also loads the code for HTTP. */
-const FIRST_ANSWER_MS = 5000;
-const HOW_TO_SERVE = 'Name the pages at which the programs serve `hostHealth(host)`, one for each host.';
+/** The first request of a process also has to load the HTTP client. */
+const FIRST_POLL_TIMEOUT_MS = 5000;
+const HOW_TO_SERVE = 'Pass the URLs at which your application serves `hostHealth(host)`, one per host.';
 
 export class HostPoller implements Poller {
   readonly #urls: readonly string[];
@@ -24,7 +24,7 @@ export class HostPoller implements Poller {
   }
 
   async poll(): Promise<readonly HealthSample[]> {
-    const answers = await askAll(this.#client, this.#urls, ANSWER_MS);
+    const answers = await pollAll(this.#client, this.#urls, POLL_TIMEOUT_MS);
     for (const [url, answer] of answers) {
       if ('reason' in answer) continue;
       this.#cluster ??= answer.cluster;
@@ -36,8 +36,8 @@ export class HostPoller implements Poller {
 }
 
 /**
- * Rejects with an Error that says which address is wrong, why, and what to do. Some hosts may be down, so it
- * resolves with a sentence for each address without an answer.
+ * Rejects if a URL is wrong, with the reason and the fix. A host that is down is not an error, as long as one
+ * responds: the result has a warning for each such URL.
  */
 export async function checkHosts(
   urls: readonly string[],
@@ -45,18 +45,18 @@ export async function checkHosts(
 ): Promise<readonly string[]> {
   const hosts = new Map<string, HostHealth>();
   const silent: string[] = [];
-  for (const [url, answer] of await askAll(client, urls, FIRST_ANSWER_MS)) {
+  for (const [url, answer] of await pollAll(client, urls, FIRST_POLL_TIMEOUT_MS)) {
     if (!('reason' in answer)) {
-      refuseBeside(hosts, url, answer);
+      checkCompatible(hosts, url, answer);
       hosts.set(url, answer);
     } else if (answer.isOtherPage) throw new Error(`Cannot show ${url}: ${answer.reason}. ${HOW_TO_SERVE}`);
-    else silent.push(`${url} does not answer (${answer.reason}).`);
+    else silent.push(`${url} does not respond (${answer.reason}).`);
   }
   if (hosts.size > 0) return silent;
-  throw new Error(`Cannot show any host: ${silent.join(' ')} Check that they run. ${HOW_TO_SERVE}`);
+  throw new Error(`Cannot show any host: ${silent.join(' ')} Check that they are running. ${HOW_TO_SERVE}`);
 }
 
-function refuseBeside(
+function checkCompatible(
   hosts: ReadonlyMap<string, HostHealth>,
   url: string,
   { id, cluster }: HostHealth,
@@ -73,7 +73,7 @@ function refuseBeside(
   }
 }
 
-async function askAll(
+async function pollAll(
   client: ClusterClient,
   urls: readonly string[],
   timeoutMs: number,

@@ -1,4 +1,4 @@
-/** Makes a sample from each poll of the hosts. */
+/** Turns each poll of the hosts into a sample. */
 
 import { ninetyNinthMs } from '../../../../runtime/node/histogram.ts';
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
@@ -13,30 +13,30 @@ import { rowsOf } from './group-rows.ts';
 import { type Group, groupsOf, spareOf } from './groups.ts';
 import { keysOf, labelOf } from './keys.ts';
 
-interface Answered {
+interface HostResponse {
   readonly url: string;
   readonly timeMs: number;
   readonly health: HostHealth;
 }
 
-/** Since when something has been so in every poll, and in how many polls. */
-interface Lasting {
+/** Since when, and for how many consecutive polls, a condition has held. */
+interface Streak {
   readonly sinceMs: number;
   readonly polls: number;
 }
 
-/** The page lists so many groups without a leader. */
-const MOST_NAMES = 1000;
+/** The maximum number of leaderless groups that are listed by name. */
+const MAX_NAMES = 1000;
 
 export class HostSampler {
-  /** The last answer of each host, by its name. */
-  readonly #last = new Map<string, Answered>();
-  #silent: ReadonlyMap<string, Lasting> = new Map();
-  #leaderless: ReadonlyMap<string, Lasting> = new Map();
+  /** The last response of each host, by host name. */
+  readonly #last = new Map<string, HostResponse>();
+  #silent: ReadonlyMap<string, Streak> = new Map();
+  #leaderless: ReadonlyMap<string, Streak> = new Map();
   #commitIndexes: ReadonlyMap<string, number> = new Map();
   #beforeMs = 0;
 
-  /** `answers` are by address. */
+  /** `answers` is keyed by URL. */
   take(timeMs: number, answers: ReadonlyMap<string, HostHealth | NoAnswer>): HealthSample {
     const before = new Map(this.#last);
     for (const [url, health] of answers)
@@ -48,7 +48,7 @@ export class HostSampler {
     const running = new Set(reached.filter(({ isReachable }) => isReachable).map(({ id }) => id));
     const groups = groupsOf({ fresh, old, running });
     const names = inOrder([...running, ...this.#last.keys(), ...groups.flatMap(({ hosts }) => hosts)]);
-    this.#silent = lasting(
+    this.#silent = streaks(
       this.#silent,
       names.filter((name) => !running.has(name)),
       timeMs,
@@ -63,7 +63,11 @@ export class HostSampler {
     }));
     return {
       timeMs,
-      ...{ term: 0, leader: null, failedWrites: 0, answerMs: null, isStoreFull: false },
+      term: 0,
+      leader: null,
+      failedWrites: 0,
+      answerMs: null,
+      isStoreFull: false,
       doneWrites: this.#writesIn(groups, timeMs),
       members,
       resources: resourcesOf(fresh.map(({ id, metrics }) => [id, metricsIn(metrics)])),
@@ -73,14 +77,14 @@ export class HostSampler {
 
   #summaryOf(groups: readonly Group[], running: ReadonlySet<string>, timeMs: number) {
     const without = groups.filter(({ leader }) => leader === null);
-    this.#leaderless = lasting(
+    this.#leaderless = streaks(
       this.#leaderless,
       without.map(({ name }) => name),
       timeMs,
     );
     const sinceOf = ({ name }: Group) => this.#leaderless.get(name)?.sinceMs ?? timeMs;
     const failing = without.filter((group) => timeMs - sinceOf(group) >= LEADERLESS_MS);
-    const times = inTime(failing.map(sinceOf));
+    const times = timeSpanOf(failing.map(sinceOf));
     const closed = groups.filter(({ missing }) => missing.some((host) => running.has(host)));
     return {
       count: groups.length,
@@ -99,16 +103,16 @@ export class HostSampler {
                 count: failing.length,
                 clientsSee: keysOf(failing, groups.length),
                 toDo: adviceFor(failing, running),
-                names: inOrder(failing.map(labelOf)).slice(0, MOST_NAMES),
+                names: inOrder(failing.map(labelOf)).slice(0, MAX_NAMES),
               },
       },
     };
   }
 
-  /** Entries in a second, of all groups. */
+  /** Committed entries per second, summed over all groups. */
   #writesIn(groups: readonly Group[], timeMs: number): number {
     const before = this.#commitIndexes;
-    // A host that has restarted has a lower index at first.
+    // After a restart, a host briefly reports a lower commit index.
     const indexOf = ({ name, commitIndex }: Group) => Math.max(commitIndex, before.get(name) ?? 0);
     const entries = groups.reduce(
       (sum, group) => sum + indexOf(group) - (before.get(group.name) || indexOf(group)),
@@ -120,7 +124,7 @@ export class HostSampler {
     return entries / seconds;
   }
 
-  /** A host runs if it answers, or if another one is connected to it. */
+  /** A host counts as running if it responds, or if another host is connected to it. */
   #stateOf(name: string, timeMs: number, answers: ReadonlyMap<string, HostHealth | NoAnswer>) {
     const silent = this.#silent.get(name);
     const answer = answers.get(this.#last.get(name)?.url ?? '');
@@ -133,7 +137,7 @@ export class HostSampler {
   #valuesOf(
     name: string,
     timeMs: number,
-    before: Answered | undefined,
+    before: HostResponse | undefined,
   ): Omit<MemberSample, 'role' | 'reason'> {
     const last = this.#last.get(name);
     const health = last?.timeMs === timeMs ? last.health : null;
@@ -144,14 +148,12 @@ export class HostSampler {
       name,
       id: name,
       address: last === undefined ? '' : new URL(last.url).host,
-      ...{
-        isLearner: false,
-        term: 0,
-        behindMs: null,
-        learned: null,
-        networkMs: null,
-        certificateEndsMs: null,
-      },
+      isLearner: false,
+      term: 0,
+      behindMs: null,
+      learned: null,
+      networkMs: null,
+      certificateEndsMs: null,
       diskMs: readings ? ninetyNinthMs(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')) : null,
       processor: readings ? increase(readings, 'process_cpu_seconds_total') / seconds : null,
       isDiskFull: health?.isDiskFull === true,
@@ -159,7 +161,7 @@ export class HostSampler {
   }
 }
 
-function lasting(before: ReadonlyMap<string, Lasting>, names: readonly string[], timeMs: number) {
+function streaks(before: ReadonlyMap<string, Streak>, names: readonly string[], timeMs: number) {
   return new Map(
     names.map((name) => {
       const { sinceMs = timeMs, polls = 0 } = before.get(name) ?? {};
@@ -168,8 +170,8 @@ function lasting(before: ReadonlyMap<string, Lasting>, names: readonly string[],
   );
 }
 
-/** The first and the last of the times; null without any. */
-function inTime(timesMs: readonly number[]) {
+/** The earliest and the latest time. Null if there are none. */
+function timeSpanOf(timesMs: readonly number[]) {
   const sorted = timesMs.toSorted((one, other) => one - other);
   return sorted.length === 0 ? null : { firstMs: sorted[0] as number, lastMs: sorted.at(-1) as number };
 }

@@ -1,4 +1,4 @@
-/** Groups as their clients know them: by their names, and parts of tables by their keys. */
+/** Describes groups in the terms of their clients: by name, and shards of tables by key range. */
 
 import type { PartKeys } from '../../../../runtime/node/metrics/host-health.ts';
 import { counted, inOrder, inWords } from '../words.ts';
@@ -6,14 +6,14 @@ import { DIRECTORY, type Group } from './groups.ts';
 
 type Range = Exclude<PartKeys['keys'], number>;
 
-/** More groups, tables or ranges are only counted. */
-const MOST_NAMED = 4;
-const MOST_CHARACTERS = 40;
+/** Beyond this number, groups, tables and ranges are counted instead of listed. */
+const MAX_NAMED = 4;
+const MAX_CHARACTERS = 40;
 
 export function labelOf({ name, part }: Group): string {
-  if (part === null) return name === DIRECTORY ? 'the list of tables' : name;
+  if (part === null) return name === DIRECTORY ? 'the table directory' : name;
   const { table, keys, group } = part;
-  if (typeof keys === 'number') return `${table}: part ${group.split('/').at(-1)}`;
+  if (typeof keys === 'number') return `${table}: shard ${group.split('/').at(-1)}`;
   return `${table}: ${rangeText(keys)}`;
 }
 
@@ -26,9 +26,9 @@ export function keysOf(failing: readonly Group[], count: number): string {
     .map(({ name }) => name);
   const parts = failing.flatMap(({ part }) => part ?? []);
   const tables = inOrder(parts.map(({ table }) => table));
-  const places = [
+  const scopes = [
     ...(names.length === 0 ? [] : [inGroups(names)]),
-    ...(tables.length > MOST_NAMED
+    ...(tables.length > MAX_NAMED
       ? [`for keys of ${counted(tables.length)} tables`]
       : tables.map((table) =>
           inTable(
@@ -38,15 +38,16 @@ export function keysOf(failing: readonly Group[], count: number): string {
         )),
   ];
   const sentences = [
-    places.length > 0 && `Writes and linearizable reads time out ${places.join(', and ')}.`,
-    failing.some(({ name }) => name === DIRECTORY) && 'No table can be made, split or moved.',
+    scopes.length > 0 && `Writes and linearizable reads time out ${scopes.join(', and ')}.`,
+    failing.some(({ name }) => name === DIRECTORY) &&
+      'Tables cannot be created, and shards cannot be split or moved.',
     'Everything else works. No acknowledged write is lost.',
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }
 
 function inGroups(names: readonly string[]): string {
-  if (names.length > MOST_NAMED)
+  if (names.length > MAX_NAMED)
     return `in ${counted(names.length)} groups, such as ${inWords(names.slice(0, 2), 'and')}`;
   return `in the ${names.length === 1 ? 'group' : 'groups'} ${inWords(names, 'and')}`;
 }
@@ -55,11 +56,11 @@ function inTable(table: string, parts: readonly PartKeys[]): string {
   const share = parts.reduce((sum, { keys }) => sum + (typeof keys === 'number' ? keys : 0), 0);
   if (share > 0) return `for ${Math.min(100, Math.ceil(100 * share))} % of the keys of the table ${table}`;
   const ranges = joined(parts.map(({ keys }) => keys as Range));
-  if (ranges.length > MOST_NAMED) return `for ${counted(ranges.length)} ranges of keys of the table ${table}`;
+  if (ranges.length > MAX_NAMED) return `for ${counted(ranges.length)} key ranges of the table ${table}`;
   return `in the table ${table} for ${inWords(ranges.map(rangeText), 'and')}`;
 }
 
-/** Neighbours become one range. */
+/** Merges adjacent ranges. */
 function joined(ranges: readonly Range[]): readonly Range[] {
   const all: Range[] = [];
   for (const range of ranges.toSorted((one, other) => (one.from < other.from ? -1 : 1))) {
@@ -72,7 +73,7 @@ function joined(ranges: readonly Range[]): readonly Range[] {
 
 function rangeText({ from, to }: Range): string {
   const quoted = (key: string) =>
-    `"${key.length > MOST_CHARACTERS ? `${key.slice(0, MOST_CHARACTERS)}…` : key}"`;
+    `"${key.length > MAX_CHARACTERS ? `${key.slice(0, MAX_CHARACTERS)}…` : key}"`;
   if (to === null) return from === '' ? 'all keys' : `keys from ${quoted(from)} on`;
   return from === '' ? `keys before ${quoted(to)}` : `keys from ${quoted(from)} to before ${quoted(to)}`;
 }

@@ -1,4 +1,4 @@
-/** The dialog with all transitions of a server, or of what its leader knows of a follower. */
+/** The dialog with all transitions of a server's chart, or of a leader's chart for one follower. */
 
 import './all-transitions.css';
 import { useEffect, useState } from 'preact/hooks';
@@ -37,7 +37,7 @@ export function AllTransitions({ server, onClose }: { readonly server: string; o
   const snapshot = timeline.value.snapshotAt(server, step);
   const followers = snapshot?.view?.followers ?? {};
   const taken = takenIn(snapshot, child);
-  // If several branches share a line: the one after the chosen one, or else one that was taken.
+  // Several branches may share an arrow. Clicks cycle through them, starting with one that was taken.
   const chooseAmong = (some: readonly number[]) => {
     const next = some.includes(branch)
       ? some[some.indexOf(branch) + 1]
@@ -49,7 +49,7 @@ export function AllTransitions({ server, onClose }: { readonly server: string; o
     <>
       <Charts followers={Object.keys(followers)} onChoose={(one) => choose({ follower: one, branch: -1 })} />
       <label hidden={!hasPicture}>
-        <input type="checkbox" /> Fit into the window
+        <input type="checkbox" /> Fit to window
       </label>
     </>
   );
@@ -139,9 +139,9 @@ interface AnswerProps {
   readonly chosen: number;
 }
 
-/** Says why the last step has taken a transition, or why not. */
+/** Explains why the last step did or did not take a transition. */
 function Answer({ step, child, chosen }: AnswerProps) {
-  if (chosen === -1) return <p>Select a transition to see why this step has taken it, or why not.</p>;
+  if (chosen === -1) return <p>Select a transition to see why this step did or did not take it.</p>;
   const answer = shownExplainer(step)?.whyNot(step, chosen, child) ?? '';
   if (typeof answer === 'string') return <p>{answer}</p>;
   const { on, state, why, citation } = answer.branch;

@@ -13,7 +13,7 @@ const ShownChart = lazyComponent(async () => (await import('../program/program-v
 export function ChartSection() {
   const [isWhole, setWhole] = useState(false);
   const id = explainedActor.value;
-  // In the view "Now", the chart of another program has the place of the cluster.
+  // In the Now view, the chart of another program replaces the cluster.
   if (id === null || (isProgram(id) && view.value === 'now')) return null;
   const isKnown = timeline.value.snapshotAt(id, shownMoment.value)?.view != null;
   return (

@@ -1,4 +1,4 @@
-/** The picture of any chart, with the active states and the last transitions. */
+/** The SVG diagram of any chart, with the active states and the last transitions highlighted. */
 
 import './chart.css';
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
@@ -14,13 +14,13 @@ interface ChartViewProps {
   /** True: this is the selected step. */
   readonly isSelected: boolean;
   readonly chosen?: number;
-  /** Gets the branches of the line or the text that was clicked. */
+  /** Called with the branches of the arrow or label that was clicked. */
   readonly onChoose?: (branches: readonly number[]) => void;
 }
 
 export function ChartView({ svg, name, state, taken, isSelected, chosen = -1, onChoose }: ChartViewProps) {
   const view = useRef<HTMLDivElement>(null);
-  const html = useMemo(() => embedded(svg ?? 'The chart is drawn…'), [svg]);
+  const html = useMemo(() => embedded(svg ?? 'Drawing the chart…'), [svg]);
   const active = activePaths(state);
   const inner = active.filter((path) => !active.some((other) => other.startsWith(`${path}.`)));
   useLayoutEffect(() => {
@@ -47,20 +47,22 @@ export function ChartView({ svg, name, state, taken, isSelected, chosen = -1, on
   );
 }
 
-/** A text of the picture may stand for several branches. */
+/** A label in the diagram may stand for several branches. */
 const branchesOf = (part: Element | null) => part?.getAttribute('data-branch')?.split(' ').map(Number) ?? [];
 
-/** Scrolls to a part of the picture. The page stays, and so does the area around an unselected chart. */
+/**
+ * Scrolls to an element of the diagram, without scrolling the page, or the container of an unselected chart.
+ */
 function reveal(view: HTMLElement | null, part: string, isSelected: boolean): void {
   const around = [document.documentElement, ...(isSelected ? [] : [view?.parentElement])];
-  const places = around.map((area) => area?.scrollTop ?? 0);
+  const offsets = around.map((area) => area?.scrollTop ?? 0);
   view?.querySelector(part)?.scrollIntoView({ block: 'nearest', inline: 'nearest', behavior: 'instant' });
-  for (const [place, area] of around.entries()) area?.scrollTo({ top: places[place] ?? 0 });
+  for (const [index, area] of around.entries()) area?.scrollTo({ top: offsets[index] ?? 0 });
 }
 
 /**
- * Prefixes the classes of the picture, so that its styles and those of the page do not affect each other, and
- * removes its colours: the page has its own.
+ * Prefixes the diagram's classes, so that its styles and the page's do not interfere, and strips its colours
+ * in favour of the page's theme.
  */
 function embedded(svg: string): string {
   const ownRules = (rules: string) =>

@@ -1,4 +1,4 @@
-/** The roles of a server in a small drawing, with the last transition. A grid places roles and arrows. */
+/** A small diagram of a server's roles and its last transition, laid out with a CSS grid. */
 
 import './role-chart.css';
 import { computed } from '@preact/signals';
@@ -12,11 +12,13 @@ import { lastTransitions, type TakenTransition } from './taken-transitions.ts';
 const branches = computed(() => source.value?.spec?.Explainer.branchesOf('') ?? ownBranches);
 const outline = computed(() => roleOutline(branches.value));
 
-/** The roles stand on a ring, clockwise from the top left. The tracks between them are for arrows. */
+/** The roles form a ring, clockwise from the top left. The grid tracks between them hold the arrows. */
 function cellOf(role: string) {
   const { roles } = outline.value;
-  const [place, perRow] = [roles.indexOf(role), Math.max(2, Math.ceil(roles.length / 2))];
-  return place < perRow ? { row: 2, column: 2 * place + 1 } : { row: 4, column: 4 * perRow - 2 * place - 1 };
+  const [position, perRow] = [roles.indexOf(role), Math.max(2, Math.ceil(roles.length / 2))];
+  return position < perRow
+    ? { row: 2, column: 2 * position + 1 }
+    : { row: 4, column: 4 * perRow - 2 * position - 1 };
 }
 
 export function RoleChart({ server }: { readonly server: string }) {
@@ -59,12 +61,12 @@ interface ArrowProps {
   readonly edge: RoleEdge;
   /** Present if this arrow is the last change of the role. */
   readonly taken: TakenTransition | undefined;
-  /** True: the selected step is a later one, which has the emphasis. */
+  /** True if the selected step is a later one, which gets the emphasis instead. */
   readonly isPast: boolean;
 }
 
 /** Longer reasons do not fit beside an arrow. */
-const MOST_CHARACTERS = 56;
+const MAX_CHARACTERS = 56;
 
 function Arrow({ edge, taken, isPast }: ArrowProps) {
   const { roles, edges } = outline.value;
@@ -90,12 +92,12 @@ function Arrow({ edge, taken, isPast }: ArrowProps) {
       data-selected={taken?.isSelected || undefined}
     >
       <svg aria-hidden="true">
-        <Tip id={id} />
+        <Arrowhead id={id} />
         <line x1={side(-x)} y1={side(-y)} x2={side(x)} y2={side(y)} marker-end={`url(#${id})`} />
       </svg>
       {(isBold || isOnRing) && (
         <span title={[...new Set(shown.branches.map(({ why }) => why))].join('\n')}>
-          {isBold && reason.length <= MOST_CHARACTERS ? reason : edgeLabel(shown)}
+          {isBold && reason.length <= MAX_CHARACTERS ? reason : edgeLabel(shown)}
         </span>
       )}
     </div>
@@ -109,28 +111,28 @@ const between = (one: number, other: number) =>
 /** The start, the middle or the end of a cell, for -1, 0 and 1. */
 const side = (sign: number) => `${50 + 50 * sign}%`;
 
-/** Each arrow has its own, which inherits its colour. */
-const Tip = ({ id }: { readonly id: string }) => (
+/** Each arrow has its own marker, so that it inherits the arrow's colour. */
+const Arrowhead = ({ id }: { readonly id: string }) => (
   <marker id={id} orient="auto" markerUnits="userSpaceOnUse" overflow="visible">
     <path d="M3 0l-9 -4.5v9z" />
   </marker>
 );
 
-/** On the outer side of the box, with the event and the first rule that it ran. */
+/** A self-transition on the outer side of the box, labelled with the event and its first action. */
 function Loop({ from, branch }: TakenTransition) {
   const { row, column } = cellOf(from);
   const style = { gridRow: row === 2 ? 1 : 5, gridColumn: column === 1 ? '1 / 4' : `1 / ${column + 1}` };
-  const place = column === 1 ? 'first' : '';
+  const position = column === 1 ? 'first' : '';
   return (
     <div
-      class={`loop bold ${place}`}
+      class={`loop bold ${position}`}
       style={style}
       title={branch.why}
       data-taken={`${from} ${from}`}
       data-selected
     >
       <svg aria-hidden="true">
-        <Tip id="loop" />
+        <Arrowhead id="loop" />
         <path
           d={row === 2 ? 'M2 30v-8a13 13 0 0 1 26 0v5' : 'M2 0v8a13 13 0 0 0 26 0v-5'}
           marker-end="url(#loop)"

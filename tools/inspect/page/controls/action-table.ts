@@ -1,4 +1,4 @@
-/** The actions on the selected server. Buttons, keys and help are made from this table. */
+/** The actions on the selected server. Buttons, shortcuts and the help are generated from this table. */
 
 import { actorInView, shownMoment, source, timeline } from '../view-state.ts';
 import { cutOff, isCutOff, restoreLinks } from './cut-off.ts';
@@ -11,10 +11,10 @@ export interface Action {
   readonly does: string;
   /** True: its button is behind "More". */
   readonly isRare?: boolean;
-  /** False disables the button. The key still sends the command, whose error says why it fails. */
+  /** False disables the button. The shortcut still sends the command, so that the user sees why it fails. */
   isPossible?(): boolean;
   act(): void;
-  /** It takes the place of the action while it is due. */
+  /** The inverse action, which replaces this one while `isDue` holds. */
   readonly undo?: { readonly name: string; isDue(): boolean; act(): void };
 }
 
@@ -23,14 +23,14 @@ const availability = () => timeline.value.availabilityAt(server(), shownMoment.v
 const isUp = () => availability() === 'up';
 const isDown = () => availability() === 'down';
 const command = (verb: string) => () => perform(`${verb} ${server()}`);
-/** A rare command for a server that takes steps. */
+/** A command in the "More" menu that needs a running, unpaused server. */
 const rare = (verb: string) => ({ isRare: true, isPossible: isUp, act: command(verb) });
 
 export const serverActions: readonly Action[] = [
   {
     name: 'Kill',
     key: 'x',
-    does: 'stop its process at once, or start it from its disk',
+    does: 'kill its process, or restart it from its disk',
     act: command('crash'),
     undo: { name: 'Start', isDue: isDown, act: command('restart') },
   },
@@ -43,10 +43,15 @@ export const serverActions: readonly Action[] = [
     undo: { name: 'Resume', isDue: () => availability() === 'paused', act: command('resume') },
   },
   { name: 'Time out now', key: 'e', does: 'start an election now', isPossible: isUp, act: command('elect') },
-  { name: 'Read', key: 'r', does: 'a client reads through it', ...rare('read') },
+  { name: 'Read', key: 'r', does: 'send it a client read', ...rare('read') },
   { name: 'Send heartbeat', key: 'v', does: 'send heartbeats now', ...rare('heartbeat') },
-  { name: 'Transfer leadership', key: 't', does: 'hand over to the most complete log', ...rare('transfer') },
-  { name: 'Take snapshot', does: 'shorten its log', ...rare('snapshot') },
+  {
+    name: 'Transfer leadership',
+    key: 't',
+    does: 'transfer leadership to the most up-to-date follower',
+    ...rare('transfer'),
+  },
+  { name: 'Take snapshot', does: 'take a snapshot and compact its log', ...rare('snapshot') },
   {
     name: 'Power off with lost writes',
     key: 'X',
@@ -81,5 +86,5 @@ export const linkActions: readonly Action[] = [
   },
 ];
 
-/** The action, or else its opposite if that is due. */
+/** The action, or its inverse if that applies now. */
 export const dueOf = (action: Action) => (action.undo?.isDue() === true ? action.undo : action);

@@ -1,4 +1,4 @@
-/** The actions on the selected server, and the put of the client. Each runs a command of the scenario language. */
+/** The action bar for the selected server and the client. Each action runs a scenario command. */
 
 import './actions.css';
 import { Button } from '../button.tsx';
@@ -11,9 +11,9 @@ import { areActionsPossible, perform, putText } from './perform.ts';
 
 const MORE = 'more-actions';
 
-/** Opens the rare actions, and puts the cursor into the field for any command. */
+/** Opens the "More" menu and focuses the command field. */
 export function typeCommand(): void {
-  // Only its button gives the panel its place.
+  // The popover is anchored to its button only if it is opened by a click on it.
   document.querySelector<HTMLElement>(`[popovertarget=${MORE}]:not(:has(+ :popover-open))`)?.click();
   document.getElementById('command')?.focus();
 }
@@ -41,7 +41,7 @@ export function Actions() {
   );
 }
 
-/** A button with two names has space for both, so that the buttons behind it do not move. */
+/** A toggle button reserves space for both of its labels, so that the buttons after it do not shift. */
 function buttonOf(action: Action) {
   const { key, does, isPossible, undo } = action;
   const due = dueOf(action);
@@ -62,7 +62,7 @@ function buttonOf(action: Action) {
   );
 }
 
-/** On a phone, the links in the drawing are too close to be touched. The view "Time" has none. */
+/** Buttons for the links, which are too close to tap on a phone, and absent from the Time view. */
 const LinksOf = ({ id }: { readonly id: string }) => (
   <fieldset class="links-of row">
     <legend>Cut its link to</legend>
@@ -126,7 +126,7 @@ function PutForm({ chosen }: { readonly chosen: string }) {
 const withHigherNumber = (text: string) =>
   text.replace(/\d*$/, (number) => (number === '' ? '2' : String(Number(number) + 1)));
 
-/** Says how actions are possible, or what an action does in the past. */
+/** Explains how to enable actions, or what an action does when a past moment is selected. */
 function Note() {
   if (!areActionsPossible())
     return (
@@ -136,7 +136,7 @@ function Note() {
     );
   const { last } = timeline.value;
   const kind = source.value?.kind;
-  // A tour always shows the past, and "Next" is the way on.
+  // A tour always shows the past, and has its own "Next" button.
   if (selectedMoment.value >= last || kind === 'tour') return null;
   return (
     <p class="note row past">

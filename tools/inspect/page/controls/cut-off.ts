@@ -18,7 +18,7 @@ export const isCut = ([from, to]: Direction) => timeline.value.isCutAt(shownMome
 export const isLinkCut = (one: string, other: string) => isCut([one, other]) || isCut([other, one]);
 const cutCommand = ([from, to]: Direction) => `cut ${from}->${to}`;
 
-/** Cuts all links between these servers and the others. Links that are cut already stay so. */
+/** Cuts all links between these servers and the others. Links that are already cut stay cut. */
 export function cutOff(ids: readonly string[], isOneWay = false): void {
   const others = othersThan(ids);
   marked.value = [];
@@ -50,7 +50,7 @@ function cutLinks(isMeant: (link: Direction) => boolean): void {
   if (fresh.length > 0) perform(...fresh.map(cutCommand));
 }
 
-/** A partition has no command for a single link, so all links are restored, and the others are cut again. */
+/** No command removes a single link from a partition, so this heals all links and cuts the others again. */
 export function restoreLinks(isMeant: (link: Direction) => boolean): void {
   const rest = directions().filter((link) => !isMeant(link) && isCut(link));
   perform('heal', ...rest.map(cutCommand));

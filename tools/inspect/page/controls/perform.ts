@@ -1,4 +1,4 @@
-/** Runs the commands of the user. In the past of a simulation, a command starts a new run from there. */
+/** Runs the user's commands. At a past moment of a simulation, a command forks a new run from there. */
 
 import { signal } from '@preact/signals';
 import type { Playground } from '../../playground/playground.ts';
@@ -33,7 +33,7 @@ export function changeSimulation(change: (playground: Playground) => unknown): v
 
 /** Runs the commands in this order, up to the first one that fails. */
 export function perform(...commands: readonly string[]): void {
-  // The buttons stay with the server on which the user has acted, whatever the page shows next.
+  // Keeps the action bar on the server that the user acted on, whichever step is shown next.
   if (commands.some((one) => /^(crash|restart|pause|resume|elect) /.test(one)))
     chosenActor.value ??= actorInView.value;
   if (source.value?.kind === 'live') return void sendCommands(commands);
@@ -43,7 +43,7 @@ export function perform(...commands: readonly string[]): void {
   changeSimulation((playground) => {
     for (const command of commands) playground.perform(command);
   });
-  // The run goes on, so that the effect of the action is visible. One that waits for commands waits again.
+  // Resumes playback, so that the effect of the action is visible. A manually stepped run stays paused.
   const goesOn = isPast || source.value?.playground?.options.hasClient === true;
   if (goesOn && errorMessage.value === null) isPlaying.value = true;
 }
@@ -51,11 +51,11 @@ export function perform(...commands: readonly string[]): void {
 /** True for a simulation, and for a live cluster that allows faults. */
 export function areActionsPossible(): boolean {
   const { kind, playground = null } = source.value ?? {};
-  // The inspector says in the page that it was started with --allow-faults.
+  // The server adds this tag if it was started with --allow-faults.
   return playground !== null || (kind === 'live' && document.querySelector('meta[name=commands]') !== null);
 }
 
-/** A command that had begun by then is completed. */
+/** Forks the simulation at the shown moment. A command that was in progress then is completed. */
 export function forkHere(): void {
   const { playground = null, title = 'Simulation', spec } = source.value ?? {};
   if (playground === null) {
@@ -69,7 +69,7 @@ export function forkHere(): void {
   openSimulation({ title: forkTitle, isFork: true, spec }, (onMoment) => playground.fork(count, onMoment));
 }
 
-/** Each is sent after the answer to the last one. The page shows the newest moment, on which they act. */
+/** Sends the commands one at a time, and jumps to the newest moment, to which they apply. */
 async function sendCommands(commands: readonly string[]): Promise<void> {
   errorMessage.value = null;
   goTo(timeline.value.last);
@@ -83,9 +83,9 @@ async function sendCommands(commands: readonly string[]): Promise<void> {
 async function refusalOf(command: string): Promise<string | null> {
   return await fetch('commands', { method: 'POST', body: command }).then(
     async (response) => (response.ok ? null : await response.text()),
-    () => 'The inspector does not answer. Check that its process is running.',
+    () => 'The inspector does not respond. Check that its process is running.',
   );
 }
 
-/** The text in the field of the client. */
+/** The content of the client's input field. */
 export const putText = signal('x=1');

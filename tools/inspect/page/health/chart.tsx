@@ -1,18 +1,18 @@
-/** The rows of the view, whose middle parts share one period. */
+/** The rows and charts of the Health view, which share one time axis. */
 
 import type { ComponentChildren } from 'preact';
-import { gapsIn, placeIn } from '../../health/lanes.ts';
+import { fractionOf, gapsIn } from '../../health/lanes.ts';
 import type { HealthSample } from '../../health/sample.ts';
 import { period, samples } from './health-state.ts';
 
 interface RowProps {
-  /** Decides the height. */
+  /** A CSS class that sets the height. */
   readonly kind: string;
   readonly name?: string;
   readonly about: ComponentChildren;
   /** What is drawn over the period. */
   readonly children: ComponentChildren;
-  /** The latest value, and a remark on it. */
+  /** The latest value, and a note about it. */
   readonly now?: ComponentChildren;
   readonly note?: string;
   readonly 'data-member'?: string;
@@ -28,7 +28,7 @@ export function Row({ kind, name, about, children, now, note, ...marks }: RowPro
       <div class="track">
         {children}
         {gapsIn(samples.value, period.value).map(({ fromMs, toMs }) => (
-          <span key={fromMs} class="gap" title="No values from this time" style={placeOf(fromMs, toMs)} />
+          <span key={fromMs} class="gap" title="No data for this period" style={spanStyle(fromMs, toMs)} />
         ))}
       </div>
       <div class="now">
@@ -39,14 +39,14 @@ export function Row({ kind, name, about, children, now, note, ...marks }: RowPro
   );
 }
 
-/** Of a part of the period. `least` is the smallest width, as a part of the whole. */
-export function placeOf(fromMs: number, toMs: number, least = 0) {
-  const from = Math.max(0, placeIn(period.value, fromMs));
-  const width = Math.max(least, placeIn(period.value, toMs) - from);
+/** The CSS position of a time span within the period. `minWidth` is a fraction of the period. */
+export function spanStyle(fromMs: number, toMs: number, minWidth = 0) {
+  const from = Math.max(0, fractionOf(period.value, fromMs));
+  const width = Math.max(minWidth, fractionOf(period.value, toMs) - from);
   return { left: `${100 * from}%`, width: `${100 * width}%` };
 }
 
-/** Of a curve. The chart is stretched to its place. */
+/** The width of a curve's viewBox, which is stretched to fit. */
 const WIDTH = 1000;
 /** Values that are further apart are not joined by a line. */
 const JOINED_MS = 11_000;
@@ -71,7 +71,7 @@ export function Curve({ heightOf, limit = null }: CurveProps) {
     if (height === null) return '';
     const isJoined = sample.timeMs - lastMs <= JOINED_MS;
     lastMs = sample.timeMs;
-    return `${isJoined ? 'L' : 'M'}${WIDTH * placeIn(period.value, sample.timeMs)} ${y(height)}`;
+    return `${isJoined ? 'L' : 'M'}${WIDTH * fractionOf(period.value, sample.timeMs)} ${y(height)}`;
   });
   return (
     <svg

@@ -1,39 +1,39 @@
-/** What clients notice: their writes, and how long they wait. */
+/** The client-facing metrics: write throughput and p99 latency. */
 
 import { columnsOf, wasHigh } from '../../health/lanes.ts';
-import { usualAnswerMs } from '../../health/problems.ts';
+import { usualLatencyMs } from '../../health/problems.ts';
 import type { HealthSample } from '../../health/sample.ts';
 import { shortTime } from '../../health/time-words.ts';
 import { counted } from '../../health/words.ts';
 import { Curve, HEIGHT, heightOfMs, Row } from './chart.tsx';
 import { period, samples } from './health-state.ts';
 
-const MOST_COLUMNS = 75;
-/** As long as a step of the history, so that no column is empty. */
-const LEAST_COLUMN_MS = 5000;
-/** The part of a column that is filled. */
+const MAX_COLUMNS = 75;
+/** The resolution of the members' history, so that no column is empty. */
+const MIN_COLUMN_MS = 5000;
+/** The fraction of a column's width that its bar fills. */
 const FILLED = 0.6;
-/** So a single failure can be seen. */
-const LEAST_HEIGHT = 3;
+/** Keeps a single failure visible. */
+const MIN_HEIGHT = 3;
 
-/** Of the quota. */
+/** The fraction of the quota above which the store is highlighted. */
 const HIGH_SHARE = 0.8;
 
 export function ClientRows({ last }: { readonly last: HealthSample }) {
   const { answerMs, doneWrites, failedWrites, groups } = last;
-  const usual = usualAnswerMs(samples.value);
+  const usual = usualLatencyMs(samples.value);
   const store = storeShare(last) ?? 0;
-  // A refusal is no answer that a client waits for.
-  const answer = answerMs === null ? 'no writes' : doneWrites === 0 ? 'none done' : shortTime(answerMs);
+  // The latency of rejected writes is not meaningful.
+  const latency = answerMs === null ? 'no writes' : doneWrites === 0 ? 'all failed' : shortTime(answerMs);
   return (
     <>
       <Row
         kind="writes"
-        name="Writes"
-        about={groups === undefined ? '■ done □ failed' : 'of all groups'}
+        name="Throughput"
+        about={groups === undefined ? '■ succeeded □ failed' : 'all groups'}
         now={
           <strong class={failedWrites >= 0.5 ? 'big is-off' : 'big'}>
-            {counted(doneWrites)} <small>a second</small>
+            {counted(doneWrites)} <small>writes/s</small>
           </strong>
         }
         note={aboutFailures(last)}
@@ -43,9 +43,9 @@ export function ClientRows({ last }: { readonly last: HealthSample }) {
       {groups === undefined ? (
         <Row
           kind="answers"
-          name="Answer time"
-          about="99 % are faster"
-          now={<strong class="big">{answer}</strong>}
+          name="p99 latency"
+          about="of writes"
+          now={<strong class="big">{latency}</strong>}
           note={usual === null ? '' : `usually ${shortTime(usual)}`}
         >
           <Curve heightOf={(sample) => heightOfMs(sample.doneWrites === 0 ? null : sample.answerMs)} />
@@ -68,9 +68,9 @@ export function ClientRows({ last }: { readonly last: HealthSample }) {
 
 /** Hosts do not count failures. */
 function aboutFailures({ failedWrites, leader, groups }: HealthSample): string {
-  if (groups !== undefined) return `requests that wait for a leader: ${counted(groups.waitingRequests)}`;
-  if (failedWrites >= 0.5) return `${counted(failedWrites)} fail each second`;
-  return leader === null ? 'none can succeed' : 'none fails';
+  if (groups !== undefined) return `requests waiting for a leader: ${counted(groups.waitingRequests)}`;
+  if (failedWrites >= 0.5) return `${counted(failedWrites)} failures/s`;
+  return leader === null ? 'none can succeed' : 'no failures';
 }
 
 function storeShare({ resources }: HealthSample): number | null {
@@ -79,26 +79,26 @@ function storeShare({ resources }: HealthSample): number | null {
 }
 
 function Writes() {
-  const count = Math.min(MOST_COLUMNS, period.value.lengthMs / LEAST_COLUMN_MS);
+  const count = Math.min(MAX_COLUMNS, period.value.lengthMs / MIN_COLUMN_MS);
   const means = (read: (sample: HealthSample) => number) =>
     columnsOf(samples.value, { period: period.value, count, read });
   const done = means(({ doneWrites }) => doneWrites);
   const failed = means(({ failedWrites }) => failedWrites);
-  const most = Math.max(1, ...done.map((value, at) => value + (failed[at] as number)));
+  const max = Math.max(1, ...done.map((value, at) => value + (failed[at] as number)));
   return (
     <svg viewBox={`0 0 ${count} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
-      <path fill="var(--edge)" d={bars(done, most)} />
-      <path fill="var(--paper)" stroke="var(--ink)" d={bars(failed, most, done)} />
+      <path fill="var(--edge)" d={bars(done, max)} />
+      <path fill="var(--paper)" stroke="var(--ink)" d={bars(failed, max, done)} />
     </svg>
   );
 }
 
-/** Each bar stands on one of `below`. */
-function bars(lengths: readonly number[], most: number, below: readonly number[] = []): string {
+/** `below` has the bars on which these are stacked. */
+function bars(lengths: readonly number[], max: number, below: readonly number[] = []): string {
   const texts = lengths.map((length, at) => {
     if (length <= 0) return '';
-    const height = Math.max(LEAST_HEIGHT, (length / most) * (HEIGHT - 2));
-    const bottom = HEIGHT - ((below[at] ?? 0) / most) * (HEIGHT - 2);
+    const height = Math.max(MIN_HEIGHT, (length / max) * (HEIGHT - 2));
+    const bottom = HEIGHT - ((below[at] ?? 0) / max) * (HEIGHT - 2);
     return `M${at + (1 - FILLED) / 2} ${bottom}v${-height}h${FILLED}v${height}z`;
   });
   return texts.join('');

@@ -1,4 +1,4 @@
-/** The groups of hosts, by the hosts that have their copies. */
+/** The table of groups, bucketed by the hosts of their replicas. */
 
 import type { GroupRow, HealthSample } from '../../health/sample.ts';
 import { counted } from '../../health/words.ts';
@@ -12,7 +12,7 @@ export function GroupTable({ last: { members, groups } }: { readonly last: Healt
   return (
     <section class="groups">
       <h3>
-        Groups, by the hosts that have their copies <small>● runs, ✕ does not run</small>
+        Groups by replica placement <small>● running, ✕ not running</small>
       </h3>
       <table>
         <tr>
@@ -49,5 +49,5 @@ export function GroupTable({ last: { members, groups } }: { readonly last: Healt
 
 function stateOf({ count, leaderless, spare }: GroupRow): string {
   if (leaderless > 0) return leaderless < count ? `${counted(leaderless)} have no leader` : 'no leader';
-  return spare > 0 ? `works; ${spare} more may fail` : 'works, without a spare';
+  return spare > 0 ? `available; tolerates ${spare} more down` : 'available; no redundancy';
 }

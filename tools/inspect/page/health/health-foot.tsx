@@ -1,4 +1,4 @@
-/** What runs out first, and what happened. */
+/** Resource usage and recent events. */
 
 import { eventsIn } from '../../health/events.ts';
 import type { HealthSample, MemberSample, Resource } from '../../health/sample.ts';
@@ -7,9 +7,9 @@ import { GroupTable } from './group-table.tsx';
 import { samples } from './health-state.ts';
 import { TimeLink } from './time-axis.tsx';
 
-/** A resource above this share is marked. */
+/** A resource is highlighted above this fraction of its limit. */
 const NEARLY_FULL = 0.8;
-/** Automatic renewal has failed by then. */
+/** A certificate is highlighted this close to its expiry, because automatic renewal must have failed. */
 const CERTIFICATE_MS = 30 * 24 * 60 * 60_000;
 const SHOWN_EVENTS = 5;
 const NAMES = { store: 'Store', disk: 'Disk space', files: 'Open files' } as const;
@@ -26,7 +26,7 @@ export function HealthFoot({ last }: { readonly last: HealthSample }) {
     <footer class="health-foot">
       {last.groups === undefined ? null : <GroupTable last={last} />}
       <section>
-        <h3>What runs out first</h3>
+        <h3>Highest resource usage</h3>
         <table>
           {last.resources.map((resource) => (
             <ResourceRow key={resource.kind} resource={resource} />
@@ -35,7 +35,7 @@ export function HealthFoot({ last }: { readonly last: HealthSample }) {
         </table>
       </section>
       <section>
-        <h3>What happened</h3>
+        <h3>Recent events</h3>
         {events.length === 0 ? (
           <p class="quiet">
             No change of leader, members or alarms since {clockTime(samples.value[0]?.timeMs ?? 0)}.

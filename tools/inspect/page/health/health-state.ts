@@ -1,6 +1,5 @@
 /**
- * The samples of the live cluster. They have a connection of their own, so they are current when steps are
- * late.
+ * The samples of the live cluster. They use a separate connection, so they stay current when the trace lags.
  */
 
 import { computed, effect, signal } from '@preact/signals';
@@ -11,27 +10,27 @@ import { verdictOn } from '../../health/verdict.ts';
 import { healthSign, source as shown } from '../view-state.ts';
 
 export const samples = signal<readonly HealthSample[]>([]);
-/** The length of the shown period; null: as long as there are samples. */
+/** The length of the displayed period. If null, it fits the samples. */
 export const chosenMs = signal<number | null>(null);
-/** The time of the page, which goes on when no sample arrives. */
+/** The browser's clock, which advances even if no sample arrives. */
 export const nowMs = signal(Date.now());
 /** All rows share it. It ends now. */
 export const period = computed(() => periodOf(samples.value, nowMs.value, chosenMs.value));
 export const verdict = computed(() => verdictOn(samples.value, nowMs.value));
 
-/** Also seen when another view or another window is in front. */
+/** Shown in the view switch and the tab's title, so that they are visible from elsewhere. */
 const SIGNS: Readonly<Record<Severity, string>> = { bad: '✕', risk: '!', well: '✓', unknown: '?' };
 const TITLE = document.title;
 
 let stream: EventSource | null = null;
 
-/** Begins to follow the health at this address, once. */
-export function followHealth(address: string, onFirstAnswer: () => void): void {
+/** Subscribes to the health samples at this URL. Later calls do nothing. */
+export function followHealth(address: string, onFirstSample: () => void): void {
   if (stream !== null) return;
   stream = new EventSource(address);
   stream.onmessage = ({ data }) => {
     const received = JSON.parse(String(data)) as readonly HealthSample[];
-    if (samples.value.length === 0 && received.length > 0) onFirstAnswer();
+    if (samples.value.length === 0 && received.length > 0) onFirstSample();
     samples.value = appended(samples.value, received);
     nowMs.value = Date.now();
   };

@@ -1,6 +1,6 @@
 /**
- * The view for operators of a live cluster, from top to bottom: is it fine? Which member, which resource? What
- * runs out, and what happened?
+ * The view for operators of a live cluster. From top to bottom: the overall status, client and member
+ * metrics, resource usage, and recent events.
  */
 
 import '../lanes/lanes.css';
@@ -26,7 +26,7 @@ export function HealthView() {
           <section
             class={`health-rows${states}`}
             style={{ '--problem': `${100 * since}%` }}
-            aria-label="The latest minutes"
+            aria-label="Recent metrics"
           >
             <TimeAxis sinceMs={sinceMs} lastMs={last.timeMs} />
             <ClientRows last={last} />

@@ -1,24 +1,24 @@
-/** The members: their roles over time, and whether their disks, connections and processors keep up. */
+/** One row per member: its roles over time, replication lag, disk and network latency, and CPU usage. */
 
 import { Fragment } from 'preact';
 import { laneOf, wasHigh } from '../../health/lanes.ts';
 import { type HealthSample, LIMITS, type MemberSample } from '../../health/sample.ts';
 import { shortTime } from '../../health/time-words.ts';
 import { termStyle } from '../palette.ts';
-import { Curve, heightOfMs, placeOf, Row } from './chart.tsx';
+import { Curve, heightOfMs, Row, spanStyle } from './chart.tsx';
 import { period, samples } from './health-state.ts';
 
-/** What each member reports, with its limit. */
+/** The metrics of each member, with their thresholds. */
 const values = [
-  ['behind', 'behindMs', `${LIMITS.behindMs / 1000} s`, (ms) => `${(ms / 1000).toFixed(ms < 100 ? 0 : 1)} s`],
-  ['disk', 'diskMs', `${LIMITS.diskMs} ms`, shortTime],
-  ['network', 'networkMs', `${LIMITS.networkMs} ms`, shortTime],
-  ['processor', 'processor', `${LIMITS.processor * 100} %`, (share) => `${Math.round(share * 100)} %`],
+  ['lag', 'behindMs', `${LIMITS.behindMs / 1000} s`, (ms) => `${(ms / 1000).toFixed(ms < 100 ? 0 : 1)} s`],
+  ['p99 fsync', 'diskMs', `${LIMITS.diskMs} ms`, shortTime],
+  ['p99 RTT', 'networkMs', `${LIMITS.networkMs} ms`, shortTime],
+  ['CPU', 'processor', `${LIMITS.processor * 100} %`, (share) => `${Math.round(share * 100)} %`],
 ] as const satisfies readonly (readonly [string, keyof typeof LIMITS, string, (value: number) => string])[];
 
-/** Hosts report no others. */
+/** Hosts report only fsync latency and CPU usage. */
 const valuesOf = ({ groups }: HealthSample) =>
-  values.filter(([name]) => groups === undefined || name === 'disk' || name === 'processor');
+  values.filter(([, field]) => groups === undefined || field === 'diskMs' || field === 'processor');
 
 export function MemberRows({ last }: { readonly last: HealthSample }) {
   return (
@@ -55,7 +55,7 @@ export function MemberRows({ last }: { readonly last: HealthSample }) {
   );
 }
 
-/** Only while a value is not normal, and for as long as that is in the shown period. */
+/** Extra charts, shown only if a metric was abnormal during the displayed period. */
 function MemberCharts({ name, id, learned }: MemberSample) {
   const sampleIn = ({ members }: HealthSample) => members.find((member) => member.id === id);
   const diskMs = (sample: HealthSample) => sampleIn(sample)?.diskMs ?? null;
@@ -64,8 +64,8 @@ function MemberCharts({ name, id, learned }: MemberSample) {
       {wasHigh(samples.value, period.value, (sample) => (diskMs(sample) ?? 0) > LIMITS.diskMs) ? (
         <Row
           kind="detail"
-          about={`disk writes of ${name}`}
-          note={`99 % of them take less; limit ${LIMITS.diskMs} ms (dashed)`}
+          about={`fsync latency of ${name}`}
+          note={`p99; limit ${LIMITS.diskMs} ms (dashed)`}
         >
           <Curve heightOf={(sample) => heightOfMs(diskMs(sample))} limit={heightOfMs(LIMITS.diskMs)} />
         </Row>
@@ -84,7 +84,7 @@ function MemberCharts({ name, id, learned }: MemberSample) {
   );
 }
 
-/** The lane of a host is grey, because each group has its own term. Its thickness is the number of groups led. */
+/** A host's lane is grey, because each group has its own term. Its thickness shows how many it leads. */
 function Lane({ id, name }: MemberSample) {
   const half = (led: number) => ({
     '--half': `${1 + (15 * led) / (samples.value.at(-1)?.groups?.count || 1)}px`,
@@ -93,7 +93,7 @@ function Lane({ id, name }: MemberSample) {
     <span
       key={fromMs}
       class={`period ${role}${role === 'down' ? ' is-new' : ''}`}
-      style={{ ...placeOf(fromMs, toMs, 0.002), ...termStyle(term), ...(role === 'host' && half(led)) }}
+      style={{ ...spanStyle(fromMs, toMs, 0.002), ...termStyle(term), ...(role === 'host' && half(led)) }}
     >
       <span>
         {{ leader: `${name} leads term ${term}`, candidate: 'asks for votes' }[role as string] ?? ''}
@@ -120,7 +120,7 @@ function MemberNow({ member, last }: { readonly member: MemberSample; readonly l
         const value = member[field];
         return (
           <span key={name} class={value === null ? 'quiet' : value > LIMITS[field] ? 'is-off' : ''}>
-            {/* On a phone, and for screen readers. Others see the head of the column. */}
+            {/* For phones and screen readers. Otherwise the column header names the value. */}
             <small class="visually-hidden">{name} </small>
             {value === null ? '–' : text(value)}
           </span>

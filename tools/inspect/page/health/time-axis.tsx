@@ -1,6 +1,6 @@
-/** The times of the period that all rows share. It ends now. */
+/** The time axis that all rows share. It ends now. */
 
-import { OLD_MS, PERIODS_MS, placeIn } from '../../health/lanes.ts';
+import { fractionOf, PERIODS_MS, STALE_MS } from '../../health/lanes.ts';
 import { clockTime, duration } from '../../health/time-words.ts';
 import { Button } from '../button.tsx';
 import { lookAt, scale } from '../time/range.ts';
@@ -21,7 +21,7 @@ export function TimeAxis({ sinceMs, lastMs }: TimeAxisProps) {
   const times = Array.from({ length: MARKS - 1 }, (_, at) => fromMs + (at + 1) * stepMs);
   const isFree = (timeMs: number) => sinceMs === null || Math.abs(timeMs - sinceMs) > stepMs / 3;
   const left = (timeMs: number) => ({
-    left: `${100 * Math.min(0.94, Math.max(0.06, placeIn(period.value, timeMs)))}%`,
+    left: `${100 * Math.min(0.94, Math.max(0.06, fractionOf(period.value, timeMs)))}%`,
   });
   return (
     <div class="health-row times">
@@ -54,8 +54,8 @@ export function TimeAxis({ sinceMs, lastMs }: TimeAxisProps) {
       </div>
       <div class="now">
         <strong>Now, {clockTime(nowMs.value)}</strong>
-        <span class={nowMs.value - lastMs > OLD_MS ? 'quiet is-off' : 'quiet'}>
-          values are {duration(Math.max(0, nowMs.value - lastMs))} old
+        <span class={nowMs.value - lastMs > STALE_MS ? 'quiet is-off' : 'quiet'}>
+          data is {duration(Math.max(0, nowMs.value - lastMs))} old
         </span>
       </div>
     </div>
@@ -63,10 +63,10 @@ export function TimeAxis({ sinceMs, lastMs }: TimeAxisProps) {
 }
 
 export function TimeLink({ timeMs }: { readonly timeMs: number }) {
-  // The page has no steps of hosts.
+  // There is no trace of hosts to link to.
   if (samples.value[0]?.groups !== undefined) return <span class="quiet">{clockTime(timeMs)}</span>;
   return (
-    <Button class="text-button quiet" title="Show it in the view Time" onClick={() => showInTime(timeMs)}>
+    <Button class="text-button quiet" title="Show it in the Time view" onClick={() => showInTime(timeMs)}>
       {clockTime(timeMs)}
     </Button>
   );

@@ -1,4 +1,4 @@
-/** The sentence that says whether the cluster is fine, with the help for a problem. */
+/** The overall status of the cluster, with advice if there is a problem. */
 
 import { useMemo } from 'preact/hooks';
 import type { HealthEvent } from '../../health/events.ts';
@@ -8,12 +8,12 @@ import { otherProblems } from '../../health/verdict.ts';
 import { Button } from '../button.tsx';
 import { TimeLink } from './time-axis.tsx';
 
-/** The shape says how bad it is, also without colours. */
+/** The shape conveys the severity without relying on colour. */
 const SIGNS: Readonly<Record<Severity, { readonly path: string; readonly text: string }>> = {
   bad: { path: 'M8.5 2h9L24 8.5v9L17.5 24h-9L2 17.5v-9zM9 9l8 8M17 9l-8 8', text: 'Clients get errors' },
-  risk: { path: 'M13 3l11 20H2zM13 10v6M13 19.5v.1', text: 'A risk' },
-  well: { path: 'M13 2a11 11 0 1 0 .1 0zM8 13.5l3.5 3.5L18 9.5', text: 'Fine' },
-  unknown: { path: 'M13 2a11 11 0 1 0 .1 0zM13 7v6l4 3', text: 'Not known' },
+  risk: { path: 'M13 3l11 20H2zM13 10v6M13 19.5v.1', text: 'At risk' },
+  well: { path: 'M13 2a11 11 0 1 0 .1 0zM8 13.5l3.5 3.5L18 9.5', text: 'Healthy' },
+  unknown: { path: 'M13 2a11 11 0 1 0 .1 0zM13 7v6l4 3', text: 'Unknown' },
 };
 
 interface VerdictProps {
@@ -25,7 +25,7 @@ export function VerdictSection({ verdict, samples }: VerdictProps) {
   const { severity, headline, more, help } = verdict;
   const { path, text } = SIGNS[severity];
   const others = otherProblems(samples);
-  // The times in the sentence grow all the time, which is no news.
+  // Ignores changing numbers, so that a screen reader does not repeat the headline as a duration grows.
   const said = useMemo(() => `${headline} ${more}`, [severity, headline.replace(/\d+/g, '')]);
   return (
     <section class={`verdict is-${severity}`}>
@@ -83,7 +83,7 @@ function HelpParts({ help: { clientsSee, toDo, command, began, groups } }: { rea
 function Beginning({ events }: { readonly events: readonly HealthEvent[] }) {
   return (
     <div>
-      <h3 class="quiet">Where it began</h3>
+      <h3 class="quiet">How it began</h3>
       <ol>
         {events.map(({ timeMs, text, effect }) => (
           <li key={`${timeMs} ${text}`}>

@@ -1,4 +1,4 @@
-/** Texts above the lanes: the story of the run above the low ones, and the requests of clients in full size. */
+/** Labels above the lanes: the main events in the compact timeline, and client requests in the full one. */
 
 import { computed } from '@preact/signals';
 import { Button } from '../button.tsx';
@@ -6,34 +6,34 @@ import { roving, useTabStop } from '../now/roving.ts';
 import { followed, nextAttempt, toggleFollowed } from '../time/followed-request.ts';
 import { timeTextOf } from '../time/moment-output.tsx';
 import { selectStep, shownMoment } from '../view-state.ts';
-import { withSpace } from './frame.ts';
+import { withoutOverlap } from './frame.ts';
 import { pixels } from './pixels.ts';
 import { shownDrawing } from './shown-drawing.ts';
 
-const LEAST_SPACE = 150;
+const MIN_SPACE = 150;
 
 /** Steps that follow from others, and the start of the servers. */
 const isMinor = /^(config|no-op)|\b(starts|stores|follows|learns)\b/;
 
-/** The most important events. The selected one does not influence the choice, so scrubbing moves nothing. */
+/** The most important events. They do not depend on the selected moment, so that scrubbing shifts nothing. */
 const story = computed(() => {
-  const { frame, history, timeline, isFar } = shownDrawing.value;
+  const { frame, history, timeline, isZoomedOut } = shownDrawing.value;
   const events = history
-    .eventsBetween(frame.firstMoment, frame.lastMoment, isFar ? 'headline' : 'step')
+    .eventsBetween(frame.firstMoment, frame.lastMoment, isZoomedOut ? 'headline' : 'step')
     .filter(
       ({ moment, weight, text }) => frame.isVisible(moment) && (weight === 'headline' || !isMinor.test(text)),
     )
-    // The sentence of a tour stands above the cluster.
+    // A tour's caption is already shown above the cluster.
     .filter(({ moment }) => timeline.moment(moment)?.note?.kind !== 'story')
     .map((event) => ({ ...event, along: frame.of(event.moment), rank: event.weight === 'headline' ? 0 : 1 }));
-  return withSpace(events, LEAST_SPACE, frame.width);
+  return withoutOverlap(events, MIN_SPACE, frame.width);
 });
 
-/** The words of the selected moment take the place of the events beside it. */
+/** Captions near the selected moment are hidden, to make room for its own description. */
 export function Captions() {
   const { frame } = shownDrawing.value;
-  const selected = Math.max(0, Math.min(frame.of(shownMoment.value), frame.width - LEAST_SPACE));
-  const shown = story.value.filter(({ along }) => Math.abs(along - selected) >= LEAST_SPACE);
+  const selected = Math.max(0, Math.min(frame.of(shownMoment.value), frame.width - MIN_SPACE));
+  const shown = story.value.filter(({ along }) => Math.abs(along - selected) >= MIN_SPACE);
   return shown.map(({ moment, text, along, width }) => (
     <Button
       key={moment}
@@ -48,16 +48,16 @@ export function Captions() {
 }
 
 const REQUEST_SPACE = 56;
-/** Other commands name what they do. */
+/** Matches a put. The labels of other commands already say what they do. */
 const isValue = /^[^\s=]+=/;
 
 export function Requests() {
   useTabStop('requests');
-  const { frame, history, isFar } = shownDrawing.value;
-  const requests = (isFar ? [] : frame.visible(history.requests, ({ askedIn }) => askedIn))
+  const { frame, history, isZoomedOut } = shownDrawing.value;
+  const requests = (isZoomedOut ? [] : frame.visible(history.requests, ({ askedIn }) => askedIn))
     .filter((request) => frame.isVisible(request.askedIn) && nextAttempt(request) === null)
     .map((request) => ({ request, along: frame.of(request.askedIn), rank: 0 }));
-  return withSpace(requests, REQUEST_SPACE, frame.width).map(({ request, along, width }) => {
+  return withoutOverlap(requests, REQUEST_SPACE, frame.width).map(({ request, along, width }) => {
     const { askedIn, outcome } = request;
     const text = isValue.test(request.text) ? `put ${request.text}` : request.text;
     return (

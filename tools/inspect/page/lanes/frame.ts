@@ -1,4 +1,4 @@
-/** Places moments and servers in a drawing of lanes. Time runs to the right. */
+/** Maps moments and servers to pixels in the timeline's lanes. Time runs to the right. */
 
 import type { RunHistory } from '../../run/run-history.ts';
 import type { ClientRequest } from '../../run/what-happened.ts';
@@ -8,12 +8,12 @@ import type { Timeline } from '../../timeline/timeline.ts';
 import type { Range } from '../time/range.ts';
 
 /** Ticks that are closer than this would form a solid line. */
-export const LEAST_DISTANCE = 2.5;
+export const MIN_DISTANCE = 2.5;
 
 export class Frame {
   readonly scale: TimeScale;
   readonly range: Range;
-  /** Of the visible part, in pixels. */
+  /** The visible width, in pixels. */
   readonly width: number;
   readonly pixelsPerStep: number;
 
@@ -45,7 +45,9 @@ export class Frame {
     return along >= -1 && along <= this.width + 1;
   }
 
-  /** Limited to the visible part. Null stands for the newest moment, whose state still holds. */
+  /**
+   * Like `of`, but clamped to the visible range. Null means that the state still holds at the newest moment.
+   */
   limited(moment: number | null): number {
     const { readTo = Number.POSITIVE_INFINITY } = this.range;
     if (moment === null) return Math.min(this.ofPosition(readTo), this.width);
@@ -60,7 +62,7 @@ export class Frame {
     return this.scale.closestTo(this.positionAt(along));
   }
 
-  /** The items of the visible moments, and the one before. They are in the order of their moments. */
+  /** The items of the visible moments, and the one before. `items` must be sorted by moment. */
   visible<Item>(items: readonly Item[], momentOf: (item: Item) => number): readonly Item[] {
     const start = firstFrom(items, this.firstMoment, momentOf);
     return items.slice(Math.max(0, start - 1), firstFrom(items, this.lastMoment + 1, momentOf));
@@ -70,42 +72,42 @@ export class Frame {
   ticksOf(moments: readonly number[]): readonly number[] {
     let last = Number.NEGATIVE_INFINITY;
     return this.visible(moments, (moment) => moment).filter((moment) => {
-      const isApart = this.of(moment) - last >= LEAST_DISTANCE;
+      const isApart = this.of(moment) - last >= MIN_DISTANCE;
       if (isApart) last = this.of(moment);
       return isApart;
     });
   }
 }
 
-/** The places of the lanes, in pixels from the top. */
+/** The positions of the lanes, in pixels from the top. */
 export interface Layout {
   readonly servers: readonly string[];
   readonly first: number;
   readonly pitch: number;
-  /** The distance of a log from its lane. 0: the lanes are low, and show only roles and votes. */
+  /** The distance of a log from its lane. 0 in the compact timeline, which shows only roles and votes. */
   readonly log: number;
   /** The line of the clients; null: there is none. */
   readonly client: number | null;
-  /** The drawing may be higher. */
+  /** The minimum height of the drawing. */
   readonly height: number;
 }
 
-/** A run, and its place on the screen. */
+/** A run, and its layout on the screen. */
 export interface Drawing {
   readonly frame: Frame;
   readonly layout: Layout;
   readonly timeline: Timeline;
   readonly history: RunHistory;
-  /** True: there are too many entries and messages to show each. */
-  readonly isFar: boolean;
-  /** The request whose way is highlighted. */
+  /** True when zoomed out too far to show individual entries and messages. */
+  readonly isZoomedOut: boolean;
+  /** The request whose path is highlighted. */
   readonly followed?: ClientRequest | null;
 }
 
 /** Null: the server has no lane. */
 export function laneOf({ servers, first, pitch }: Layout, server: string): number | null {
-  const place = servers.indexOf(server);
-  return place === -1 ? null : first + place * pitch;
+  const index = servers.indexOf(server);
+  return index === -1 ? null : first + index * pitch;
 }
 
 interface Text {
@@ -116,20 +118,20 @@ interface Text {
 
 const GAP = 8;
 
-/** `least` is the space for the shortest text. Each text gets the space until the next one. */
-export function withSpace<Item extends Text>(
+/** Picks labels that are at least `minWidth` apart, by rank. Each gets the space up to the next one. */
+export function withoutOverlap<Item extends Text>(
   items: readonly Item[],
-  least: number,
+  minWidth: number,
   end: number,
 ): readonly (Item & { readonly width: number })[] {
   const chosen: Item[] = [];
   for (const item of items.toSorted((one, other) => one.rank - other.rank)) {
-    const along = Math.max(0, Math.min(item.along, end - least));
-    if (chosen.every((other) => Math.abs(other.along - along) >= least)) chosen.push({ ...item, along });
+    const along = Math.max(0, Math.min(item.along, end - minWidth));
+    if (chosen.every((other) => Math.abs(other.along - along) >= minWidth)) chosen.push({ ...item, along });
   }
   chosen.sort((one, other) => one.along - other.along);
-  return chosen.map((item, place) => ({
+  return chosen.map((item, index) => ({
     ...item,
-    width: (chosen[place + 1]?.along ?? end) - item.along - GAP,
+    width: (chosen[index + 1]?.along ?? end) - item.along - GAP,
   }));
 }

@@ -1,4 +1,4 @@
-/** Connects the lanes with the pointer and the wheel: a click selects, a drag pans or moves the moment. */
+/** Pointer and wheel handling for the lanes: a click selects, and a drag pans or scrubs. */
 
 import { followed, requestOf, toggleFollowed } from '../time/followed-request.ts';
 import { panBy, zoom } from '../time/range.ts';
@@ -17,12 +17,12 @@ const WHEEL_ZOOM = 0.0016;
 /** Browsers may count the wheel in lines. */
 const LINE_PIXELS = 16;
 
-/** The distance of each pressed pointer from the left edge. */
+/** The x position of each pressed pointer. */
 const pointers = new Map<number, number>();
 let start = { x: 0, y: 0 };
 let mode: 'click' | 'scrub' | 'pan' | 'none' = 'none';
 
-function placeOf({ currentTarget, clientX, clientY }: MouseEvent) {
+function pointerPosition({ currentTarget, clientX, clientY }: MouseEvent) {
   const { left, top } = (currentTarget as Element).getBoundingClientRect();
   return { x: clientX - left, y: clientY - top };
 }
@@ -31,9 +31,9 @@ export const gestures = { onPointerDown, onPointerMove, onPointerUp, onPointerCa
 
 function onPointerDown(event: PointerEvent): void {
   if (event.button !== 0 || (event.target as Element).closest('button') !== null) return;
-  // The lanes may have left the page during an earlier drag.
+  // The lanes may have been unmounted during an earlier drag, before its pointerup.
   if (event.isPrimary) pointers.clear();
-  start = placeOf(event);
+  start = pointerPosition(event);
   pointers.set(event.pointerId, start.x);
   mode = event.isPrimary ? 'click' : 'none';
 }
@@ -41,13 +41,13 @@ function onPointerDown(event: PointerEvent): void {
 function onPointerMove(event: PointerEvent): void {
   const before = pointers.get(event.pointerId);
   if (before === undefined) return;
-  const { x, y } = placeOf(event);
+  const { x, y } = pointerPosition(event);
   const { frame, layout } = shownDrawing.value;
   pointers.set(event.pointerId, x);
   if (mode === 'click' && Math.hypot(x - start.x, y - start.y) >= CLICK_PIXELS) {
     const isOnLine = Math.abs(start.x - frame.of(shownMoment.value)) < GRAB_PIXELS;
     mode = layout.log === 0 || start.y < AXIS_PIXELS || isOnLine ? 'scrub' : 'pan';
-    // Not before: a captured pointer would not click the buttons in the lanes.
+    // Captured only now, because a captured pointer would not click the buttons in the lanes.
     (event.currentTarget as Element).setPointerCapture(event.pointerId);
   }
   if (mode === 'scrub') goTo(frame.momentAt(x));
@@ -70,15 +70,15 @@ function onWheel(event: WheelEvent): void {
   const { frame } = shownDrawing.value;
   const isSideways = shiftKey || Math.abs(deltaX) > Math.abs(deltaY);
   if (isSideways) panBy(((deltaX || deltaY) * factor) / frame.pixelsPerStep);
-  else zoom(Math.exp(deltaY * factor * WHEEL_ZOOM), frame.positionAt(placeOf(event).x));
+  else zoom(Math.exp(deltaY * factor * WHEEL_ZOOM), frame.positionAt(pointerPosition(event).x));
 }
 
 /** Selects an entry or a note, or else the closest step of the server whose lane is clicked. */
 function choose(target: HTMLElement): void {
   const { frame, layout, timeline } = shownDrawing.value;
   const closest = frame.momentAt(start.x);
-  const place = Math.floor((start.y - layout.first + 16) / layout.pitch);
-  const server = layout.log === 0 ? undefined : layout.servers[place];
+  const index = Math.floor((start.y - layout.first + 16) / layout.pitch);
+  const server = layout.log === 0 ? undefined : layout.servers[index];
   if (server === undefined) {
     chosenActor.value = null;
     return goTo(closest);

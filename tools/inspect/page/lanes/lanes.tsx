@@ -1,4 +1,4 @@
-/** A run over time: a lane for each server, with marks below the texts. */
+/** Draws a run over time: one lane per server, with an SVG layer under the labels. */
 
 import './lanes.css';
 import type { ComponentChildren, JSX } from 'preact';
@@ -13,11 +13,11 @@ interface Props extends MomentProps {
   readonly label: string;
   /** The server that took the step of the moment; null: none. */
   readonly server: string | null;
-  /** For the element on which time runs from its left edge to its right one. */
+  /** Attributes for the element that spans the time axis. */
   readonly area?: JSX.IntrinsicElements['section'];
-  /** Lines below the texts. */
+  /** SVG paths, drawn under the labels. */
   readonly paths?: ComponentChildren;
-  /** What lies above the lanes. */
+  /** Drawn on top of the lanes. */
   readonly children?: ComponentChildren;
 }
 
@@ -56,12 +56,12 @@ interface MomentProps {
 
 const HALF_LABEL_PIXELS = 30;
 
-/** The selected time takes the place of the round times beside it. */
+/** The label of the selected time hides the axis labels next to it. */
 function Axis({ drawing: { frame, layout, history }, moment }: MomentProps) {
-  const isLow = layout.log === 0;
-  const isShown = !isLow && frame.isVisible(moment);
+  const isCompact = layout.log === 0;
+  const isShown = !isCompact && frame.isVisible(moment);
   const selected = Math.max(HALF_LABEL_PIXELS, Math.min(frame.of(moment), frame.width - HALF_LABEL_PIXELS));
-  const labels = axisLabels(frame, isLow ? 100 : 70).filter(
+  const labels = axisLabels(frame, isCompact ? 100 : 70).filter(
     ({ along }) => !isShown || Math.abs(along - selected) > 2 * HALF_LABEL_PIXELS,
   );
   const time = timeText(frame.scale, history.timeAt(moment) - frame.scale.timeAt(0));
@@ -72,12 +72,12 @@ function Axis({ drawing: { frame, layout, history }, moment }: MomentProps) {
   ));
 }
 
-const MOST_VIOLATIONS = 200;
+const MAX_VIOLATIONS = 200;
 
-/** Marks the moments in which an invariant was broken. */
+/** Marks the moments at which an invariant was violated. */
 function Violations({ frame, timeline, history }: Drawing) {
   const visible = timeline.violations.filter((moment) => frame.isVisible(moment));
-  return visible.slice(0, MOST_VIOLATIONS).map((moment) => (
+  return visible.slice(0, MAX_VIOLATIONS).map((moment) => (
     <span
       key={moment}
       class="violation"

@@ -1,17 +1,17 @@
-/** Everything in a drawing of lanes that has no text: messages, logs, heartbeats, and requests of clients. */
+/** The SVG layer of the lanes: messages, logs, heartbeats and client requests. */
 
 import type { ClientRequest, DrawnMessage } from '../../run/what-happened.ts';
 import type { Flight } from '../../timeline/flights.ts';
 import { lineColourOfTerm } from '../palette.ts';
 import { nextAttempt } from '../time/followed-request.ts';
-import { type Drawing, LEAST_DISTANCE, laneOf } from './frame.ts';
+import { type Drawing, laneOf, MIN_DISTANCE } from './frame.ts';
 
 type Point = readonly [along: number, across: number];
 
 export const line = ([x, y]: Point, [toX, toY]: Point) =>
   `M${x.toFixed(1)} ${y.toFixed(1)}L${toX.toFixed(1)} ${toY.toFixed(1)}`;
 
-/** One path for all lines that look the same, because a page may show thousands. */
+/** Merges all lines of the same style into one path, because there may be thousands. */
 class Lines {
   readonly all = new Map<string, { readonly kind: string; readonly term: number; d: string }>();
 
@@ -25,13 +25,13 @@ class Lines {
 
 export function Marks({ drawing }: { readonly drawing: Drawing }) {
   const lines = new Lines();
-  const isLow = drawing.layout.log === 0;
-  if (!drawing.isFar) addMessages(lines, drawing);
-  if (!isLow) (drawing.isFar ? addCounts : addLogs)(lines, drawing);
+  const isCompact = drawing.layout.log === 0;
+  if (!drawing.isZoomedOut) addMessages(lines, drawing);
+  if (!isCompact) (drawing.isZoomedOut ? addCounts : addLogs)(lines, drawing);
   addRequests(lines, drawing);
   return (
     <>
-      {!isLow && <Folds {...drawing} />}
+      {!isCompact && <Folds {...drawing} />}
       {[...lines.all].map(([key, { kind, term, d }]) => (
         <path key={key} class={kind} d={d} style={{ color: lineColourOfTerm(term) }} />
       ))}
@@ -39,12 +39,12 @@ export function Marks({ drawing }: { readonly drawing: Drawing }) {
   );
 }
 
-const LEAST_FOLD_PIXELS = 8;
-/** From far away, many narrow folds would form a pattern. */
+const MIN_FOLD_PIXELS = 8;
+/** When zoomed out, many narrow folds would form a distracting pattern. */
 const FAR_FOLD_PIXELS = 30;
 
-function Folds({ frame, isFar }: Drawing) {
-  const least = (isFar ? FAR_FOLD_PIXELS : LEAST_FOLD_PIXELS) / frame.pixelsPerStep;
+function Folds({ frame, isZoomedOut }: Drawing) {
+  const least = (isZoomedOut ? FAR_FOLD_PIXELS : MIN_FOLD_PIXELS) / frame.pixelsPerStep;
   const folds = frame.scale.folds.filter(
     ({ from, to }) => to > frame.range.from && from < frame.range.to && to - from > least,
   );
@@ -60,11 +60,11 @@ function addMessages(lines: Lines, drawing: Drawing): void {
     const { kind, isResponse, isRefusal, flight } = message;
     if (layout.log === 0 && (kind !== 'vote' || isRefusal || flight.isLost)) continue;
     const content = kind === 'entries' || kind === 'heartbeat' ? 'entries' : 'election';
-    const looks = `${content} ${isResponse ? 'response' : 'request'}${isRefusal ? ' refusal' : ''}`;
-    const way = wayOf(drawing, flight, kind === 'entries');
-    lines.add(looks, flight.message.term ?? 0, way);
-    // The cross is at the end of the way.
-    if (flight.isLost && way !== '') lines.add('lost', 0, `M${way.split('L')[1]}m-3 -3l6 6m0 -6l-6 6`);
+    const style = `${content} ${isResponse ? 'response' : 'request'}${isRefusal ? ' refusal' : ''}`;
+    const path = flightPath(drawing, flight, kind === 'entries');
+    lines.add(style, flight.message.term ?? 0, path);
+    // The cross goes at the end of the path.
+    if (flight.isLost && path !== '') lines.add('lost', 0, `M${path.split('L')[1]}m-3 -3l6 6m0 -6l-6 6`);
   }
 }
 
@@ -75,8 +75,8 @@ function addLogs(lines: Lines, drawing: Drawing): void {
     const lane = laneOf(layout, server) ?? 0;
     addHeartbeats(lines, drawing, server, history.heartbeatsOf(server));
     const entries = frame.visible(history.entriesOf(server), ({ appendedIn }) => appendedIn);
-    for (const [place, entry] of entries.entries()) {
-      const ends = [entries[place + 1]?.appendedIn, entry.removedIn].filter((moment) => moment != null);
+    for (const [index, entry] of entries.entries()) {
+      const ends = [entries[index + 1]?.appendedIn, entry.removedIn].filter((moment) => moment != null);
       const begin = frame.limited(entry.appendedIn);
       const end = frame.limited(ends.length === 0 ? null : Math.min(...ends));
       const committedIn = history.commitOf(entry);
@@ -100,59 +100,62 @@ function addHeartbeats(lines: Lines, drawing: Drawing, server: string, moments: 
 
 /** A column and the space after it, in pixels. */
 const COLUMN_PIXELS = 3;
-const MOST_BAR_HEIGHT = 22;
+const MAX_BAR_HEIGHT = 22;
 
-/** From far away, bars show how many entries were added to each log. */
+/** When zoomed out, bars show how many entries were appended to each log. */
 function addCounts(lines: Lines, drawing: Drawing): void {
   const { frame, layout, history } = drawing;
-  const edges = Array.from({ length: Math.ceil(frame.width / COLUMN_PIXELS) + 1 }, (_, place) =>
-    frame.scale.firstFrom(frame.positionAt(place * COLUMN_PIXELS)),
+  const edges = Array.from({ length: Math.ceil(frame.width / COLUMN_PIXELS) + 1 }, (_, index) =>
+    frame.scale.firstFrom(frame.positionAt(index * COLUMN_PIXELS)),
   );
   const { servers } = history.columnsOf(edges);
   const counts = [...servers.values()].flatMap(({ entries }) => [...entries].filter((count) => count > 0));
-  // A server that catches up must not flatten all other bars.
+  // Scales to the 97th percentile, so that a server that catches up does not flatten all other bars.
   const usual = counts.sort((one, other) => one - other)[Math.floor(counts.length * 0.97)] ?? 1;
-  const most = Math.min(MOST_BAR_HEIGHT, layout.pitch - 50);
+  const most = Math.min(MAX_BAR_HEIGHT, layout.pitch - 50);
   for (const [server, { entries, isHeard, periods }] of servers) {
     const lane = laneOf(layout, server);
     if (lane === null) continue;
-    const heard = edges.filter((_, place) => isHeard[place] === 1);
+    const heard = edges.filter((_, index) => isHeard[index] === 1);
     addHeartbeats(lines, drawing, server, heard);
-    for (const [place, count] of entries.entries()) {
+    for (const [index, count] of entries.entries()) {
       if (count === 0) continue;
       const height = Math.max(1.5, Math.min(1, count / usual) * most);
-      const foot = `M${place * COLUMN_PIXELS + 1} ${lane + 16 + most}`;
-      lines.add('count', periods[place]?.term ?? 0, `${foot}v${-height.toFixed(1)}`);
+      const foot = `M${index * COLUMN_PIXELS + 1} ${lane + 16 + most}`;
+      lines.add('count', periods[index]?.term ?? 0, `${foot}v${-height.toFixed(1)}`);
     }
   }
 }
 
-/** 'failed': it was refused, or its outcome is unknown. */
-const looksOf = ({ outcome }: ClientRequest) =>
+/** 'failed': it was rejected, or its outcome is unknown. */
+const classOf = ({ outcome }: ClientRequest) =>
   `client-put ${outcome === null ? 'waiting' : outcome === 'done' ? 'done' : 'failed'}`;
 
-/** From the client to the server, and back with the answer. From far away, and in low lanes, only a tick. */
-function addRequests(lines: Lines, { frame, layout, history, isFar }: Drawing): void {
+/**
+ * A line from the client to the server, and one back for the response. Only a tick when zoomed out or
+ * compact.
+ */
+function addRequests(lines: Lines, { frame, layout, history, isZoomedOut }: Drawing): void {
   const { client } = layout;
   if (client === null) return;
   const last = new Map<string, number>();
   for (const request of frame.visible(history.requests, ({ askedIn }) => askedIn)) {
-    const [along, looks, lane] = [
+    const [along, style, lane] = [
       frame.of(request.askedIn),
-      looksOf(request),
+      classOf(request),
       laneOf(layout, request.server),
     ];
-    if (along - (last.get(looks) ?? -Infinity) < LEAST_DISTANCE || nextAttempt(request) !== null) continue;
-    last.set(looks, along);
-    const isTick = isFar || layout.log === 0 || lane === null;
+    if (along - (last.get(style) ?? -Infinity) < MIN_DISTANCE || nextAttempt(request) !== null) continue;
+    last.set(style, along);
+    const isTick = isZoomedOut || layout.log === 0 || lane === null;
     lines.add(
-      looks,
+      style,
       0,
       isTick ? line([along, client - 5], [along, client + 5]) : line([along, client], [along, lane]),
     );
     if (isTick || request.answeredIn === null) continue;
     const answered = frame.of(request.answeredIn);
-    lines.add(looks, 0, line([answered, lane], [answered + 9, client]));
+    lines.add(style, 0, line([answered, lane], [answered + 9, client]));
   }
 }
 
@@ -160,10 +163,10 @@ function addRequests(lines: Lines, { frame, layout, history, isFar }: Drawing): 
 const LOST_PART = 0.35;
 
 /**
- * Entries travel from log to log, and other messages from lane to lane. Empty: the trace does not contain
- * where it was sent, or a server has no lane.
+ * Entries travel from log to log, and other messages from lane to lane. Empty if the trace lacks the send, or
+ * if a server has no lane.
  */
-export function wayOf({ frame, layout }: Drawing, flight: Flight, hasEntries: boolean): string {
+export function flightPath({ frame, layout }: Drawing, flight: Flight, hasEntries: boolean): string {
   const { from, to, sentIn, endedIn, isLost } = flight;
   const [begin, end] = [laneOf(layout, from), laneOf(layout, to)];
   if (sentIn === null || begin === null || end === null) return '';
@@ -175,8 +178,8 @@ export function wayOf({ frame, layout }: Drawing, flight: Flight, hasEntries: bo
 }
 
 /**
- * Leaves out heartbeats and their answers, which have ticks. The answers to entries and to heartbeats look
- * the same, so an answer is drawn if entries came before.
+ * Omits heartbeats and their responses, which are shown as ticks. Responses to entries and to heartbeats are
+ * indistinguishable, so a response is drawn only if entries arrived before it.
  */
 function withoutRoutine(messages: readonly DrawnMessage[]): readonly DrawnMessage[] {
   const waiting = new Map<string, number[]>();

@@ -9,13 +9,13 @@ export interface Note {
   readonly moment: number;
   readonly text: string;
   readonly along: number;
-  /** Notes without space are left out: first steps, then headlines, then periods. */
+  /** When space is short, steps are omitted first, then headlines, then periods. */
   readonly rank: number;
-  /** The pixels of the period that it marks. */
+  /** The length of the period that it marks, in pixels. */
   readonly length?: number;
 }
 
-export function notesOf({ frame, layout, history, timeline, isFar }: Drawing): readonly Note[] {
+export function notesOf({ frame, layout, history, timeline, isZoomedOut }: Drawing): readonly Note[] {
   const [first, last] = [frame.firstMoment, frame.lastMoment];
   const silences = layout.servers.flatMap((server) => silencesOf(history, server, first, last));
   const stops = silences.flatMap((silence) => stopOfLeader(history, timeline, silence) ?? []);
@@ -31,7 +31,7 @@ export function notesOf({ frame, layout, history, timeline, isFar }: Drawing): r
     const along = frame.limited(since);
     return { server, moment: since, text, along, rank: 0, length: frame.limited(until) - along };
   });
-  const ofEvents = history.eventsBetween(first, last, isFar ? 'headline' : 'step').flatMap((event) => {
+  const ofEvents = history.eventsBetween(first, last, isZoomedOut ? 'headline' : 'step').flatMap((event) => {
     const text = frame.isVisible(event.moment) ? noteText(event) : '';
     const rank = event.weight === 'headline' ? 1 : 2;
     return text === '' ? [] : [{ ...event, text, along: frame.of(event.moment), rank }];
@@ -39,8 +39,8 @@ export function notesOf({ frame, layout, history, timeline, isFar }: Drawing): r
   return [...ofPeriods, ...ofEvents];
 }
 
-/** The lane itself shows these events, and the line of the clients their requests. */
-const shownByLane = /^(leads|hears no|stores|gets|answers)\b|^starts$|\basks for\b|^refuses .*: \S+ leads$/;
+/** Events that the lane itself, or the client's lane, already shows. */
+const shownByLane = /^(leads|hears no|stores|gets|responds)\b|^starts$|\basks for\b|^refuses .*: \S+ leads$/;
 
 /** 'votes for n1'. Empty: no note is needed. */
 function noteText({ server, text }: RunEvent): string {

@@ -1,3 +1,3 @@
-/** The attribute `style` of an element whose place is calculated. */
+/** The `style` attribute for computed positions and sizes. */
 export const pixels = (sizes: Readonly<Record<string, number>>) =>
   Object.fromEntries(Object.entries(sizes).map(([name, size]) => [name, `${size.toFixed(1)}px`]));

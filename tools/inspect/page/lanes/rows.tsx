@@ -2,25 +2,25 @@
 
 import type { LoggedEntry, Period } from '../../run/what-happened.ts';
 import { termStyle } from '../palette.ts';
-import { type Drawing, laneOf, withSpace } from './frame.ts';
+import { type Drawing, laneOf, withoutOverlap } from './frame.ts';
 import { type Note, notesOf } from './notes.ts';
 import { pixels } from './pixels.ts';
 
-/** Low lanes have names only up to this number of servers. */
-const MOST_NAMES = 10;
+/** Compact lanes are labelled only up to this number of servers. */
+const MAX_NAMES = 10;
 
 export function Rows({ drawing }: { readonly drawing: Drawing }) {
-  const { layout, isFar } = drawing;
-  const isLow = layout.log === 0;
-  const notes = isLow ? [] : notesOf(drawing);
-  const isNamed = !isLow || layout.servers.length <= MOST_NAMES;
+  const { layout, isZoomedOut } = drawing;
+  const isCompact = layout.log === 0;
+  const notes = isCompact ? [] : notesOf(drawing);
+  const isNamed = !isCompact || layout.servers.length <= MAX_NAMES;
   return (
     <>
       {layout.servers.map((server) => (
         <div key={server} class="server-lane" style={pixels({ top: laneOf(layout, server) ?? 0 })}>
           {isNamed && <b class="lane-name">{server}</b>}
           {periodsOf(drawing, server)}
-          {(isLow || !isFar) && entriesOf(drawing, server)}
+          {(isCompact || !isZoomedOut) && entriesOf(drawing, server)}
           {textsOf(drawing, server, notes)}
         </div>
       ))}
@@ -40,10 +40,10 @@ function periodsOf({ frame, history }: Drawing, server: string) {
   const periods = history
     .periodsOf(server)
     .filter(({ since, until }) => since <= last && (until ?? last) >= first);
-  return periods.map((period, place) => {
+  return periods.map((period, index) => {
     const { since, until, role, term, availability } = period;
     const [left, end] = [frame.limited(since), frame.limited(until)];
-    const isNew = availability !== (periods[place - 1] ?? period).availability && frame.isVisible(since);
+    const isNew = availability !== (periods[index - 1] ?? period).availability && frame.isVisible(since);
     return (
       <div
         key={since}
@@ -61,16 +61,16 @@ function labelOf({ role, term, state }: Period, server: string): string {
   return role === 'follower' || role === 'halted' ? '' : state;
 }
 
-/** Each entry stands where it was appended. The space until the next one limits its text. */
+/** Each entry is drawn where it was appended. Its label is clipped at the next entry. */
 function entriesOf({ frame, layout, history, followed }: Drawing, server: string) {
   const isFollowed = ({ index, term }: LoggedEntry) => index === followed?.index && term === followed.term;
   const entries = frame
     .visible(history.entriesOf(server), ({ appendedIn }) => appendedIn)
     .filter((entry) => (layout.log > 0 || isFollowed(entry)) && frame.isVisible(entry.appendedIn));
   const moments = [...new Set(entries.map(({ appendedIn }) => appendedIn))];
-  return moments.map((moment, place) => {
+  return moments.map((moment, index) => {
     const left = frame.of(moment);
-    const maxWidth = frame.limited(moments[place + 1] ?? null) - left - 2;
+    const maxWidth = frame.limited(moments[index + 1] ?? null) - left - 2;
     return (
       <span key={moment} class="entries" data-moment={moment} style={pixels({ left, maxWidth })}>
         {entries
@@ -102,7 +102,7 @@ const NOTE_SPACE = 76;
 
 function textsOf({ frame }: Drawing, server: string, notes: readonly Note[]) {
   const own = notes.filter((note) => note.server === server);
-  return withSpace(own, NOTE_SPACE, frame.width).map(({ moment, text, along, width, length }) => (
+  return withoutOverlap(own, NOTE_SPACE, frame.width).map(({ moment, text, along, width, length }) => (
     <>
       {length !== undefined && <i class="bracket" style={pixels({ left: along, width: length })} />}
       <span class="lane-note" data-moment={moment} style={pixels({ left: along, maxWidth: width })}>

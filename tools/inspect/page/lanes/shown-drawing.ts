@@ -1,24 +1,24 @@
-/** The shown run and its place on the screen: low below the cluster, or in full size. */
+/** The shown run and its layout: compact below the cluster, or at full size. */
 
 import { computed } from '@preact/signals';
 import { run } from '../run-state.ts';
 import { followed } from '../time/followed-request.ts';
-import { hasClients, isFar, laneIds, lanesSize, range, scale } from '../time/range.ts';
+import { hasClients, isZoomedOut, laneIds, lanesSize, range, scale } from '../time/range.ts';
 import { isNarrow } from '../use-size.ts';
 import { timeline, view } from '../view-state.ts';
 import { type Drawing, Frame, type Layout } from './frame.ts';
 
 export const shownDrawing = computed<Drawing>(() => ({
   frame: new Frame(scale.value, range.value, Math.max(1, lanesSize.value.width)),
-  layout: (view.value === 'time' ? fullLayout : lowLayout)(laneIds.value),
+  layout: (view.value === 'time' ? fullLayout : compactLayout)(laneIds.value),
   timeline: timeline.value,
   history: run.value,
-  isFar: isFar.value,
+  isZoomedOut: isZoomedOut.value,
   followed: followed.value,
 }));
 
-/** The names of the terms are above the lanes, and the times below them. A phone has no times. */
-function lowLayout(servers: readonly string[]): Layout {
+/** The terms are labelled above the lanes, and the times below them. Phones omit the times. */
+function compactLayout(servers: readonly string[]): Layout {
   const [above, usualHeight, below] = [26, 65, isNarrow.value ? 0 : 26];
   const usual = usualHeight / Math.max(5, servers.length);
   const pitch = isNarrow.value ? usual / 2 : servers.length > 10 ? usual : Math.max(11, usual);
@@ -27,7 +27,7 @@ function lowLayout(servers: readonly string[]): Layout {
   return { servers, first: above, pitch, log: 0, client, height: end + below };
 }
 
-/** On a phone, the state of a server stands above its lane. */
+/** On a phone, a server's state is shown above its lane. */
 const pitches = { least: 66, phone: 80, most: 220 };
 
 /** The times and the requests of clients are above the lanes, and the legend is below them. */

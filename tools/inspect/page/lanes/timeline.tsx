@@ -1,4 +1,6 @@
-/** The shown run in lanes that react to the pointer, with the ways of a cause and of a followed request. */
+/**
+ * The interactive timeline of the shown run, with the paths of the causal chain and of a followed request.
+ */
 
 import type { ComponentChildren } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
@@ -9,12 +11,12 @@ import { lanesSize } from '../time/range.ts';
 import { found } from '../time/search-field.tsx';
 import { useMeasuring } from '../use-size.ts';
 import { shownMoment } from '../view-state.ts';
-import { useRestingMoment } from '../why/explained-moment.ts';
+import { useSettledMoment } from '../why/explained-moment.ts';
 import { shownExplainer } from '../why/explanations.ts';
 import { type Drawing, laneOf } from './frame.ts';
 import { gestures } from './gestures.ts';
 import { Lanes } from './lanes.tsx';
-import { line, wayOf } from './marks.tsx';
+import { flightPath, line } from './marks.tsx';
 import { shownDrawing } from './shown-drawing.ts';
 
 export function Timeline({ children }: { readonly children: ComponentChildren }) {
@@ -34,7 +36,7 @@ export function Timeline({ children }: { readonly children: ComponentChildren })
       paths={
         <>
           {layout.log > 0 && <CausePath drawing={drawing} />}
-          {followed && <path class="request-path" d={wayOfRequest(drawing, followed)} />}
+          {followed && <path class="request-path" d={requestPath(drawing, followed)} />}
           <path class="search-marks" d={results.join('')} />
         </>
       }
@@ -47,9 +49,9 @@ export function Timeline({ children }: { readonly children: ComponentChildren })
 /** From the first cause to the selected step, and the messages that the step has sent. */
 function CausePath({ drawing }: { readonly drawing: Drawing }) {
   const { frame, layout, timeline } = drawing;
-  const moment = useRestingMoment();
+  const moment = useSettledMoment();
   const explainer = shownExplainer(moment ?? shownMoment.value);
-  // Reading the path takes longer than drawing it.
+  // Memoized, because finding the path takes longer than drawing it.
   const path = useMemo(
     () => (moment === null || explainer === null ? [] : pathTo(timeline, explainer, moment)),
     [moment, explainer],
@@ -65,13 +67,13 @@ function CausePath({ drawing }: { readonly drawing: Drawing }) {
   return (
     <g class="cause">
       <polyline points={points.join(' ')} />
-      <path d={sent.map((flight) => wayOf(drawing, flight, false)).join('')} />
+      <path d={sent.map((flight) => flightPath(drawing, flight, false)).join('')} />
     </g>
   );
 }
 
-/** From the client to the leader, to the other logs, and back with the answer. */
-function wayOfRequest(drawing: Drawing, request: ClientRequest): string {
+/** From the client to the leader, on to the other logs, and back with the response. */
+function requestPath(drawing: Drawing, request: ClientRequest): string {
   const { frame, layout, history, timeline } = drawing;
   const [client, lane] = [layout.client ?? layout.height, laneOf(layout, request.server) ?? 0];
   const visits = [request.askedIn, request.answeredIn].map((moment) =>
@@ -80,7 +82,7 @@ function wayOfRequest(drawing: Drawing, request: ClientRequest): string {
   const copies = history.copiesOf(request).map(({ server, appendedIn }) => {
     const flights = timeline.flights.seenBetween(appendedIn, appendedIn);
     const arrived = flights.find(({ to, endedIn }) => to === server && endedIn === appendedIn);
-    return arrived === undefined ? '' : wayOf(drawing, arrived, true);
+    return arrived === undefined ? '' : flightPath(drawing, arrived, true);
   });
   return [...visits, ...copies].join('');
 }

@@ -1,4 +1,6 @@
-/** The whole run, in the colours of its leaders, with a window over the part that the lanes show. */
+/**
+ * The overview of the whole run, in its leaders' colours, with a window over the range that the lanes show.
+ */
 
 import { useRef } from 'preact/hooks';
 import { termStyle } from '../palette.ts';
@@ -34,7 +36,7 @@ export function WholeRun() {
   );
 }
 
-/** An arrow key moves an end of the window by this part of the window. */
+/** An arrow key moves an edge of the window by this fraction of its width. */
 const KEY_PART = 0.1;
 
 function handleOf(frame: Frame, end: 'from' | 'to') {
@@ -48,7 +50,7 @@ function handleOf(frame: Frame, end: 'from' | 'to') {
       class={`handle ${end}`}
       role="slider"
       tabIndex={0}
-      aria-label={end === 'from' ? 'Start of the shown part' : 'End of the shown part'}
+      aria-label={end === 'from' ? 'Start of the visible range' : 'End of the visible range'}
       aria-valuemin={0}
       aria-valuemax={Math.round(wholeRun.value.to)}
       aria-valuenow={Math.round(range.value[end])}
@@ -66,7 +68,7 @@ function handleOf(frame: Frame, end: 'from' | 'to') {
 
 let lastX = 0;
 
-/** The attributes of an element that the pointer moves along the time. */
+/** The handlers for an element that can be dragged along the time axis. */
 const dragging = (frame: Frame, move: (steps: number) => void) => ({
   onPointerDown({ target, pointerId, clientX }: PointerEvent): void {
     (target as Element).setPointerCapture(pointerId);
@@ -79,7 +81,7 @@ const dragging = (frame: Frame, move: (steps: number) => void) => ({
   },
 });
 
-/** Who led when. Between them, no server did. */
+/** One bar per leadership. In the gaps, there was no leader. */
 export function Leaderships({ frame }: { readonly frame: Frame }) {
   return run.value.leaderships.map(({ leader, term, since, until }) => {
     const left = frame.limited(since);

@@ -1,4 +1,4 @@
-/** The client, beside the cluster: its last request, and then the answer. */
+/** The client beside the cluster, with its last request and then the response. */
 
 import './client.css';
 import { computed } from '@preact/signals';
@@ -8,13 +8,13 @@ import { lastEntries } from '../../timeline/traced-log.ts';
 import { run } from '../run-state.ts';
 import { shownMoment, source, timeline } from '../view-state.ts';
 import { cluster } from './cluster-now.ts';
-import { pathOf, placeOf, stage, styleAt } from './stage.ts';
+import { pathOf, positionOf, stage, styleAt } from './stage.ts';
 
 export function Client() {
   const { client, isSlim } = stage.value;
   const { server, text, isWaiting } = clientNow.value ?? {};
   if (cluster.value.servers.every(({ view }) => view === null)) return null;
-  const asked = server === undefined ? client : placeOf(server);
+  const asked = server === undefined ? client : positionOf(server);
   // The link goes around the servers on the left side.
   const corner = { x: isSlim && server !== undefined ? client.x - 16 : client.x, y: asked.y };
   return (
@@ -31,10 +31,12 @@ export function Client() {
   );
 }
 
-/** An answer stays visible for so long, in the time of the run. */
+/** How long a response stays visible, in the run's time. */
 const shownMs = { simulated: 400, real: 5000 };
 
-/** The server that the client has asked, and its request in words. Null: there is none, or its answer is old. */
+/**
+ * The client's last request: its server and description. Null if there is none, or if its response is old.
+ */
 export const clientNow = computed(() => {
   const moment = shownMoment.value;
   const request = run.value.requests.findLast(({ askedIn }) => askedIn <= moment);
@@ -42,19 +44,19 @@ export const clientNow = computed(() => {
   const { server, answeredIn } = request;
   if (answeredIn === null || answeredIn > moment) {
     const isWaiting = timeline.value.isRunningAt(server, moment);
-    return { server, text: `${askedText(request)}, ${isWaiting ? 'waits' : 'no answer'}`, isWaiting };
+    return { server, text: `${requestText(request)}, ${isWaiting ? 'waits' : 'no response'}`, isWaiting };
   }
   const ageMs = run.value.timeAt(moment) - run.value.timeAt(answeredIn);
   if (ageMs > (source.value?.playground == null ? shownMs.real : shownMs.simulated)) return null;
-  return { server, text: answerText(request), isWaiting: false };
+  return { server, text: responseText(request), isWaiting: false };
 });
 
-const askedText = ({ kind, text }: ClientRequest) =>
+const requestText = ({ kind, text }: ClientRequest) =>
   kind === 'read' ? 'wants to read' : `has ${kind === 'put' ? 'put' : 'asked to'} ${text}`;
 
 const MAX_KEYS = 3;
 
-function answerText({ server, kind, outcome, text, answeredIn }: ClientRequest): string {
+function responseText({ server, kind, outcome, text, answeredIn }: ClientRequest): string {
   const name = kind === 'read' ? 'the read' : text;
   if (outcome === 'refused') return `${name} is refused`;
   if (outcome === 'unknown') return `${name}: the outcome is unknown`;

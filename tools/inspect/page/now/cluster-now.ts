@@ -1,8 +1,8 @@
-/** The state of all servers at the shown moment, and their roles in words. */
+/** The state of all servers at the shown moment, and the labels for their roles. */
 
 import { computed } from '@preact/signals';
 import type { KnownView } from '../../protocol/inspection.ts';
-import { standingAt } from '../../run/standing.ts';
+import { serverStatusAt } from '../../run/server-status.ts';
 import type { Role } from '../../run/what-happened.ts';
 import type { TracedEntry } from '../../timeline/traced-log.ts';
 import { rootActors, shownMoment, timeline } from '../view-state.ts';
@@ -22,14 +22,14 @@ export interface ServerNow {
   readonly last: TracedEntry | null;
   readonly lastIndex: number;
   readonly commitIndex: number;
-  /** The last index that only its snapshot has. */
+  /** The last index that was compacted into its snapshot. */
   readonly snapshotIndex: number;
 }
 
 export const cluster = computed(() => {
   const started = rootActors.value;
   const all = timeline.value.actorsAt(timeline.value.last);
-  // Servers that join later have their place from the beginning, so that the others do not move.
+  // Servers that join later get their row from the start, so that the others do not shift.
   const actors = all.every(({ id }) => timeline.value.isServer(id)) ? all : started;
   const servers = actors.map(({ id }) => serverNow(id));
   const leaders = servers.filter(({ role }) => role === 'leader');
@@ -38,7 +38,7 @@ export const cluster = computed(() => {
     servers,
     /** The highest committed index that any server knows. */
     commitIndex: Math.max(0, ...servers.map(({ commitIndex }) => commitIndex)),
-    /** Of the longest log. */
+    /** The last index of the longest log. */
     lastIndex: Math.max(0, ...servers.map(({ lastIndex }) => lastIndex)),
     /** The running leader of the highest term. */
     leader: leaders.sort((one, other) => other.term - one.term)[0] ?? null,
@@ -47,10 +47,13 @@ export const cluster = computed(() => {
 
 export function serverNow(id: string): ServerNow {
   const moment = shownMoment.value;
-  const { role, state, term, availability } = standingAt(timeline.value, id, moment);
+  const { role, state, term, availability } = serverStatusAt(timeline.value, id, moment);
   const view = timeline.value.snapshotAt(id, moment)?.view ?? null;
   return {
-    ...{ id, state, term, view },
+    id,
+    state,
+    term,
+    view,
     role: availability === 'down' ? availability : role,
     isPaused: availability === 'paused',
     isKnown: (timeline.value.actor(id)?.since ?? Number.POSITIVE_INFINITY) <= moment,
@@ -72,7 +75,7 @@ export function roleWords(server: ServerNow): string {
   return [isLearner ? null : name, membership, isPaused ? 'paused' : null].filter(Boolean).join(', ');
 }
 
-/** Null: it is a voter, before and after any change of the members. */
+/** Null for a plain voter, which no membership change is adding or removing. */
 function membershipOf(server: ServerNow): string | null {
   const configuration = (cluster.value.leader ?? server).view?.configuration;
   if (configuration === undefined) return null;
@@ -93,7 +96,7 @@ export function voteWords({ id, role, view }: ServerNow): string {
   return `voted for ${votedFor === id ? 'itself' : votedFor}`;
 }
 
-/** Real messages arrive too soon to be seen, so each is shown for this time. */
+/** Real messages arrive too quickly to be seen, so each is shown for this long. */
 const SHOWN_MS = 600;
 
 /** The first moment whose messages a live cluster still shows. */

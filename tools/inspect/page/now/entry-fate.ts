@@ -11,7 +11,7 @@ const hasEntry = (server: ServerNow, { index, term }: TracedEntry) =>
 export const isOnlyOn = (server: ServerNow, entry: TracedEntry) =>
   !cluster.value.servers.some((other) => other !== server && other.role !== 'down' && hasEntry(other, entry));
 
-/** False if the committed entry of this index is another one, or may be: the others have it in a snapshot. */
+/** False if a different entry is committed at this index, or may be because the others have compacted it. */
 export function isKept(server: ServerNow, entry: TracedEntry): boolean {
   if (server.commitIndex >= entry.index) return true;
   const knowing = cluster.value.servers.find(
@@ -29,7 +29,7 @@ export function noteOnEntries(server: ServerNow): string {
     lost.push(entry);
   const oldest = lost.at(-1)?.index;
   if (oldest === undefined) return '';
-  // Another leader may come first, unless its own entries there are committed.
+  // Another leader could still preserve them, unless this leader's entries at those indexes are committed.
   const verb = leader.commitIndex >= oldest ? 'will' : 'can';
   return [
     lost.every((entry) => isOnlyOn(server, entry)) ? [`only on ${server.id}`] : [],

@@ -20,7 +20,7 @@ export function Links() {
   const flights = timeline.value.flights.seenBetween(first, moment).filter(({ sentIn }) => sentIn !== null);
   const busy = new Set(flights.flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]));
   const linked = servers.filter(({ isKnown, view }) => isKnown && view !== null);
-  const pairs = linked.flatMap((one, place) => linked.slice(place + 1).map((other) => [one, other] as const));
+  const pairs = linked.flatMap((one, index) => linked.slice(index + 1).map((other) => [one, other] as const));
   const cuts = pairs.filter(([one, other]) => isLinkCut(one.id, other.id)).length;
   return (
     <div class={cuts > MAX_LABELS ? 'links' : 'links few-cuts'}>

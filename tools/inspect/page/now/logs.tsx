@@ -1,4 +1,4 @@
-/** The logs beside the servers, in one grid: equal indexes are below each other. */
+/** The logs beside the servers, in one grid with a column per index. */
 
 import './logs.css';
 import { computed } from '@preact/signals';
@@ -11,9 +11,11 @@ import { ask } from '../why/asked-question.ts';
 import { cluster, roleWords, type ServerNow, voteWords } from './cluster-now.ts';
 import { isKept, isOnlyOn, noteOnEntries } from './entry-fate.ts';
 import { roving, useTabStop } from './roving.ts';
-import { placeOf, shortened, stage, textWidth } from './stage.ts';
+import { positionOf, shortened, stage, textWidth } from './stage.ts';
 
-/** The oldest index that fits. It changes in steps, so that a growing log does not move with every entry. */
+/**
+ * The oldest index that fits. It advances in jumps, so that a growing log does not shift with every entry.
+ */
 const firstShown = computed(() => {
   const { servers, lastIndex } = cluster.value;
   const { width, logLeft, isSlim } = stage.value;
@@ -34,7 +36,7 @@ const firstShown = computed(() => {
 const columnOf = (index: number) => Math.max(1, index - firstShown.value + 2);
 const inColumn = (index: number) => ({ gridColumn: columnOf(index) });
 
-/** In lower rows, the marks below the logs have no words. */
+/** Below this row height, the markers under the logs have no labels. */
 const DENSE_PITCH = 82;
 
 export function Logs() {
@@ -43,7 +45,7 @@ export function Logs() {
   const first = firstShown.value;
   // A phone has no space to the right of the line.
   const notYet = stage.value.isSlim ? '' : 'not yet';
-  const indexes = Array.from({ length: lastIndex + 1 - first }, (_, place) => first + place);
+  const indexes = Array.from({ length: lastIndex + 1 - first }, (_, offset) => first + offset);
   return (
     // One more column than entries, for the next one that the leader will send.
     <div
@@ -79,7 +81,7 @@ function logOf(server: ServerNow, indexes: readonly number[]) {
       key={id}
       class={id === actorInView.value ? 'log is-chosen' : 'log'}
       data-log={id}
-      style={isKnown ? pixels({ '--server-x': placeOf(id).x }) : {}}
+      style={isKnown ? pixels({ '--server-x': positionOf(id).x }) : {}}
     >
       <p class={role === 'down' || !isKnown ? 'words is-down' : 'words'}>
         <b>{id}</b>
@@ -99,7 +101,7 @@ function logOf(server: ServerNow, indexes: readonly number[]) {
   );
 }
 
-/** The attributes of a sign that explains itself: see `tip.tsx`. */
+/** The attributes of a symbol with a tooltip: see `tip.tsx`. */
 const sign = (label: string, about: string) =>
   ({ role: 'img', 'aria-label': label, 'data-about': about, ...roving('entries') }) as const;
 

@@ -13,7 +13,7 @@ export interface MessageNow extends Pick<Flight, 'from' | 'to'> {
   /** The entries that it carries: 'x=1'. */
   readonly entries: readonly string[];
   /** From 0 (sent) to 1 (arrived). */
-  readonly part: number;
+  readonly fraction: number;
   /** The argument of `deliver`, `drop`, `duplicate`, `hold` and `release`. */
   readonly selection?: string;
   readonly isHeld?: boolean;
@@ -23,7 +23,7 @@ export interface MessageNow extends Pick<Flight, 'from' | 'to'> {
 const MAX_MESSAGES = 60;
 const MAX_LIVE_MESSAGES = 24;
 
-/** Nothing is on its way to a server that is down. */
+/** Messages to a server that is down are not drawn. */
 const isAwaited = ({ to }: Pick<Flight, 'to'>) => timeline.value.isRunningAt(to, shownMoment.value);
 
 export function messagesInFlight(): readonly MessageNow[] {
@@ -33,15 +33,18 @@ export function messagesInFlight(): readonly MessageNow[] {
   return all.filter(isAwaited).slice(-MAX_MESSAGES);
 }
 
-/** What a live cluster has just sent. Heartbeats are too many to be drawn: their links are darker. */
+/**
+ * What a live cluster has just sent. Heartbeats are too frequent to draw, so their links are darkened
+ * instead.
+ */
 export function liveMessages(): readonly MessageNow[] {
   return run.value
     .messagesBetween(firstLiveMoment(), shownMoment.value)
     .filter(({ kind, flight }) => kind !== 'heartbeat' && isAwaited(flight) && !isCutAtOnce(flight))
     .slice(-MAX_LIVE_MESSAGES)
-    .map(({ flight, entries }, place) => {
-      const key = `${flight.sentIn} ${flight.to} ${flight.message.type} ${entries[0] ?? place}`;
-      return { ...flight, key, entries, part: 0.5 };
+    .map(({ flight, entries }, index) => {
+      const key = `${flight.sentIn} ${flight.to} ${flight.message.type} ${entries[0] ?? index}`;
+      return { ...flight, key, entries, fraction: 0.5 };
     });
 }
 
@@ -56,15 +59,15 @@ function recordedMessages(): readonly MessageNow[] {
     const { from, to, message, sentIn, endedIn } = flight;
     if (sentIn === null || sentIn > moment || (endedIn !== null && endedIn <= moment)) return [];
     const kind = `${from}->${to} ${message.type}`;
-    const [place, twin] = [countOf(kind), countOf(`${kind} ${sentIn}`)];
+    const [index, twin] = [countOf(kind), countOf(`${kind} ${sentIn}`)];
     if (isCutAtOnce(flight) || (endedIn === null && isOverdue(to, sentIn))) return [];
-    const part = endedIn === null ? 0.5 : partOf(sentIn, endedIn);
-    const selection = place === 1 ? kind : `${kind} ${place}`;
-    return [{ key: `${kind} ${sentIn} ${twin}`, from, to, message, entries, part, selection }];
+    const fraction = endedIn === null ? 0.5 : progressOf(sentIn, endedIn);
+    const selection = index === 1 ? kind : `${kind} ${index}`;
+    return [{ key: `${kind} ${sentIn} ${twin}`, from, to, message, entries, fraction, selection }];
   });
 }
 
-/** A live message without an arrival is lost after this time. */
+/** A live message that has not arrived after this time counts as lost. */
 const MAX_FLIGHT_MS = 1000;
 
 const msBetween = (first: number, last: number) => run.value.timeAt(last) - run.value.timeAt(first);
@@ -75,8 +78,8 @@ const isOverdue = (to: string, sentIn: number) =>
   !timeline.value.isPausedAt(to, shownMoment.value) &&
   msBetween(sentIn, shownMoment.value) > MAX_FLIGHT_MS;
 
-/** The times of a simulation are exact. In another recording, a message moves with each step. */
-function partOf(sentIn: number, endedIn: number): number {
+/** A simulation has exact times. In any other run, a message advances by one notch per step. */
+function progressOf(sentIn: number, endedIn: number): number {
   if (source.value?.kind !== 'simulation') return (shownMoment.value - sentIn + 1) / (endedIn - sentIn + 1);
   const wholeMs = msBetween(sentIn, endedIn);
   return wholeMs === 0 ? 0.5 : msBetween(sentIn, shownMoment.value) / wholeMs;
@@ -91,6 +94,6 @@ function simulatedMessage(simulated: PlaygroundMessage, nowMs: number): MessageN
     key: `simulated ${id}`,
     message: sentMessage({ ...message }).brief,
     entries: entries.map((entry) => run.value.entryOf(from, entry)?.text ?? '?'),
-    part: arrivesMs === null ? 0.5 : Math.min(1, (nowMs - sentMs) / Math.max(1, arrivesMs - sentMs)),
+    fraction: arrivesMs === null ? 0.5 : Math.min(1, (nowMs - sentMs) / Math.max(1, arrivesMs - sentMs)),
   };
 }

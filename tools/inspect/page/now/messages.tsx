@@ -7,7 +7,7 @@ import { perform } from '../controls/perform.ts';
 import { termStyle } from '../palette.ts';
 import { isPlaying, source, timeline } from '../view-state.ts';
 import { cluster } from './cluster-now.ts';
-import { type Arrow, boxBehind, MessagePlaces } from './message-places.ts';
+import { type Arrow, boxBehind, MessageLayout } from './message-layout.ts';
 import { liveMessages, type MessageNow, messagesInFlight } from './messages-now.ts';
 import { roving, useTabStop } from './roving.ts';
 import { curveBetween, pathOf, pointOn, shortened, stage, styleAt } from './stage.ts';
@@ -25,29 +25,30 @@ export function Messages() {
   useTabStop('messages');
   if (source.value?.kind === 'live' && cluster.value.moment === timeline.value.last)
     return liveMessages().filter(hasLink).map(liveArrowOf);
-  const places = new MessagePlaces();
-  const arrival = isPlaying.value ? null : arrivalIn(places);
+  const layout = new MessageLayout();
+  const arrival = isPlaying.value ? null : arrivalIn(layout);
   const placed = messagesInFlight()
     .filter(hasLink)
     .map(
-      (one) => [one, places.takeArrow(curveBetween(one.from, one.to), one.part, carriedText(one))] as const,
+      (one) =>
+        [one, layout.takeArrow(curveBetween(one.from, one.to), one.fraction, carriedText(one))] as const,
     );
   return (
     <>
       {arrival}
       {placed.map(([one, arrow]) => (
-        <Message key={one.key} flight={one} arrow={arrow} hasText={places.takeBox(arrow, carriedText(one))} />
+        <Message key={one.key} flight={one} arrow={arrow} hasText={layout.takeBox(arrow, carriedText(one))} />
       ))}
     </>
   );
 }
 
 /** The message whose step is shown. */
-function arrivalIn(places: MessagePlaces) {
+function arrivalIn(layout: MessageLayout) {
   const { from = null, actor: to = null, event } = timeline.value.moment(cluster.value.moment) ?? {};
   if (from === null || to === null || !hasLink({ from, to })) return null;
   const curve = curveBetween(from, to);
-  const arrow = places.takeArrow(curve, Number.POSITIVE_INFINITY);
+  const arrow = layout.takeArrow(curve, Number.POSITIVE_INFINITY);
   return (
     <>
       <svg class="lines" aria-hidden="true">
@@ -60,7 +61,9 @@ function arrivalIn(places: MessagePlaces) {
   );
 }
 
-/** A message of a live cluster moves over the whole link once, because the real one arrives too soon. */
+/**
+ * A live message is animated along the whole link once, because the real one arrives too quickly to be seen.
+ */
 function liveArrowOf(flight: MessageNow) {
   const { key, from, to, message } = flight;
   const curve = curveBetween(from, to);
@@ -80,7 +83,7 @@ function liveArrowOf(flight: MessageNow) {
 interface MessageProps {
   readonly flight: MessageNow;
   readonly arrow: Arrow;
-  /** False: the entries that it carries would hide others. */
+  /** False if the label of its entries would cover something else. */
   readonly hasText: boolean;
 }
 

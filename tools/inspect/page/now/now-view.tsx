@@ -14,19 +14,19 @@ import { HEADER, stage, stageSize } from './stage.ts';
 /** Loaded after the cluster is shown. */
 const Client = lazyComponent(async () => (await import('./client.tsx')).Client);
 const Messages = lazyComponent(async () => (await import('./messages.tsx')).Messages);
-/** The actions on the selected server, and a put of the client. Both views show them. */
+/** The action bar, which both views show. */
 export const ActionBar = lazyComponent(async () => (await import('../controls/actions.tsx')).Actions);
 
-/** While the page is laid out, the drawing can be narrower for a moment. */
-const LEAST_WIDTH = 200;
+/** During layout, the drawing may briefly be narrower than this. */
+const MIN_WIDTH = 200;
 
-/** The tab key reaches the servers first, then the actions on them, and then the rest of the drawing. */
+/** The tab order is servers, then their actions, then the rest of the drawing. */
 export function NowView() {
   const drawing = useRef<HTMLElement>(null);
   useMeasuring(drawing, stageSize);
-  const { isSlim, zoom, width, leastHeight, pitch, radius, logLeft } = stage.value;
+  const { isSlim, zoom, width, minHeight, pitch, radius, logLeft } = stage.value;
   const isEmpty = cluster.value.servers.length === 0;
-  const isDrawn = width >= LEAST_WIDTH && !isEmpty;
+  const isDrawn = width >= MIN_WIDTH && !isEmpty;
   const sizes = pixels({ '--header': HEADER, '--pitch': pitch, '--radius': radius, '--log-left': logLeft });
   return (
     <main class={isSlim ? 'now-view is-slim' : 'now-view'} style={{ ...sizes, '--zoom': zoom }}>
@@ -38,7 +38,7 @@ export function NowView() {
         ref={drawing}
         class="cluster-drawing"
         aria-label="Cluster"
-        style={{ minHeight: `${leastHeight}px` }}
+        style={{ minHeight: `${minHeight}px` }}
       >
         {isEmpty ? <p class="quiet">No server is connected yet.</p> : null}
         {isDrawn ? (
@@ -47,7 +47,7 @@ export function NowView() {
             <Logs />
             <Client />
             <Links />
-            {/* The menus of the messages must not get the position of a layer. */}
+            {/* The wrapper keeps the messages' menus from being positioned as a layer. */}
             <div>
               <Messages />
             </div>
@@ -59,7 +59,7 @@ export function NowView() {
   );
 }
 
-/** During a change of the members, two majorities decide together. @paper §6 */
+/** During a membership change, decisions need both the old and the new majority. @paper §6 */
 function Change() {
   const { servers, leader } = cluster.value;
   const changing = leader ?? servers.find(({ view }) => (view?.configuration?.oldVoters.length ?? 0) > 0);
@@ -72,7 +72,7 @@ function Change() {
   );
 }
 
-/** The signs of the drawing that have no words beside them. */
+/** The legend for symbols that have no label in the drawing. */
 const signs = [
   ['committed: never replaced', 'M2 3h10v8H2z', 'currentColor'],
   ['time to election', 'M7 1.5a5.5 5.5 0 1 1 -5.5 5.5', 'none'],
@@ -81,7 +81,7 @@ const signs = [
 ];
 
 const Legend = () => (
-  <ul class="signs quiet" aria-label="Signs">
+  <ul class="signs quiet" aria-label="Legend">
     {signs.map(([text, shape, fill]) => (
       <li key={text}>
         <svg width="14" height="14" aria-hidden="true">

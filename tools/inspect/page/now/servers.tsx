@@ -1,4 +1,6 @@
-/** The servers: a filled circle leads, a ring follows, a dashed ring is a candidate, a dotted one is down. */
+/**
+ * The servers: a filled circle is a leader, a ring a follower, a dashed ring a candidate, a dotted one down.
+ */
 
 import './servers.css';
 import { Button } from '../button.tsx';
@@ -7,7 +9,7 @@ import { termStyle } from '../palette.ts';
 import { actorInView, chosenActor, explainedServer, source, timeline } from '../view-state.ts';
 import { cluster, roleWords, type ServerNow, voteWords } from './cluster-now.ts';
 import { moveWithin } from './roving.ts';
-import { placeOf, stage, styleAt } from './stage.ts';
+import { positionOf, stage, styleAt } from './stage.ts';
 
 export function Servers() {
   return cluster.value.servers.filter(({ isKnown }) => isKnown).map(buttonOf);
@@ -16,7 +18,7 @@ export function Servers() {
 function buttonOf(server: ServerNow) {
   const { id, role, isPaused, term, view } = server;
   const isChosen = id === actorInView.value;
-  const timer = role === 'down' ? null : electionTimerPart(id);
+  const timer = role === 'down' ? null : electionTimerFraction(id);
   const words = `${id}, ${roleWords(server)}`;
   return (
     <Button
@@ -28,7 +30,12 @@ function buttonOf(server: ServerNow) {
       data-about={timer === null ? role : `${role} timer`}
       data-roving="servers"
       tabIndex={isChosen ? 0 : -1}
-      style={{ ...styleAt(placeOf(id)), ...termStyle(term), '--timer': timer ?? 0, '--letters': id.length }}
+      style={{
+        ...styleAt(positionOf(id)),
+        ...termStyle(term),
+        '--timer': timer ?? 0,
+        '--letters': id.length,
+      }}
       aria-label={view === null ? words : `${words}, term ${term}, ${voteWords(server)}`}
       aria-pressed={isChosen}
       onClick={({ shiftKey }) => (shiftKey ? toggleMark(id) : choose(id))}
@@ -47,19 +54,19 @@ function choose(id: string): void {
   explainedServer.value = id;
 }
 
-/** A long name is whole beside the log. */
+/** Abbreviates a long name. The full name is shown beside the log. */
 function shortName(id: string): string {
-  const most = Math.floor(stage.value.radius / 4);
+  const max = Math.floor(stage.value.radius / 4);
   // Names often differ only at their ends.
-  const end = Math.floor((most - 1) / 2);
-  return id.length > most ? `${id.slice(0, most - 1 - end)}…${id.slice(-end)}` : id;
+  const end = Math.floor((max - 1) / 2);
+  return id.length > max ? `${id.slice(0, max - 1 - end)}…${id.slice(-end)}` : id;
 }
 
-/** Assumed until a longer one was seen, because traces do not contain the duration. */
+/** The assumed election timeout until a longer one is observed, because traces do not record its duration. */
 const USUAL_MS = 300;
 
-/** From 1 (just started) to 0 (expires now); null: the timer does not run. */
-function electionTimerPart(id: string): number | null {
+/** From 1 (just started) to 0 (expires now). Null if the timer is not running. */
+function electionTimerFraction(id: string): number | null {
   const { moment } = cluster.value;
   const sinceMs = timeline.value.timersAt(id, moment).get('electionTimeout');
   if (sinceMs === undefined) return null;

@@ -1,4 +1,4 @@
-/** Draws any machine of XState, with the program that draws the generated charts. */
+/** Draws any XState machine, with the same layout code as the generated diagrams. */
 
 import { drawSvg } from '../../../generate/chart/emit-chart.ts';
 import { layOut } from '../../../generate/chart/lay-out.ts';
@@ -10,7 +10,7 @@ import { lazy } from '../lazy-component.tsx';
 export const labelOf = ({ on, guard }: Pick<TransitionOutline, 'on' | 'guard'>) =>
   guard === '' ? on : `${on} [${guard}]`;
 
-/** All transitions of the machine. Their places in the list are their numbers in the picture. */
+/** All transitions of the machine. Their indexes in this list are their numbers in the diagram. */
 export const transitionsIn = ({ transitions, children }: StateOutline): readonly TransitionOutline[] => [
   ...transitions,
   ...children.flatMap(transitionsIn),
@@ -21,7 +21,7 @@ const idOf = (path: string) => path || 'the machine';
 
 const pictures = new WeakMap<StateOutline, () => string | null>();
 
-/** Null: it is still drawn. */
+/** Null while the layout is being computed. */
 export function pictureOf(machine: StateOutline): string | null {
   const draw = async () => drawSvg(await layOut(drawingOf(machine), true), false);
   const picture = pictures.get(machine) ?? lazy(draw);
@@ -41,13 +41,17 @@ function drawingOf(machine: StateOutline): Drawing {
       const text = labelOf(transition);
       for (const target of transition.targets)
         arrows.push({ from: idOf(path), to: idOf(target), lines: [{ mark, text, branches }] });
-      // Transitions that leave no state have a line in the box.
+      // Targetless transitions are listed inside the box.
       if (transition.targets.length > 0) return [];
       return [{ mark, trigger: text, effects: [{ text: transition.actions || 'ignored', branches }] }];
     });
     return {
-      ...{ id: idOf(path), citation: '', isInitial, isFinal: kind === 'final', isEverywhere: false },
-      // As in other drawings of charts: the state continues where it was left.
+      id: idOf(path),
+      citation: '',
+      isInitial,
+      isFinal: kind === 'final',
+      isEverywhere: false,
+      // The usual statechart symbol for a history state.
       title: kind === 'history' ? 'H' : name,
       isParallel: kind === 'parallel',
       lines: [

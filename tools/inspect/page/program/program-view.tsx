@@ -64,7 +64,7 @@ function withChildren(all: readonly Actor[], parent: string | null = null): read
   return children.flatMap((actor) => [actor, ...withChildren(all, actor.id)]);
 }
 
-/** A program, and an actor that has failed, stay. */
+/** Root actors and failed actors stay listed. */
 const hasFinished = ({ id, parent }: Actor) =>
   parent !== null && ['done', 'stopped'].includes(snapshotOf(id)?.status ?? '');
 
@@ -95,7 +95,7 @@ function stateText(value: StateValue): string {
     .join(', ');
 }
 
-/** For the low area below the timeline. A promise has no chart, but the machine that waits for it has one. */
+/** For the panel below the timeline. A promise has no chart, so its parent's chart is shown. */
 export function ShownChart() {
   const id = shownActor.value;
   return <ActorChart id={hasStates(id) ? id : (timeline.value.actor(id)?.parent ?? id)} />;
@@ -141,7 +141,7 @@ export function ProgramGuards({ moment }: { readonly moment: number }) {
           <small>{` in ${state || 'every state'}, ${outcomes[outcome][1]}`}</small>
         </p>
       ))}
-      {/* XState does not say what a guard has read, so all that it could read is shown. */}
+      {/* XState does not report what a guard has read, so everything that it could read is shown. */}
       {candidates.some(({ transition }) => transition.guard !== '') && (
         <Fields
           of={{ event: payloadText(event) || 'no fields', context: payloadText(context) || 'no fields' }}

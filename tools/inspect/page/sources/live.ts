@@ -7,16 +7,16 @@ import { errorMessage, timelineChanged } from '../view-state.ts';
 import { showSource } from './source.ts';
 
 const RETRY_MS = 1000;
-/** Limits for the timeline, because a page may stay open for days. */
-const most = { moments: 100_000, characters: 128 * 1_048_576 };
+/** Limits for the timeline, because a tab may stay open for days. */
+const limits = { moments: 100_000, characters: 128 * 1_048_576 };
 
 const LOST =
-  `The inspector's server at ${location.host} does not answer. The page shows the run until then, and ` +
-  'tries again every second. If the server has ended, start it again.';
+  `The inspector's server at ${location.host} is not responding. Showing the run so far, and ` +
+  'retrying every second. If the server has exited, restart it.';
 
 /** Adds messages to the timeline at once, and renders at most once per frame. */
 export function openLive(route: string): void {
-  const timeline = new Timeline(most.moments, most.characters);
+  const timeline = new Timeline(limits.moments, limits.characters);
   const repeated = new RepeatedMessages();
   let socket: WebSocket;
   let connection: 'wanted' | 'lost' | 'over' = 'wanted';
@@ -43,7 +43,7 @@ export function openLive(route: string): void {
     };
     socket.onclose = () => {
       if (connection === 'over') return;
-      // The user may have closed the message.
+      // Shown only once per outage, because the user may have dismissed it.
       if (connection === 'wanted') errorMessage.value = LOST;
       connection = 'lost';
       setTimeout(connect, RETRY_MS);

@@ -1,9 +1,9 @@
-/** Opens what the user or the address selects. The code for a source is loaded when it is needed. */
+/** Opens the source that the user or the URL selects. Each source's code is loaded on demand. */
 
 import { errorMessage, goTo, showError, view } from '../view-state.ts';
 import { openRunningCluster, simulate } from './simulation.ts';
 
-/** The inspector's server writes its routes into the page. Undefined: it has no such route. */
+/** The inspector's server announces its routes in <meta> tags. Undefined if it has no such route. */
 export const routeOf = (name: 'watch' | 'health' | 'traces' | 'edits') =>
   document.querySelector<HTMLMetaElement>(`meta[name=${name}]`)?.content;
 
@@ -20,31 +20,31 @@ export const openFiles = (files: readonly File[]) =>
     .then(({ openTraceFiles }) => openTraceFiles(files))
     .catch(showError);
 
-/** The parts `at=120` and `view=time` of the address select the moment and the view. */
+/** The parameters `at=120` and `view=time` in the URL's fragment select the moment and the view. */
 export async function openAddress(): Promise<void> {
-  const asked = new URLSearchParams(location.hash.slice(1));
-  const name = asked.get('view');
+  const parameters = new URLSearchParams(location.hash.slice(1));
+  const name = parameters.get('view');
   if (name === 'health' || name === 'now' || name === 'time') view.value = name;
   try {
-    await openSource(asked);
-    if (asked.has('at')) goTo(Number(asked.get('at')));
+    await openSource(parameters);
+    if (parameters.has('at')) goTo(Number(parameters.get('at')));
   } catch (error) {
     openRunningCluster();
     const reason = String(error instanceof Error ? error.message : error).replace(/\.?$/, '.');
-    errorMessage.value = `Cannot open this link: ${reason} This is a simulation instead.`;
+    errorMessage.value = `Cannot open this link: ${reason} Showing a simulation instead.`;
   }
 }
 
 /**
- * `#tour=figure-8`, `#run=…`, `#trace=…` or `#simulation`. The default is the traces that the server has, or
- * else the live cluster, or else a simulation that runs by itself.
+ * `#tour=figure-8`, `#run=…`, `#trace=…` or `#simulation`. The default is the server's trace files, or else
+ * the live cluster, or else a self-running simulation.
  */
-async function openSource(asked: URLSearchParams): Promise<void> {
-  const [tour, run, trace] = [asked.get('tour'), asked.get('run'), asked.get('trace')];
+async function openSource(parameters: URLSearchParams): Promise<void> {
+  const [tour, run, trace] = [parameters.get('tour'), parameters.get('run'), parameters.get('trace')];
   if (trace !== null) return await (await traceFiles()).openLinkedTrace(trace);
   if (run !== null) return await (await import('./share.ts')).openSharedRun(run);
-  if (tour !== null) return await startTour(tour, Number(asked.get('step') ?? 1) - 1);
-  if (asked.has('simulation')) return simulate(['cluster n1 n2 n3']);
+  if (tour !== null) return await startTour(tour, Number(parameters.get('step') ?? 1) - 1);
+  if (parameters.has('simulation')) return simulate(['cluster n1 n2 n3']);
   const [live, traces, health] = [routeOf('watch'), routeOf('traces'), routeOf('health')];
   if (live === undefined) return openRunningCluster();
   // A long trace is shown while it loads.
@@ -52,8 +52,8 @@ async function openSource(asked: URLSearchParams): Promise<void> {
   await showLive(live);
   if (health === undefined) return;
   const { followHealth } = await import('../health/health-state.ts');
-  // The page may also show programs that are no servers. They have no health.
+  // Switches to Health only once a sample arrives, because other XState programs have none.
   followHealth(health, () => {
-    if (!asked.has('view')) view.value = 'health';
+    if (!parameters.has('view')) view.value = 'health';
   });
 }

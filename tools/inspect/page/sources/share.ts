@@ -10,9 +10,9 @@ const script = () => source.value?.playground?.script() ?? '';
 export const copyScenario = () => copy(script());
 
 export async function share(): Promise<void> {
-  const place = await shownPlace();
-  if (place === null) return save(script());
-  history.replaceState(null, '', `#${place}${view.value === 'time' ? '&view=time' : ''}`);
+  const fragment = await shownFragment();
+  if (fragment === null) return save(script());
+  history.replaceState(null, '', `#${fragment}${view.value === 'time' ? '&view=time' : ''}`);
   await copy(location.href);
 }
 
@@ -33,11 +33,11 @@ function save(text: string): void {
   URL.revokeObjectURL(link.href);
 }
 
-/** Some programs cut longer links. */
+/** Some applications truncate longer links. */
 const MAX_CHARACTERS = 6_000;
 
-/** The shown run and moment: 'run=…&at=120'. Null: the run is too long for a link. */
-async function shownPlace(): Promise<string | null> {
+/** The URL fragment for the shown run and moment: 'run=…&at=120'. Null if the run is too long for a link. */
+async function shownFragment(): Promise<string | null> {
   const { playground, kind, tour } = source.value ?? {};
   if (kind === 'tour') return `tour=${tour?.name}&step=${currentStep.value + 1}`;
   const inputs = new Blob([playground?.inputs.join('\n') ?? '']).stream();
@@ -45,11 +45,11 @@ async function shownPlace(): Promise<string | null> {
   const bytes = String.fromCharCode(...new Uint8Array(packed));
   const text = btoa(bytes).replaceAll('+', '-').replaceAll('/', '_');
   if (text.length > MAX_CHARACTERS) return null;
-  // The newest moment needs no text.
+  // The newest moment is the default.
   return `run=${text}${shownMoment.value < timeline.value.last ? `&at=${shownMoment.value}` : ''}`;
 }
 
-/** Rejects with an Error that says what to do if the text is incomplete or was changed. */
+/** Decodes the payload of a link. Rejects with advice if it is truncated or corrupt. */
 export async function commandsIn(text: string): Promise<readonly string[]> {
   try {
     const bytes = atob(text.replaceAll('-', '+').replaceAll('_', '/'));
@@ -62,7 +62,7 @@ export async function commandsIn(text: string): Promise<readonly string[]> {
   }
 }
 
-/** The link has the inputs of a playground, or if it is older its commands. */
+/** The link contains a playground's inputs, or its commands if an older version created it. */
 export async function openSharedRun(packed: string): Promise<void> {
   const lines = await commandsIn(packed);
   if (!lines.some((line) => /^\d+@/.test(line))) return simulate(lines);

@@ -1,4 +1,4 @@
-/** Opens simulations: clusters of the generated core in the page, with a simulated network and disks. */
+/** Opens simulations: clusters of the generated core in the browser, with a simulated network and disks. */
 
 import { Playground } from '../../playground/playground.ts';
 import type { TracedMoment } from '../../protocol/inspection.ts';
@@ -13,7 +13,7 @@ export function openSimulation(
 ): void {
   const timeline = new Timeline();
   const playground = make((message) => timeline.take(message), timeline);
-  // The way back to a tour stays open.
+  // A fork remembers its tour, so that the user can return to it.
   const tour = about.isFork === true ? source.value?.tour : undefined;
   showSource({ kind: 'simulation', playground, tour, ...about }, timeline);
 }
@@ -34,8 +34,8 @@ const BEFORE_ELECTION_MS = 12;
 const MAX_EVENTS = 400;
 
 /**
- * Opens a cluster that elects a leader and goes on by itself, with a client. For users who prefer reduced
- * motion it stands still, at a moment with a leader and committed values.
+ * Opens a self-running cluster with a client. For users who prefer reduced motion, it is paused at a moment
+ * with a leader and committed values.
  */
 export function openRunningCluster(): void {
   const isStill = prefersReducedMotion();
@@ -43,7 +43,7 @@ export function openRunningCluster(): void {
   openSimulation({ spec }, (onMoment) => {
     const playground = new (spec?.Playground ?? Playground)({ onMoment, hasClient: true });
     playground.perform('cluster n1 n2 n3 n4 n5');
-    // The leader applies a value first, and answers the client: that is worth an explanation.
+    // Stops where the leader applies a value and responds to the client, which makes a good explanation.
     const isReady = () => playground.servers.some(({ machine }) => machine.length >= 2);
     for (let count = 0; isStill && count < MAX_EVENTS && !isReady(); count += 1) playground.next();
     const { upcoming, nowMs } = playground;

@@ -19,7 +19,7 @@ export interface EditedSpec {
 
 export interface Source {
   readonly kind: 'live' | 'trace' | 'simulation' | 'tour';
-  /** Absent: the kind says enough. */
+  /** Absent if the kind is enough of a title. */
   readonly title?: string;
   /** The simulated cluster. Null: the source is a trace or a live cluster. */
   readonly playground: Playground | null;
@@ -28,8 +28,8 @@ export interface Source {
   readonly isFork?: boolean;
   /** Absent if the run uses the spec with which the inspector was built. */
   readonly spec?: EditedSpec | undefined;
-  /** Says which information a trace in an old format has. */
-  readonly unsaid?: string | null;
+  /** For a trace in an old format: a notice about what it lacks. */
+  readonly formatNotice?: string | null;
   stop?(): void;
 }
 

@@ -1,12 +1,12 @@
 /**
- * Opens recorded traces: one file per server, merged by time, or one file of a whole cluster. The page shows
- * the beginning at once, and loads the rest in the background.
+ * Opens recorded traces: one file per server, merged by time, or one file for a whole cluster. The beginning
+ * is shown at once, and the rest loads in the background.
  */
 
 import { Timeline } from '../../timeline/timeline.ts';
 import { type TracePart, takePart } from '../../traces/trace-part.ts';
 import { run } from '../run-state.ts';
-import { isWholeRunShown, lookAt, partRead, showReadableSteps, showWholeRun } from '../time/range.ts';
+import { fractionRead, isWholeRunShown, lookAt, showReadableSteps, showWholeRun } from '../time/range.ts';
 import * as state from '../view-state.ts';
 import { commandsIn } from './share.ts';
 import { showSource } from './source.ts';
@@ -15,17 +15,17 @@ import { readInWorker, type TraceReading } from './trace-reading.ts';
 /** Higher than for a live cluster, so that long files stay complete. */
 const MAX_MOMENTS = 2_000_000;
 
-/** The page draws what has been read in this interval. Each picture delays the reading. */
-const DRAWING_MS = 1_000;
-/** A hidden page draws nothing, and must not wait for it. */
-const MOST_DRAWING_MS = 200;
+/** How often to render during loading. Each render delays the reading. */
+const RENDER_INTERVAL_MS = 1_000;
+/** A hidden tab gets no animation frames, so waiting for one needs a timeout. */
+const PAINT_TIMEOUT_MS = 200;
 
-/** The files whose first part is not shown yet. */
+/** The files whose first batch is not shown yet. */
 let opening: TraceReading | null = null;
 
 /**
- * Shows the whole run, or the moment `from`. Resolves when everything is loaded. Rejects with an Error that
- * names the wrong file and line.
+ * Shows the whole run, or the moment `from`. Resolves when everything is loaded. Rejects with an error that
+ * names the offending file and line.
  */
 export async function openTraceFiles(files: readonly File[], from?: number): Promise<void> {
   opening?.stop();
@@ -34,45 +34,49 @@ export async function openTraceFiles(files: readonly File[], from?: number): Pro
   const timeline = new Timeline(MAX_MOMENTS);
   let part = await firstPart(reading, timeline);
   opening = null;
-  const drawing = setInterval(drawWhileReading, DRAWING_MS);
+  const drawing = setInterval(drawWhileReading, RENDER_INTERVAL_MS);
   const endReading = () => {
     reading.stop();
     clearInterval(drawing);
-    partRead.value = 1;
+    fractionRead.value = 1;
     state.loading.value = null;
   };
   const stop = () => {
     endReading();
     showReadableSteps();
-    // A simulation and a tour begin in the view that the user had.
+    // The next simulation or tour starts in the view that the user had before.
     state.view.value = viewBefore;
   };
   const names = files.map(({ name }) => name).join(', ');
   const title = part.group === null ? names : `group ${part.group}: ${names}`;
   const spec = state.editedSpec.value;
-  showSource({ kind: 'trace', title, playground: null, unsaid: part.unsaid, spec, stop }, timeline, from);
-  // The trace that was shown before has restored it.
+  showSource(
+    { kind: 'trace', title, playground: null, formatNotice: part.formatNotice, spec, stop },
+    timeline,
+    from,
+  );
+  // Read only now, because stopping a previous trace restores the view.
   const viewBefore = state.view.value;
   if (from === undefined && timeline.violations.length === 0) {
-    // An operator asks what happened: the whole run answers that.
+    // Without a violation to jump to, the whole run is the best overview.
     state.view.value = 'time';
     showWholeRun();
   }
-  partRead.value = part.partRead;
-  await nextPicture();
+  fractionRead.value = part.fractionRead;
+  await nextPaint();
   const isShown = () => state.timeline.value === timeline;
   while (!part.isLast && isShown()) {
-    state.loading.value = part.partRead;
+    state.loading.value = part.fractionRead;
     await nextTask();
     part = await reading.next();
     takePart(timeline, part);
-    // Otherwise the last picture would wait for the history of the whole run.
+    // Updates the history incrementally, so that the final render does not have to derive all of it.
     run.value.eventAt(0);
   }
   if (!isShown()) return;
   endReading();
   state.errorMessage.value =
-    part.failure === null ? part.warning : `${part.failure} The page shows the steps before it.`;
+    part.failure === null ? part.warning : `${part.failure} The inspector shows the steps before it.`;
   state.timelineChanged();
   const [violation] = timeline.violations;
   // Unless the user has already selected another moment.
@@ -82,13 +86,13 @@ export async function openTraceFiles(files: readonly File[], from?: number): Pro
 }
 
 function drawWhileReading(): void {
-  // A part that the user has chosen must not move.
+  // A range that the user has zoomed into must not move.
   if (!isWholeRunShown.value) return;
-  partRead.value = state.loading.value ?? 1;
+  fractionRead.value = state.loading.value ?? 1;
   state.timelineChanged();
 }
 
-/** The run that is shown until then stands still, because its playback would slow down the reading. */
+/** Pauses the run that is still on screen, because its playback would slow down the reading. */
 async function firstPart(reading: TraceReading, timeline: Timeline): Promise<TracePart> {
   const wasPlaying = state.isPlaying.value;
   state.isPlaying.value = false;
@@ -106,14 +110,14 @@ async function firstPart(reading: TraceReading, timeline: Timeline): Promise<Tra
   }
 }
 
-/** The next parts may have arrived already. The beginning is drawn before the page takes them. */
-const nextPicture = () =>
+/** Waits for a paint, so that the beginning is shown even if more batches are already queued. */
+const nextPaint = () =>
   new Promise<void>((resolve) => {
     requestAnimationFrame(() => setTimeout(resolve));
-    setTimeout(resolve, MOST_DRAWING_MS);
+    setTimeout(resolve, PAINT_TIMEOUT_MS);
   });
 
-/** Between two parts, the page can draw and take input. A timer would wait for 4 ms each time. */
+/** Yields between batches for rendering and input. `setTimeout` would add 4 ms each time. */
 const nextTask = () =>
   new Promise<void>((resolve) => {
     const { port1, port2 } = new MessageChannel();
@@ -121,7 +125,7 @@ const nextTask = () =>
     port2.postMessage(null);
   });
 
-/** Rejects if the text is incomplete or was changed. */
+/** Rejects if the payload is truncated or corrupt. */
 export async function openLinkedTrace(packed: string): Promise<void> {
   const lines = await commandsIn(packed);
   await openTraceFiles([new File([lines.join('\n')], 'linked trace')], 0);

@@ -1,19 +1,19 @@
-/** Gets the steps of trace files from a worker, part by part. */
+/** Receives the steps of trace files from a worker, in batches. */
 
 import type { TracePart } from '../../traces/trace-part.ts';
 import type { TraceReply, TraceRequest } from './trace-worker.ts';
 
-/** The first part is small, so that it is shown early. */
+/** The first batch is small, so that it is shown early. */
 const FIRST_STEPS = 1_000;
 const STEPS = 4_000;
-/** The worker reads on while the page takes a part, also while it draws the first one. */
+/** The worker reads ahead while the main thread processes and renders a batch. */
 const PARTS_AHEAD = 8;
 
 export type TraceReading = ReturnType<typeof readInWorker>;
 
 export function readInWorker(files: readonly File[]) {
   const worker = new Worker(new URL('./trace-worker.ts', import.meta.url), { type: 'module' });
-  const ask = (request: TraceRequest) => worker.postMessage(request);
+  const post = (request: TraceRequest) => worker.postMessage(request);
   const replies = new ReadableStream<TraceReply>({
     start(queue) {
       worker.onmessage = ({ data }) => queue.enqueue(data);
@@ -23,14 +23,14 @@ export function readInWorker(files: readonly File[]) {
         });
     },
   }).getReader();
-  ask(files);
-  for (let part = 0; part < PARTS_AHEAD; part += 1) ask(part === 0 ? FIRST_STEPS : STEPS);
+  post(files);
+  for (let part = 0; part < PARTS_AHEAD; part += 1) post(part === 0 ? FIRST_STEPS : STEPS);
   return {
-    /** Rejects with an Error that names the wrong file, and says what to do. */
+    /** Rejects with an error that names the offending file and the fix. */
     async next(): Promise<TracePart> {
       const reply = (await replies.read()).value as TraceReply;
       if ('refusal' in reply) throw new Error(reply.refusal);
-      ask(STEPS);
+      post(STEPS);
       return reply;
     },
     stop: () => worker.terminate(),

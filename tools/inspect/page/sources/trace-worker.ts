@@ -1,14 +1,14 @@
-/** Reads trace files in a worker, so that the page has time to draw. */
+/** Reads trace files in a worker, so that the main thread stays free to render. */
 
 import { MergedTraces } from '../../traces/merged-traces.ts';
 import type { TracePart } from '../../traces/trace-part.ts';
 
-/** First the files, then the number of steps that the page wants next. */
+/** First the files, and then the size of each requested batch. */
 export type TraceRequest = readonly File[] | number;
 export type TraceReply = TracePart | { readonly refusal: string };
 
-/** The page has several parts in memory that it has not shown. */
-const MOST_CHARACTERS = 8 * 1_048_576;
+/** Bounds a batch, because several may be queued in memory. */
+const MAX_CHARACTERS = 8 * 1_048_576;
 
 const send = (reply: TraceReply) => postMessage(reply);
 let traces: Promise<MergedTraces> | null = null;
@@ -17,7 +17,7 @@ addEventListener('message', ({ data }: MessageEvent<TraceRequest>) => {
   if (typeof data !== 'number') traces = MergedTraces.open(data);
   else
     traces?.then(
-      (opened) => send(opened.next(data, MOST_CHARACTERS)),
+      (opened) => send(opened.next(data, MAX_CHARACTERS)),
       (cause) => send({ refusal: cause instanceof Error ? cause.message : String(cause) }),
     );
 });

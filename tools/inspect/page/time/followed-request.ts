@@ -1,4 +1,4 @@
-/** The request whose way through the cluster is highlighted, in both sizes of the timeline. */
+/** The request whose path through the cluster is highlighted, in both sizes of the timeline. */
 
 import { computed, signal } from '@preact/signals';
 import type { ClientRequest, LoggedEntry } from '../../run/what-happened.ts';
@@ -8,19 +8,19 @@ import { shownMoment, source, timeline } from '../view-state.ts';
 
 const chosen = signal<ClientRequest | null>(null);
 
-/** Null: none. The user may also have opened another run, or the request is too old. */
+/** Null if none is chosen, or if the chosen one belongs to another run or was dropped. */
 export const followed = computed(() =>
   chosen.value !== null && run.value.requests.includes(chosen.value) ? chosen.value : null,
 );
 
-/** Follows its last attempt, or ends that. */
+/** Starts or stops following the last attempt of the request. */
 export function toggleFollowed(request: ClientRequest): void {
   const next = nextAttempt(request);
   if (next === null) chosen.value = chosen.value === request ? null : request;
   else toggleFollowed(next);
 }
 
-/** The request of which the shown moment is a part: its arrival, its entry on one server, or its answer. */
+/** The request that the shown moment belongs to: its arrival, its entry on one server, or its response. */
 export function requestInView(): ClientRequest | null {
   const moment = shownMoment.value;
   const { requests } = run.value;
@@ -33,7 +33,7 @@ export function requestInView(): ClientRequest | null {
   return entry === undefined ? null : requestOf(entry);
 }
 
-/** A step seldom changes more. */
+/** A step rarely changes more entries than this. */
 const READ_ENTRIES = 20;
 
 /** Null: no client has sent this entry. */
@@ -41,12 +41,12 @@ export function requestOf({ index, term }: Pick<LoggedEntry, 'index' | 'term'>):
   return run.value.requests.find((one) => one.index === index && one.term === term) ?? null;
 }
 
-/** The next attempt is among this many requests. */
+/** How many later requests are searched for a retry. */
 const NEXT_REQUESTS = 50;
 
-/** The next attempt to carry out the same request; null: there is none. */
+/** The retry of a rejected request, or null. */
 export function nextAttempt({ text, outcome, answeredIn }: ClientRequest): ClientRequest | null {
-  // The client of a simulation gets the refusal.
+  // The client of a simulation does not retry.
   if (outcome !== 'refused' || answeredIn === null || source.value?.playground != null) return null;
   const { requests } = run.value;
   const start = firstFrom(requests, answeredIn, ({ askedIn }) => askedIn);

@@ -1,4 +1,6 @@
-/** The selected moment in words, and the slider that selects it with the keyboard or a screen reader. */
+/**
+ * The description of the selected moment, and the slider that selects it with a keyboard or screen reader.
+ */
 
 import { Button } from '../button.tsx';
 import { pixels } from '../lanes/pixels.ts';
@@ -20,8 +22,8 @@ export const textOf = (moment: number): string =>
   run.value.eventAt(moment)?.text ?? (moment < 0 ? 'Nothing has happened yet.' : 'an older step');
 
 /**
- * True if the shown moment will soon be replaced, and changes little. While the page follows a live cluster,
- * it names the leader instead of each heartbeat.
+ * True for a routine moment of a live cluster that is being followed. The current leader is then shown
+ * instead of each heartbeat.
  */
 export function isPassing(): boolean {
   // Another program has no leader.
@@ -35,7 +37,7 @@ function presentText(): string {
   return present === null ? 'no server leads' : `${present.leader} leads term ${present.term}`;
 }
 
-/** The style sheet has a place for it in each size of the timeline. */
+/** The style sheet positions it for each size of the timeline. */
 export function ShownMoment() {
   const moment = shownMoment.value;
   const { first, last } = timeline.value;
@@ -70,7 +72,9 @@ export function ShownMoment() {
   );
 }
 
-/** On a phone, the explanation is below the first screen. While a run is played, nothing is explained. */
+/**
+ * Scrolls, because on a phone the explanation is below the fold. Pauses, because playback explains nothing.
+ */
 function showExplanation(): void {
   isPlaying.value = false;
   document.querySelector('.run > aside')?.scrollIntoView();
@@ -83,7 +87,7 @@ function FollowButton() {
     <Button
       class="follow text-button"
       aria-pressed={followed.value !== null}
-      title="Show the way of this request: to the logs of all servers, and back to the client"
+      title="Show the path of this request: to the logs of all servers, and back to the client"
       onClick={() => toggleFollowed(request)}
     >
       {`${followed.value === null ? 'Follow' : 'Following'} ${request.text}`}

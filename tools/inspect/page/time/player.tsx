@@ -17,9 +17,9 @@ export const Player = () => (
   <fieldset class="player row" aria-label="Playback">
     {(['first', 'back', isPlaying.value ? 'pause' : 'play', 'next', 'last'] as const).map((name) => {
       const [label, key, shape, act] = buttons[name];
-      const looks = act === togglePlay ? '' : `plain to-${name}`;
+      const classes = act === togglePlay ? '' : `plain to-${name}`;
       return (
-        <Button key={key} class={looks} aria-label={label} title={`${label} (${key})`} onClick={act}>
+        <Button key={key} class={classes} aria-label={label} title={`${label} (${key})`} onClick={act}>
           <svg width="16" height="16" fill="currentColor" aria-hidden="true">
             <path d={shape} />
           </svg>

@@ -1,4 +1,4 @@
-/** The part of the run that the timeline shows. Both sizes of the timeline share it. */
+/** The visible range of the run, which both sizes of the timeline share. */
 
 import { computed, effect, signal } from '@preact/signals';
 import { TimeScale } from '../../timeline/time-scale.ts';
@@ -10,11 +10,11 @@ import { isFollowing, isPlaying, selectStep, shownMoment, source, timeline, view
 export interface Range {
   readonly from: number;
   readonly to: number;
-  /** While a trace loads: the end of the part that has been read. */
+  /** While a trace loads, the position up to which it has been read. */
   readonly readTo?: number;
 }
 
-export const isQuietTimeFolded = signal(true);
+export const isIdleTimeFolded = signal(true);
 
 let newest: { readonly run: Timeline; readonly scale: TimeScale } | null = null;
 
@@ -25,15 +25,18 @@ export const scale = computed(() => {
   const timeMs = (moment: number) => shown.moment(moment)?.timeMs ?? 0;
   const isRoutine = (moment: number) => history.eventAt(moment)?.weight === 'routine';
   const earlier = newest?.run === shown ? newest.scale : null;
-  const grown = new TimeScale({ first, last, timeMs, isRoutine }, isQuietTimeFolded.value, earlier);
+  const grown = new TimeScale({ first, last, timeMs, isRoutine }, isIdleTimeFolded.value, earlier);
   newest = { run: shown, scale: grown };
   return grown;
 });
 
-/** An XState program may start any number of actors. Those that have finished only get the rest of these. */
+/**
+ * An XState program may spawn any number of actors. Finished ones only get the lanes left over from this
+ * many.
+ */
 const USUAL_LANES = 8;
 
-/** The servers that have a lane: all of the run, so that lanes keep their places. */
+/** The servers that have a lane. It covers the whole run, so that lanes do not move. */
 export const laneIds = computed(() => {
   const shown = timeline.value;
   const ids = shown.actorsAt(shown.last).map(({ id }) => id);
@@ -47,9 +50,9 @@ export const laneIds = computed(() => {
 /** False for other XState programs. */
 export const hasClients = computed(() => laneIds.value.some((id) => timeline.value.isServer(id)));
 
-/** In pixels. The page measures it. */
+/** Measured, in pixels. */
 export const lanesSize = signal({ width: 1120, height: 0 });
-/** The texts of an election need space. The low lanes have no texts for single steps. */
+/** The labels of an election need space. Compact lanes have no labels for single steps. */
 const pixelsPerStep = { full: 14, low: 8 };
 /** The number of steps that have enough space for their labels. */
 const readableSteps = computed(() =>
@@ -59,28 +62,28 @@ const readableSteps = computed(() =>
 const chosenSteps = signal<number | null>(null);
 const begin = signal(0);
 
-/** Space before the first moment, as a part of the range. */
+/** Space before the first moment, as a fraction of the range. */
 const MARGIN = 0.03;
 /** Space after the last moment, for the text of an entry. */
 const END_MARGIN = 0.07;
-/** From far away, entries have no text. */
+/** When zoomed out, entries have no label. */
 const FAR_END_MARGIN = 0.01;
 /** With this many more steps than are readable, single entries and messages cannot be distinguished. */
 const FAR_FACTOR = 5;
-const MOST_MOMENTS = 20_000;
+const MAX_MOMENTS = 20_000;
 /** Playback moves the range before the moment reaches its edge. */
 const EDGE = 0.12;
-const LEAST_STEPS = 4;
-const LEAST_PAN = 0.01;
+const MIN_STEPS = 4;
+const MIN_PAN = 0.01;
 
-/** While a trace loads: how much of it the timeline has. */
-export const partRead = signal(1);
+/** While a trace loads, the fraction of it that the timeline has. */
+export const fractionRead = signal(1);
 
-/** While a trace loads, the rest of it has its place, so that what is shown does not move. */
+/** While a trace loads, space is reserved for the rest, so that what is shown does not move. */
 export const wholeRun = computed<Range>(() => {
   const { end } = scale.value;
-  if (partRead.value === 1) return { from: 0, to: Math.max(1, end) };
-  return { from: 0, to: Math.max(1, end / partRead.value), readTo: end };
+  if (fractionRead.value === 1) return { from: 0, to: Math.max(1, end) };
+  return { from: 0, to: Math.max(1, end / fractionRead.value), readTo: end };
 });
 
 export const range = computed<Range>(() => {
@@ -89,32 +92,32 @@ export const range = computed<Range>(() => {
     end > FAR_FACTOR * readableSteps.value && chosenSteps.value === Number.POSITIVE_INFINITY
       ? [0, FAR_END_MARGIN]
       : [MARGIN, END_MARGIN];
-  const whole = Math.max(LEAST_STEPS, end * (1 + margin + endMargin));
+  const whole = Math.max(MIN_STEPS, end * (1 + margin + endMargin));
   const steps = Math.min(chosenSteps.value ?? readableSteps.value, whole);
   const from = Math.max(-margin * steps, Math.min(begin.value, end + endMargin * steps - steps));
   return { from, to: from + steps, ...(readTo === undefined ? {} : { readTo }) };
 });
 
 /** True if the timeline shows counts and roles instead of single entries and messages. */
-export const isFar = computed(() => {
+export const isZoomedOut = computed(() => {
   const { from, to } = range.value;
   const moments = scale.value.momentAt(to) - scale.value.momentAt(from);
-  return to - from > FAR_FACTOR * readableSteps.value || moments > MOST_MOMENTS;
+  return to - from > FAR_FACTOR * readableSteps.value || moments > MAX_MOMENTS;
 });
 
 export function showRange(from: number, to: number): void {
   // The whole run stays visible while it grows.
   const isWhole = to - from >= scale.value.end * (1 + MARGIN + END_MARGIN);
-  chosenSteps.value = isWhole ? Number.POSITIVE_INFINITY : Math.max(LEAST_STEPS, to - from);
+  chosenSteps.value = isWhole ? Number.POSITIVE_INFINITY : Math.max(MIN_STEPS, to - from);
   begin.value = from;
   const position = scale.value.positionOf(shownMoment.value);
-  if (position < range.value.from || position > range.value.to) standStill();
+  if (position < range.value.from || position > range.value.to) stopFollowing();
 }
 
-/** A run that fits into the page may still grow. So this is true only if the user has chosen it. */
+/** True only if the user chose it, since a run that happens to fit may still grow. */
 export const isWholeRunShown = computed(() => chosenSteps.value === Number.POSITIVE_INFINITY);
 
-/** Shows the whole run, or again the part around the selected moment. */
+/** Toggles between the whole run and the range around the selected moment. */
 export function toggleWholeRun(): void {
   if (isWholeRunShown.value) showAround(shownMoment.value);
   else showWholeRun();
@@ -143,11 +146,11 @@ export function panBy(steps: number): void {
   const { from, to } = range.value;
   begin.value = from + steps;
   // A run that is completely visible cannot move.
-  if (Math.abs(range.value.from - from) > LEAST_PAN * (to - from)) standStill();
+  if (Math.abs(range.value.from - from) > MIN_PAN * (to - from)) stopFollowing();
 }
 
-/** The user looks elsewhere, so the next moment must not move the range back. */
-function standStill(): void {
+/** The user has scrolled away, so playback stops. Otherwise the next moment would move the range back. */
+function stopFollowing(): void {
   if (view.value !== 'time') return;
   isPlaying.value = false;
   if (source.value?.kind === 'live') isFollowing.value = false;
@@ -161,11 +164,11 @@ export function zoom(factor: number, fixed = scale.value.positionOf(shownMoment.
 
 let revealed: unknown = null;
 
-/** Shows the selected moment when it changes. The user may look elsewhere until then. */
+/** Scrolls to the selected moment when it changes. Until then, the user may scroll elsewhere. */
 effect(() => {
   const position = scale.value.positionOf(shownMoment.value);
   const isEmpty = timeline.value.last < 0;
-  const key = `${shownMoment.value} ${isQuietTimeFolded.value} ${readableSteps.value} ${isEmpty}`;
+  const key = `${shownMoment.value} ${isIdleTimeFolded.value} ${readableSteps.value} ${isEmpty}`;
   if (key === revealed) return;
   revealed = key;
   const { from, to } = range.peek();

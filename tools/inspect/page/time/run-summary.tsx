@@ -1,4 +1,4 @@
-/** What happened in a long run, seen from far away: the changes of leadership. */
+/** The summary of a long run when zoomed out: its leader changes. */
 
 import './run-summary.css';
 import type { LeaderChange, RunEvent } from '../../run/what-happened.ts';
@@ -6,13 +6,13 @@ import { Button } from '../button.tsx';
 import { run } from '../run-state.ts';
 import { timeline } from '../view-state.ts';
 import { timeTextOf } from './moment-output.tsx';
-import { hasClients, isFar, isWholeRunShown, lookAt, range, scale } from './range.ts';
+import { hasClients, isWholeRunShown, isZoomedOut, lookAt, range, scale } from './range.ts';
 import { durationText, lengthText } from './time-text.ts';
 
-/** It takes the place of the explanation, because single steps are not visible. */
+/** It replaces the explanation, because single steps are not visible. */
 export function RunSummary() {
   // Another program has no leader.
-  if (!isFar.value || !hasClients.value) return null;
+  if (!isZoomedOut.value || !hasClients.value) return null;
   const [first, last] = isWholeRunShown.value
     ? [timeline.value.first, timeline.value.last]
     : [scale.value.firstFrom(range.value.from), scale.value.momentAt(range.value.to)];
@@ -24,7 +24,7 @@ export function RunSummary() {
     <section class="run-summary" aria-label="Changes of leadership">
       <header>
         <h2>{`${changes.length || 'No'} ${changes.length > 1 ? 'changes' : 'change'} of leader`}</h2>
-        <p class="quiet">{isWholeRunShown.value ? 'in the whole run' : 'in the shown part of the run'}</p>
+        <p class="quiet">{isWholeRunShown.value ? 'in the whole run' : 'in the visible range'}</p>
         <p class="quiet">{`${length}, ${(last - first + 1).toLocaleString('en')} steps`}</p>
       </header>
       <div class="leader-table">
@@ -37,7 +37,7 @@ export function RunSummary() {
 function steadyText(last: number): string {
   const leadership = leaderBefore(last + 1);
   if (leadership === null) return 'No server leads.';
-  return `${leadership.leader} leads term ${leadership.term} all the time.`;
+  return `${leadership.leader} leads term ${leadership.term} throughout.`;
 }
 
 const leaderBefore = (moment: number) =>

@@ -1,4 +1,4 @@
-/** Finds events by their words. The results are marked on the timeline. */
+/** Searches the descriptions of events. The results are marked on the timeline. */
 
 import './search-field.css';
 import { computed, signal } from '@preact/signals';
@@ -39,7 +39,7 @@ export function SearchField() {
         onBlur={setting(isListOpen, false)}
         onKeyDown={takeKey}
       />
-      {isSearching && <output class="quiet">{placeText(results)}</output>}
+      {isSearching && <output class="quiet">{positionText(results)}</output>}
       {isSearching && [resultButton(-1, 'Previous result', '↑'), resultButton(1, 'Next result', '↓')]}
       {isSearching && isListOpen.value && <ResultList results={results} />}
     </search>
@@ -49,7 +49,7 @@ export function SearchField() {
 function takeKey(event: KeyboardEvent): void {
   if (event.key === 'Enter') {
     toResult(event.shiftKey ? -1 : 1);
-    // The list covers the state at the result.
+    // The list would cover the state at the result.
     isListOpen.value = false;
   }
   if (event.key !== 'Escape') return;
@@ -58,13 +58,13 @@ function takeKey(event: KeyboardEvent): void {
 }
 
 /** '3 of 12' */
-function placeText(results: readonly number[]): string {
-  const place = results.indexOf(shownMoment.value);
+function positionText(results: readonly number[]): string {
+  const index = results.indexOf(shownMoment.value);
   const count = results.length === 0 ? 'none' : results.length.toLocaleString('en');
-  return place === -1 ? `${count} found` : `${(place + 1).toLocaleString('en')} of ${count}`;
+  return index === -1 ? `${count} found` : `${(index + 1).toLocaleString('en')} of ${count}`;
 }
 
-/** After the last result comes the first one. */
+/** Wraps around after the last result. */
 function toResult(direction: 1 | -1): void {
   const results = found.value;
   const at = shownMoment.value;
@@ -90,7 +90,7 @@ function ResultList({ results }: { readonly results: readonly number[] }) {
   if (results.length === 0)
     return (
       <p class="results">
-        No event has these words. Search for a value, a server, or what happened: “n2 votes”, “x=1”, “term 4”.
+        No event matches. Search for a value, a server, or what happened: “n2 votes”, “x=1”, “term 4”.
       </p>
     );
   const next = results.findIndex((moment) => moment >= shownMoment.value);
@@ -100,7 +100,7 @@ function ResultList({ results }: { readonly results: readonly number[] }) {
     <ol class="results">
       {results.slice(start, start + LISTED).map((moment) => (
         <li key={moment}>
-          {/* The press would end the focus of the field, and with it the list, before the click. */}
+          {/* Otherwise the press would blur the field, and close the list before the click. */}
           <Button
             class="bare"
             aria-current={moment === shownMoment.value ? 'step' : undefined}

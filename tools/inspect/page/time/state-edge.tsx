@@ -17,7 +17,7 @@ export const StateEdge = () => (
 );
 
 function stateOf(server: ServerNow) {
-  // Without a view, the actor is no Raft server, or has not started.
+  // Without a view, the actor is not a Raft server, or has not started.
   const { id, view, term, role, isPaused } = server;
   const isChosen = chosenActor.value === id;
   const top = laneOf(shownDrawing.value.layout, id) ?? 0;
@@ -42,10 +42,10 @@ function stateOf(server: ServerNow) {
   );
 }
 
-/** At most so many entries have space. */
+/** At most this many entries fit. */
 const SHOWN_ENTRIES = 8;
 
-/** The newest entry comes first: the style sheet turns the row, and hides the oldest ones without space. */
+/** Newest first: the style sheet reverses the row, and hides the oldest entries if they do not fit. */
 function logEndOf({ last, lastIndex }: ServerNow) {
   const marks = lastEntries(last, SHOWN_ENTRIES).map((entry) => {
     const isCommitted = (run.value.commitOf(entry) ?? Number.POSITIVE_INFINITY) <= shownMoment.value;

@@ -1,4 +1,4 @@
-/** Times in words, and the labels of the time axis. */
+/** Formats times, and computes the labels of the time axis. */
 
 import type { TimeScale } from '../../timeline/time-scale.ts';
 import type { Frame } from '../lanes/frame.ts';
@@ -33,24 +33,42 @@ function clockText(ms: number, precisionMs: number): string {
 }
 
 const HALF_LABEL_PIXELS = 22;
-/** A label takes its place from the next one. So those before the shown part decide which ones are in it. */
+/** A label can displace the next one, so a few labels before the visible range are laid out too. */
 const HIDDEN_LABELS = 4;
 const ROUND_MS = [
-  ...[1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000],
+  1,
+  2,
+  5,
+  10,
+  20,
+  50,
+  100,
+  200,
+  500,
+  1000,
+  2000,
+  5000,
+  10_000,
   ...[0.5, 1, 2, 5, 10, 30, 60, 120, 360, 1440].map((minutes) => minutes * MINUTE_MS),
 ];
 
 /**
- * Round times, at most one in each piece of `distance` pixels. On a folded scale, the pieces differ in their
- * durations. They are fixed to the scale and not to the shown part, so that the labels move with the lanes.
+ * Round times, at most one per interval of `distance` pixels. On a folded scale, the intervals differ in
+ * duration. They are anchored to the scale, not the visible range, so that the labels move with the lanes.
  */
 export function axisLabels(frame: Frame, distance: number) {
   const { scale, width, range } = frame;
   const startMs = scale.timeAt(0);
   const steps = distance / frame.pixelsPerStep;
   const labels: { readonly along: number; readonly text: string }[] = [];
-  for (let piece = Math.floor(range.from / steps) - HIDDEN_LABELS; piece * steps < range.to; piece += 1) {
-    const [fromMs = 0, toMs = 0] = [piece, piece + 1].map((edge) => scale.timeAt(edge * steps) - startMs);
+  for (
+    let interval = Math.floor(range.from / steps) - HIDDEN_LABELS;
+    interval * steps < range.to;
+    interval += 1
+  ) {
+    const [fromMs = 0, toMs = 0] = [interval, interval + 1].map(
+      (edge) => scale.timeAt(edge * steps) - startMs,
+    );
     const roundMs = ROUND_MS.find((ms) => ms >= toMs - fromMs) ?? toMs - fromMs;
     const timeMs = Math.ceil(fromMs / roundMs) * roundMs;
     const along = frame.ofPosition(scale.positionOfTime(startMs + timeMs));

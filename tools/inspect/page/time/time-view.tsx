@@ -1,4 +1,4 @@
-/** The run over time. Below the cluster it is a low strip; in the view "Time" it fills the page. */
+/** The timeline: a compact strip below the cluster, or the full page in the Time view. */
 
 import './time.css';
 import { Button, setting } from '../button.tsx';
@@ -8,7 +8,7 @@ import { Timeline } from '../lanes/timeline.tsx';
 import { Leaderships, WholeRun } from '../lanes/whole-run.tsx';
 import { ShownMoment } from './moment-output.tsx';
 import { Player } from './player.tsx';
-import { hasClients, isFar, isQuietTimeFolded, isWholeRunShown, toggleWholeRun } from './range.ts';
+import { hasClients, isIdleTimeFolded, isWholeRunShown, isZoomedOut, toggleWholeRun } from './range.ts';
 import { RunSummary } from './run-summary.tsx';
 import { SearchField } from './search-field.tsx';
 import { StateEdge } from './state-edge.tsx';
@@ -16,7 +16,7 @@ import { ViewEdge } from './view-edge.tsx';
 
 export const TimeView = ({ isStrip }: { readonly isStrip: boolean }) => (isStrip ? <Strip /> : <FullSize />);
 
-/** The story in words, the lanes, and the whole run. */
+/** The captions, the lanes, and the overview of the whole run. */
 const Strip = () => (
   <section class="time-view strip" aria-label="Timeline">
     <ViewEdge isStrip={true} />
@@ -31,7 +31,7 @@ const Strip = () => (
 );
 
 const legends = {
-  near: 'Ticks: heartbeats. Dotted: in the log, not committed yet. Dashed: refused. Grey: quiet time, folded.',
+  near: 'Ticks: heartbeats. Dotted: in the log, not committed yet. Dashed: rejected. Grey: idle time, folded.',
   far: 'Bars: entries added to the log. Ticks: heartbeats arrive.',
 };
 
@@ -52,10 +52,10 @@ const FullSize = () => (
         <label class="row">
           <input
             type="checkbox"
-            checked={isQuietTimeFolded.value}
-            onChange={setting(isQuietTimeFolded, !isQuietTimeFolded.value)}
+            checked={isIdleTimeFolded.value}
+            onChange={setting(isIdleTimeFolded, !isIdleTimeFolded.value)}
           />
-          Fold quiet time
+          Fold idle time
         </label>
       </div>
       <WholeRun />
@@ -64,7 +64,9 @@ const FullSize = () => (
       <div class="time-main">
         <Timeline>
           <Requests />
-          {hasClients.value && <small class="lanes-legend">{isFar.value ? legends.far : legends.near}</small>}
+          {hasClients.value && (
+            <small class="lanes-legend">{isZoomedOut.value ? legends.far : legends.near}</small>
+          )}
         </Timeline>
         <StateEdge />
       </div>

@@ -29,7 +29,7 @@ export function ViewEdge({ isStrip }: { readonly isStrip: boolean }) {
       onLostPointerCapture={({ currentTarget }) =>
         currentTarget.parentElement?.style.removeProperty('translate')
       }
-      // A drag that was too short, or in the other direction, is no click. A key has no `detail`.
+      // A longer drag, in either direction, is not a click. A click from the keyboard has `detail` 0.
       onClick={({ detail, clientY }) =>
         (detail === 0 || Math.abs(clientY - startY) <= CLICK_PIXELS) && show()
       }

@@ -1,4 +1,4 @@
-/** Marks the parts of the page that a step of a tour is about, and asks its question. */
+/** Highlights the elements that a tour step is about, and asks its question. */
 
 import { useEffect, useRef } from 'preact/hooks';
 import type { Target } from '../../../cluster/scenario/guide.ts';
@@ -9,19 +9,19 @@ import { ask, lastChoice } from '../why/asked-question.ts';
 import { currentStep, playedStep } from './tour-state.ts';
 
 export function usePointing(targets: readonly Target[]): void {
-  // The parts may be new in each moment.
+  // Subscribes to the moment, because each one may render new elements.
   shownMoment.value;
   useEffect(() => {
-    const parts = targets.flatMap((target) => [...document.querySelectorAll(selectorOf(target))]);
-    for (const part of parts) part.toggleAttribute('data-pointed', true);
+    const elements = targets.flatMap((target) => [...document.querySelectorAll(selectorOf(target))]);
+    for (const element of elements) element.toggleAttribute('data-pointed', true);
     return () => {
-      for (const part of parts) part.removeAttribute('data-pointed');
+      for (const element of elements) element.removeAttribute('data-pointed');
     };
   });
   const server = targets.map(selectorOf).findLast((selector) => selector.startsWith('[data-server'));
   useEffect(() => {
-    // On a phone, the whole page would scroll, and the sentence would leave the screen. The tab key continues
-    // where the browser has scrolled to, so nothing scrolls without need.
+    // Scrolls only the stage, and only if it overflows. On a phone, the whole page would scroll the caption
+    // out of view. Scrolling also moves the starting point for the tab key.
     const stage = document.querySelector('.stage');
     if (server !== undefined && stage !== null && stage.scrollHeight > stage.clientHeight)
       stage.querySelector(server)?.scrollIntoView({ block: 'nearest' });
@@ -47,8 +47,8 @@ function selectorOf(target: Target): string {
 }
 
 /**
- * The question is asked when the events of the step were played, unless the user has asked another one or
- * closed an answer meanwhile. The answer is shown until the next step, unless the user closes it.
+ * Asks the step's question once its events have played, unless the user has asked another one or closed an
+ * answer meanwhile. The answer stays until the next step, or until the user closes it.
  */
 export function useQuestion(targets: readonly Target[]): void {
   const text = targets.find((target) => target.kind === 'question')?.text;

@@ -1,4 +1,4 @@
-/** The sentence of the tour for the shown moment, the way to the next one, and the task at the end. */
+/** The tour's caption for the shown moment, its navigation buttons, and the task at the end. */
 
 import './tour.css';
 import { signal } from '@preact/signals';
@@ -25,7 +25,7 @@ import {
   nextStep,
   playedStep,
   previousStep,
-  tourPlace,
+  tourPhase,
   tourSteps,
 } from './tour-state.ts';
 
@@ -35,18 +35,18 @@ const isIntroductionOpen = signal(true);
 
 export function TourBar() {
   const { tour, playground } = source.value ?? {};
-  const place = tourPlace.value;
+  const phase = tourPhase.value;
   if (tour === undefined)
     return playground?.options.hasClient && isIntroductionOpen.value ? (
       <Introduction playground={playground} />
     ) : null;
-  if (typeof place === 'number')
+  if (typeof phase === 'number')
     return (
-      <Bar story={`This is your own run. The tour waits for you at step ${place + 1}.`}>
-        <TourButton name={tour.name} step={place} text="Back to the tour" />
+      <Bar story={`This is your own run. The tour waits for you at step ${phase + 1}.`}>
+        <TourButton name={tour.name} step={phase} text="Back to the tour" />
       </Bar>
     );
-  return place === 'task' && tour.task !== null ? (
+  return phase === 'task' && tour.task !== null ? (
     <Task name={tour.name} task={tour.task} />
   ) : (
     <Step tour={tour} />
@@ -78,7 +78,7 @@ function Step({ tour }: { readonly tour: Tour }) {
   usePointing(targets);
   useQuestion(targets);
   const count = tourSteps.value.length + (tour.task === null ? 0 : 1);
-  // The reference to the paper stands behind the sentence.
+  // Moves the reference to the paper to the end of the caption.
   const cited = reference.exec(sentence)?.[1]?.replace(/^(?!thesis)/, 'paper ');
   const story = [sentence.replace(reference, ''), cited && <small> {cited}</small>];
   return (
@@ -114,22 +114,22 @@ function Task({ name, task }: { readonly name: string; readonly task: TourTask }
   );
 }
 
-/** The next thing to do, after everything that the user has done. */
+/** The first hint that applies to the current state. */
 function Hint({ task }: { readonly task: TourTask }) {
   timelineVersion.value;
   const hint = task.hints.find(({ conditions }) => source.value?.playground?.holds(conditions));
   return <p class="hint-text">{hint?.text}</p>;
 }
 
-/** The first thing that a visitor reads: what the cluster on the page does, and what to try next. */
+/** The first thing that a visitor reads: what the simulated cluster is doing, and what to try next. */
 function Introduction({ playground }: { readonly playground: Playground }) {
   const { text, server, tour } = suggestionIn(playground);
   const leader = run.value.leaderships.at(-1)?.leader ?? null;
-  // The first sentence about a server is about the leader. Later, only the user selects another one.
+  // Selects the first leader, which the first caption is about. Later, only the user changes the selection.
   useEffect(() => {
     if (leader !== null) chosenActor.value ??= leader;
   }, [leader, playground]);
-  // It is only marked: the buttons act on the selected server.
+  // The suggested server is only highlighted, not selected: the buttons act on the selected one.
   usePointing(server === undefined ? [] : [{ kind: 'server', server }]);
   return (
     <Bar aria-label="Introduction" story={text} data-welcome>
@@ -139,13 +139,13 @@ function Introduction({ playground }: { readonly playground: Playground }) {
   );
 }
 
-/** What the reader has seen, and the sentence on the page, by run. */
-const toldIn = new WeakMap<Playground, Seen & { readonly shown: ShownSuggestion | undefined }>();
+/** What the user has seen, and the current caption, by run. */
+const progressByRun = new WeakMap<Playground, Seen & { readonly shown: ShownSuggestion | undefined }>();
 
-/** Playback renders this again and again, so a sentence that waits for its turn needs no timer. */
+/** Playback re-renders this continuously, so a pending caption needs no timer. */
 function suggestionIn(playground: Playground) {
   const situation = situationAt(timeline.value, run.value, shownMoment.value);
-  const before = toldIn.get(playground);
+  const before = progressByRun.get(playground);
   const leaders = new Set(run.value.leaderships.map(({ leader }) => leader));
   const seen = {
     isNewLeader: before?.isNewLeader || (situation.leader !== null && leaders.size > 1),
@@ -155,6 +155,6 @@ function suggestionIn(playground: Playground) {
   const shown = isPlaying.value
     ? nextSuggestion(before?.shown, { suggestion, situation }, performance.now())
     : undefined;
-  toldIn.set(playground, { ...seen, shown });
+  progressByRun.set(playground, { ...seen, shown });
   return shown?.suggestion ?? suggestion;
 }

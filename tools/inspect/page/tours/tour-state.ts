@@ -1,4 +1,4 @@
-/** The place in a guided tour. The timeline has all its events, and each step shows some of them. */
+/** The position in a guided tour. The timeline has all of its events, and each step shows some of them. */
 
 import { computed, effect, signal } from '@preact/signals';
 import { type PlayedStep, serverAt, serversIn, shownMomentOf } from '../../playground/played-tour.ts';
@@ -8,14 +8,14 @@ import * as state from '../view-state.ts';
 
 const { chosenActor, goTo, isPlaying, selectionCount, shownMoment, source, timeline } = state;
 
-/** The steps with a sentence. The others only prepare the cluster. */
+/** The steps with a caption. The others only set up the cluster. */
 export const tourSteps = signal<readonly PlayedStep[]>([]);
 
-/** 'task': the user has the task at the end. A number: the user has left that step for a run of their own. */
-export const tourPlace = signal<'steps' | 'task' | number>('steps');
+/** 'task': the user is working on the final task. A number: the user has forked a run at that step. */
+export const tourPhase = signal<'steps' | 'task' | number>('steps');
 export const isTaskSolved = signal(false);
 
-/** The step whose events are being played, and the number of the last selection that this has made. */
+/** The step that is being animated, and the `selectionCount` after its last frame. */
 const animation = signal<{ readonly step: number; readonly selection: number } | null>(null);
 
 /** Null: nothing is played. Any other selection of a moment ends the animation. */
@@ -23,16 +23,16 @@ export const playedStep = computed(() =>
   animation.value?.selection === selectionCount.value ? animation.value.step : null,
 );
 
-/** The step whose sentence is shown: the played one, or else that of the shown moment. It counts from 0. */
+/** The index of the step whose caption is shown: the animated one, or else that of the shown moment. */
 export const currentStep = computed(() => {
-  const place = playedStep.value ?? tourSteps.value.findIndex(({ end }) => shownMoment.value <= end);
-  return place === -1 ? tourSteps.value.length - 1 : place;
+  const index = playedStep.value ?? tourSteps.value.findIndex(({ end }) => shownMoment.value <= end);
+  return index === -1 ? tourSteps.value.length - 1 : index;
 });
 
 /** Shows a new tour from this step on, counted from 0. A number after the last step selects the task. */
 export function showTour(steps: readonly PlayedStep[], step: number): void {
   tourSteps.value = steps;
-  tourPlace.value = 'steps';
+  tourPhase.value = 'steps';
   isTaskSolved.value = false;
   if (step >= steps.length) return beginTask();
   goTo(steps[Math.max(0, step)]?.begin ?? -1);
@@ -51,7 +51,7 @@ function enterStep(number: number) {
   const step = tourSteps.value[number] as PlayedStep;
   const end = shownMomentOf(step, timeline.value, run.value);
   isPlaying.value = false;
-  // The chart shows the server that is explained. If none is, it shows the one of the sentence.
+  // The chart shows the server whose step is explained, or else the one that the caption is about.
   chosenActor.value = serverAt(timeline.value, end) ?? serversIn(step.targets)[0] ?? state.actorInView.value;
   return { begin: step.begin, end };
 }
@@ -61,9 +61,9 @@ function playStep(step: number): void {
   const { begin, end } = enterStep(step);
   const from = shownMoment.value <= end ? shownMoment.value : begin;
   const [beginMs, lengthMs] = [performance.now(), Math.min(2200, 900 + 30 * (end - from))];
-  const show = (part: number) => {
-    goTo(from + Math.round(part * (end - from)));
-    const own = part < 1 ? { step, selection: selectionCount.value } : null;
+  const show = (fraction: number) => {
+    goTo(from + Math.round(fraction * (end - from)));
+    const own = fraction < 1 ? { step, selection: selectionCount.value } : null;
     animation.value = own;
     requestAnimationFrame(() => {
       if (own?.selection === selectionCount.value)
@@ -75,10 +75,10 @@ function playStep(step: number): void {
 
 /** From now on the cluster runs by itself, and the user acts on it. */
 function beginTask(): void {
-  // The field of the client has the value of the task.
+  // Prefills the client's field with the value that the task needs.
   const solution = source.value?.tour?.task?.solution.join('\n') ?? '';
   putText.value = /^propose \S+ "(.+)"$/m.exec(solution)?.[1] ?? putText.value;
-  tourPlace.value = 'task';
+  tourPhase.value = 'task';
   source.value &&= { ...source.value, kind: 'simulation' };
   goTo(timeline.value.last);
   isPlaying.value = true;
@@ -92,14 +92,14 @@ function isTaskDone(): boolean | undefined {
 
 // An action in the past of a tour has started a new run. After the last step, the user has the task.
 source.subscribe((opened) => {
-  if (opened?.kind !== 'simulation' || opened.tour === undefined || tourPlace.value !== 'steps') return;
+  if (opened?.kind !== 'simulation' || opened.tour === undefined || tourPhase.value !== 'steps') return;
   const isOver = currentStep.value === tourSteps.value.length - 1;
-  tourPlace.value = isOver && isTaskDone() === false ? 'task' : currentStep.value;
+  tourPhase.value = isOver && isTaskDone() === false ? 'task' : currentStep.value;
 });
 
 const KEY = 'raftchart.solved-tours';
 
-/** Without storage, they are forgotten with the page. */
+/** Without local storage, they are forgotten on reload. */
 export const solvedTours = signal(withStorage(() => localStorage.getItem(KEY)?.split(' ')) ?? []);
 
 function withStorage<Result>(use: () => Result): Result | undefined {
@@ -112,7 +112,7 @@ function withStorage<Result>(use: () => Result): Result | undefined {
 
 effect(() => {
   state.timelineVersion.value;
-  if (tourPlace.value !== 'task' || isTaskSolved.value || isTaskDone() !== true) return;
+  if (tourPhase.value !== 'task' || isTaskSolved.value || isTaskDone() !== true) return;
   isTaskSolved.value = true;
   solvedTours.value = [...new Set([...solvedTours.value, source.value?.tour?.name ?? ''])];
   withStorage(() => localStorage.setItem(KEY, solvedTours.value.join(' ')));

@@ -1,4 +1,4 @@
-/** The question that the user has asked about something that does not happen. */
+/** The question that the user has asked about why something has not happened. */
 
 import { signal } from '@preact/signals';
 import type { Question } from '../../why/questions/question.ts';

@@ -8,13 +8,13 @@ import * as state from '../view-state.ts';
 
 const { isFollowingLive, isPlaying, shownMoment, timeline } = state;
 
-/** A server that did nothing notable for so long has its last step explained. */
+/** If a server did nothing notable for this many moments, its last step is explained instead. */
 const MAX_MOMENTS_BACK = 5_000;
 
 /** The selected server, or that of the step if a step was selected later. */
 export const explainedActor = computed(() => {
   const actor = timeline.value.moment(lastStepAt(timeline.value, shownMoment.value))?.actor ?? null;
-  // The steps of a running cluster follow each other too quickly.
+  // During playback, the acting server changes too quickly to follow.
   const acting = state.isMoving.value && !state.isProgram(actor) ? null : actor;
   const isKnown = (id: string | null) => state.rootActors.value.some((known) => known.id === id);
   return [state.explainedServer.value, acting].find(isKnown) ?? state.actorInView.value;
@@ -28,7 +28,7 @@ export function explainedMoment(moment: number): number {
   return actor === null || server === null || actor === server ? at : notableStep(server, at);
 }
 
-/** The last step of the server that is worth a sentence. Heartbeats are not. */
+/** The server's last non-routine step. */
 export function notableStep(server: string, moment: number): number {
   const { first } = timeline.value;
   for (let earlier = moment; earlier >= Math.max(first, moment - MAX_MOMENTS_BACK); earlier -= 1) {
@@ -39,19 +39,19 @@ export function notableStep(server: string, moment: number): number {
   return last < first ? moment : last;
 }
 
-const REST_MS = 90;
-/** Longer than the heartbeat interval of a cluster, whose steps follow each other all the time. */
-const LIVE_REST_MS = 600;
+const DEBOUNCE_MS = 90;
+/** Longer than a heartbeat interval, because the steps of a live cluster never pause for longer than that. */
+const LIVE_DEBOUNCE_MS = 600;
 
-/** The selected moment, a little later. Null: the selection moves by itself. */
-export function useRestingMoment(): number | null {
+/** The selected moment, debounced. Null while the selection advances by itself. */
+export function useSettledMoment(): number | null {
   const moment = shownMoment.value;
   const isLive = isFollowingLive.value;
-  const [resting, setResting] = useState(moment);
+  const [settled, setResting] = useState(moment);
   useEffect(() => {
-    if (isPlaying.value || moment === resting) return;
-    const timer = setTimeout(() => setResting(moment), isLive ? LIVE_REST_MS : REST_MS);
+    if (isPlaying.value || moment === settled) return;
+    const timer = setTimeout(() => setResting(moment), isLive ? LIVE_DEBOUNCE_MS : DEBOUNCE_MS);
     return () => clearTimeout(timer);
   }, [moment, isPlaying.value]);
-  return isPlaying.value || (isLive && moment !== resting) ? null : resting;
+  return isPlaying.value || (isLive && moment !== settled) ? null : settled;
 }

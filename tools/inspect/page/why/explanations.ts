@@ -18,19 +18,19 @@ export const shownBranches = (child: string) => explainerClass.value?.branchesOf
 /** Undefined until the sources are loaded. */
 export const ruleSource = (name: string) => (source.value?.spec?.rules ?? ownRules())?.get(name);
 
-/** Reading so many moments takes less than a frame. */
+/** Indexing this many moments takes less than a frame. */
 const READ_AT_ONCE = 2_000;
 const MOMENTS_IN_SLICE = 50;
 const SLICE_MS = 10;
-/** While the selection moves, drawing comes first. */
-const REST_MS = 100;
+/** While the selection moves, rendering has priority. */
+const DEBOUNCE_MS = 100;
 
 const finishedCount = signal(0);
 let reader: Explainer | null = null;
 
 /**
- * For explanations of this moment. Null: the code is still loading, or the run before the moment is still
- * read. The component renders again when that is done.
+ * The explainer for this moment. Null while its code is loading or the run is still being indexed, after
+ * which the calling component re-renders.
  */
 export function shownExplainer(moment: number): Explainer | null {
   finishedCount.value;
@@ -42,13 +42,13 @@ export function shownExplainer(moment: number): Explainer | null {
 
 async function readOn(reading: Explainer): Promise<void> {
   reader = reading;
-  let resting = shownMoment.peek();
+  let settled = shownMoment.peek();
   do {
-    const isResting = shownMoment.peek() === resting;
-    resting = shownMoment.peek();
-    await new Promise((resolve) => setTimeout(resolve, isResting ? 0 : REST_MS));
-    const endMs = performance.now() + (isResting ? SLICE_MS : 0);
-    while (performance.now() < endMs && reading.unreadBefore(resting) > 0) reading.readOn(MOMENTS_IN_SLICE);
+    const isSettled = shownMoment.peek() === settled;
+    settled = shownMoment.peek();
+    await new Promise((resolve) => setTimeout(resolve, isSettled ? 0 : DEBOUNCE_MS));
+    const endMs = performance.now() + (isSettled ? SLICE_MS : 0);
+    while (performance.now() < endMs && reading.unreadBefore(settled) > 0) reading.readOn(MOMENTS_IN_SLICE);
   } while (reader === reading && reading.unreadBefore(shownMoment.peek()) > 0);
   if (reader !== reading) return;
   reader = null;

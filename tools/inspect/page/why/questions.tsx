@@ -1,4 +1,4 @@
-/** Questions that the shown moment raises, and the answer to one about something that does not happen. */
+/** The questions that the shown moment raises, and the answer to the one that the user picked. */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Path, relatedSteps } from '../../why/path.ts';
@@ -11,12 +11,12 @@ import { ask, lastChoice } from './asked-question.ts';
 import { ruleSource, shownExplainer } from './explanations.ts';
 import { Citations, RuleLink, StepLink } from './sources.tsx';
 
-/** About something that does not happen. `moment` is null while the run moves. */
+/** Questions about why something has not happened. `moment` is null during playback. */
 export function OpenQuestions({ moment }: { readonly moment: number | null }) {
   const lasting = useLastingQuestions(moment === null);
   const asked = lastChoice.value?.question ?? null;
   const all = moment === null ? lasting : openQuestions(timeline.value, run.value, moment);
-  // The answer takes the place of its question.
+  // The answer replaces its question.
   const others = all.filter((question) => asked === null || questionText(question) !== questionText(asked));
   return (
     <>
@@ -41,7 +41,7 @@ function stopAndAsk(question: Question): void {
   ask(question);
 }
 
-/** A moving run offers only questions that last so long, because the user needs time to read them. */
+/** During playback, only questions that stay open this long are offered, so that the user can read them. */
 const LASTING_MS = 500;
 
 function useLastingQuestions(isMoving: boolean): readonly Question[] {
@@ -59,7 +59,7 @@ function useLastingQuestions(isMoving: boolean): readonly Question[] {
   return lasting;
 }
 
-/** It follows the shown moment. */
+/** Updates with the shown moment. */
 function Answer({ question, moment }: { readonly question: Question; readonly moment: number }) {
   const element = useRef<HTMLDivElement>(null);
   useEffect(() => void element.current?.scrollIntoView({ block: 'nearest' }), [question]);

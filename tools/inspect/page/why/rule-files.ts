@@ -1,4 +1,4 @@
-/** The source of the rules, for readers. It is loaded after the first explanation. */
+/** The source of the rules, for display. It is loaded after the first explanation. */
 
 import { rulesIn } from '../../why/rule-source.ts';
 

@@ -31,7 +31,7 @@ export function RuleDialog() {
   const {
     file,
     citation = '',
-    text = 'The page has no source of this rule.',
+    text = 'The source of this rule is not available.',
   } = ruleSource(shownRule.value) ?? {};
   return (
     <Dialog title={shownRule.value} onClose={setting(shownRule, null)}>
@@ -41,7 +41,7 @@ export function RuleDialog() {
   );
 }
 
-/** A line with the sources of something. `text` is such as '§5.4.1, thesis §9.6'. */
+/** A line of references. `text` is a list such as '§5.4.1, thesis §9.6'. */
 export const Citations = ({ text, children }: RenderableProps<{ text: string }>) => (
   <p class="why-sources">
     {children}
@@ -52,7 +52,7 @@ export const Citations = ({ text, children }: RenderableProps<{ text: string }>)
 const PAPER = 'https://raft.github.io/raft.pdf';
 const THESIS = 'https://github.com/ongardie/dissertation/blob/master/stanford.pdf';
 
-/** The pages of the extended paper on which these begin. The PDF has no address for a section. */
+/** The pages of the extended paper on which these sections begin. The PDF has no section anchors. */
 const pages: Readonly<Record<string, number>> = {
   'Figure 2': 4,
   '§5.2': 6,

@@ -1,4 +1,4 @@
-/** On request: the state of the server after the selected step, with the fields that the step changed. */
+/** An expandable table of the server's state after the selected step, with the changed fields first. */
 
 import { isStateOpen, source, timeline } from '../view-state.ts';
 
@@ -12,7 +12,9 @@ export function StateDetails({ moment }: { readonly moment: number }) {
     <details class="why-state" open={isStateOpen.value} onToggle={onToggle}>
       <summary>State of {server}</summary>
       {isStateOpen.value && <Fields of={now.context ?? now.value} before={before.context ?? before.value} />}
-      {source.value?.unsaid && <p class="hint-text">Missing fields are unknown. {source.value.unsaid}</p>}
+      {source.value?.formatNotice && (
+        <p class="hint-text">Missing fields are unknown. {source.value.formatNotice}</p>
+      )}
     </details>
   );
 }

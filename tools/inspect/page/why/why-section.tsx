@@ -8,7 +8,7 @@ import { Button } from '../button.tsx';
 import { lazyComponent } from '../lazy-component.tsx';
 import { textOf, timeTextOf } from '../time/moment-output.tsx';
 import { shownMoment, source, timeline } from '../view-state.ts';
-import { explainedActor, explainedMoment, notableStep, useRestingMoment } from './explained-moment.ts';
+import { explainedActor, explainedMoment, notableStep, useSettledMoment } from './explained-moment.ts';
 import { shownExplainer } from './explanations.ts';
 import { ServerGuards } from './guard-table.tsx';
 import { OpenQuestions, StepQuestions } from './questions.tsx';
@@ -19,7 +19,7 @@ import { StateDetails } from './state-details.tsx';
 const ProgramGuards = lazyComponent(async () => (await import('../program/program-view.tsx')).ProgramGuards);
 
 export function WhySection() {
-  const moment = useRestingMoment();
+  const moment = useSettledMoment();
   return (
     <section class="why-section" aria-label="Why" data-explained={moment ?? undefined}>
       <RuleDialog />
@@ -30,7 +30,7 @@ export function WhySection() {
   );
 }
 
-/** During playback, only the words change: those of the last step that is worth a sentence. */
+/** During playback, only the description of the last notable step is shown. */
 function MovingStep() {
   const server = explainedActor.value ?? '';
   const moment = notableStep(server, lastStepAt(timeline.value, shownMoment.value));
@@ -53,7 +53,7 @@ function MovingStep() {
 }
 
 function Explained({ selected }: { readonly selected: number }) {
-  // It differs if the user has selected a server, or a moment that is no step.
+  // Differs from `selected` if the user has selected a server, or a moment that is not a step.
   const moment = explainedMoment(selected);
   const explainer = shownExplainer(moment);
   const step = timeline.value.moment(moment);

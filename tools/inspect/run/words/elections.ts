@@ -1,14 +1,14 @@
-/** Starts, changes of role and votes, in words. */
+/** Describes starts, role changes and votes. */
 
-import type { GivenVote } from '../../timeline/step-facts.ts';
-import { roleOf } from '../standing.ts';
+import type { VoteResponse } from '../../timeline/step-facts.ts';
+import { roleOf } from '../server-status.ts';
 import { type Step, textsOf, type Words } from './step.ts';
 
 export function startWords({ id, moment, before, log }: Step): Words | null {
   if (moment.event?.type !== 'Booted') return null;
   if (before === null) return [`${id} starts`, 'step'];
   const loss = log.removed.length === 0 ? '' : ` without ${textsOf(log.removed)}, which was not durable`;
-  return [`${id} starts again${loss}`, 'headline'];
+  return [`${id} restarts${loss}`, 'headline'];
 }
 
 export function roleWords(step: Step): Words | null {
@@ -18,13 +18,13 @@ export function roleWords(step: Step): Words | null {
   if (is === 'candidate' && (was !== is || before?.currentTerm !== term)) return candidateWords(step);
   if (was === is) return is === 'preCandidate' && isTimeout(step) ? retryWords(step) : null;
   if (is === 'leader') return [`${id} leads term ${term}`, 'headline'];
-  if (is === 'halted') return [`${id} halts, because an invariant is broken`, 'headline'];
+  if (is === 'halted') return [`${id} halts, because an invariant is violated`, 'headline'];
   if (is === 'preCandidate') return preCandidateWords(step);
   if (was === 'leader') {
     const isOld = before?.currentTerm !== term;
     return [`${id} no longer leads: ${isOld ? `term ${term} is newer` : 'it hears no majority'}`, 'headline'];
   }
-  // The vote says more.
+  // If the step also casts a vote, `voteWords` describes that instead.
   if (before === null || is !== 'follower' || moment.facts?.vote != null) return null;
   if (after.leaderId !== null && after.leaderId === moment.from)
     return [`${id} gives up and follows ${moment.from}`, 'step'];
@@ -66,7 +66,7 @@ export function voteWords(step: Step): Words | null {
   return [`${id} ${message.isRefusal ? 'does not get' : 'gets'} the ${vote} of ${from}`, 'routine'];
 }
 
-function refusalReason(vote: GivenVote, step: Step): string {
+function refusalReason(vote: VoteResponse, step: Step): string {
   const { after, moment } = step;
   const { from } = moment;
   if (vote.term < after.currentTerm) return `term ${vote.term} is over`;

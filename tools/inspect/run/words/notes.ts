@@ -1,4 +1,4 @@
-/** Events that are not the step of a server, in words. */
+/** Describes events that are not steps of a server. */
 
 import type { ClusterNote, Partition } from '../../protocol/inspection.ts';
 import { isCut } from '../../timeline/is-cut.ts';
@@ -15,7 +15,7 @@ const weights: Readonly<Record<Note['kind'], Weight>> = {
   resume: 'headline',
   story: 'step',
   dropped: 'step',
-  // The first step after it has the headline.
+  // The server's first step after it is the headline.
   up: 'routine',
   lost: 'routine',
   command: 'routine',
@@ -38,7 +38,7 @@ function textOf(note: Note): string {
     case 'pause':
       return `${note.server} is paused`;
     case 'resume':
-      return `${note.server} runs again`;
+      return `${note.server} resumes`;
     case 'lost':
       return `${messageName(note.text)} from ${note.from} to ${note.to} is lost`;
     case 'dropped':
@@ -52,13 +52,13 @@ function textOf(note: Note): string {
 }
 
 const messageNames: Readonly<Record<string, string>> = {
-  PreVoteRequest: 'a request for a pre-vote',
-  PreVoteResponse: 'the answer about a pre-vote',
-  RequestVoteRequest: 'a request for a vote',
-  RequestVoteResponse: 'the answer about a vote',
-  AppendEntriesResponse: 'an answer',
-  InstallSnapshotRequest: 'a part of a snapshot',
-  InstallSnapshotResponse: 'the answer about a snapshot',
+  PreVoteRequest: 'a pre-vote request',
+  PreVoteResponse: 'a pre-vote response',
+  RequestVoteRequest: 'a vote request',
+  RequestVoteResponse: 'a vote response',
+  AppendEntriesResponse: 'a response',
+  InstallSnapshotRequest: 'a snapshot chunk',
+  InstallSnapshotResponse: 'a snapshot response',
 };
 
 /** `text` is in the format of traces: 'AppendEntriesRequest term 3, after 2@1: 3@3 noop; commit 0'. */
@@ -71,7 +71,7 @@ function messageName(text: string): string {
 
 type Link = readonly [from: string, to: string];
 
-/** Cut links in words: 'n1 is cut off from the others'. */
+/** Describes the cut links: 'n1 is cut off from the others'. */
 function partitionText(partition: Partition, servers: readonly string[]): string {
   const cut = servers.flatMap((from) =>
     servers.flatMap((to): readonly Link[] => (from !== to && isCut(partition, from, to) ? [[from, to]] : [])),
@@ -91,7 +91,7 @@ function partitionText(partition: Partition, servers: readonly string[]): string
 const sendersTo = (to: string, cut: readonly Link[]) =>
   cut.filter((link) => link[1] === to).map(([from]) => from);
 
-/** The servers without a link to the rest, if all other links are whole. Null: other links are cut. */
+/** The smaller side, if the cuts split the cluster cleanly in two. Otherwise null. */
 function smallerSide(cut: readonly Link[], servers: readonly string[]): readonly string[] | null {
   const [first = ''] = servers;
   const side = servers.filter(

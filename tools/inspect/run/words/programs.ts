@@ -1,9 +1,9 @@
-/** A step of another XState program in words: 'shop gets ORDER (item: lamp, count: 3)'. */
+/** Describes a step of another XState program: 'shop gets ORDER (item: lamp, count: 3)'. */
 
 import type { Moment } from '../../timeline/moment.ts';
 import type { Words } from './step.ts';
 
-/** Longer values are cut, and lists only counted. */
+/** Longer values are truncated, and longer lists only counted. */
 const MAX_CHARACTERS = 48;
 const MAX_PAYLOAD = 60;
 
@@ -28,7 +28,7 @@ export function programWords({ actor, event, from }: Moment): Words {
   return [`${actor} gets ${type}${brief && ` (${brief})`}${sender}`, 'step'];
 }
 
-/** Null: it is not the end of another actor. */
+/** Null unless the event reports that another actor has finished or failed. */
 function resultText(type: string, from: string | null): string | null {
   const [, result, id] = /^xstate\.(done|error)\.actor\.(.+)$/.exec(type) ?? [];
   if (result === undefined) return null;

@@ -1,6 +1,6 @@
-/** A step of a Raft server in words. Of everything that happened in it, the words name the most important. */
+/** Describes a step of a Raft server by the most important thing that happened in it. */
 
-import { roleOf } from '../standing.ts';
+import { roleOf } from '../server-status.ts';
 import { roleWords, startWords, voteWords } from './elections.ts';
 import { requestWords } from './requests.ts';
 import { routineWords } from './routine.ts';
@@ -14,7 +14,7 @@ export const raftWords = (step: Step): Words =>
   logWords(step) ??
   routineWords(step);
 
-/** Changes of the log, in words. */
+/** Describes changes to the log. */
 function logWords({ id, moment, after, before, log, newlyCommitted, isBack }: Step): Words | null {
   const { from, message } = moment;
   if (log.removed.length > 0) {

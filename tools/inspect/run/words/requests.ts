@@ -1,19 +1,19 @@
-/** The requests of clients and operators, in words. */
+/** Describes the requests of clients and operators. */
 
-import type { GivenAnswer } from '../../timeline/step-facts.ts';
+import type { StepResponse } from '../../timeline/step-facts.ts';
 import type { ClientRequest } from '../what-happened.ts';
 import { type Step, textsOf, type Words } from './step.ts';
 
 const reasons: Readonly<Record<string, string>> = {
   diskFull: 'its disk is full',
-  changeUnderWay: 'another change of members is not finished',
+  changeUnderWay: 'another membership change is in progress',
   termNotCommitted: 'it has committed nothing in its term yet',
-  impossibleChange: 'the members do not allow it',
+  impossibleChange: 'the current membership does not allow it',
   learnerLags: 'the learner must catch up first',
-  transferring: 'it hands over leadership',
+  transferring: 'it is transferring leadership',
   unfitTarget: 'the target cannot lead',
   targetLags: 'the target did not take over in time',
-  backlogFull: 'too much is not committed yet',
+  backlogFull: 'too many entries are uncommitted',
 };
 
 export function requestWords({ id, asked, answered, moment }: Step): Words | null {
@@ -25,17 +25,17 @@ export function requestWords({ id, asked, answered, moment }: Step): Words | nul
   return [`${id} gets ${namesOf(asked)} from a client`, 'step'];
 }
 
-function answerWords(id: string, answered: readonly ClientRequest[], answer: GivenAnswer): Words {
+function answerWords(id: string, answered: readonly ClientRequest[], answer: StepResponse): Words {
   const names = namesOf(answered);
   const verb = answered.length === 1 ? 'is' : 'are';
   if (answer.outcome === 'unknown') return [`${id} cannot tell whether ${names} ${verb} done`, 'step'];
-  if (answer.outcome !== 'refused') return [`${id} answers the client: ${names} ${verb} done`, 'step'];
-  // On a live cluster, the server then asks the leader for its client.
+  if (answer.outcome !== 'refused') return [`${id} responds to the client: ${names} ${verb} done`, 'step'];
+  // On a live cluster, a rejected read is routine: the server then forwards it to the leader.
   const isRead = answered[0]?.kind === 'read';
   return [`${id} refuses ${names}: ${reasonOf(answer)}`, isRead ? 'routine' : 'step'];
 }
 
-function reasonOf({ reason = '', leaderId = null }: GivenAnswer): string {
+function reasonOf({ reason = '', leaderId = null }: StepResponse): string {
   if (reason === 'notLeader') return leaderId === null ? 'it knows no leader' : `${leaderId} leads`;
   return reasons[reason] ?? reason;
 }

@@ -1,6 +1,6 @@
-/** Steps that change little: heartbeats, timers, the disk and the state machine. */
+/** Describes routine steps: heartbeats, timers, disk writes and applied entries. */
 
-import { roleOf } from '../standing.ts';
+import { roleOf } from '../server-status.ts';
 import type { Step, Words } from './step.ts';
 
 interface BriefEvent {
@@ -22,19 +22,20 @@ function messageWords({ id, moment, before, after }: Step): Words {
   const { message, from } = moment;
   switch (message?.type) {
     case 'AppendEntriesRequest':
-      return [`heartbeat of ${from}`, 'routine'];
+      return [`heartbeat from ${from}`, 'routine'];
     case 'AppendEntriesResponse': {
       if (roleOf(after.role) !== 'leader')
-        return [`${id} ignores the answer of ${from}: it no longer leads`, 'routine'];
+        return [`${id} ignores the response from ${from}: it no longer leads`, 'routine'];
       if (message.isRefusal) return [`${id} learns that the log of ${from} differs`, 'step'];
       const [was, is] = [before, after].map((view) => view?.followers?.[from as string]?.matchIndex ?? 0);
-      const news = is === was ? `gets the answer of ${from}` : `learns that ${from} has its log up to ${is}`;
+      const news =
+        is === was ? `gets a response from ${from}` : `learns that ${from} has its log up to ${is}`;
       return [`${id} ${news}`, 'routine'];
     }
     case 'InstallSnapshotRequest':
-      return [`${id} gets a part of the snapshot of ${from}`, 'step'];
+      return [`${id} gets a snapshot chunk from ${from}`, 'step'];
     case 'InstallSnapshotResponse':
-      return [`${id} learns that ${from} has the part of the snapshot`, 'routine'];
+      return [`${id} learns that ${from} has the snapshot chunk`, 'routine'];
     default:
       return [`${id} gets ${message?.type} from ${from}`, 'step'];
   }
@@ -42,7 +43,7 @@ function messageWords({ id, moment, before, after }: Step): Words {
 
 function timerText({ id, after }: Step, { timer, id: follower }: BriefEvent): string {
   if (timer === 'heartbeatInterval') return `${id} sends heartbeats`;
-  if (timer === 'probeRetry') return `${id} gets no answer from ${follower}`;
+  if (timer === 'probeRetry') return `${id} gets no response from ${follower}`;
   if (timer === 'minimumElectionTimeout')
     return after.leaderId === id
       ? `${id} still hears a majority, and sends heartbeats`
@@ -71,15 +72,15 @@ function eventWords({ id, before, after }: Step, { type, peer }: BriefEvent): Wo
         'step',
       ];
     case 'SnapshotFailed':
-      return [`${id} has no room for a snapshot`, 'headline'];
+      return [`${id} has no disk space for a snapshot`, 'headline'];
     case 'DiskFilled':
       return [`the disk of ${id} is full`, 'headline'];
     case 'DiskFreed':
-      return [`the disk of ${id} has room again`, 'step'];
+      return [`the disk of ${id} has free space again`, 'step'];
     case 'PeerUnreachable':
       return [`${id} loses its connection to ${peer}`, 'step'];
     case 'Gap':
-      return [`${id} goes on after the gap`, 'step'];
+      return [`${id} continues after the gap`, 'step'];
     default:
       return null;
   }

@@ -1,8 +1,8 @@
-/** A step of a Raft server: everything that the words may say about it. */
+/** The facts about a step of a Raft server from which its description is made. */
 
 import type { KnownView } from '../../protocol/inspection.ts';
 import type { Moment } from '../../timeline/moment.ts';
-import type { LogChange } from '../log-copies.ts';
+import type { LogChange } from '../log-history.ts';
 import type { ClientRequest, LoggedEntry, Weight } from '../what-happened.ts';
 
 export type Words = readonly [text: string, weight: Weight];
@@ -18,9 +18,9 @@ export interface Step {
   readonly newlyCommitted: readonly LoggedEntry[];
   readonly asked: readonly ClientRequest[];
   readonly answered: readonly ClientRequest[];
-  /** Milliseconds since it heard a leader; null: it never did. */
+  /** Milliseconds since it last heard from a leader. Null if it never has. */
   readonly silenceMs: number | null;
-  /** True from a restart until it follows or leads. */
+  /** True from a restart until it follows a leader or becomes one. */
   readonly isBack: boolean;
 }
 

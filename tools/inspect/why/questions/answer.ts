@@ -1,4 +1,4 @@
-/** Answers a question about something that does not happen, with the guards of the chart. */
+/** Uses the guards of the chart to answer why something has not happened. */
 
 import { AskedCluster, type AskedMoment } from './asked-cluster.ts';
 import { whyNoAnswer } from './client.ts';

@@ -1,4 +1,4 @@
-/** Asks a guard of the chart about a state, real or changed, to find what is missing. */
+/** Evaluates a guard of the chart on a real or hypothetical state, to find out what is missing. */
 
 import type { Server } from '../../../../generated/server/role.ts';
 import { serverMachine } from '../../../../spec/machines/server.machine.ts';
@@ -16,15 +16,15 @@ export function guardHolds(name: string, state: Server): boolean {
 export interface Support {
   /** The voters that count towards the majority, in the order of the configuration. */
   readonly supporters: ReadonlySet<string>;
-  /** '2 of 5'; during a change of members '2 of 3 old and 1 of 3 new'. */
+  /** '2 of 5', or '2 of 3 old and 1 of 3 new' during a membership change. */
   readonly share: string;
   /** '3 are needed' */
   readonly needed: string;
 }
 
 /**
- * Asks a guard that needs a majority about each voter alone: a single voter is its own majority, so the guard
- * holds if this voter counts.
+ * Evaluates a quorum guard once per voter, in a configuration with only that voter. A single voter is its own
+ * majority, so the guard holds exactly if that voter counts.
  */
 export function supportFor(guard: string, state: Server): Support {
   const { configuration } = state;

@@ -1,4 +1,4 @@
-/** The cluster at the moment of a question: what runs, what is connected, and the state of servers. */
+/** The cluster at the moment of a question: which servers are up and connected, and their state. */
 
 import type { Server } from '../../../../generated/server/role.ts';
 import type { RunHistory } from '../../run/run-history.ts';
@@ -39,7 +39,7 @@ export class AskedCluster {
     return this.asked.timeline.isRunningAt(server, this.asked.moment);
   }
 
-  /** The running servers with this role, the one of the newest term first. */
+  /** The running servers with one of these roles, highest term first. */
   inRole(...roles: readonly string[]): readonly string[] {
     const termOf = (server: string) => this.view(server)?.currentTerm ?? 0;
     return this.servers
@@ -54,7 +54,7 @@ export class AskedCluster {
     return entryAt(this.asked.timeline.logAt(server, this.asked.moment), index)?.term === term;
   }
 
-  /** Why messages of `from` do not reach `to`, or those of `to` do not come back; null: they do. */
+  /** Why `from` and `to` cannot exchange messages. Null if they can. */
   obstacle(from: string, to: string): string | null {
     const { timeline, moment } = this.asked;
     if (!this.isRunning(to)) return 'is down';

@@ -1,4 +1,6 @@
-/** Why a client waits: its entry is not committed or applied, or the leader cannot confirm that it leads. */
+/**
+ * Explains why a client is waiting: its entry is not committed or applied, or its ReadIndex is not confirmed.
+ */
 
 import type { Server } from '../../../../generated/server/role.ts';
 import { allVoters } from '../../../../spec/rules/membership.ts';
@@ -14,11 +16,12 @@ export function whyNoAnswer(cluster: AskedCluster, asked: Extract<Question, { ki
   const { run, moment, timeline } = cluster.asked;
   const { server, askedIn } = asked;
   const request = run.requests.find((one) => one.askedIn === askedIn && one.server === server);
-  if (request === undefined) return plainAnswer('The page no longer has this request.');
+  if (request === undefined) return plainAnswer('This request is no longer in the timeline.');
   const { answeredIn } = request;
   if (!cluster.isRunning(server))
-    return plainAnswer(`${server} is down, so the client must ask another server.`);
-  if (answeredIn !== null && answeredIn <= moment) return plainAnswer(`${server} has answered the client.`);
+    return plainAnswer(`${server} is down, so the client must try another server.`);
+  if (answeredIn !== null && answeredIn <= moment)
+    return plainAnswer(`${server} has responded to the client.`);
   if (timeline.isPausedAt(server, moment)) return plainAnswer(`${server} is paused.`);
   return request.kind === 'read' ? whyNoRead(cluster, server) : whyNotDone(cluster, request);
 }
@@ -27,9 +30,9 @@ function whyNotDone(cluster: AskedCluster, { server, index, term, text }: Client
   if (index === null || term === null) return plainAnswer(`${server} has not finished it yet.`);
   const { commitIndex = 0, lastApplied = 0 } = cluster.view(server) ?? {};
   if (commitIndex >= index && cluster.has(server, { index, term }) && lastApplied < index)
-    return plainAnswer(`${text} is committed. ${server} answers when its state machine has applied it.`);
+    return plainAnswer(`${text} is committed. ${server} responds when its state machine has applied it.`);
   const answer = whyNotCommitted(cluster, { index, term, text });
-  return { ...answer, text: `${server} answers when ${text} is committed. ${answer.text}` };
+  return { ...answer, text: `${server} responds when ${text} is committed. ${answer.text}` };
 }
 
 function whyNoRead(cluster: AskedCluster, server: string): Answer {
@@ -45,19 +48,19 @@ function whyNoRead(cluster: AskedCluster, server: string): Answer {
   const support = supportFor(GUARD, asIfApplied(state));
   return {
     text:
-      `${server} answers when a majority has confirmed that it still leads: ` +
+      `${server} responds when a majority has confirmed its leadership (ReadIndex): ` +
       `${supportersText(support)}; ${support.needed}.`,
     more: 'Another server could lead a newer term, and have newer values.',
     servers: allVoters(state.configuration).map((voter) => {
       const counts = support.supporters.has(voter);
-      const text = counts ? 'confirms it' : (cluster.obstacle(server, voter) ?? 'has not answered yet');
+      const text = counts ? 'confirms it' : (cluster.obstacle(server, voter) ?? 'has not responded yet');
       return { server: voter, counts, text, moment: null };
     }),
     rule: GUARD,
   };
 }
 
-/** Only the confirmation is missing then. */
+/** A state in which only the leadership confirmation can be missing. */
 function asIfApplied(state: Server): Server {
   const last = state.pendingReads.at(-1)?.readIndex ?? state.lastApplied;
   return { ...state, lastApplied: last };

@@ -1,4 +1,6 @@
-/** Why an entry is not committed: the leader's guard answers for this entry alone. @paper §5.3, §5.4.2 */
+/**
+ * Explains why an entry is not committed, by evaluating the leader's guard for it alone. @paper §5.3, §5.4.2
+ */
 
 import type { Server } from '../../../../generated/server/role.ts';
 import { allVoters } from '../../../../spec/rules/membership.ts';
@@ -44,47 +46,47 @@ function withoutLeader(cluster: AskedCluster, { index }: AskedEntry, committer: 
 
 function answerOf(cluster: AskedCluster, entry: AskedEntry, leader: Server): Answer {
   const known = upTo(leader, entry.index, () => false);
-  // Answers may be on their way, so the leader can know of fewer copies than there are.
+  // Responses may be in flight, so the leader may know of fewer replicas than exist.
   const asked = upTo(leader, entry.index, (voter) => isDurable(cluster, voter, entry));
-  // If the entry were of the leader's own term, only the number of copies would count.
+  // If the entry were from the leader's own term, only the number of replicas would matter.
   const asNew: Server = { ...asked, currentTerm: entry.term as Term };
   const support = supportFor(GUARD, asNew);
   const knownSupport = supportFor(GUARD, { ...known, currentTerm: entry.term as Term });
   const servers = allVoters(leader.configuration).map((voter): ServerAnswer => {
     const counts = support.supporters.has(voter);
     const isKnown = knownSupport.supporters.has(voter);
-    const text = counts ? copyText(leader.id, isKnown) : absence(cluster, entry, leader.id, voter);
+    const text = counts ? replicaText(leader.id, isKnown) : absence(cluster, entry, leader.id, voter);
     return { server: voter, counts, text, moment: null };
   });
   const answer = { servers, rule: GUARD };
-  const copies = copiesText(support);
+  const replicas = replicasText(support);
   if (!guardHolds(GUARD, asNew))
-    return { ...answer, text: `${copies}; ${support.needed}.`, more: rivalOf(cluster, leader) };
+    return { ...answer, text: `${replicas}; ${support.needed}.`, more: rivalOf(cluster, leader) };
   if (!guardHolds(GUARD, asked))
     return {
       ...answer,
       text:
-        `${copies}, but it is from term ${entry.term}: ` +
-        `${leader.id} commits only entries of its own term ${leader.currentTerm} by counting copies.`,
+        `${replicas}, but it is from term ${entry.term}: ` +
+        `${leader.id} commits only entries of its own term ${leader.currentTerm} by counting replicas.`,
       more: nextChance(cluster, leader, entry.index),
     };
   const isKnown = guardHolds(GUARD, known);
   const reason = isKnown
     ? `so ${leader.id} commits it now`
     : `but ${leader.id} knows only of ${knownSupport.share}`;
-  return { ...answer, text: `${copies}, ${reason}.`, more: '' };
+  return { ...answer, text: `${replicas}, ${reason}.`, more: '' };
 }
 
 /**
- * The state of a leader whose log ends at this index, and that has committed everything before it. `hasCopy`
- * adds copies that the leader does not know.
+ * A hypothetical leader whose log ends at this index, with everything before it committed. `hasReplica` adds
+ * replicas that the leader does not know of.
  */
-function upTo(leader: Server, index: number, hasCopy: (voter: string) => boolean): Server {
+function upTo(leader: Server, index: number, hasReplica: (voter: string) => boolean): Server {
   const end = index as LogIndex;
   const followers = new Map(
     [...leader.followers].map(([id, one]) => [
       id,
-      { ...one, matchIndex: hasCopy(id) ? end : (Math.min(one.matchIndex, end) as LogIndex) },
+      { ...one, matchIndex: hasReplica(id) ? end : (Math.min(one.matchIndex, end) as LogIndex) },
     ]),
   );
   return {
@@ -99,7 +101,7 @@ function upTo(leader: Server, index: number, hasCopy: (voter: string) => boolean
 const isDurable = (cluster: AskedCluster, server: string, entry: EntryPosition) =>
   cluster.has(server, entry) && (cluster.view(server)?.durableIndex ?? 0) >= entry.index;
 
-const copyText = (leader: string, isKnown: boolean) =>
+const replicaText = (leader: string, isKnown: boolean) =>
   isKnown ? 'has it' : `has it, but ${leader} does not know that yet`;
 
 function absence(cluster: AskedCluster, entry: EntryPosition, leader: string, voter: string): string {
@@ -114,19 +116,19 @@ function nextChance({ asked }: AskedCluster, leader: Server, index: number): str
   const together = 'and all entries before it with it';
   if (later === undefined)
     return `The next entry of term ${leader.currentTerm} will be committed by counting, ${together}.`;
-  const copies = copiesText(
+  const replicas = replicasText(
     supportFor(
       GUARD,
       upTo(leader, later.index, () => false),
     ),
   );
   const name = asked.run.entryOf(leader.id, later)?.text ?? `at index ${later.index}`;
-  return `The later entry ${name} is from term ${leader.currentTerm}, and ${copies}. A majority commits it, ${together}.`;
+  return `The later entry ${name} is from term ${leader.currentTerm}, and ${replicas}. A majority commits it, ${together}.`;
 }
 
-const copiesText = (support: Support) => `${supportersText(support)} it`;
+const replicasText = (support: Support) => `${supportersText(support)} it`;
 
-/** A leader of a newer term, which the asked leader does not know. */
+/** Describes a leader of a newer term that this leader has not heard of. */
 function rivalOf(cluster: AskedCluster, leader: Server): string {
   const [rival] = cluster.inRole('leader');
   const term = cluster.view(rival ?? '')?.currentTerm ?? 0;

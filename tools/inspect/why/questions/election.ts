@@ -1,4 +1,6 @@
-/** Why no server leads, and why a candidate does not win: the guard that counts votes answers. @paper §5.2 */
+/**
+ * Explains why there is no leader, or why a candidate has not won, using the vote-counting guard. @paper §5.2
+ */
 
 import type { Server } from '../../../../generated/server/role.ts';
 import { allVoters } from '../../../../spec/rules/membership.ts';
@@ -64,7 +66,7 @@ function withoutCandidate(cluster: AskedCluster): Answer {
   );
   if (running.length < needed)
     return {
-      text: `Only ${running.length} of ${voters.length} servers run; a leader needs ${needed} votes.`,
+      text: `Only ${running.length} of ${voters.length} servers are up; a leader needs ${needed} votes.`,
       more: '',
       servers,
       rule: GUARD,
@@ -105,7 +107,7 @@ function voteOf(cluster: AskedCluster, candidate: Server, { voter, support, isPr
   if (answered !== null)
     return { server: voter, counts, ...answerIn(cluster, answered, voter), moment: answered };
   const obstacle = cluster.obstacle(candidate.id, voter);
-  const waiting = ended ? 'did not get the request' : 'has not got the request yet';
+  const waiting = ended ? 'did not get the request' : 'has not received the request yet';
   return { server: voter, counts, text: obstacle ?? waiting, moment: null };
 }
 
@@ -132,6 +134,6 @@ function answerIn(
   voter: string,
 ): Pick<ServerAnswer, 'text'> {
   const isGranted = timeline.moment(moment)?.facts?.vote?.isGranted === true;
-  if (isGranted) return { text: 'votes for it, but the answer has not arrived' };
+  if (isGranted) return { text: 'votes for it, but the response has not arrived' };
   return { text: (run.eventAt(moment)?.text ?? 'has not voted').replace(`${voter} `, '') };
 }

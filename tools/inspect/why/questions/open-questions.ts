@@ -1,4 +1,4 @@
-/** Questions that a moment raises: what is expected, but does not happen. */
+/** The questions that a moment raises: what is expected, but has not happened. */
 
 import { entryText } from '../../run/entry-text.ts';
 import type { RunHistory } from '../../run/run-history.ts';
@@ -25,7 +25,7 @@ export function openQuestions(timeline: Timeline, run: RunHistory, moment: numbe
   const hasLeader = run.leaderAt(moment) !== null;
   if (servers.length > 0 && !hasLeader) questions.push({ kind: 'noLeader' });
   const candidates = inRole('candidate', 'preCandidate').slice(0, MAX_CANDIDATES);
-  // The answer about the leader has all that can be said about a single candidate.
+  // "Why is there no leader?" already covers a single candidate.
   if (candidates.length > 1 || hasLeader)
     questions.push(...candidates.map((server) => ({ kind: 'candidate', server }) as const));
   return questions;
@@ -40,14 +40,14 @@ export function questionText(question: Question): string {
     case 'candidate':
       return `Why does ${question.server} not win?`;
     case 'client':
-      return 'Why does the client get no answer?';
+      return 'Why does the client get no response?';
   }
 }
 
-/** A single word reads like a part of the sentence: "a", but x=1. */
+/** Quotes a plain word, which would otherwise read as part of the sentence: "a", but x=1. */
 const quoted = (text: string) => (/^[^\s=]+$/.test(text) ? `"${text}"` : text);
 
-/** The oldest entry that no server knows to be committed. One with a value comes first. */
+/** The oldest entry that no server knows to be committed. Commands take precedence over other entries. */
 function openEntry(timeline: Timeline, servers: readonly string[], moment: number): AskedEntry | null {
   const commitIndexes = servers.map((id) => timeline.snapshotAt(id, moment)?.view?.commitIndex ?? 0);
   const commitIndex = Math.max(0, ...commitIndexes);

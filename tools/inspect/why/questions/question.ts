@@ -1,4 +1,4 @@
-/** Questions about something that does not happen, and their answers. Both are plain data. */
+/** Questions about why something has not happened, and their answers. Both are plain data. */
 
 export interface AskedEntry {
   readonly index: number;
@@ -17,7 +17,7 @@ export type Question =
 export interface Answer {
   /** One or two sentences. */
   readonly text: string;
-  /** What else a reader should know; '': nothing. */
+  /** Further details, or ''. */
   readonly more: string;
   readonly servers: readonly ServerAnswer[];
   /** The rule of the specification that decided; null: the answer needs none. */

@@ -1,4 +1,4 @@
-/** The entries that one server has had in its log, with the moments of their lives there. */
+/** Every entry that a server has had in its log, with the moments of its append, commit and removal. */
 
 import type { KnownView } from '../protocol/inspection.ts';
 import { firstFrom } from '../timeline/sorted.ts';
@@ -6,7 +6,7 @@ import type { TracedEntry } from '../timeline/traced-log.ts';
 import { entryText } from './entry-text.ts';
 import type { LoggedEntry } from './what-happened.ts';
 
-type Copy = { -readonly [Name in keyof LoggedEntry]: LoggedEntry[Name] };
+type MutableEntry = { -readonly [Name in keyof LoggedEntry]: LoggedEntry[Name] };
 
 export interface LogChange {
   readonly appended: readonly LoggedEntry[];
@@ -19,17 +19,17 @@ type Progress = 'storedIn' | 'committedIn' | 'appliedIn';
 type Indexes = Pick<KnownView, 'durableIndex' | 'commitIndex' | 'lastApplied'>;
 
 const none: readonly never[] = [];
-/** What most steps change. */
+/** The result of most steps. */
 const nothing: LogChange = { appended: none, removed: none, committed: none };
 
-export class LogCopies {
+export class LogHistory {
   readonly #server: string;
   /** In the order in which they were appended. */
-  #all: Copy[] = [];
-  /** The present log, without a gap. */
-  #log: Copy[] = [];
+  #all: MutableEntry[] = [];
+  /** The current log, which is contiguous. */
+  #log: MutableEntry[] = [];
   #last: TracedEntry | null = null;
-  /** The index up to which the moments are set. */
+  /** For each stage, the last index whose moment has been recorded. */
   readonly #reached = { storedIn: 0, committedIn: 0, appliedIn: 0 };
 
   constructor(server: string) {
@@ -40,7 +40,7 @@ export class LogCopies {
     return this.#all;
   }
 
-  /** Takes the log of the server after `moment`: its last entry, and how far each one is. */
+  /** Records the server's log after `moment`: its last entry, and its durable, commit and applied indexes. */
   follow(last: TracedEntry | null, indexes: Indexes, moment: number): LogChange {
     const changed = last === this.#last ? nothing : this.#take(last, moment);
     this.#advance('storedIn', indexes.durableIndex, moment);
@@ -54,10 +54,10 @@ export class LogCopies {
   at(index: number, moment: number): LoggedEntry | null {
     const present = this.#present(index);
     if (present !== undefined && present.appendedIn <= moment) return present;
-    return this.#all.findLast((one) => one.index === index && isThere(one, moment)) ?? null;
+    return this.#all.findLast((one) => one.index === index && isInLog(one, moment)) ?? null;
   }
 
-  /** The copy of the entry, also if it was removed. */
+  /** The entry with this index and term, even if it was removed later. */
   find(index: number, term: number): LoggedEntry | null {
     const present = this.#present(index);
     if (present?.term === term) return present;
@@ -69,22 +69,22 @@ export class LogCopies {
     const found: LoggedEntry[] = [];
     let position = firstFrom(this.#all, moment + 1, ({ appendedIn }) => appendedIn) - 1;
     for (; position >= 0 && found.length < count; position -= 1) {
-      const one = this.#all[position] as Copy;
-      if (isThere(one, moment)) found.push(one);
+      const one = this.#all[position] as MutableEntry;
+      if (isInLog(one, moment)) found.push(one);
     }
     return found.reverse();
   }
 
   forgetBefore(moment: number): void {
     const start = firstFrom(this.#all, moment, ({ appendedIn }) => appendedIn);
-    // The log at the first moment needs some entries that are older.
-    const older = this.#all.slice(0, start).filter((one) => isThere(one, moment));
+    // The log at the first retained moment still contains entries that were appended earlier.
+    const older = this.#all.slice(0, start).filter((one) => isInLog(one, moment));
     this.#all = [...older.slice(-KEPT_ENTRIES), ...this.#all.slice(start)];
     const firstIndex = this.#all[0]?.index ?? 0;
     this.#log = this.#log.filter(({ index }) => index >= firstIndex);
   }
 
-  #present(index: number): Copy | undefined {
+  #present(index: number): MutableEntry | undefined {
     return this.#log[index - (this.#log[0]?.index ?? 0)];
   }
 
@@ -99,9 +99,9 @@ export class LogCopies {
     return { appended: fresh.map((entry) => this.#append(entry, moment)), removed, committed: none };
   }
 
-  #append(entry: TracedEntry, moment: number): Copy {
+  #append(entry: TracedEntry, moment: number): MutableEntry {
     const { index, term } = entry;
-    const copy: Copy = {
+    const copy: MutableEntry = {
       server: this.#server,
       index,
       term,
@@ -117,22 +117,22 @@ export class LogCopies {
     return copy;
   }
 
-  /** Committed entries are never removed: a snapshot has taken their place. */
+  /** Truncates the log. Committed entries do not count as removed: a snapshot has replaced them. */
   #keepUpTo(index: number, moment: number): readonly LoggedEntry[] {
-    const removed: Copy[] = [];
+    const removed: MutableEntry[] = [];
     while ((this.#log.at(-1)?.index ?? 0) > index) {
-      const entry = this.#log.pop() as Copy;
+      const entry = this.#log.pop() as MutableEntry;
       if (entry.committedIn !== null) continue;
       entry.removedIn = moment;
       removed.unshift(entry);
     }
-    // A gap in the log: a snapshot covers what was there.
+    // A snapshot covers the gap, so the log starts anew.
     if ((this.#log.at(-1)?.index ?? index) < index) this.#log = [];
     this.#reached.storedIn = Math.min(this.#reached.storedIn, index);
     return removed;
   }
 
-  /** Sets the moment of all entries up to `index` that do not have it. */
+  /** Records `moment` for all entries up to `index` that have not reached this stage before. */
   #advance(progress: Progress, index: number, moment: number): readonly LoggedEntry[] {
     const reached = this.#reached[progress];
     if (index <= reached) return none;
@@ -144,8 +144,8 @@ export class LogCopies {
   }
 }
 
-/** The entries that stay when older moments are dropped. */
+/** How many older entries are kept when moments are dropped. */
 const KEPT_ENTRIES = 500;
 
-const isThere = ({ appendedIn, removedIn }: LoggedEntry, moment: number) =>
+const isInLog = ({ appendedIn, removedIn }: LoggedEntry, moment: number) =>
   appendedIn <= moment && (removedIn === null || removedIn > moment);

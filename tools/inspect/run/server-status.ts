@@ -3,19 +3,19 @@
 import type { Timeline } from '../timeline/timeline.ts';
 import type { Period, Role } from './what-happened.ts';
 
-export type Standing = Pick<Period, 'role' | 'state' | 'term' | 'availability'>;
+export type ServerStatus = Pick<Period, 'role' | 'state' | 'term' | 'availability'>;
 
-export function standingAt(timeline: Timeline, server: string, moment: number): Standing {
+export function serverStatusAt(timeline: Timeline, server: string, moment: number): ServerStatus {
   const snapshot = timeline.snapshotAt(server, moment);
   const availability = timeline.availabilityAt(server, moment);
   const term = snapshot?.view?.currentTerm ?? 0;
-  if (availability === 'down') return { ...downStanding, term };
+  if (availability === 'down') return { ...downStatus, term };
   const role = roleOf(snapshot?.view?.role ?? '');
   return { role, state: role === 'other' ? stateText(snapshot?.value) : role, term, availability };
 }
 
 const roles: readonly string[] = ['follower', 'preCandidate', 'candidate', 'leader', 'halted'];
-/** By path: there are few, and each step asks. */
+/** A cache by path: there are few paths, and every step looks one up. */
 const known = new Map<string, Role>();
 
 /** The role of a Raft server, from the path of its state: 'leader.supported.heartbeat'. */
@@ -29,7 +29,7 @@ export function roleOf(path: string): Role {
 }
 
 /** A server that was down starts as a follower. */
-export const downStanding = { role: 'follower', state: 'down', availability: 'down' } as const;
+export const downStatus = { role: 'follower', state: 'down', availability: 'down' } as const;
 
 /** 'red.walk' for { red: 'walk' }. Parallel states are separated by commas. */
 function stateText(value: unknown): string {

@@ -1,9 +1,9 @@
-/** Finds places on the links at which messages, and the entries that they carry, cover nothing. */
+/** Positions messages, and the labels of their entries, along the links so that nothing overlaps. */
 
 import { cluster } from './cluster-now.ts';
-import { type Curve, type Position, placeOf, pointOn, stage, textWidth } from './stage.ts';
+import { type Curve, type Position, pointOn, positionOf, stage, textWidth } from './stage.ts';
 
-/** The space that something takes: a circle, stretched to both sides by `reach`. */
+/** An occupied area: a circle, stretched horizontally by `reach` on each side. */
 interface Spot extends Position {
   readonly radius: number;
   readonly reach: number;
@@ -15,7 +15,7 @@ const areApart = (one: Spot, other: Spot) =>
   Math.hypot(Math.max(0, Math.abs(one.x - other.x) - one.reach - other.reach), one.y - other.y) >=
   one.radius + other.radius;
 
-/** The steps that a message tries if its place is taken: a spiral, with the shortest ones first. */
+/** The offsets that a message tries if its position is taken: a spiral, nearest first. */
 const detours = Array.from({ length: 900 }, (_, turn) => {
   const [distance, goldenAngle] = [2.6 * Math.sqrt(turn), 2.4];
   return { x: distance * Math.cos(turn * goldenAngle), y: distance * Math.sin(turn * goldenAngle) };
@@ -26,40 +26,50 @@ const RADIUS = 11;
 /** Messages keep this far to the right of their link, so that those in both directions can pass. */
 const SIDE = 6;
 
-/** The middle of the box with the entries, seen from the arrow. It lies on the link, behind the arrow. */
+/** The centre of the entries' label relative to the arrow. It lies on the link, behind the arrow. */
 export const boxBehind = (text: string, angle: number) => ({
   x: -Math.cos(angle) * (textWidth(text) / 2 + 2 * RADIUS),
   y: -Math.sin(angle) * (2 * RADIUS + 2),
 });
 
-/** The places of one moment. The first to ask gets the best one. */
-export class MessagePlaces {
+/** The layout for one moment. Positions are assigned first come, first served. */
+export class MessageLayout {
   readonly #taken: Spot[] = [
-    ...cluster.value.servers.map(({ id }) => ({ ...placeOf(id), radius: stage.value.radius + 11, reach: 0 })),
+    ...cluster.value.servers.map(({ id }) => ({
+      ...positionOf(id),
+      radius: stage.value.radius + 11,
+      reach: 0,
+    })),
     { ...stage.value.client, radius: 18, reach: 16 },
   ];
 
-  /** `part` runs from 0 to 1, and beyond 1 for a message that has arrived. `text` needs space behind it. */
-  takeArrow(curve: Curve, part: number, text = ''): Arrow {
+  /**
+   * `fraction` runs from 0 to 1, and exceeds 1 for a message that has arrived. `text` needs space behind it.
+   */
+  takeArrow(curve: Curve, fraction: number, text = ''): Arrow {
     const { radius, logLeft, isSlim } = stage.value;
     const [from, control] = curve;
-    const partAfter = (distance: number) => distance / 2 / Math.hypot(control.x - from.x, control.y - from.y);
+    const fractionAfter = (distance: number) =>
+      distance / 2 / Math.hypot(control.x - from.x, control.y - from.y);
     const box = boxBehind(text, pointOn(curve, 0).angle);
     const behind = text === '' || isSlim ? 0 : 1.5 * Math.hypot(box.x, box.y);
-    // Next to both servers is the place of a message that has just arrived.
-    const first = Math.min(0.55, partAfter(radius + 36 + behind));
-    const last = 1 - Math.min(0.4, partAfter(radius + (part > 1 ? 22 : 44)));
-    const { x, y, angle } = pointOn(curve, first + Math.min(1, part) * (last - first));
+    // Leaves room next to both servers for a message that has just arrived.
+    const first = Math.min(0.55, fractionAfter(radius + 36 + behind));
+    const last = 1 - Math.min(0.4, fractionAfter(radius + (fraction > 1 ? 22 : 44)));
+    const { x, y, angle } = pointOn(curve, first + Math.min(1, fraction) * (last - first));
     const wanted = { x: x - Math.sin(angle) * SIDE, y: y + Math.cos(angle) * SIDE };
     for (const detour of detours) {
       const arrow = { x: wanted.x + detour.x, y: wanted.y + detour.y, angle, radius: RADIUS, reach: 0 };
       if (arrow.x > RADIUS && arrow.x < logLeft - 40 && this.#take(arrow)) return arrow;
     }
-    // More messages than there is space for cover each other.
+    // If no position is free, the messages overlap.
     return { ...wanted, angle, radius: RADIUS, reach: 0 };
   }
 
-  /** False: there is no space. After a leader has sent an entry to all, some show it for the others. */
+  /**
+   * False if the label does not fit. When a leader broadcasts an entry, the labels that fit stand for the
+   * rest.
+   */
   takeBox(arrow: Arrow, text: string): boolean {
     if (text === '' || stage.value.isSlim) return false;
     const { x, y } = boxBehind(text, arrow.angle);

@@ -1,22 +1,24 @@
-/** Decodes a trace file in pieces of whole lines, so that the page shows its beginning before the rest. */
+/**
+ * Decodes a trace file in chunks of whole lines, so that its beginning can be shown before the rest is read.
+ */
 
 import { decodeAs, decodeText, encodingOf } from '../../../runtime/node/decode-text.ts';
 import { refusePacked } from '../../../runtime/node/packed-files.ts';
 
 const LINE_FEED = 0x0a;
 
-export class TextPieces {
+export class TextChunks {
   readonly #bytes: Uint8Array;
-  readonly #pieceBytes: number;
+  readonly #chunkBytes: number;
   #position = 0;
 
-  /** Throws an Error if the file is empty or packed. */
-  constructor(bytes: Uint8Array, pieceBytes = 1_048_576) {
+  /** Throws if the file is empty or compressed. */
+  constructor(bytes: Uint8Array, chunkBytes = 1_048_576) {
     if (bytes.length === 0)
       throw new Error('it is empty. Record the run again, or open the other files only');
     refusePacked(bytes);
     this.#bytes = bytes;
-    this.#pieceBytes = pieceBytes;
+    this.#chunkBytes = chunkBytes;
   }
 
   get bytes(): number {
@@ -27,7 +29,10 @@ export class TextPieces {
     return this.#position;
   }
 
-  /** `firstLine` is the number of its first line. Null: the file is over. Throws the errors of decodeText. */
+  /**
+   * `firstLine` is the number of the chunk's first line. Null at the end of the file. Throws as `decodeText`
+   * does.
+   */
   next(firstLine: number): string | null {
     const [from, bytes] = [this.#position, this.#bytes];
     if (from >= bytes.length) return null;
@@ -36,8 +41,8 @@ export class TextPieces {
       this.#position = bytes.length;
       return decodeText(bytes);
     }
-    // A line may be longer than a piece.
-    const end = bytes.indexOf(LINE_FEED, from + this.#pieceBytes) + 1 || bytes.length;
+    // Extends the chunk to the end of a line.
+    const end = bytes.indexOf(LINE_FEED, from + this.#chunkBytes) + 1 || bytes.length;
     this.#position = end;
     return decodeAs(encoding, bytes.subarray(from === 0 ? markBytes : from, end), firstLine);
   }

@@ -1,36 +1,46 @@
-/** Exploration finds known bugs of real implementations, in changes of members and in snapshots. */
+/** The explorer finds known bugs of real implementations, in membership changes and in snapshots. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { namedBugs } from '../../tools/cluster/bugs/all-bugs.ts';
-import { namedMutants } from '../../tools/edit/mutate/all-mutants.ts';
-import { LayerRunner } from '../../tools/edit/mutate/layer-runner.ts';
+import { loadEdited } from '../../tools/cluster/bugs/edited-modules.ts';
+import { type KnownBug, textsWith } from '../../tools/cluster/bugs/known-bug.ts';
+import { touchesChart, withGenerated } from '../../tools/cluster/bugs/regenerate.ts';
+import type { explore } from '../../tools/cluster/explore/explore.ts';
+import { presets } from '../../tools/cluster/explore/presets.ts';
 
 const root = join(import.meta.dirname, '../..');
-const runner = new LayerRunner(root, join(root, '.cache', 'mutate', `explored-${process.pid}`));
 
-afterAll(() => runner.close());
+async function explorerWith(id: string): Promise<typeof explore> {
+  const bug = namedBugs.find((each) => each.id === id) as KnownBug;
+  const texts = textsWith(bug, (path) => readFileSync(join(root, path), 'utf8'));
+  const overlay = touchesChart(texts) ? await withGenerated(texts) : texts;
+  const loaded = await loadEdited(overlay, ['tools/cluster/explore/explore.ts']);
+  return (loaded as { readonly explore: typeof explore }).explore;
+}
+
+const replacement = { bounds: presets.replacement.bounds, maxStates: 10_000 };
+const newcomer = { bounds: presets.newcomer.bounds, maxStates: 20_000 };
+/** Two membership changes in a row. A server votes on the second without having received the first. */
+const twoChanges = {
+  bounds: { ...presets.replacement.bounds, servers: 3, elections: 2, changes: 2 },
+  maxStates: 20_000,
+};
 
 test.each([
-  ['B57', 'a change of members starts before the last one has ended (§6)', /^I\d+ in consecutive-changes/],
-  ['B58', 'one half of a joint configuration decides alone (§6)', /^I\d+ in replacement/],
-  ['B63', 'a restarted server ignores the configurations in its log (§6)', /^I\d+ in replacement/],
-  ['B65', 'votes and copies are counted with different configurations (§6)', /^I\d+ in replacement/],
-  ['B73', 'members are replaced without a joint configuration (§6)', /^I\d+ in replacement/],
-  ['B76', 'an old snapshot is installed (§7)', /^I\d+ in newcomer/],
-  ['B78', 'a piece of a snapshot is accepted at any offset (§7)', /in newcomer: A piece at \d came after/],
-])('exploration finds %s: %s', async (id, _name, message) => {
-  const bugs = namedBugs.filter((bug) => bug.id === id);
-  const [mutant] = namedMutants(bugs, (path) => readFileSync(join(root, path), 'utf8'));
+  ['B42', 'a leader counts its own copy before it is durable (§5.3)', replacement, /^I8: /],
+  ['B57', 'a membership change starts before the last one has ended (§6)', twoChanges, /^I\d+: /],
+  ['B58', 'one half of a joint configuration decides alone (§6)', replacement, /^I\d+: /],
+  ['B63', 'a restarted server ignores the configurations in its log (§6)', replacement, /^I\d+: /],
+  ['B65', 'votes and copies are counted with different configurations (§6)', replacement, /^I\d+: /],
+  ['B73', 'members are replaced without a joint configuration (§6)', replacement, /^I\d+: /],
+  ['B76', 'an old snapshot is installed (§7)', newcomer, /^I\d+: /],
+  ['B78', 'a snapshot chunk is accepted at any offset (§7)', newcomer, /A piece at \d came after/],
+])('the explorer finds %s: %s', async (id, _name, { bounds, maxStates }, message) => {
+  const edited = await explorerWith(id);
 
-  const verdicts = await runner.judge({
-    texts: mutant?.texts ?? {},
-    layers: ['exploration'],
-    effort: { seeds: 1, ticks: 1, states: 20_000 },
-    all: false,
-  });
+  const violation = edited(bounds, { maxStates }).counterexample?.violation;
 
-  expect(verdicts).toMatchObject([{ layer: 'exploration', outcome: 'killed' }]);
-  expect(verdicts[0]?.message).toMatch(message);
+  expect(`${violation?.id}: ${violation?.seen}`).toMatch(message);
 });

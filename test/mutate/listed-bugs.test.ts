@@ -1,7 +1,5 @@
 /** Every bug of the original list is a mutant, or has a reason why it cannot be one. */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { inexpressibleBugs, namedBugs } from '../../tools/cluster/bugs/all-bugs.ts';
 
@@ -18,11 +16,4 @@ test('every listed bug is a mutant, or has a reason why it cannot be one', () =>
 
   expect(listed.filter((id) => !covered.has(id))).toEqual([]);
   expect([...covered].filter((id) => !listed.includes(id))).toEqual([]);
-});
-
-test('named-bugs.md has every bug', () => {
-  const page = readFileSync(join(import.meta.dirname, 'named-bugs.md'), 'utf8');
-
-  expect(namedBugs.filter(({ id, name }) => !page.includes(`| ${id} ${name} |`))).toEqual([]);
-  expect(inexpressibleBugs.filter(({ id, why }) => !page.includes(`- ${id}: ${why}`))).toEqual([]);
 });

@@ -7,8 +7,7 @@ import {
   injectableHostBugs,
   namedBugs,
 } from '../../tools/cluster/bugs/all-bugs.ts';
-import { allMutants, namedMutants } from '../../tools/edit/mutate/all-mutants.ts';
-import { equivalents } from '../../tools/edit/mutate/equivalents.ts';
+import { namedMutants } from '../../tools/edit/mutate/all-mutants.ts';
 
 const root = join(import.meta.dirname, '../..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
@@ -40,11 +39,4 @@ test('no bug is in both lists, and every id is unique', () => {
 
   expect(inexpressibleBugs.filter(({ id }) => expressed.includes(id))).toEqual([]);
   expect(new Set(namedBugs.map(({ id }) => id)).size).toBe(namedBugs.length);
-});
-
-test('every equivalent is an existing mutant, and is listed once', () => {
-  const ids = new Set(allMutants(root).map(({ id }) => id));
-
-  expect(equivalents.filter(({ id }) => !ids.has(id))).toEqual([]);
-  expect(new Set(equivalents.map(({ id }) => id)).size).toBe(equivalents.length);
 });

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { readCommandLine } from '../../tools/edit/mutate/command-line.ts';
-import type { Judged } from '../../tools/edit/mutate/judge-mutants.ts';
-import type { LayerVerdict } from '../../tools/edit/mutate/layers/layer.ts';
+import { type Judged, judged, type LayerVerdict } from '../../tools/edit/mutate/layer.ts';
 import type { Mutant } from '../../tools/edit/mutate/mutant.ts';
 import { textOf, unifiedDiff } from '../../tools/edit/mutate/report.ts';
 import { scoreOf } from '../../tools/edit/mutate/score.ts';
@@ -13,50 +12,29 @@ function mutant(id: string): Mutant {
   return { id, kind: 'rule', path, line: 1, texts: { [path]: `${id}\n` }, rules: ['a'], span: [1, 1] };
 }
 
-function judged(id: string, verdict: Partial<LayerVerdict>): Judged {
-  const full: LayerVerdict = {
-    layer: 'sentences',
-    outcome: 'passed',
-    ms: 5,
-    message: '',
-    effort: null,
-    ...verdict,
-  };
-  const isKilled = full.outcome === 'killed' || full.outcome === 'hung';
-  return {
-    mutant: mutant(id),
-    verdicts: [full],
-    killer: isKilled ? full : null,
-    isRefused: full.outcome === 'refused',
-  };
+function judgedAs(id: string, verdict: Partial<LayerVerdict>): Judged {
+  return judged(mutant(id), [{ layer: 'sentences', outcome: 'passed', ms: 5, message: '', ...verdict }]);
 }
 
 const all = [
-  judged('one', { outcome: 'killed' }),
-  judged('two', { outcome: 'killed', layer: 'generator' }),
-  judged('three', { outcome: 'hung', layer: 'simulation' }),
-  judged('four', { outcome: 'refused', layer: 'types' }),
-  judged('five', {}),
-  judged('six', {}),
+  judgedAs('one', { outcome: 'killed' }),
+  judgedAs('two', { outcome: 'killed', layer: 'generator' }),
+  judgedAs('three', { outcome: 'hung' }),
+  judgedAs('four', { outcome: 'refused', layer: 'types' }),
+  judgedAs('five', {}),
 ];
 
-test('the score leaves out equivalents and mutants that do not compile', () => {
-  const score = scoreOf(all, [{ id: 'six', why: 'It has no effect.' }]);
+test('the score leaves out mutants that do not compile', () => {
+  const score = scoreOf(all);
 
-  expect(score.counts).toEqual({ mutants: 6, refused: 1, equivalent: 1, killed: 3, survived: 1 });
+  expect(score.counts).toEqual({ mutants: 5, refused: 1, killed: 3, survived: 1 });
   expect(score.score).toBe(75);
   expect(score.scoreOfCompiled).toBe(66.67);
   expect(score.survivors.map(({ mutant: { id } }) => id)).toEqual(['five']);
 });
 
-test('an equivalent that a layer kills is reported as refuted', () => {
-  const { refuted } = scoreOf(all, [{ id: 'one', why: 'Wrong.' }]);
-
-  expect(refuted.map(({ mutant: { id } }) => id)).toEqual(['one']);
-});
-
 test('the report has a diff of each survivor', () => {
-  const text = textOf(scoreOf(all, []), () => 'before\n');
+  const text = textOf(scoreOf(all), () => 'before\n');
 
   expect(text).toContain('survived: five');
   expect(text).toContain('-before\n+five');
@@ -93,7 +71,7 @@ test('--changed selects the last commit if it names none', () => {
   expect(readCommandLine([]).changed).toBe(null);
 });
 
-test('every setting has a default, and simulation runs longer for named bugs', () => {
+test('every setting has a default', () => {
   const { workers, ...settings } = readCommandLine([]);
 
   expect(workers).toBeGreaterThan(0);
@@ -101,18 +79,24 @@ test('every setting has a default, and simulation runs longer for named bugs', (
     only: null,
     changed: null,
     named: false,
-    unknown: false,
     list: false,
     sample: null,
     seed: 1,
-    seeds: 100,
-    ticks: 2000,
-    states: 20_000,
     json: null,
     table: null,
+    warnings: [],
   });
-  expect(readCommandLine(['--named']).ticks).toBe(10_000);
-  expect(readCommandLine(['--named', '--ticks', '5']).ticks).toBe(5);
+});
+
+test('flags without an effect are accepted with a warning', () => {
+  const { warnings } = readCommandLine(['--unknown', '--seeds', '5', '--ticks', '5', '--states', '5']);
+
+  expect(warnings).toEqual([
+    '--unknown has no effect: there is no list of equivalent mutants.',
+    '--seeds has no effect: mutants are not simulated.',
+    '--ticks has no effect: mutants are not simulated.',
+    '--states has no effect: mutants are not model-checked.',
+  ]);
 });
 
 test('an invalid flag is refused with its valid values', () => {

@@ -1,4 +1,4 @@
-/** Makes all mutants of the specification, in the order of the files. */
+/** Creates all mutants of the specification, in file order. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -15,6 +15,17 @@ import { chartMutants } from './chart/chart-mutants.ts';
 import { distinct, type Mutant } from './mutant.ts';
 import { ruleMutants } from './rules/rule-mutants.ts';
 
+/** The named bugs that the protocol tests cannot see: they are in the runtime, or concern timing. */
+export const bugsForSimulator: ReadonlySet<string> = new Set([
+  'B03',
+  'B20',
+  'B52',
+  'B99',
+  'B100',
+  'B103a',
+  'B103b',
+]);
+
 /** `root` is the folder that contains spec/. */
 export function allMutants(root: string): readonly Mutant[] {
   const charts = sourcesIn(root, 'spec/machines', hasChart);
@@ -24,12 +35,13 @@ export function allMutants(root: string): readonly Mutant[] {
     read(root, 'spec/state.ts'),
   ];
   const originals = Object.fromEntries([...charts, ...rules].map(({ path, text }) => [path, text]));
-  const named = namedMutants(namedBugs, (path) => originals[path] ?? readFileSync(join(root, path), 'utf8'));
-  const small = [
+  const bugs = namedBugs.filter(({ id }) => !bugsForSimulator.has(id));
+  const named = namedMutants(bugs, (path) => originals[path] ?? readFileSync(join(root, path), 'utf8'));
+  const mechanical = [
     ...chartsIn(charts).flatMap((chart) => [...chartMutants(chart)]),
     ...rules.flatMap((file) => [...ruleMutants(file)]),
   ];
-  return [...named, ...distinct(small, originals)];
+  return [...named, ...distinct(mechanical, originals)];
 }
 
 /** Throws an Error if the code that a bug replaces is gone. */
@@ -37,9 +49,9 @@ export function namedMutants(bugs: readonly KnownBug[], read: (path: string) => 
   return bugs.map((bug) => {
     const texts = textsWith(bug, read);
     const [{ path, from }] = changesOf(bug) as [Replacement];
-    const place = asPattern(from).exec(read(path)) as RegExpExecArray;
-    const line = place.input.slice(0, place.index).split('\n').length;
-    const span = [line, line + place[0].split('\n').length - 1] as const;
+    const match = asPattern(from).exec(read(path)) as RegExpExecArray;
+    const line = match.input.slice(0, match.index).split('\n').length;
+    const span = [line, line + match[0].split('\n').length - 1] as const;
     return { id: `${bug.id} ${bug.name}`, kind: 'named', path, line, texts, rules: [], span };
   });
 }
@@ -54,8 +66,8 @@ function chartsIn(sources: readonly Source[]): readonly (readonly Source[])[] {
   });
 }
 
-/** Files that only connect the rules with XState, and contain no part of the protocol. */
-const connectingFiles = new Set([
+/** Files that only adapt the rules to XState, and contain no protocol logic. */
+const adapterFiles = new Set([
   'ignore.ts',
   'lift.ts',
   'lift-child-rules.ts',
@@ -64,7 +76,7 @@ const connectingFiles = new Set([
   'server-setup.ts',
   'lift-lock-rules.ts',
 ]);
-const hasChart = (name: string) => name.endsWith('.ts') && !connectingFiles.has(name);
+const hasChart = (name: string) => name.endsWith('.ts') && !adapterFiles.has(name);
 
 function sourcesIn(root: string, folder: string, isWanted: (name: string) => boolean): readonly Source[] {
   const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' });

@@ -5,77 +5,72 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { scriptCommand } from '../../build/script-command.ts';
 
 export interface Settings {
-  /** Selects the mutants whose id contains this text. */
+  /** Selects the mutants whose id contains this string. */
   readonly only: string | null;
   /** Selects the mutants of lines that differ from this commit. */
   readonly changed: string | null;
   readonly named: boolean;
-  /** Leaves out the known equivalents. */
-  readonly unknown: boolean;
   readonly list: boolean;
   /** Selects this many mutants at random. */
   readonly sample: number | null;
   readonly seed: number;
-  readonly seeds: number;
-  readonly ticks: number;
-  readonly states: number;
   readonly workers: number;
   readonly json: string | null;
   /** The file for the table of named bugs. */
   readonly table: string | null;
+  /** One for each given flag that has no effect. */
+  readonly warnings: readonly string[];
 }
 
-const DEFAULT_TICKS = 2000;
-const DEFAULT_TICKS_OF_NAMED = 10_000;
+/** Flags that are accepted so that existing scripts keep working, each with the reason why it is ignored. */
+const ignoredFlags = {
+  unknown: 'there is no list of equivalent mutants',
+  seeds: 'mutants are not simulated',
+  ticks: 'mutants are not simulated',
+  states: 'mutants are not model-checked',
+};
 
 export function mutateCommand(): Command {
   const number = (flag: string, description: string) =>
     new Option(`${flag} <n>`, description).argParser(wholeNumber);
   const text = (flags: string, description: string) => new Option(flags, description).argParser(notAFlag);
   return scriptCommand('mutate')
-    .description('Makes every small mistake in the specification, and reports which of them no test notices.')
+    .description('Runs the protocol tests on mutants of the specification, and reports the survivors.')
     .addOption(
       text('--changed [commit]', 'only mutants of lines that differ from this commit').preset('HEAD'),
     )
-    .addOption(text('--only <text>', 'only mutants whose id contains this text'))
-    .option('--named', 'only the named bugs, each through all layers')
-    .option('--unknown', 'leave out the known equivalents: they pass all layers, which takes longest')
+    .addOption(text('--only <text>', 'only mutants whose id contains this string'))
+    .option('--named', 'only the named bugs')
     .addOption(number('--sample', 'only N mutants, selected at random'))
-    .addOption(number('--seed', 'another seed selects another sample').default(1))
+    .addOption(number('--seed', 'the seed for --sample').default(1))
     .option('--list', 'print the selected mutants and run nothing')
-    .addOption(number('--seeds', 'the number of seeds that simulation tries').default(100))
-    .addOption(
-      number(
-        '--ticks',
-        `simulated milliseconds per seed (default: ${DEFAULT_TICKS}, with --named ${DEFAULT_TICKS_OF_NAMED})`,
-      ),
-    )
-    .addOption(
-      number('--states', 'the number of states that exploration visits in its longest preset').default(
-        20_000,
-      ),
-    )
     .addOption(number('--workers', 'the number of processes').default(availableParallelism(), 'one per core'))
     .addOption(
       text('--json <file>', 'write the score, the counts, every verdict and the survivors to a file'),
     )
-    .addOption(text('--table <file>', 'write a table of the named bugs and the layers that find them'));
+    .addOption(text('--table <file>', 'write a Markdown table of the named bugs and what finds each'))
+    .option('--unknown', `no effect: ${ignoredFlags.unknown}`)
+    .addOption(number('--seeds', `no effect: ${ignoredFlags.seeds}`))
+    .addOption(number('--ticks', `no effect: ${ignoredFlags.ticks}`))
+    .addOption(number('--states', `no effect: ${ignoredFlags.states}`));
 }
 
-/** Throws an Error that says which flag is wrong. */
+/** Throws an Error that names the invalid flag. */
 export function readCommandLine(words: readonly string[], command = mutateCommand()): Settings {
   const given = command.parse(words, { from: 'user' }).opts<Partial<Settings>>();
+  const warnings = Object.entries(ignoredFlags)
+    .filter(([flag]) => flag in given)
+    .map(([flag, reason]) => `--${flag} has no effect: ${reason}.`);
   return {
     only: null,
     changed: null,
     named: false,
-    unknown: false,
     list: false,
     sample: null,
-    ticks: given.named === true ? DEFAULT_TICKS_OF_NAMED : DEFAULT_TICKS,
     json: null,
     table: null,
-    ...(given as Pick<Settings, 'seed' | 'seeds' | 'states' | 'workers'>),
+    ...(given as Pick<Settings, 'seed' | 'workers'>),
+    warnings,
   };
 }
 

@@ -1,28 +1,17 @@
 /** Runs one mutant through the layers, the cheapest first, until one of them kills it. */
 
-import { type ChildProcess, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundle, type Overlay } from '../../cluster/bugs/bundle.ts';
 import { regenerate, touchesChart } from '../../cluster/bugs/regenerate.ts';
 import { type Project, ts } from '../../cluster/bugs/syntax.ts';
 import { typedProject } from '../../generate/source.ts';
-import { type Effort, isKill, type Layer, type LayerVerdict, type RunLayer } from './layers/layer.ts';
-import type { LayerRequest } from './layers/run-layers.ts';
+import type { Layer, LayerVerdict } from './layer.ts';
 
-export interface Task {
-  readonly texts: Overlay;
-  /** The cheapest first. The verdicts have the same order and end with the first kill. */
-  readonly layers: readonly Layer[];
-  readonly effort: Effort;
-  /** Run all layers, even after a kill. */
-  readonly all: boolean;
-}
-
-/**
- * A process that reports nothing for this long is killed. The limit for loops normally ends it much earlier.
- */
-const MAX_SILENCE_MS = 120_000;
+/** The tests are killed after this time. The loop limit normally stops an endless loop much earlier. */
+const TIMEOUT_MS = 120_000;
 const MAX_MEGABYTES = 600;
 
 export class LayerRunner {
@@ -38,32 +27,25 @@ export class LayerRunner {
     mkdirSync(folder, { recursive: true });
   }
 
-  async judge({ texts, layers, effort, all }: Task): Promise<readonly LayerVerdict[]> {
-    const verdicts: LayerVerdict[] = [];
-    const record = (layer: Layer, began: number, outcome: LayerVerdict['outcome'], message: string) => {
-      const ms = Math.round(performance.now() - began);
-      if (layers.includes(layer)) verdicts.push({ layer, outcome, ms, message, effort: null });
-    };
-    let overlay = texts;
+  /** Returns the verdicts of the layers that ran, up to the first that the mutant did not pass. */
+  async judge(texts: Overlay): Promise<readonly LayerVerdict[]> {
+    const began = performance.now();
+    const verdict = (layer: Layer, outcome: LayerVerdict['outcome'], message = ''): LayerVerdict => ({
+      layer,
+      outcome,
+      ms: Math.round(performance.now() - began),
+      message,
+    });
     if (touchesChart(texts)) {
-      const began = performance.now();
       const regenerated = await regenerate(this.#root, texts, this.#folder);
-      if ('refusal' in regenerated) {
-        record('generator', began, 'killed', regenerated.refusal);
-        return verdicts;
-      }
-      record('generator', began, 'passed', '');
-      overlay = regenerated.overlay;
+      if ('refusal' in regenerated) return [verdict('generator', 'killed', regenerated.refusal)];
+      return [verdict('generator', 'passed'), await this.#runTests(regenerated.overlay)];
     }
-    if (layers.includes('types')) {
-      const began = performance.now();
-      const typeError = this.#firstTypeError(texts);
-      record('types', began, typeError === null ? 'passed' : 'refused', typeError ?? '');
-      if (typeError !== null) return verdicts;
-    }
-    const running = layers.filter((layer): layer is RunLayer => layer !== 'generator' && layer !== 'types');
-    if (running.length === 0) return verdicts;
-    return [...verdicts, ...(await this.#run(overlay, { layers: running, effort, all }))];
+    // The type check loads only spec/, and some named bugs change runtime/.
+    if (Object.keys(texts).some((path) => !path.startsWith('spec/'))) return [await this.#runTests(texts)];
+    const typeError = this.#firstTypeError(texts);
+    if (typeError !== null) return [verdict('types', 'refused', typeError)];
+    return [verdict('types', 'passed'), await this.#runTests(texts)];
   }
 
   close(): void {
@@ -78,20 +60,36 @@ export class LayerRunner {
     return null;
   }
 
-  async #run(overlay: Overlay, request: LayerRequest): Promise<readonly LayerVerdict[]> {
+  /** Uses a separate process, because a mutant may loop forever or exhaust the memory. */
+  async #runTests(overlay: Overlay): Promise<LayerVerdict> {
     const outfile = join(this.#folder, 'mutant.mjs');
-    await bundle(this.#root, overlay, {
-      entry: entryFor(this.#root),
-      alias: { vitest: './tools/edit/mutate/layers/sentences.ts' },
-      outfile,
+    const alias = { vitest: TEST_RUNNER };
+    await bundle(this.#root, overlay, { entry: entryFor(this.#root), alias, outfile });
+    const began = performance.now();
+    const child = fork(outfile, {
+      execArgv: [`--max-old-space-size=${MAX_MEGABYTES}`],
+      stdio: 'ignore',
+      timeout: TIMEOUT_MS,
+      killSignal: 'SIGKILL',
     });
-    const child = fork(outfile, { execArgv: [`--max-old-space-size=${MAX_MEGABYTES}`], stdio: 'ignore' });
-    child.send(request);
-    return verdictsOf(child, request);
+    let reported: LayerVerdict | null = null;
+    child.once('message', (verdict: LayerVerdict) => {
+      reported = verdict;
+    });
+    // Unlike 'exit', 'close' is emitted only after the last message has been delivered.
+    await once(child, 'close');
+    const message = child.killed
+      ? `The tests did not finish within ${TIMEOUT_MS / 1000} s.`
+      : 'The process ran out of memory or exited early.';
+    return (
+      reported ?? { layer: 'sentences', outcome: 'hung', ms: Math.round(performance.now() - began), message }
+    );
   }
 }
 
-/** Runs the layers with the test files for the sentences of the paper, and for the scenarios. */
+const TEST_RUNNER = './tools/edit/mutate/test-runner.ts';
+
+/** The entry point of the bundle, which runs all files of test/paper and test/scenarios. */
 function entryFor(root: string): string {
   const files = ['test/paper', 'test/scenarios'].flatMap((folder) =>
     readdirSync(join(root, folder))
@@ -99,33 +97,7 @@ function entryFor(root: string): string {
       .sort()
       .map((name) => `'${folder}/${name}': () => import('./${folder}/${name}'),`),
   );
-  return `import { serveLayers } from './tools/edit/mutate/layers/run-layers.ts';\nserveLayers({ ${files.join(' ')} });\n`;
-}
-
-function verdictsOf(child: ChildProcess, request: LayerRequest): Promise<readonly LayerVerdict[]> {
-  const verdicts: LayerVerdict[] = [];
-  const began = performance.now();
-  let reason = 'The process ran out of memory, or ended by itself.';
-  const stop = () => {
-    reason = `The process reported nothing for ${MAX_SILENCE_MS / 1000} s.`;
-    child.kill('SIGKILL');
-  };
-  let timer = setTimeout(stop, MAX_SILENCE_MS);
-  return new Promise((resolve) => {
-    child.on('message', (message: LayerVerdict | 'alive') => {
-      clearTimeout(timer);
-      timer = setTimeout(stop, MAX_SILENCE_MS);
-      if (message !== 'alive') verdicts.push(message);
-    });
-    child.on('exit', () => {
-      clearTimeout(timer);
-      const layer = request.layers[verdicts.length];
-      const isOver = layer === undefined || (!request.all && verdicts.some(isKill));
-      const ms = Math.round(performance.now() - began);
-      if (!isOver) verdicts.push({ layer, outcome: 'hung', ms, message: reason, effort: null });
-      resolve(verdicts);
-    });
-  });
+  return `import { runAndReport } from '${TEST_RUNNER}';\nvoid runAndReport({ ${files.join(' ')} });\n`;
 }
 
 /** Checks whether a changed file of the specification still compiles. Unused names are allowed. */
@@ -139,7 +111,7 @@ class TypeCheck {
     this.#project.compilerOptions.set({ noUnusedLocals: false, noUnusedParameters: false });
   }
 
-  /** The first type error of the file if it had this text. Null if there is none. */
+  /** The first type error that the file would have with these contents. Null if there is none. */
   firstError(path: string, text: string): string | null {
     const file = this.#project.getSourceFileOrThrow(join(this.#root, path));
     const original = file.getFullText();

@@ -1,4 +1,4 @@
-/** A mutant: the specification with one small mistake. */
+/** A mutant: the specification with one small change. */
 
 import { createHash } from 'node:crypto';
 import type { Edit, Source } from '../../cluster/bugs/syntax.ts';
@@ -6,13 +6,13 @@ import type { Edit, Source } from '../../cluster/bugs/syntax.ts';
 export type MutantKind = 'chart' | 'rule' | 'named';
 
 export interface Mutant {
-  /** Names the place and the change. It has no line numbers, so edits elsewhere do not change the id. */
+  /** Names the location and the change. It has no line numbers, so edits elsewhere do not change the id. */
   readonly id: string;
   readonly kind: MutantKind;
   readonly path: string;
   /** The first changed line, from 1. */
   readonly line: number;
-  /** The complete new texts of the changed files, by path. */
+  /** The full contents of the changed files, by path. */
   readonly texts: Readonly<Record<string, string>>;
   /** The changed rule, or the rules that the changed transition names. */
   readonly rules: readonly string[];
@@ -20,13 +20,13 @@ export interface Mutant {
   readonly span: readonly [number, number];
 }
 
-export function fingerprintOf(texts: Readonly<Record<string, string>>): string {
+function fingerprintOf(texts: Readonly<Record<string, string>>): string {
   const hash = createHash('sha256');
   for (const path of Object.keys(texts).sort()) hash.update(`${path}\0${texts[path]}\0`);
   return hash.digest('hex').slice(0, 32);
 }
 
-/** One small mistake in the text of a chart or rule. */
+/** One mutation of the source of a chart or rule. */
 export interface Change {
   /** A short description, which becomes a part of the mutant's id. */
   readonly what: string;
@@ -35,10 +35,7 @@ export interface Change {
   readonly elsewhere?: Source;
 }
 
-/**
- * Drops mutants with the same text as another one, or as the original. Adds a number to an id that is already
- * used.
- */
+/** Drops mutants whose source equals another mutant's or the original. Appends a number to duplicate ids. */
 export function distinct(
   mutants: Iterable<Mutant>,
   originals: Readonly<Record<string, string>>,
@@ -49,21 +46,10 @@ export function distinct(
   for (const mutant of mutants) {
     const count = (ids.get(mutant.id) ?? 0) + 1;
     ids.set(mutant.id, count);
-    const print = fingerprintOf(mutant.texts);
-    if (seen.has(print)) continue;
-    seen.add(print);
+    const fingerprint = fingerprintOf(mutant.texts);
+    if (seen.has(fingerprint)) continue;
+    seen.add(fingerprint);
     kept.push(count === 1 ? mutant : { ...mutant, id: `${mutant.id} (${count})` });
   }
   return kept;
 }
-
-/** A mutant that behaves like the original. No test can kill it. */
-export interface Equivalent {
-  /** The whole id of a mutant. */
-  readonly id: string;
-  readonly why: string;
-}
-
-/** Several equivalents with the same reason. */
-export const group = (why: string, ids: readonly string[]): readonly Equivalent[] =>
-  ids.map((id) => ({ id, why }));

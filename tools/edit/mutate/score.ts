@@ -1,13 +1,10 @@
 /** Counts killed and surviving mutants, and computes the score. */
 
-import type { Judged } from './judge-mutants.ts';
-import { type Layer, layers } from './layers/layer.ts';
-import type { Equivalent } from './mutant.ts';
+import { type Judged, type Layer, layers } from './layer.ts';
 
 export interface Counts {
   mutants: number;
   refused: number;
-  equivalent: number;
   killed: number;
   survived: number;
 }
@@ -22,26 +19,22 @@ export interface LayerCounts {
 
 export interface Score {
   readonly counts: Counts;
-  /** killed / (mutants − refused − equivalent), in percent. Null if this would divide by zero. */
+  /** killed / (mutants − refused), in percent. Null if this would divide by zero. */
   readonly score: number | null;
   /** The same without the mutants that the generator refuses to compile. */
   readonly scoreOfCompiled: number | null;
   readonly layers: Readonly<Record<Layer, LayerCounts>>;
   readonly files: Readonly<Record<string, Counts>>;
   readonly survivors: readonly Judged[];
-  /** Mutants that are listed as equivalent, but were killed. */
-  readonly refuted: readonly Judged[];
 }
 
-export function scoreOf(all: readonly Judged[], equivalents: readonly Equivalent[]): Score {
-  const equivalent = new Set(equivalents.map(({ id }) => id));
-  const isEquivalent = ({ mutant }: Judged) => equivalent.has(mutant.id);
+export function scoreOf(all: readonly Judged[]): Score {
   const files: Record<string, Counts> = {};
   const counts = emptyCounts();
   for (const result of all) {
     const { path } = result.mutant;
     files[path] ??= emptyCounts();
-    for (const each of [counts, files[path]]) count(each, result, isEquivalent(result));
+    for (const each of [counts, files[path]]) count(each, result);
   }
   const refusedCharts = all.filter(({ killer }) => killer?.layer === 'generator').length;
   const judged = counts.killed + counts.survived;
@@ -51,18 +44,16 @@ export function scoreOf(all: readonly Judged[], equivalents: readonly Equivalent
     scoreOfCompiled: percent(counts.killed - refusedCharts, judged - refusedCharts),
     layers: Object.fromEntries(layers.map((layer) => [layer, layerCounts(all, layer)])) as Score['layers'],
     files,
-    survivors: all.filter((result) => result.killer === null && !result.isRefused && !isEquivalent(result)),
-    refuted: all.filter((result) => result.killer !== null && isEquivalent(result)),
+    survivors: all.filter((result) => result.killer === null && !result.isRefused),
   };
 }
 
-const emptyCounts = (): Counts => ({ mutants: 0, refused: 0, equivalent: 0, killed: 0, survived: 0 });
+const emptyCounts = (): Counts => ({ mutants: 0, refused: 0, killed: 0, survived: 0 });
 
-function count(counts: Counts, { killer, isRefused }: Judged, isEquivalent: boolean): void {
+function count(counts: Counts, { killer, isRefused }: Judged): void {
   counts.mutants += 1;
   if (isRefused) counts.refused += 1;
   else if (killer !== null) counts.killed += 1;
-  else if (isEquivalent) counts.equivalent += 1;
   else counts.survived += 1;
 }
 
@@ -79,7 +70,7 @@ function layerCounts(all: readonly Judged[], layer: Layer): LayerCounts {
 const percent = (part: number, whole: number) =>
   whole === 0 ? null : Math.round((10_000 * part) / whole) / 100;
 
-export function median(numbers: readonly number[]): number | null {
+function median(numbers: readonly number[]): number | null {
   const sorted = [...numbers].sort((one, other) => one - other);
   return sorted[Math.floor(sorted.length / 2)] ?? null;
 }

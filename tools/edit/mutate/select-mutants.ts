@@ -5,22 +5,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodesIn, Source, ts } from '../../cluster/bugs/syntax.ts';
 import type { Settings } from './command-line.ts';
-import { equivalents } from './equivalents.ts';
 import type { Mutant } from './mutant.ts';
 
-type Selection = Pick<Settings, 'only' | 'changed' | 'named' | 'unknown' | 'sample' | 'seed'>;
-
-const known = new Set(equivalents.map(({ id }) => id));
+type Selection = Pick<Settings, 'only' | 'changed' | 'named' | 'sample' | 'seed'>;
 
 export function selected(root: string, mutants: readonly Mutant[], selection: Selection): readonly Mutant[] {
-  const { only, changed, named, unknown, sample, seed } = selection;
+  const { only, changed, named, sample, seed } = selection;
   const isTouched = changed === null ? () => true : touchedSince(root, changed);
   const chosen = mutants.filter(
     (mutant) =>
-      (only === null || mutant.id.includes(only)) &&
-      (!named || mutant.kind === 'named') &&
-      !(unknown && known.has(mutant.id)) &&
-      isTouched(mutant),
+      (only === null || mutant.id.includes(only)) && (!named || mutant.kind === 'named') && isTouched(mutant),
   );
   return sample === null ? chosen : sampled(chosen, sample, seed);
 }
@@ -73,7 +67,7 @@ function hunksSince(root: string, commit: string): readonly Hunk[] {
     const given = ['diff', '--unified=0', '--no-color', commit, '--', 'spec', 'runtime'];
     return hunksIn(execFileSync('git', given, { cwd: root, encoding: 'utf8', stdio: 'pipe' }));
   } catch (cause) {
-    throw new Error(`Cannot compare with ${commit}: git does not know this commit. Give another one.`, {
+    throw new Error(`Cannot compare with ${commit}: git does not know this commit. Name another one.`, {
       cause,
     });
   }
@@ -90,12 +84,12 @@ function rulesIn(root: string, { path, from, through }: Hunk): readonly string[]
   for (let size = -1; size !== touched.size; ) {
     size = touched.size;
     for (const rule of rules)
-      if (rule.name !== undefined && names(rule, touched)) touched.add(rule.name.text);
+      if (rule.name !== undefined && refersTo(rule, touched)) touched.add(rule.name.text);
   }
   return [...touched];
 }
 
-function names(rule: ts.Node, wanted: ReadonlySet<string>): boolean {
+function refersTo(rule: ts.Node, wanted: ReadonlySet<string>): boolean {
   return nodesIn(rule).some((node) => ts.isIdentifier(node) && wanted.has(node.text));
 }
 

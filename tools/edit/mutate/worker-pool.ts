@@ -2,8 +2,9 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { LayerRunner, type Task } from './layer-runner.ts';
-import type { LayerVerdict } from './layers/layer.ts';
+import type { Overlay } from '../../cluster/bugs/bundle.ts';
+import type { LayerVerdict } from './layer.ts';
+import { LayerRunner } from './layer-runner.ts';
 
 /** The argument that makes the program a worker. */
 export const workerFlag = '--worker';
@@ -25,12 +26,12 @@ export class WorkerPool {
     this.#idle = Array.from({ length: count }, () => this.#startWorker());
   }
 
-  /** Resolves when a worker has finished the task. Tasks begin in the order of the calls. */
-  async judge(task: Task): Promise<readonly LayerVerdict[]> {
+  /** Runs a mutant on the next free worker. Mutants start in the order of the calls. */
+  async judge(texts: Overlay): Promise<readonly LayerVerdict[]> {
     const worker =
       this.#idle.shift() ?? (await new Promise<ChildProcess>((take) => this.#waiting.push(take)));
     try {
-      return await send(worker, task);
+      return await send(worker, texts);
     } finally {
       const free = this.#retireIfOld(worker) ? this.#startWorker() : worker;
       const next = this.#waiting.shift();
@@ -49,7 +50,7 @@ export class WorkerPool {
     return worker;
   }
 
-  /** Ends the worker if it has reached the maximum number of tasks. */
+  /** Stops the worker if it has reached the maximum number of tasks. */
   #retireIfOld(worker: ChildProcess): boolean {
     const count = (this.#taskCounts.get(worker) ?? 0) + 1;
     this.#taskCounts.set(worker, count);
@@ -60,24 +61,24 @@ export class WorkerPool {
   }
 }
 
-function send(worker: ChildProcess, task: Task): Promise<readonly LayerVerdict[]> {
+function send(worker: ChildProcess, texts: Overlay): Promise<readonly LayerVerdict[]> {
   return new Promise((resolve, reject) => {
     const onExit = (code: number | null) =>
-      reject(new Error(`The worker ${worker.pid} ended with ${code ?? 'a signal'}.`));
+      reject(new Error(`The worker ${worker.pid} exited with ${code ?? 'a signal'}.`));
     worker.once('exit', onExit);
     worker.once('message', (verdicts) => {
       worker.off('exit', onExit);
       resolve(verdicts as readonly LayerVerdict[]);
     });
-    worker.send(task);
+    worker.send(texts);
   });
 }
 
 /** Runs in a worker: judges the mutants that the pool sends. */
 export function serveTasks(root: string): void {
   const runner = new LayerRunner(root, join(root, '.cache', 'mutate', `worker-${process.pid}`));
-  process.on('message', async (task: Task) => {
-    process.send?.(await runner.judge(task));
+  process.on('message', async (texts: Overlay) => {
+    process.send?.(await runner.judge(texts));
   });
   process.on('disconnect', () => {
     runner.close();

@@ -1,28 +1,27 @@
 /**
- * Makes all mutants of a chart: of its transitions, of its states, and of the transitions that a role
- * inherits.
+ * Creates all mutants of a chart: of its transitions, its states, and the transitions that a role inherits.
  */
 
 import { type Edit, propertyOf, type Source, ts } from '../../../cluster/bugs/syntax.ts';
 import type { Change, Mutant } from '../mutant.ts';
 import {
-  type ChartPlaces,
-  chartPlacesOf,
+  type ChartNodes,
+  chartNodesOf,
   rulesNamedIn,
-  type StatePlace,
-  type TransitionPlace,
-} from './chart-places.ts';
+  type StateNode,
+  type TransitionNode,
+} from './chart-nodes.ts';
 import { actionChanges, conjunctsOf, guardChanges, targetChanges } from './transition-changes.ts';
 
 /** `sources` are all files of one chart. */
 export function* chartMutants(sources: readonly Source[]): Generator<Mutant> {
-  const chart = chartPlacesOf(sources);
+  const chart = chartNodesOf(sources);
   for (const source of sources) {
     for (const transition of chart.transitions.filter(({ state }) => state.source === source)) {
       for (const change of transitionChanges(source, chart, transition))
         yield mutantOf(source, nameOf(chart, transition), transition.branch, change);
     }
-    for (const state of chart.states.filter((place) => place.source === source)) {
+    for (const state of chart.states.filter((each) => each.source === source)) {
       for (const change of stateChanges(source, chart, state))
         yield mutantOf(source, state.path || chart.id, state.object, change);
     }
@@ -33,7 +32,7 @@ export function* chartMutants(sources: readonly Source[]): Generator<Mutant> {
  * Such as 'leader on ClientProposal if backlogIsFull'. Without the position among the branches, so that a new
  * branch does not rename the others.
  */
-function nameOf({ id }: ChartPlaces, { state, trigger, branch }: TransitionPlace): string {
+function nameOf({ id }: ChartNodes, { state, trigger, branch }: TransitionNode): string {
   const guard = ts.isObjectLiteralExpression(branch) ? propertyOf(branch, 'guard') : undefined;
   const conditions = guard === undefined ? [] : conjunctsOf(guard.initializer).map(textWithoutQuotes);
   const name = `${state.path || id} ${trigger}`;
@@ -42,12 +41,12 @@ function nameOf({ id }: ChartPlaces, { state, trigger, branch }: TransitionPlace
 
 const textWithoutQuotes = (node: ts.Node) => node.getText().replace(/\s+/g, ' ').replaceAll("'", '');
 
-function mutantOf(source: Source, place: string, around: ts.Node, change: Change): Mutant {
+function mutantOf(source: Source, location: string, around: ts.Node, change: Change): Mutant {
   const { what, edits, elsewhere = source } = change;
   const line = elsewhere.lineOf(Math.min(...edits.map(({ start }) => start)) + 1);
   const isHere = elsewhere === source;
   return {
-    id: `chart: ${place}: ${what}`,
+    id: `chart: ${location}: ${what}`,
     kind: 'chart',
     path: elsewhere.path,
     line,
@@ -59,8 +58,8 @@ function mutantOf(source: Source, place: string, around: ts.Node, change: Change
 
 function* transitionChanges(
   source: Source,
-  chart: ChartPlaces,
-  transition: TransitionPlace,
+  chart: ChartNodes,
+  transition: TransitionNode,
 ): Generator<Change> {
   const { branch } = transition;
   if (ts.isObjectLiteralExpression(branch)) {
@@ -75,8 +74,8 @@ function* transitionChanges(
 /** Drops a branch, or tries it after the next one. Drops a timer, or replaces it by another one. */
 function* branchChanges(
   source: Source,
-  chart: ChartPlaces,
-  { list, position, property, owner, trigger }: TransitionPlace,
+  chart: ChartNodes,
+  { list, position, property, owner, trigger }: TransitionNode,
 ): Generator<Change> {
   if (list === null || list.elements.length === 1) {
     yield {
@@ -95,18 +94,18 @@ function* branchChanges(
 }
 
 /** The names of all timers in the chart. */
-function timersIn({ transitions }: ChartPlaces): readonly string[] {
+function timersIn({ transitions }: ChartNodes): readonly string[] {
   const timers = transitions.flatMap(({ trigger }) =>
     trigger.startsWith('after ') ? [trigger.slice(6)] : [],
   );
   return [...new Set(timers)];
 }
 
-/** Switches off a transition of the machine in one role. All roles inherit such transitions. */
+/** Disables a root transition, which all roles inherit, in one role. */
 function* inheritanceChanges(
   source: Source,
-  chart: ChartPlaces,
-  { branch, trigger }: TransitionPlace,
+  chart: ChartNodes,
+  { branch, trigger }: TransitionNode,
 ): Generator<Change> {
   const event = trigger.startsWith('on ') ? trigger.slice(3) : null;
   if (event === null || !ts.isObjectLiteralExpression(branch)) return;
@@ -135,7 +134,7 @@ function shadow(
   return source.replace(own, `[${[...branches.map((branch) => source.textOf(branch)), nothing].join(', ')}]`);
 }
 
-function* stateChanges(source: Source, chart: ChartPlaces, state: StatePlace): Generator<Change> {
+function* stateChanges(source: Source, chart: ChartNodes, state: StateNode): Generator<Change> {
   yield* actionChanges(source, state.object, 'entry');
   yield* actionChanges(source, state.object, 'exit');
   const initial = propertyOf(state.object, 'initial')?.initializer;

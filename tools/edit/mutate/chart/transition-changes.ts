@@ -1,8 +1,8 @@
-/** Small mistakes in the guard, the actions and the target of a transition. */
+/** Mutations of the guard, the actions and the target of a transition. */
 
 import { propertyOf, type Source, ts } from '../../../cluster/bugs/syntax.ts';
 import type { Change } from '../mutant.ts';
-import type { ChartPlaces, TransitionPlace } from './chart-places.ts';
+import type { ChartNodes, TransitionNode } from './chart-nodes.ts';
 
 /** Drops or negates each operand of the guard's `and`, and drops the whole guard. */
 export function* guardChanges(source: Source, transition: ts.ObjectLiteralExpression): Generator<Change> {
@@ -66,8 +66,8 @@ const listOf = (actions: readonly string[]) =>
 /** Replaces the target by every other state, drops it, and adds or drops `reenter`. */
 export function* targetChanges(
   source: Source,
-  chart: ChartPlaces,
-  { state, branch }: TransitionPlace,
+  chart: ChartNodes,
+  { state, branch }: TransitionNode,
 ): Generator<Change> {
   if (!ts.isObjectLiteralExpression(branch)) return;
   const target = propertyOf(branch, 'target');
@@ -90,7 +90,7 @@ export function* targetChanges(
   const withoutTarget = source.remove(branch.properties, branch.properties.indexOf(target));
   if (reenter === undefined) {
     yield { what: `target ${current} dropped`, edits: [withoutTarget] };
-    // A transition to a state outside its own always leaves and enters the target, with or without `reenter`.
+    // A transition out of its source state always exits and enters, with or without `reenter`.
     if (`${current}.`.startsWith(state.path === '' ? '' : `${state.path}.`))
       yield { what: 'reenter added', edits: add('reenter: true') };
     return;
@@ -101,7 +101,7 @@ export function* targetChanges(
 }
 
 /** All states except initial ones, because a transition to their parent enters them. */
-function goals(chart: ChartPlaces): readonly string[] {
+function goals(chart: ChartNodes): readonly string[] {
   const initial = new Set(
     chart.states.map(({ path, object }) => {
       const child = propertyOf(object, 'initial')?.initializer;

@@ -1,4 +1,4 @@
-/** Makes all mutants of a file of rules: applies every operator to every node of each function's body. */
+/** Creates all mutants of a rules file: applies every operator to every node of each function body. */
 
 import { nodesIn, type Source, snippet, ts } from '../../../cluster/bugs/syntax.ts';
 import type { Change, Mutant } from '../mutant.ts';
@@ -38,7 +38,7 @@ function mutantOf(source: Source, rule: ts.FunctionDeclaration, { what, edits }:
   };
 }
 
-/** Replaces a copy of a list, set or object by the original, so that both share their data. */
+/** Replaces a copy of an array, set or object with the original, which introduces aliasing. */
 function* copyChanges(source: Source, node: ts.Node): Generator<Change> {
   const original = originalOf(node);
   if (original === null) return;
@@ -47,7 +47,8 @@ function* copyChanges(source: Source, node: ts.Node): Generator<Change> {
 }
 
 /**
- * The expression that `list.slice()`, `new Set(set)` or `{ ...object }` copies. Null if the node is no copy.
+ * The expression that `list.slice()`, `new Set(set)` or `{ ...object }` copies. Null if the node is not a
+ * copy.
  */
 function originalOf(node: ts.Node): ts.Expression | null {
   if (ts.isCallExpression(node) && ts.isPropertyAccessExpression(node.expression)) {
@@ -99,8 +100,8 @@ const isMovable = (node: ts.Statement) => !ts.isVariableStatement(node) && !ts.i
 const hasEffect = (node: ts.Statement) => /\beffects\b/.test(node.getText());
 
 /**
- * Drops calls, assignments, jumps and loops. Without a declaration the code would not compile, and the parts
- * of an `if` are changed one by one.
+ * Drops calls, assignments, jumps and loops. Declarations stay because the code would not compile without
+ * them, and the parts of an `if` are mutated individually.
  */
 function* statementChanges(source: Source, node: ts.Node): Generator<Change> {
   const canBeDropped =

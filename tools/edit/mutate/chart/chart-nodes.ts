@@ -2,7 +2,7 @@
 
 import { propertyOf, type Source, ts } from '../../../cluster/bugs/syntax.ts';
 
-export interface StatePlace {
+export interface StateNode {
   /** The file that defines the state. */
   readonly source: Source;
   /** The path in the chart, such as 'follower.hearing'. '' for the machine itself. */
@@ -10,8 +10,8 @@ export interface StatePlace {
   readonly object: ts.ObjectLiteralExpression;
 }
 
-export interface TransitionPlace {
-  readonly state: StatePlace;
+export interface TransitionNode {
+  readonly state: StateNode;
   /** Such as 'on PreVoteRequest', 'after electionTimeout' or 'always'. */
   readonly trigger: string;
   /** The index among the branches of this trigger. */
@@ -24,14 +24,14 @@ export interface TransitionPlace {
   readonly owner: ts.ObjectLiteralExpression;
 }
 
-export interface ChartPlaces {
+export interface ChartNodes {
   readonly id: string;
-  readonly states: readonly StatePlace[];
-  readonly transitions: readonly TransitionPlace[];
+  readonly states: readonly StateNode[];
+  readonly transitions: readonly TransitionNode[];
 }
 
 /** `sources` are the file with the machine, and those with its roles. */
-export function chartPlacesOf(sources: readonly Source[]): ChartPlaces {
+export function chartNodesOf(sources: readonly Source[]): ChartNodes {
   const states = sources.flatMap(statesIn);
   const machine = states.find(({ path }) => path === '');
   const id = machine && propertyOf(machine.object, 'id')?.initializer;
@@ -42,7 +42,7 @@ export function chartPlacesOf(sources: readonly Source[]): ChartPlaces {
   };
 }
 
-function statesIn(source: Source): readonly StatePlace[] {
+function statesIn(source: Source): readonly StateNode[] {
   return source.tree.statements.filter(ts.isVariableStatement).flatMap((statement) =>
     statement.declarationList.declarations.flatMap((declaration) => {
       const found = configurationOf(declaration.initializer);
@@ -61,7 +61,7 @@ function configurationOf(value: ts.Expression | undefined) {
   return isChart && object !== undefined && ts.isObjectLiteralExpression(object) ? { call, object } : null;
 }
 
-function* statesBelow(state: StatePlace): Generator<StatePlace> {
+function* statesBelow(state: StateNode): Generator<StateNode> {
   yield state;
   const children = propertyOf(state.object, 'states')?.initializer;
   if (children === undefined || !ts.isObjectLiteralExpression(children)) return;
@@ -76,7 +76,7 @@ function* statesBelow(state: StatePlace): Generator<StatePlace> {
   }
 }
 
-function* transitionsOf(state: StatePlace): Generator<TransitionPlace> {
+function* transitionsOf(state: StateNode): Generator<TransitionNode> {
   for (const key of ['on', 'after'] as const) {
     const triggers = propertyOf(state.object, key)?.initializer;
     if (triggers === undefined || !ts.isObjectLiteralExpression(triggers)) continue;
@@ -90,9 +90,9 @@ function* transitionsOf(state: StatePlace): Generator<TransitionPlace> {
 }
 
 function* branchesOf(
-  state: StatePlace,
-  where: Pick<TransitionPlace, 'trigger' | 'property' | 'owner'>,
-): Generator<TransitionPlace> {
+  state: StateNode,
+  where: Pick<TransitionNode, 'trigger' | 'property' | 'owner'>,
+): Generator<TransitionNode> {
   const value = where.property.initializer;
   const list = ts.isArrayLiteralExpression(value) ? value : null;
   const branches = list === null ? [value] : list.elements;

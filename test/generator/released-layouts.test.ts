@@ -3,7 +3,7 @@
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { emitCodec, LAYOUTS_FILE } from '../../tools/generate/codec/emit-codec.ts';
 import { changedLayouts } from '../../tools/generate/mistakes/changed-layouts.ts';
-import { textsOf } from '../../tools/generate/mistakes/corrected-spec.ts';
+import { readSources } from '../../tools/generate/mistakes/spec-sources.ts';
 import { ChartRefused } from '../../tools/generate/refusal.ts';
 import { SpecSource } from '../../tools/generate/source.ts';
 import { generatedProblems } from '../../tools/generate/type-check.ts';
@@ -42,7 +42,7 @@ beforeAll(() => {
 function changesIn(messages: string): readonly string[] {
   const workshop = workshopWith(messages);
   workshop.write({ 'spec/released-layouts.txt': released });
-  const changes = changedLayouts(workshop.root, textsOf(workshop.root), codecOf(workshop));
+  const changes = changedLayouts(workshop.root, readSources(workshop.root), codecOf(workshop));
   return changes.map(({ place, problem, fix }) => `${place} ${problem} ${fix}`);
 }
 

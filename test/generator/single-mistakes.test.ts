@@ -1,12 +1,12 @@
-/** One mistake gives one message, with its place and a fix. Two mistakes give two. */
+/** One error in the specification yields one message, at its location. */
 
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { emitCodec } from '../../tools/generate/codec/emit-codec.ts';
+import { refuseSyntaxError } from '../../tools/generate/mistakes/compiler-errors.ts';
 import { generateOrExplain } from '../../tools/generate/mistakes/explain.ts';
-import { syntaxMistakes } from '../../tools/generate/mistakes/syntax.ts';
-import { ChartRefused, type Refusal } from '../../tools/generate/refusal.ts';
+import { ChartRefused, type Refusal, Refusals, textOf } from '../../tools/generate/refusal.ts';
 import { specProblems, type TypeProblem } from '../../tools/generate/type-check.ts';
 import {
   type Mistake,
@@ -17,9 +17,9 @@ import {
   ofNames,
   ofSyntax,
   ofTypes,
-} from './single-mistakes.ts';
+} from './single-errors.ts';
 import { Workshop } from './workshop.ts';
-import { ofXState } from './xstate-mistakes.ts';
+import { ofXState } from './xstate-errors.ts';
 
 const mistakes = [...ofNames, ...ofImpureCode, ...ofCharts, ...ofXState, ...ofMessages, ...ofTypes];
 
@@ -96,7 +96,8 @@ function expectOnly(mistake: Mistake, told: readonly Refusal[]): void {
   const [complaint] = told as [Refusal];
   expect(complaint).toSatisfy((each: Refusal) => isAt(mistake, each), `is at ${mistake.at.join(': ')}`);
   expect(`${complaint.problem} ${complaint.fix}`).toContain(mistake.says);
-  expect(complaint.fix).not.toBe('');
+  // Only the compiler's own messages come without a fix.
+  if (![...ofSyntax, ...ofNames, ...ofTypes].includes(mistake)) expect(complaint.fix).not.toBe('');
 }
 
 it('complains of nothing in the specification in which the mistakes are made', async () => {
@@ -106,9 +107,10 @@ it('complains of nothing in the specification in which the mistakes are made', a
 it.each(ofSyntax)('complains once of $title', (mistake) => {
   make(mistake);
 
-  const { found } = syntaxMistakes(`spec/${mistake.change[0]}`, read(mistake.change[0]));
+  const refusals = new Refusals();
+  refuseSyntaxError(`spec/${mistake.change[0]}`, read(mistake.change[0]), refusals);
 
-  expectOnly(mistake, found);
+  expectOnly(mistake, refusals.all);
 });
 
 it.each(mistakes)('complains once of $title', async (mistake) => {
@@ -119,20 +121,36 @@ it.each(mistakes)('complains once of $title', async (mistake) => {
   expectOnly(mistake, told);
 });
 
-/** Pairs of different kinds of mistakes in different lines. */
-const pairs = [
-  ['a bracket too many in a rule', 'a misspelt target'],
-  ['a misspelt guard', 'a value that an action returns'],
-] as const;
+function named(title: string): Mistake {
+  return [...ofSyntax, ...mistakes].find((each) => each.title === title) as Mistake;
+}
 
-it.each(pairs)('complains of %s and of %s', async (...titles) => {
-  const both = [...ofSyntax, ...mistakes].filter(({ title }) => titles.some((each) => each === title));
+it('reports a syntax error alone, because no other check can read the file', async () => {
+  const bracket = named('a bracket too many in a rule');
+  make(bracket);
+  make(named('a misspelt target'));
+
+  expectOnly(bracket, await complaints());
+});
+
+it('reports an error in a chart together with a type error in a rule', async () => {
+  const both = [named('a misspelt guard'), named('a value that an action returns')];
   for (const mistake of both) make(mistake);
 
   const told = await complaints();
 
   expect(told).toHaveLength(2);
   for (const mistake of both) expect(told.filter((each) => isAt(mistake, each))).toHaveLength(1);
+});
+
+it('prints the message of the compiler with file, line and column', async () => {
+  workshop.plant('spec/rules/talking.ts', 'return own.rings >= 5;', 'return own.ring >= 5;');
+
+  const text = textOf(await complaints());
+
+  expect(text).toMatch(
+    /^spec\/rules\/talking\.ts:\d+:14\n {2}Property 'ring' does not exist on type 'Line'\. Did you mean 'rings'\?$/,
+  );
 });
 
 it('lists an unused rule, but generates the code', async () => {

@@ -5,7 +5,7 @@
 
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { ChartSyntax } from './chart-syntax.ts';
-import { pathOf, placeInStack, refuseState } from './mistakes/load-mistakes.ts';
+import { pathOf, placeInStack, refuseState } from './mistakes/load-errors.ts';
 import type { Refusals } from './refusal.ts';
 import type { ChartSource } from './source.ts';
 
@@ -50,17 +50,15 @@ function refuseFailure(source: ChartSource, syntax: ChartSyntax, error: unknown,
   if (refusals.all.some(({ topic }) => topic === message)) return;
   const bearing = { rank: 'cause', topic: message } as const;
   if (state !== null) {
-    refusals.add(state.place, state.problem, state.fix, { ...bearing, correction: state.correction });
+    refusals.add(state.place, state.problem, state.fix, bearing);
     return;
   }
-  const problem = `${cannotBuild} ${message.replace(/\s+/g, ' ')}`;
+  const problem = `The machine cannot be built: ${message.replace(/\s+/g, ' ')}`;
   const thrown = placeInStack(source, error);
   const fix =
     thrown === null ? 'Correct this state: XState refuses it.' : 'Correct this line: it throws the error.';
   refusals.add(thrown ?? placeOf(message, syntax), problem, fix, bearing);
 }
-
-export const cannotBuild = 'The machine cannot be built:';
 
 /** XState names the state by its id: 'server.follower.hearing'. */
 function placeOf(message: string, syntax: ChartSyntax): string {

@@ -14,7 +14,7 @@ import {
 import type { ChartSyntax } from './chart-syntax.ts';
 import { fixForName } from './check/names.ts';
 import { pascal } from './emit/names.ts';
-import { isTypo, replaceWord } from './mistakes/corrections.ts';
+import { isTypo } from './mistakes/suggestions.ts';
 import { readAlphabet } from './read-alphabet.ts';
 import { StateReader } from './read-states.ts';
 import type { Refusals } from './refusal.ts';
@@ -176,12 +176,8 @@ export function readExclusions(
   for (const key of Object.keys(meta).filter((each) => !known.includes(each))) {
     const meant = closestName(key, known);
     if (!isTypo(key, meant)) continue;
-    const correction = replaceWord(`${key}:`, `${meant}:`);
     const place = syntax.place(['meta', key]);
-    refusals.add(place, `meta.${key} has no meaning.`, `Did you mean '${meant}'?`, {
-      rank: 'cause',
-      correction,
-    });
+    refusals.add(place, `meta.${key} has no meaning.`, `Did you mean '${meant}'?`, { rank: 'cause' });
   }
   const read = (key: (typeof relations)[number]) => {
     const groups = meta[key] ?? [];

@@ -7,19 +7,20 @@ export interface Refusal {
   readonly column?: number | undefined;
   /** What is wrong, and why. */
   readonly problem: string;
-  /** What to do next. */
+  /** What to do next. Empty for a message of the compiler. */
   readonly fix: string;
 }
 
 export function textOf(refusals: readonly Refusal[]): string {
   const placeOf = ({ place, column }: Refusal) => (column === undefined ? place : `${place}:${column}`);
   return refusals
-    .map((refusal) => `${placeOf(refusal)}\n  ${refusal.problem}\n  Fix: ${refusal.fix}`)
+    .flatMap((refusal) => [
+      placeOf(refusal),
+      `  ${refusal.problem}`,
+      ...(refusal.fix === '' ? [] : [`  Fix: ${refusal.fix}`]),
+    ])
     .join('\n');
 }
-
-/** Corrects the text of a file of spec/. It must not add or remove lines. */
-export type Correction = (path: string, text: string) => string;
 
 /** The relation of a refusal to others. */
 export interface Bearing {
@@ -32,8 +33,6 @@ export interface Bearing {
    * Refusals with the same topic have the same cause. Only the first is shown, with the places of the others.
    */
   readonly topic?: string;
-  /** Corrects the mistake in a copy, so that the other checks can continue. */
-  readonly correction?: Correction | undefined;
 }
 
 type Found = Refusal & Bearing;
@@ -57,13 +56,7 @@ export class Refusals {
     const shown = ranks.map((rank) => this.#found.filter((found) => found.rank === rank));
     const first = shown.find((found) => found.length > 0);
     if (first === undefined) return null;
-    const corrections = first.flatMap(({ correction }) => correction ?? []);
-    const refused = new ChartRefused(
-      oneOfEachTopic(first),
-      corrections.length === first.length ? corrections : null,
-    );
-    refused.isLeftover = first === shown[2];
-    return refused;
+    return new ChartRefused(oneOfEachTopic(first), first === shown[2]);
   }
 
   /** Throws if there are refusals. */
@@ -99,15 +92,13 @@ export function sameAt(place: string, others: readonly { readonly place: string 
 export class ChartRefused extends Error {
   override readonly name = 'ChartRefused';
   readonly refusals: readonly Refusal[];
-  /** Null if a correction is not obvious. The other checks cannot continue then. */
-  readonly corrections: readonly Correction[] | null;
   /** True if all refusals can be results of mistakes that only the compiler finds. */
-  isLeftover = false;
+  readonly isLeftover: boolean;
 
-  constructor(refusals: readonly Refusal[], corrections: readonly Correction[] | null = null) {
+  constructor(refusals: readonly Refusal[], isLeftover = false) {
     const count = refusals.length === 1 ? 'one mistake' : `${refusals.length} mistakes`;
     super(`Nothing was generated: spec/ has ${count}:\n${textOf(refusals)}`);
     this.refusals = refusals;
-    this.corrections = corrections;
+    this.isLeftover = isLeftover;
   }
 }

@@ -1,7 +1,7 @@
 /** The features of XState that the generator does not support, and what to write instead. */
 
 import { closestName } from '../../runtime/raft/closest-name.ts';
-import { isTypo, replaceWord } from './mistakes/corrections.ts';
+import { causeOf, isTypo } from './mistakes/suggestions.ts';
 import {
   type Dialect,
   guardInCode,
@@ -126,8 +126,7 @@ function misspelt(key: string, known: ReadonlySet<string>): Unsupported | undefi
   const similar = key in fixFor ? null : closestName(key, known);
   const meant = other !== undefined && known.has(other) ? other : isTypo(key, similar) ? similar : undefined;
   if (meant === undefined) return undefined;
-  const bearing = { rank: 'cause', topic: key, correction: replaceWord(`${key}:`, `${meant}:`) } as const;
-  return { problem: `'${key}' has no meaning here.`, fix: `Did you mean '${meant}'?`, bearing };
+  return { problem: `'${key}' has no meaning here.`, fix: `Did you mean '${meant}'?`, bearing: causeOf(key) };
 }
 
 function insteadOfDelay(value: unknown): Unsupported | undefined {

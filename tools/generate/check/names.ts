@@ -1,6 +1,7 @@
 /** Checks names in the source text, because later steps would silently drop or confuse them. */
 
 import type { ChartSyntax } from '../chart-syntax.ts';
+import { positionAt, type Sources } from '../mistakes/spec-sources.ts';
 import type { Refusals } from '../refusal.ts';
 import { Node, type SpecSource } from '../source.ts';
 
@@ -68,4 +69,30 @@ function problemOf(key: string): string | null {
   }
   if (!key.includes('.')) return null;
   return `The state '${key}' has a dot in its name: XState reads the dot as the separator between a state and its child.`;
+}
+
+const eventDeclaration = /^export interface (\w+)[^{]*\{[^}]*?\breadonly type: '(?=(\w+)')/gm;
+
+/**
+ * Two events or messages must not have the same `type`. TypeScript accepts the declarations, and reports
+ * errors only where they are used.
+ */
+export function checkEventTypes(sources: Sources, refusals: Refusals): void {
+  for (const [path, text] of sources) {
+    const events = [...text.matchAll(eventDeclaration)].map(
+      ({ 0: head, 1: name = '', 2: type = '', index }) => ({
+        name,
+        type,
+        at: index + head.length,
+      }),
+    );
+    for (const { name, type, at } of events) {
+      const other = events.find((each) => each.type === type && each.name !== name);
+      // The event that is named after the type is taken to be correct, or else the first one.
+      if (other === undefined || name === type || (other.name !== type && at < other.at)) continue;
+      const { place, column } = positionAt(path, text, at);
+      const problem = `${name} and ${other.name} both have the type '${type}'.`;
+      refusals.add(place, problem, `Write \`type: '${name}'\`.`, { column, rank: 'cause' });
+    }
+  }
 }

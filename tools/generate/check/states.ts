@@ -1,7 +1,7 @@
 /** States: each can be reached, and handles only known events. */
 
 import { type AnyChart, type ChartState, endsChart, leavesOf, titleOf, triggerText } from '../chart.ts';
-import { causeOf, nextStep } from '../mistakes/corrections.ts';
+import { causeOf, nextStep } from '../mistakes/suggestions.ts';
 import { activeLeaves, initialPlan, planOf } from '../plan.ts';
 import type { Refusals } from '../refusal.ts';
 
@@ -87,6 +87,6 @@ export function refuseUnknownEvents(chart: AnyChart, refusals: Refusals): void {
     const meant = unhandled.length === 1 ? unhandled : known;
     const declare = `Add it to the union in ${chart.eventUnion.file}`;
     const fix = nextStep(trigger.event, meant, declare);
-    refusals.add(list.place, problem, fix, causeOf(trigger.event, meant));
+    refusals.add(list.place, problem, fix, causeOf(trigger.event));
   }
 }

@@ -5,7 +5,7 @@ import { closestName } from '../../../runtime/raft/closest-name.ts';
 import { atomsOf } from '../../chart/guard.ts';
 import type { Chart } from '../chart.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
-import { causeOf, nextStep } from '../mistakes/corrections.ts';
+import { causeOf, nextStep } from '../mistakes/suggestions.ts';
 import type { ReadChart } from '../read-chart.ts';
 import { isRaise, raisesSameEvent } from '../read-rules.ts';
 import type { Refusals } from '../refusal.ts';
@@ -89,7 +89,7 @@ class UsageCheck {
     const declare = `Declare it in setup({ ${kind}s })`;
     const rule = kind === 'delay' ? undefined : this.#chart.rules.get(name);
     if (rule === undefined)
-      this.#refusals.add(place, problem, nextStep(name, declared, declare), causeOf(name, declared));
+      this.#refusals.add(place, problem, nextStep(name, declared, declare), causeOf(name));
     else
       this.#refusals.add(place, problem, `${declare}. ${rule.place} exports it.`, {
         rank: 'cause',
@@ -183,6 +183,6 @@ class UsageCheck {
     if (declared.includes(name) || meant === null)
       this.#refusals.add(place, problem, 'Correct the name, or delete it.', { rank: 'leftover' });
     // Without the relation, cases seem to be open that cannot happen.
-    else this.#refusals.add(place, problem, `Did you mean '${meant}'?`, causeOf(name, declared));
+    else this.#refusals.add(place, problem, `Did you mean '${meant}'?`, causeOf(name));
   }
 }

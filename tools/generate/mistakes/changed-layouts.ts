@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { LAYOUTS_FILE } from '../codec/emit-codec.ts';
 import type { GeneratedFile } from '../printer.ts';
 import type { Refusal } from '../refusal.ts';
-import type { Texts } from './names.ts';
+import type { Sources } from './spec-sources.ts';
 
 const RELEASED_FILE = 'spec/released-layouts.txt';
 
@@ -18,7 +18,7 @@ type Layouts = ReadonlyMap<number, ReadonlyMap<string, readonly string[]>>;
 /** `root` is the folder that contains spec/. Without the file nothing is released. */
 export function changedLayouts(
   root: string,
-  texts: Texts,
+  sources: Sources,
   files: readonly GeneratedFile[],
 ): readonly Refusal[] {
   const made = files.find(({ path }) => path === LAYOUTS_FILE);
@@ -31,7 +31,7 @@ export function changedLayouts(
     const own = Math.max(...[...present.keys()].filter((other) => other <= version));
     return differences(layout, present.get(own) ?? new Map(), next);
   });
-  return changes.map(({ type, field, ...refusal }) => ({ place: placeOf(texts, type, field), ...refusal }));
+  return changes.map(({ type, field, ...refusal }) => ({ place: placeOf(sources, type, field), ...refusal }));
 }
 
 interface Change extends Omit<Refusal, 'place'> {
@@ -125,8 +125,8 @@ function layoutsIn(text: string): Layouts {
 }
 
 /** The declaration of the field, or else of its type. */
-function placeOf(texts: Texts, type: string, field: string): string {
-  for (const [path, text] of texts) {
+function placeOf(sources: Sources, type: string, field: string): string {
+  for (const [path, text] of sources) {
     const start = text.search(new RegExp(`export interface ${type}\\b`));
     if (start === -1) continue;
     const inside = field === '' ? -1 : text.slice(start).search(new RegExp(`\\breadonly ${field}\\b`));

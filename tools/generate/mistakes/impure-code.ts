@@ -5,8 +5,8 @@
 
 import { posix } from 'node:path';
 import type { Refusal } from '../refusal.ts';
-import type { Texts } from './names.ts';
-import { positionAt } from './position.ts';
+import type { Sources } from './spec-sources.ts';
+import { positionAt } from './spec-sources.ts';
 
 const reason = 'A rule depends only on the state and the event, so that equal inputs give equal results.';
 const forValue = 'Let the runtime choose the value, and take it from a field of an event.';
@@ -69,8 +69,8 @@ export function impureWords(
   );
 }
 
-export function impureCode(texts: Texts): readonly Refusal[] {
-  return [...texts].flatMap(([path, text]) => {
+export function impureCode(sources: Sources): readonly Refusal[] {
+  return [...sources].flatMap(([path, text]) => {
     const code = withoutComments(text);
     // The machines contain the adapters for XState, which throw.
     const words = path.startsWith('spec/machines/') ? [] : impureWords(text);

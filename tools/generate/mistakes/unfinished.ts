@@ -3,7 +3,7 @@
 import type { GeneratedFile } from '../printer.ts';
 import type { Refusal } from '../refusal.ts';
 import type { TypeProblem } from '../type-check.ts';
-import type { Texts } from './names.ts';
+import type { Sources } from './spec-sources.ts';
 
 /** Unused names. Many other mistakes cause them. */
 const UNUSED = new Set([6133, 6138, 6192, 6196, 6198, 6199]);
@@ -11,12 +11,12 @@ export const isUnusedName = ({ code }: TypeProblem) => UNUSED.has(code);
 
 /** `problems` are the errors of the compiler, and `files` is the generated code. */
 export function unfinished(
-  texts: Texts,
+  sources: Sources,
   problems: readonly TypeProblem[],
   files: readonly GeneratedFile[],
 ): readonly Refusal[] {
-  const rules = exportedRules(texts);
-  return [...unusedNames(problems), ...unusedRules(rules, texts, files), ...uncitedRules(rules)];
+  const rules = exportedRules(sources);
+  return [...unusedNames(problems), ...unusedRules(rules, sources, files), ...uncitedRules(rules)];
 }
 
 function unusedNames(problems: readonly TypeProblem[]): readonly Refusal[] {
@@ -34,9 +34,9 @@ interface ExportedRule {
   readonly comment: string;
 }
 
-function exportedRules(texts: Texts): readonly ExportedRule[] {
+function exportedRules(sources: Sources): readonly ExportedRule[] {
   const declaration = /(\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n)?export function (\w+)/g;
-  return [...texts]
+  return [...sources]
     .filter(([path]) => path.startsWith('spec/rules/'))
     .flatMap(([path, text]) =>
       [...text.matchAll(declaration)].map(({ 1: comment = '', 2: name = '', index }) => {
@@ -48,10 +48,10 @@ function exportedRules(texts: Texts): readonly ExportedRule[] {
 
 function unusedRules(
   rules: readonly ExportedRule[],
-  texts: Texts,
+  sources: Sources,
   files: readonly GeneratedFile[],
 ): readonly Refusal[] {
-  const all = [...texts.values(), ...files.map(({ text }) => text)].join('\n');
+  const all = [...sources.values(), ...files.map(({ text }) => text)].join('\n');
   return rules
     .filter(({ name }) => all.split(new RegExp(`\\b${name}\\b`)).length === 2)
     .map(({ name, place }) => ({

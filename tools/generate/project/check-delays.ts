@@ -1,6 +1,6 @@
 /** Delays: each name must be declared. XState would end such a timer at once. */
 
-import { causeOf, nextStep } from '../mistakes/corrections.ts';
+import { causeOf, nextStep } from '../mistakes/suggestions.ts';
 import type { Refusals } from '../refusal.ts';
 import type { ProjectChart } from './model.ts';
 
@@ -13,6 +13,6 @@ export function checkDelays({ chart, machine }: Read, refusals: Refusals): void 
     const { timer } = trigger;
     const problem = `The delay '${timer}' is not declared.`;
     const fix = nextStep(timer, declared, 'Declare it in setup({ delays }), or write a number');
-    refusals.add(place, problem, fix, causeOf(timer, declared));
+    refusals.add(place, problem, fix, causeOf(timer));
   }
 }

@@ -1,7 +1,7 @@
 /** Invoked work: the program does it, so only its name matters. */
 
 import { literalIn } from '../chart-syntax.ts';
-import { causeOf, nextStep } from '../mistakes/corrections.ts';
+import { causeOf, nextStep } from '../mistakes/suggestions.ts';
 import type { Refusals } from '../refusal.ts';
 import type { ProjectChart } from './model.ts';
 
@@ -24,7 +24,7 @@ export function checkInvocations({ machine, syntax, nodes }: Read, refusals: Ref
       const known = syntax.keysInSetup('actors');
       const problem = `The actor '${name}' is not declared.`;
       const fix = nextStep(name, known, 'Declare it in setup({ actors })');
-      refusals.add(syntax.place([...path, position]), problem, fix, causeOf(name, known));
+      refusals.add(syntax.place([...path, position]), problem, fix, causeOf(name));
     }
   }
 }

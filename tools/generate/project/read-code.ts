@@ -3,7 +3,7 @@
 import type { AnyStateMachine } from 'xstate';
 import type { Guard } from '../../chart/guard.ts';
 import { type ChartSyntax, literalIn } from '../chart-syntax.ts';
-import { causeOf, nextStep } from '../mistakes/corrections.ts';
+import { causeOf, nextStep } from '../mistakes/suggestions.ts';
 import { type Dialect, isUnsupported, type Unsupported } from '../read-rules.ts';
 import { type CallExpression, Node } from '../source.ts';
 import { asMessage, isFunction, onlyHere, resultOf } from './chart-functions.ts';
@@ -144,7 +144,7 @@ export class ChartCode implements Dialect {
       return { name, node: declared.value, params: isObject ? this.#valueAt(node, 'params') : undefined };
     const known = this.#syntax.keysInSetup(kind);
     const fix = nextStep(name, known, `Declare it in setup({ ${kind} })`);
-    return { problem: `The ${what} '${name}' is not declared.`, fix, bearing: causeOf(name, known) };
+    return { problem: `The ${what} '${name}' is not declared.`, fix, bearing: causeOf(name) };
   }
 
   #valueAt(node: Node, key: string): Node | undefined {

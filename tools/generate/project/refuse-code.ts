@@ -1,12 +1,9 @@
 /** Errors of syntax and of types, in spec/ and in the code that was compiled from it. */
 
-import { textsOf } from '../mistakes/corrected-spec.ts';
-import { explain } from '../mistakes/plain-words.ts';
-import { syntaxMistakes } from '../mistakes/syntax.ts';
+import { refuseSyntaxError, refuseTypeErrors } from '../mistakes/compiler-errors.ts';
 import { isUnusedName } from '../mistakes/unfinished.ts';
 import type { GeneratedFile } from '../printer.ts';
 import type { Refusals } from '../refusal.ts';
-import { syntaxErrors } from '../source.ts';
 import { projectProblems, type TypeProblem } from '../type-check.ts';
 import type { ProjectChart } from './model.ts';
 import type { ProjectSource } from './project-source.ts';
@@ -20,12 +17,7 @@ export interface Compiled {
 }
 
 export function refuseSyntax(source: ProjectSource, refusals: Refusals): void {
-  for (const file of source.chartFiles) {
-    const text = file.getFullText();
-    if (syntaxErrors(text).length === 0) continue;
-    for (const { place, column, problem, fix } of syntaxMistakes(source.pathOf(file), text).found)
-      refusals.add(place, problem, fix, { column });
-  }
+  for (const file of source.chartFiles) refuseSyntaxError(source.pathOf(file), file.getFullText(), refusals);
 }
 
 /** Wrong types in compiled code come from spec/, from types that are missing there, or from the generator. */
@@ -42,11 +34,7 @@ export async function refuseTypes(
   if (!isWrong && inSpec.length === 0) return;
   if (isWrong) refuseMissingTypes(charts, refusals);
   if (refusals.all.length > 0) return;
-  const texts = textsOf(folder);
-  for (const problem of inSpec) {
-    const { problem: what, fix } = explain(problem, texts);
-    refusals.add(`${problem.path}:${problem.line}`, what, fix, { column: problem.column });
-  }
+  refuseTypeErrors(inSpec, refusals);
   if (inSpec.length > 0) return;
   for (const { path, line, lines } of problems) {
     const written = files

@@ -1,6 +1,6 @@
 /** Features of XState that the generator refuses, and mistakes in the use of others. */
 
-import type { Mistake } from './single-mistakes.ts';
+import type { Mistake } from './single-errors.ts';
 
 const chart = 'machines/switchboard.machine.ts';
 const line = 'machines/line.machine.ts';
@@ -114,11 +114,6 @@ const guards: readonly Mistake[] = [
 
 const targets: readonly Mistake[] = [
   inTransition(
-    'a target without quotes',
-    'ShiftEnded: { target: deserted },',
-    "Write it in quotes: 'deserted'",
-  ),
-  inTransition(
     'a target with a slash',
     "ShiftEnded: { target: '../deserted' },",
     'is not the path of a state',
@@ -137,13 +132,13 @@ const targets: readonly Mistake[] = [
   inTransition(
     'a target inside a state that has none',
     "ShiftEnded: { target: 'deserted.back' },",
-    'has no states inside',
+    'has no substates',
   ),
   inTransition('an unknown id', "ShiftEnded: { target: '#nowhere' },", "No state has the id '#nowhere'"),
   inTransition(
     'a target inside a state without states',
     "ShiftEnded: { target: '.nowhere' },",
-    'has no states inside',
+    'has no substates',
   ),
   inTransition(
     'an empty list of branches',
@@ -249,12 +244,6 @@ const setups: readonly Mistake[] = [
     change: ['lines.ts', ' | HungUp;', ';'],
     at: [line, 'HungUp: ignore('],
     says: "The event 'HungUp' is not in LineEvent",
-  },
-  {
-    title: 'a rule that is a default export',
-    change: ['rules/switching.ts', 'export function callAll', 'export default function callAll'],
-    at: [chart, 'callAll, expireLine, closeDeadLine } = switching'],
-    says: 'without `default`',
   },
   {
     title: 'a machine with the id of another one',

@@ -4,13 +4,9 @@ import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { closestName } from '../../../runtime/raft/closest-name.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
-import { type Correction, type Refusal, sameAt } from '../refusal.ts';
+import { type Refusal, sameAt } from '../refusal.ts';
 import type { ChartSource, Node, SourceFile } from '../source.ts';
-import { isTypo, replaceWord } from './corrections.ts';
-
-interface WrongState extends Refusal {
-  readonly correction?: Correction | undefined;
-}
+import { isTypo } from './suggestions.ts';
 
 interface Failure {
   readonly source: ChartSource;
@@ -20,7 +16,7 @@ interface Failure {
 }
 
 /** `first` and `second` are the names in the message. */
-type Explain = (failure: Failure, first: string, second: string) => WrongState | null;
+type Explain = (failure: Failure, first: string, second: string) => Refusal | null;
 
 /** The messages of XState. */
 const explanations: readonly (readonly [pattern: RegExp, explain: Explain])[] = [
@@ -34,7 +30,7 @@ const explanations: readonly (readonly [pattern: RegExp, explain: Explain])[] = 
   [/Unable to retrieve child state '([^']+)' from '([^']+)'/, explainMissing],
 ];
 
-export function refuseState(source: ChartSource, syntax: ChartSyntax, message: string): WrongState | null {
+export function refuseState(source: ChartSource, syntax: ChartSyntax, message: string): Refusal | null {
   const [, from] = /state node '([^']+)'/.exec(message) ?? [];
   for (const [pattern, explain] of explanations) {
     const [found, first = '', second = ''] = pattern.exec(message) ?? [];
@@ -43,9 +39,9 @@ export function refuseState(source: ChartSource, syntax: ChartSyntax, message: s
   return null;
 }
 
-function explainMissing({ source, syntax, from }: Failure, name: string, parent: string): WrongState {
+function explainMissing({ source, syntax, from }: Failure, name: string, parent: string): Refusal {
   const [first, ...others] = mentions(source, name, ownLines(source, syntax, from ?? parent));
-  const { fix, correction } = fixFor(syntax, name, { from: from ?? parent, parent });
+  const fix = fixFor(syntax, name, { from: from ?? parent, parent });
   const also = sameAt(
     '',
     others.map((place) => ({ place })),
@@ -54,42 +50,42 @@ function explainMissing({ source, syntax, from }: Failure, name: string, parent:
     place: first ?? syntax.place(pathOf(parent)),
     problem: `There is no state '${name}' in '${parent}'.`,
     fix: `${fix}${also}`,
-    correction,
   };
 }
 
 /** `from` is the state with the transition, and `parent` the state in which XState looks for the name. */
-function fixFor(syntax: ChartSyntax, name: string, { from, parent }: { from: string; parent: string }) {
+function fixFor(
+  syntax: ChartSyntax,
+  name: string,
+  { from, parent }: { from: string; parent: string },
+): string {
   const statesIn = (id: string) => syntax.keys([...pathOf(id), 'states']);
-  if (statesIn(from).includes(name)) return { fix: `Write '.${name}': the state is inside '${from}'.` };
-  if (name === parent.split('.')[0]) return { fix: `Write '#${name}': this is the id of the machine.` };
+  if (statesIn(from).includes(name)) return `Write '.${name}': the state is inside '${from}'.`;
+  if (name === parent.split('.')[0]) return `Write '#${name}': this is the id of the machine.`;
   const known = statesIn(parent);
-  if (known.length === 0)
-    return { fix: `'${parent}' has no states inside. Write '${name}' for a state next to it.` };
+  if (known.length === 0) return `'${parent}' has no substates. Write '${name}' for a sibling state.`;
   const meant = closestName(name, known);
   const instead = meant === null ? `Use one of: ${known.join(', ')}` : `Did you mean '${meant}'? Write that`;
-  const correction = isTypo(name, meant) ? replaceWord(name, meant) : undefined;
-  return { fix: `${instead}, or add the state to '${parent}'.`, correction };
+  return `${instead}, or add the state to '${parent}'.`;
 }
 
-function explainTargetOfRoot({ source, syntax }: Failure, name: string): WrongState {
+function explainTargetOfRoot({ source, syntax }: Failure, name: string): Refusal {
   const [place = syntax.place([])] = mentions(source, name, ownLines(source, syntax, ''));
   const problem = `The target '${name}' of the root is not one of its states.`;
   return { place, problem, fix: `Write '.${name}': all states are inside the root.` };
 }
 
-function explainId({ source, syntax, from = '' }: Failure, id: string, machine: string): WrongState {
+function explainId({ source, syntax, from = '' }: Failure, id: string, machine: string): Refusal {
   const [place = syntax.place(pathOf(from))] = mentions(source, `#${id}`, ownLines(source, syntax, from));
   return {
     place,
     problem: `No state has the id '#${id}'.`,
     fix: `Write the path from the root, such as '#${machine}.…', or the name of a state next to this one.`,
-    correction: isTypo(id, closestName(id, [machine])) ? replaceWord(`#${id}`, `#${machine}`) : undefined,
   };
 }
 
 /** `initial` is missing or misspelt. */
-function explainInitial({ syntax }: Failure, id: string, first: string): WrongState {
+function explainInitial({ syntax }: Failure, id: string, first: string): Refusal {
   const path = pathOf(id);
   const misspelt = syntax
     .keys(path)
@@ -99,14 +95,13 @@ function explainInitial({ syntax }: Failure, id: string, first: string): WrongSt
   return { place: syntax.place([...path, 'states']), problem, fix: `Add \`initial: '${first}'\`.` };
 }
 
-function explainOldName({ source, syntax }: Failure, state: string, name: string): WrongState | null {
+function explainOldName({ source, syntax }: Failure, state: string, name: string): Refusal | null {
   const line = ownLines(source, syntax, state).find(({ text }) => text.includes(`${name}:`));
   return line === undefined ? null : misnamed(line.place, name, 'guard');
 }
 
-function misnamed(place: string, name: string, meant: string): WrongState {
-  const correction = replaceWord(`${name}:`, `${meant}:`);
-  return { place, problem: `'${name}' has no meaning here.`, fix: `Did you mean '${meant}'?`, correction };
+function misnamed(place: string, name: string, meant: string): Refusal {
+  return { place, problem: `'${name}' has no meaning here.`, fix: `Did you mean '${meant}'?` };
 }
 
 /** The innermost line of the specification in the stack of an error. */

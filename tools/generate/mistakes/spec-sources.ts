@@ -1,7 +1,22 @@
-/** Finds the line and the column of a mistake. */
+/** Reads the source files of the specification, and finds lines and columns in them. */
 
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import type { Refusal } from '../refusal.ts';
-import type { Texts } from './names.ts';
+
+/** The contents of the TypeScript files in spec/, by path. */
+export type Sources = ReadonlyMap<string, string>;
+
+export function readSources(root: string): Sources {
+  const entries = readdirSync(join(root, 'spec'), { recursive: true, withFileTypes: true });
+  const paths = entries
+    .filter((entry) => !entry.isDirectory() && entry.name.endsWith('.ts'))
+    .map((entry) => join(entry.parentPath, entry.name))
+    .sort();
+  return new Map(
+    paths.map((path) => [relative(root, path).replaceAll('\\', '/'), readFileSync(path, 'utf8')]),
+  );
+}
 
 type Position = Required<Pick<Refusal, 'place' | 'column'>>;
 
@@ -14,10 +29,10 @@ export function positionAt(path: string, text: string, at: number): Position {
  * Adds the column to a refusal that has only a line: that of the first name in its message. In a branch with
  * several lines, this name can be below the first line.
  */
-export function withColumn(refusal: Refusal, texts: Texts): Refusal {
+export function withColumn(refusal: Refusal, sources: Sources): Refusal {
   if (refusal.column !== undefined) return refusal;
   const [path = '', number] = refusal.place.split(':');
-  const text = texts.get(path) ?? '';
+  const text = sources.get(path) ?? '';
   const lines = text.split('\n');
   const start = lines.slice(0, Number(number) - 1).join('\n').length + (number === '1' ? 0 : 1);
   const [first = '', ...others] = lines.slice(Number(number) - 1);

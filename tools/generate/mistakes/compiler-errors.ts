@@ -1,0 +1,42 @@
+/** Reports the errors of the TypeScript compiler in its own words, with file, line and column. */
+
+import type { Refusals } from '../refusal.ts';
+import { syntaxErrors } from '../source.ts';
+import type { TypeProblem } from '../type-check.ts';
+import { refuseOutsideName } from './impure-code.ts';
+import { positionAt } from './spec-sources.ts';
+
+/** Reports only the first syntax error of the file, because the later ones usually follow from it. */
+export function refuseSyntaxError(path: string, text: string, refusals: Refusals): void {
+  const [first] = syntaxErrors(text);
+  if (first === undefined) return;
+  const { place, column } = positionAt(path, text, first.at);
+  refusals.add(place, `Syntax error: ${first.text}`, '', { column, rank: 'cause' });
+}
+
+/** The compiler's codes for a name, member or module that is missing, declared twice, or only a type. */
+const NAME_ERRORS = new Set([
+  1117, 1361, 2300, 2304, 2305, 2307, 2323, 2339, 2451, 2459, 2503, 2551, 2552, 2580, 2584, 2591, 2614, 2693,
+  2724, 2835, 18004,
+]);
+
+export const isNameError = ({ code }: TypeProblem) => NAME_ERRORS.has(code);
+
+/** Reports at most one error per line, and identical messages only once, with a list of their locations. */
+export function refuseTypeErrors(errors: readonly TypeProblem[], refusals: Refusals): void {
+  for (const { path, line, column, lines } of errors) {
+    const place = `${path}:${line}`;
+    if (refusals.all.some((other) => other.place === place)) continue;
+    // The first line of a message is the summary, and the last one the root cause.
+    const message = abbreviated(lines.length > 1 ? `${lines[0]} ${lines.at(-1)}` : lines.join());
+    // For `console`, the compiler would suggest another `lib`, but spec/ must not use it at all.
+    const [, name = ''] = /^Cannot find name '(\w+)'/.exec(message) ?? [];
+    const { problem, fix } = refuseOutsideName(name) ?? { problem: message, fix: '' };
+    refusals.add(place, problem, fix, { column, topic: problem });
+  }
+}
+
+/** The types of XState and of object literals can fill many lines. */
+function abbreviated(message: string): string {
+  return message.replace(/\{[^{}]{60,}\}/g, '{ … }').replace(/'[^']{120,}'/g, "'…'");
+}

@@ -48,7 +48,7 @@ import {
   snapshotTakingWaitingAfterProbeRetry,
 } from './snapshot.ts';
 
-/** Calls the handler of the active state. Gives true if the same event must be processed again. */
+/** Calls the handler of the active state. Returns true if the same event must be processed again. */
 export function dispatch(
   followerProgress: FollowerProgress,
   event: FollowerEvent,

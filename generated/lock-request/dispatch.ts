@@ -52,7 +52,7 @@ import {
   withdrawnOnRequestRefused,
 } from './withdrawn.ts';
 
-/** Calls the handler of the active state. Gives true if the same event must be processed again. */
+/** Calls the handler of the active state. Returns true if the same event must be processed again. */
 export function dispatch(
   lockRequest: LockRequest,
   event: LockRequestEvent | Timeout,

@@ -2,8 +2,8 @@
 // Do not edit: change the source and run `npm run generate`.
 
 /**
- * Checks single fields of untrusted objects. Each function gives the refusal, or null if the value is
- * correct.
+ * Validates single fields of untrusted objects. Each function returns the refusal, or null if the value is
+ * valid.
  */
 
 import { type MessageRefusal, type RefusalReason, refusedWithin } from './message-refusal.ts';

@@ -31,7 +31,7 @@ export const MESSAGE_LAYOUTS: readonly [MessageLayout, ...MessageLayout[]] = [
 ];
 
 /**
- * Encodes and decodes messages. A codec has a buffer of its own, so it serves one thread and any number of
+ * Encodes and decodes messages. A codec has a buffer of its own, so use one per thread, for any number of
  * peers.
  */
 export interface PeerCodec {
@@ -47,7 +47,7 @@ export interface PeerCodec {
    * the record, and must not be changed. The payload becomes a view of them, so that it is in memory once.
    */
   sealLogEntry(record: LogEntry): Uint8Array;
-  /** Gives the sealed bytes of all records to `copy`, in order. Records that lie side by side are one piece. */
+  /** Passes the sealed bytes of all records to `copy`, in order. Adjacent records are passed as one range. */
   copyLogEntry(records: readonly LogEntry[], copy: CopyBytes): void;
   /**
    * Reads the sealed LogEntry that begins at `offset` and ends at `end` or before: at offset +
@@ -60,7 +60,7 @@ export interface PeerCodec {
    * once.
    */
   sealSnapshotMetadata(record: SnapshotMetadata): Uint8Array;
-  /** Gives the sealed bytes of all records to `copy`, in order. Records that lie side by side are one piece. */
+  /** Passes the sealed bytes of all records to `copy`, in order. Adjacent records are passed as one range. */
   copySnapshotMetadata(records: readonly SnapshotMetadata[], copy: CopyBytes): void;
   /**
    * Reads the sealed SnapshotMetadata that begins at `offset` and ends at `end` or before: at offset +
@@ -69,7 +69,7 @@ export interface PeerCodec {
   openSnapshotMetadata(bytes: Uint8Array, offset: number, end: number): SnapshotMetadata | MessageRefusal;
 }
 
-/** `checksum` guards sealed records: the same function on every server, and on every disk. */
+/** `checksum` protects sealed records. It must be the same function for every server and every disk. */
 export function createPeerCodec(checksum: Checksum): PeerCodec {
   const reader = new ByteReader();
   const sealer = new Sealer(checksum);

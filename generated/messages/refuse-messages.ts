@@ -136,8 +136,8 @@ function refuseFieldsOfAppendEntriesRequest(fields: Fields): MessageRefusal | nu
     refuseText(fields.leaderId, 'leaderId', [1, 64]) ??
     refuseInteger(fields.prevLogIndex, 'prevLogIndex') ??
     refuseInteger(fields.prevLogTerm, 'prevLogTerm') ??
-    refuseItems(fields.entries, 'entries', 65536, (item, place) =>
-      refuseRecord(item, place, refuseFieldsOfLogEntry),
+    refuseItems(fields.entries, 'entries', 65536, (item, label) =>
+      refuseRecord(item, label, refuseFieldsOfLogEntry),
     ) ??
     refuseInteger(fields.leaderCommit, 'leaderCommit') ??
     refuseInteger(fields.readRound, 'readRound') ??
@@ -253,12 +253,12 @@ function refuseFieldsOfMemberAddress(fields: Fields): MessageRefusal | null {
  */
 function refuseFieldsOfConfiguration(fields: Fields): MessageRefusal | null {
   return (
-    refuseItems(fields.voters, 'voters', 64, (item, place) => refuseText(item, place, [1, 64])) ??
-    refuseItems(fields.oldVoters, 'oldVoters', 64, (item, place) => refuseText(item, place, [1, 64])) ??
-    refuseItems(fields.learners, 'learners', 64, (item, place) => refuseText(item, place, [1, 64])) ??
-    refuseItems(fields.futureVoters, 'futureVoters', 64, (item, place) => refuseText(item, place, [1, 64])) ??
-    refuseItems(fields.addresses, 'addresses', 192, (item, place) =>
-      refuseRecord(item, place, refuseFieldsOfMemberAddress),
+    refuseItems(fields.voters, 'voters', 64, (item, label) => refuseText(item, label, [1, 64])) ??
+    refuseItems(fields.oldVoters, 'oldVoters', 64, (item, label) => refuseText(item, label, [1, 64])) ??
+    refuseItems(fields.learners, 'learners', 64, (item, label) => refuseText(item, label, [1, 64])) ??
+    refuseItems(fields.futureVoters, 'futureVoters', 64, (item, label) => refuseText(item, label, [1, 64])) ??
+    refuseItems(fields.addresses, 'addresses', 192, (item, label) =>
+      refuseRecord(item, label, refuseFieldsOfMemberAddress),
     )
   );
 }

@@ -26,7 +26,7 @@ export function sealLogEntry(record: LogEntry, sealer: Sealer): Uint8Array {
   return sealedBytes(record);
 }
 
-/** Gives the sealed bytes of all records to `copy`, in order and in as few pieces as possible. */
+/** Passes the sealed bytes of all records to `copy`, in order and in as few ranges as possible. */
 export function copyLogEntry(records: readonly LogEntry[], copy: CopyBytes, sealer: Sealer): void {
   for (const record of records) if (!isSealed(record)) makeSeal(record, sealer);
   copySealed(records, copy);

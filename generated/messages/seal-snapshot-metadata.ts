@@ -24,7 +24,7 @@ export function sealSnapshotMetadata(record: SnapshotMetadata, sealer: Sealer): 
   return sealedBytes(record);
 }
 
-/** Gives the sealed bytes of all records to `copy`, in order and in as few pieces as possible. */
+/** Passes the sealed bytes of all records to `copy`, in order and in as few ranges as possible. */
 export function copySnapshotMetadata(
   records: readonly SnapshotMetadata[],
   copy: CopyBytes,

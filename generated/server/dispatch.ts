@@ -115,7 +115,7 @@ import {
   serverOnTransferRequested,
 } from './server.ts';
 
-/** Calls the handler of the active state. Gives true if the same event must be processed again. */
+/** Calls the handler of the active state. Returns true if the same event must be processed again. */
 export function dispatch(server: Server, event: ServerEvent | Timeout, effects: ConnectedEffects): boolean {
   switch (event.type) {
     case 'PreVoteRequest':

@@ -41,7 +41,7 @@ export const configuration: fc.Arbitrary<Configuration> = fc
   .map(([voters, oldVoters, others, address]) => {
     const learners = others.filter((id) => !voters.includes(id) && !oldVoters.includes(id));
     const members = [...new Set([...voters, ...oldVoters, ...learners])].sort();
-    const futureVoters = learners.filter((_, place) => place % 2 === 1);
+    const futureVoters = learners.filter((_, position) => position % 2 === 1);
     return { voters, oldVoters, learners, futureVoters, addresses: members.map((id) => ({ id, address })) };
   });
 
@@ -114,9 +114,9 @@ const appendedEntries = fc
       leaderId: from,
       prevLogIndex: prev.index,
       prevLogTerm: prev.term,
-      entries: contents.map((content, place) => ({
+      entries: contents.map((content, position) => ({
         term: leaderTerm,
-        index: (prev.index + 1 + place) as LogIndex,
+        index: (prev.index + 1 + position) as LogIndex,
         ...content,
       })),
     })),

@@ -1,4 +1,4 @@
-/** The types that the codec generator refuses, each with its place and a fix. */
+/** The types that the codec generator refuses, each with its location and a fix. */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +28,7 @@ function refusalsOf(messages: string, checks = ''): readonly string[] {
     return [];
   } catch (error) {
     if (!(error instanceof ChartRefused)) throw error;
-    return error.refusals.map(({ place, problem, fix }) => `${place} ${problem} ${fix}`);
+    return error.refusals.map(({ location, problem, fix }) => `${location} ${problem} ${fix}`);
   }
 }
 

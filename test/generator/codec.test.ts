@@ -94,7 +94,7 @@ describe('the codec', () => {
         const writer = new ByteWriter();
         mutated.encodePeerMessage(message, writer);
         const bytes = writer.bytes().slice();
-        for (const [place, byte] of changes) bytes[place % bytes.length] = byte;
+        for (const [offset, byte] of changes) bytes[offset % bytes.length] = byte;
         const decoded = mutated.decodePeerMessage(bytes, 0, bytes.length);
         if (isMessageRefusal(decoded)) refused++;
         else {
@@ -123,8 +123,8 @@ describe('the codec', () => {
 function heartbeatClaiming(...encodedCount: readonly number[]): Uint8Array {
   const none = encode(heartbeat({ entries: [] }));
   const one = encode(heartbeat({ entries: [entry(5)] }));
-  const place = none.findIndex((byte, position) => byte !== one[position]);
-  return Uint8Array.of(...none.subarray(0, place), ...encodedCount, ...none.subarray(place + 1));
+  const offset = none.findIndex((byte, position) => byte !== one[position]);
+  return Uint8Array.of(...none.subarray(0, offset), ...encodedCount, ...none.subarray(offset + 1));
 }
 
 describe('the decoder', () => {
@@ -269,9 +269,9 @@ describe('a sealed entry', () => {
 
   test('a bit that flipped anywhere in the fields is seen', () => {
     const sealed = codec.sealLogEntry(entry(5)).slice();
-    for (let place = 8; place < sealed.length; place++) {
+    for (let offset = 8; offset < sealed.length; offset++) {
       const damaged = sealed.slice();
-      damaged[place] = (damaged[place] as number) ^ 0x10;
+      damaged[offset] = (damaged[offset] as number) ^ 0x10;
       expect(refusalOf(codec.openLogEntry(damaged, 0, damaged.length)).reason).toBe('checksum');
     }
   });

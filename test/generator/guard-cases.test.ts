@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Guard } from '../../tools/chart/guard.ts';
 import type { Branch, Exclusions } from '../../tools/generate/chart.ts';
-import { caseText, coverAllCases, openCase, takenBranches } from '../../tools/generate/guard-cases.ts';
+import { caseText, coverAllCases, takenBranches, uncoveredCase } from '../../tools/generate/guard-cases.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e'];
 const atom = fc.constantFrom(...names).map((name): Guard => ({ kind: 'atom', name }));
@@ -39,7 +39,7 @@ function holds(asked: Guard | undefined, holding: Holding): boolean {
 
 function possibleCases({ exclusive, atMostOne, implies }: Exclusions): readonly Holding[] {
   const all = Array.from({ length: 2 ** names.length }, (_, bits) => {
-    return new Set(names.filter((_name, place) => Math.floor(bits / 2 ** place) % 2 === 1));
+    return new Set(names.filter((_name, index) => Math.floor(bits / 2 ** index) % 2 === 1));
   });
   const countIn = (holding: Holding, of: readonly string[]) => of.filter((name) => holding.has(name)).length;
   return all.filter(
@@ -68,7 +68,7 @@ it('finds the branches that can be taken, and whether a case is open', () => {
 it('names an open case that is possible, and in which no branch is taken', () => {
   fc.assert(
     fc.property(anyBranches, anyExclusions, (branches, exclusions) => {
-      const open = openCase(branches, exclusions);
+      const open = uncoveredCase(branches, exclusions);
       fc.pre(open !== undefined);
 
       const meant = possibleCases(exclusions).filter((holding) =>
@@ -84,19 +84,19 @@ it('names an open case that is possible, and in which no branch is taken', () =>
 });
 
 it.each([17, 33, 65, 300])('finds the open case among %i guards', (count) => {
-  const all = Array.from({ length: count }, (_, place): Guard => ({ kind: 'atom', name: `g${place}` }));
+  const all = Array.from({ length: count }, (_, index): Guard => ({ kind: 'atom', name: `g${index}` }));
   const [first, ...others] = all;
   const noOther: Guard = { kind: 'not', parts: [{ kind: 'or', parts: others }] };
   const branches = branchesOf([{ kind: 'and', parts: [first as Guard, noOther] }, ...others]);
 
-  const open = openCase(branches, noExclusions);
+  const open = uncoveredCase(branches, noExclusions);
 
   expect(takenBranches(branches, noExclusions)).toEqual(branches);
   expect(open).toEqual(new Map(all.map((each) => [each.kind === 'atom' ? each.name : '', false])));
 });
 
 it('shortens the text of a case with many guards', () => {
-  const names = Array.from({ length: 65 }, (_, place) => `g${place}`);
+  const names = Array.from({ length: 65 }, (_, index) => `g${index}`);
 
   const text = caseText(new Map(names.map((name) => [name, name === 'g64'])));
 

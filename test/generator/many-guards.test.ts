@@ -22,12 +22,12 @@ afterEach(() => {
  * into the next box, until the last one.
  */
 function sorter(count: number): Readonly<Record<string, string>> {
-  const places = Array.from({ length: count }, (_, place) => place);
-  const rules = places.map(
-    (place) => `export function is${place}(state: SorterState): boolean { return state.at === ${place}; }`,
+  const indexes = Array.from({ length: count }, (_, index) => index);
+  const rules = indexes.map(
+    (index) => `export function is${index}(state: SorterState): boolean { return state.at === ${index}; }`,
   );
-  const always = places.slice(0, -1).map((place) => `{ guard: 'is${place}', actions: 'moveOn' },`);
-  const asked = places.map((place) => `{ guard: and(['is${place}', 'isNew']), actions: 'greet' },`);
+  const always = indexes.slice(0, -1).map((index) => `{ guard: 'is${index}', actions: 'moveOn' },`);
+  const asked = indexes.map((index) => `{ guard: and(['is${index}', 'isNew']), actions: 'greet' },`);
   return {
     'spec/effects.ts': 'export interface Effects { note(text: string): void }\n',
     'spec/state.ts': 'export interface SorterState { at: number; seen: number }\n',
@@ -65,7 +65,7 @@ export const sorterMachine = setup({
 }).createMachine({
   id: 'sorter',
   context: { at: 0, seen: 0 },
-  meta: { atMostOne: [[${places.map((place) => `'is${place}'`).join(', ')}]] },
+  meta: { atMostOne: [[${indexes.map((index) => `'is${index}'`).join(', ')}]] },
   always: [${always.join('\n')}],
   on: {
     Asked: [${asked.join('\n')} { description: 'It was greeted, or it is in no box.' }],

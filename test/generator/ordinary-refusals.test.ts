@@ -1,4 +1,4 @@
-/** What an ordinary chart may not contain: each with its place, the reason and a fix. */
+/** What an ordinary chart may not contain: each with its location, the reason and a fix. */
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { generateProject } from '../../tools/generate/project.ts';
@@ -70,7 +70,7 @@ const refused: readonly Refused[] = [
   },
 ];
 
-it('refuses what cannot be compiled, with place, reason and fix', async () => {
+it('refuses what cannot be compiled, with location, reason and fix', async () => {
   workshop.write({ 'system.ts': '' });
   for (const { title, transition = '{}', more } of refused)
     workshop.write({ [`spec/${title}.machine.ts`]: gate(transition, more) });
@@ -78,12 +78,12 @@ it('refuses what cannot be compiled, with place, reason and fix', async () => {
   const { refusals } = await generateProject(workshop.root, { check: false });
 
   const expected = refused.map(({ title, line = 15, problem, fix }) => ({
-    place: `spec/${title}.machine.ts:${line}`,
+    location: `spec/${title}.machine.ts:${line}`,
     problem,
     fix,
   }));
-  expect(refusals.map(({ place, problem, fix }) => ({ place, problem, fix }))).toEqual(
-    expected.sort((one, other) => (one.place < other.place ? -1 : 1)),
+  expect(refusals.map(({ location, problem, fix }) => ({ location, problem, fix }))).toEqual(
+    expected.sort((one, other) => (one.location < other.location ? -1 : 1)),
   );
 });
 
@@ -98,20 +98,20 @@ const code: readonly Refused[] = [
   {
     title: 'mutation',
     transition: '{ actions: ({ context }) => { context.open += 1; } }',
-    problem: '`context.open += 1` changes the context or the event itself.',
-    fix: 'Give the new values to assign().',
+    problem: '`context.open += 1` mutates the context or the event.',
+    fix: 'Pass the new values to assign().',
   },
   {
     title: 'package',
     transition: "{ actions: assign({ open: () => createHash('md5').digest().length }) }",
     problem: "'createHash' is from the package 'node:crypto', but compiled charts use no packages.",
-    fix: 'Write it in spec/, or emit an event, and let the program do the work.',
+    fix: 'Write it in spec/, or emit an event, and let the application handle it.',
   },
   {
     title: 'outside',
     transition: '{ actions: assign({ open: () => count }) }',
     line: 4,
-    problem: "'count' can change outside the context, so equal events could have different results.",
+    problem: "'count' can change outside the context, so the same events could have different results.",
     fix: 'Move it to the context.',
   },
   {
@@ -140,7 +140,7 @@ it.each(code)(
     const { refusals } = await generateProject(workshop.root, { check: false });
 
     expect(refusals.map((each) => ({ ...each }))).toMatchObject([
-      { place: `spec/gate.machine.ts:${line}`, problem, fix },
+      { location: `spec/gate.machine.ts:${line}`, problem, fix },
     ]);
   },
 );
@@ -167,7 +167,7 @@ it.each([
 
   expect(refusals).toMatchObject([
     {
-      place: `spec/gate.machine.ts:${line}`,
+      location: `spec/gate.machine.ts:${line}`,
       problem: `This chart is written for XState ${version}: it uses '${name}'. The generator needs XState 5.`,
     },
   ]);
@@ -187,8 +187,8 @@ export function createGate(${parameter}) {
 
   expect(refusals).toMatchObject([
     {
-      place: 'spec/gate.machine.ts:3',
-      problem: 'This machine is made inside a function, so its code cannot be compiled alone.',
+      location: 'spec/gate.machine.ts:3',
+      problem: 'This machine is created by a function with parameters, so it cannot be compiled on its own.',
     },
   ]);
   expect(charts.map(({ name }) => name)).toEqual(['gate']);

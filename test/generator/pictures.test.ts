@@ -88,8 +88,8 @@ function linesIn(picture: string): readonly Area[] {
   const paths = [...picture.matchAll(/<path class="line[^"]*" d="([^"]*)"/g)];
   return paths.flatMap(([, path = '']) => {
     const points = [...path.matchAll(/(-?[\d.]+) (-?[\d.]+)/g)].map(([, x, y]) => [Number(x), Number(y)]);
-    return points.slice(1).map(([x = 0, y = 0], place) => {
-      const [fromX = 0, fromY = 0] = points[place] ?? [];
+    return points.slice(1).map(([x = 0, y = 0], index) => {
+      const [fromX = 0, fromY = 0] = points[index] ?? [];
       return {
         left: Math.min(x, fromX),
         right: Math.max(x, fromX),

@@ -2,9 +2,9 @@
 
 import type { SeededRandom } from '../../tools/explore/seeded-random.ts';
 
-interface Place {
+interface RandomState {
   readonly path: string;
-  readonly children: readonly Place[];
+  readonly children: readonly RandomState[];
   readonly isParallel: boolean;
 }
 
@@ -18,7 +18,7 @@ export function randomChart(name: string, random: SeededRandom): string {
 class ChartText {
   readonly #name: string;
   readonly #random: SeededRandom;
-  readonly #all: Place[] = [];
+  readonly #all: RandomState[] = [];
   #guards = 0;
 
   constructor(name: string, random: SeededRandom) {
@@ -35,7 +35,7 @@ class ChartText {
   }
 
   text(): string {
-    const root = this.#place('', 0);
+    const root = this.#node('', 0);
     const types = [...events, ...this.#all.map((_, number) => `Go${number}`)].map(
       (type) => `{ type: '${type}' }`,
     );
@@ -60,18 +60,18 @@ export const ${this.#name} = setup({
 `;
   }
 
-  #place(path: string, depth: number): Place {
+  #node(path: string, depth: number): RandomState {
     const hasChildren = depth === 0 || (depth < 3 && this.#below(5) < 2);
-    const children: Place[] = [];
-    const place = { path, children, isParallel: hasChildren && this.#below(4) === 0 };
-    if (path !== '') this.#all.push(place);
+    const children: RandomState[] = [];
+    const node = { path, children, isParallel: hasChildren && this.#below(4) === 0 };
+    if (path !== '') this.#all.push(node);
     for (const name of hasChildren ? ['s0', 's1', 's2'].slice(this.#below(2)) : [])
-      children.push(this.#place(path === '' ? name : `${path}.${name}`, depth + 1));
-    return place;
+      children.push(this.#node(path === '' ? name : `${path}.${name}`, depth + 1));
+    return node;
   }
 
-  #state(place: Place): string {
-    const { path, children, isParallel } = place;
+  #state(node: RandomState): string {
+    const { path, children, isParallel } = node;
     const isRoot = path === '';
     const ways = isRoot ? this.#all.map((each, number) => `Go${number}: '${this.#idOf(each)}'`) : [];
     const own = isRoot
@@ -84,7 +84,7 @@ export const ${this.#name} = setup({
     const first = children[0]?.path.split('.').at(-1);
     return [
       `entry: ${this.#actions()}, exit: ${this.#actions()}`,
-      ...(children.length === 0 ? this.#timers(place) : []),
+      ...(children.length === 0 ? this.#timers(node) : []),
       `on: { ${[...ways, ...own].join(', ')} }`,
       ...(isParallel ? ["type: 'parallel'"] : children.length === 0 ? [] : [`initial: '${first}'`]),
       ...(isRoot || children.length === 0 ? [] : [`onDone: { actions: ${this.#actions(1)} }`]),
@@ -97,15 +97,15 @@ export const ${this.#name} = setup({
   }
 
   /** Also timers of the same length, which may run at the same time. */
-  #timers(place: Place): readonly string[] {
-    const length = 10 + (this.#below(3) === 0 ? 0 : this.#all.indexOf(place));
-    const end = place.path.includes('.') && this.#below(2) === 0 ? `target: '${this.#idOf(place)}', ` : '';
+  #timers(node: RandomState): readonly string[] {
+    const length = 10 + (this.#below(3) === 0 ? 0 : this.#all.indexOf(node));
+    const end = node.path.includes('.') && this.#below(2) === 0 ? `target: '${this.#idOf(node)}', ` : '';
     const timer = `after: { ${length}: { ${end}actions: ${this.#actions(1)} } }`;
     const always = 'always: { guard: ({ context }) => context.n === 10, actions: assign({ n: 0 }) }';
     return [timer, always].filter(() => this.#below(3) === 0);
   }
 
-  #idOf({ path, children }: Place): string {
+  #idOf({ path, children }: RandomState): string {
     const inside = children.length > 0 ? ['', '.last', '.end'].slice(0, this.#below(2) + 1) : [''];
     return `#${this.#name}.${path}${this.#oneOf(inside)}`;
   }

@@ -1,4 +1,4 @@
-/** The mistakes in charts that the generator refuses, each with its place, the problem and a fix. */
+/** The errors in charts that the generator refuses, each with its location, the problem and a fix. */
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ignoresBoth, incompleteCharts, misnamedCharts } from './refused-charts.ts';
@@ -24,23 +24,23 @@ it.each(all)('refuses $title, and says where and what to do', async (refused) =>
   const refusals = await workshop.refusals();
 
   const { problem, fix, ruleLine } = refused;
-  const place =
+  const location =
     ruleLine === undefined ? `spec/machines/gate.machine.ts:${line}` : `spec/rules/gate.ts:${ruleLine}`;
-  expect(refusals).toContainEqual({ place, problem, fix });
+  expect(refusals).toContainEqual({ location, problem, fix });
 });
 
-it('lists each mistake once, with the other places', async () => {
+it('lists each error once, with the other locations', async () => {
   const chart = "on: {\n  Opened: { actions: 'greet' },\n  Closed: { actions: 'greet' },\n  Painted: {} },";
   workshop.write(tinySpec(chart));
 
   const refusals = await workshop.refusals();
 
-  const lines = refusals.map(({ place }) => Number(place.split(':')[1]));
+  const lines = refusals.map(({ location }) => Number(location.split(':')[1]));
   expect(lines.sort()).toEqual([13, 15]);
-  expect(refusals[0]?.problem).toContain('The same at spec/machines/gate.machine.ts:14.');
+  expect(refusals[0]?.problem).toContain('Also at spec/machines/gate.machine.ts:14.');
 });
 
-it('refuses nothing of the specification in which the mistakes are made', async () => {
+it('refuses nothing of the specification in which the errors are made', async () => {
   workshop.write(tinySpec(ignoresBoth));
 
   const files = await workshop.generate();
@@ -64,7 +64,7 @@ it('refuses a rule whose name another file of rules exports too, and says where 
 
   expect(refusals).toEqual([
     {
-      place: 'spec/rules/other.ts:2',
+      location: 'spec/rules/other.ts:2',
       problem: "The rule 'isOpen' is exported here and at spec/rules/gate.ts:4.",
       fix: 'Rename one of them: a chart refers to a rule by its name alone.',
     },

@@ -1,6 +1,6 @@
 /** Charts with unhandled cases or unknown names. */
 
-/** A mistake that the generator must refuse. */
+/** An error that the generator must refuse. */
 export interface RefusedChart {
   readonly title: string;
   /** The line that ends with '// here' is the refused one, unless `line` says otherwise. */
@@ -22,12 +22,12 @@ export const ignoresBoth = "on: { Opened: ignore('no'), Closed: ignore('no') },"
 export const lineOfSetup = 8;
 const lineOfMachine = 10;
 
-const fixForOpenCase =
+const fixForUncoveredCase =
   "Add a branch for this case, or end the list with ignore('why'). If it cannot happen, declare that in " +
   'meta.exclusive, meta.atMostOne or meta.implies of the machine.';
 const fixForName = 'Choose a name that begins with a lower-case letter and has only letters and digits.';
 const fixForShadow = 'Move it before those branches, add a guard to them, or delete it.';
-const never = 'can never be taken: other branches come first in every case.';
+const never = 'can never be taken: other branches take precedence in every case.';
 
 export const incompleteCharts: readonly RefusedChart[] = [
   {
@@ -50,7 +50,7 @@ export const incompleteCharts: readonly RefusedChart[] = [
       },`,
     guards: ['isOpen', 'isKnown'],
     problem: "Opened in state 'gate' has no branch for the case: isOpen, not isKnown.",
-    fix: fixForOpenCase,
+    fix: fixForUncoveredCase,
   },
   {
     title: 'a timer that runs out with a case left open',
@@ -60,7 +60,7 @@ export const incompleteCharts: readonly RefusedChart[] = [
     actions: ['open'],
     delays: ['swing'],
     problem: "after swing in state 'gate' has no branch for the case: not isOpen.",
-    fix: fixForOpenCase,
+    fix: fixForUncoveredCase,
   },
   {
     title: 'a branch that stands behind wider ones',
@@ -210,7 +210,7 @@ export const misnamedCharts: readonly RefusedChart[] = [
         atMostOne: [['isOpne', 'isOpen']], // here
       },`,
     guards: ['isOpen'],
-    problem: "meta.atMostOne names 'isOpne', which is no guard of this chart.",
+    problem: "meta.atMostOne names 'isOpne', which is not a guard of this chart.",
     fix: "Did you mean 'isOpen'?",
   },
   {
@@ -253,7 +253,7 @@ export const misnamedCharts: readonly RefusedChart[] = [
       meta: {
         atMostOne: [['isOpne']], // here
       },`,
-    problem: "meta.atMostOne names 'isOpne', which is no guard of this chart.",
+    problem: "meta.atMostOne names 'isOpne', which is not a guard of this chart.",
     fix: 'Correct the name, or delete it.',
   },
   {

@@ -1,4 +1,4 @@
-/** The mistakes in child machines that the generator refuses, each with its place, the problem and a fix. */
+/** The errors in child machines that the generator refuses, each with its location, the problem and a fix. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,11 +18,11 @@ it.each(all)('refuses $title, and says where and what to do', async ({ changes, 
   for (const [path, text, mistake] of changes) workshop.plant(path, text, mistake);
   const [path, text] = at;
   const written = readFileSync(join(workshop.root, path), 'utf8').split('\n');
-  const place = `${path}:${written.findIndex((each) => each.includes(text)) + 1}`;
+  const location = `${path}:${written.findIndex((each) => each.includes(text)) + 1}`;
 
   const refusals = await workshop.refusals();
 
-  expect(refusals).toContainEqual({ place, problem, fix });
+  expect(refusals).toContainEqual({ location, problem, fix });
 });
 
 it('refuses a child whose chart has no states, and says where and what to do', async () => {
@@ -30,11 +30,11 @@ it('refuses a child whose chart has no states, and says where and what to do', a
   const written = readFileSync(join(workshop.root, path), 'utf8');
   const before = written.slice(0, written.indexOf("  entry: 'greet',"));
   workshop.write({ [path]: before + written.slice(written.lastIndexOf('\n  on: {') + 1) });
-  const place = `${path}:${before.split('\n').findIndex((each) => each.startsWith('export const')) + 1}`;
+  const location = `${path}:${before.split('\n').findIndex((each) => each.startsWith('export const')) + 1}`;
 
   const refusals = await workshop.refusals();
 
   const problem = 'The chart of a line has no states.';
   const fix = 'Add states, or delete the chart and keep plain data in the state of the parent.';
-  expect(refusals).toContainEqual({ place, problem, fix });
+  expect(refusals).toContainEqual({ location, problem, fix });
 });

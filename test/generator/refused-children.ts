@@ -1,10 +1,10 @@
 /** Mistakes in the specification of a switchboard and its lines. */
 
-/** One mistake: the replaced texts, and the expected message. */
+/** One error: the replaced texts, and the expected message. */
 export interface RefusedChild {
   readonly title: string;
   readonly changes: readonly (readonly [path: string, text: string, mistake: string])[];
-  /** In the file of the place, the line that holds this text once the mistake is made. */
+  /** In the file of the location, the line that holds this text once the error is made. */
   readonly at: readonly [path: string, text: string];
   readonly problem: string;
   readonly fix: string;
@@ -54,7 +54,7 @@ export const refusedTypes: readonly RefusedChild[] = [
     changes: [[lines, "'talking.full' | 'dead'", "'talking.full' | 'gone'"]],
     at: [lines, 'export type LineRole'],
     problem:
-      "The roles of 'lines' in SwitchboardState are not the states of line: 'dead' is missing, 'gone' is no state.",
+      "The roles of 'lines' in SwitchboardState are not the states of line: 'dead' is missing, 'gone' is not a state.",
     fix: "Write the type of the role as 'idle' | 'ringing' | 'talking.free' | 'talking.full' | 'dead'.",
   },
   {
@@ -62,7 +62,7 @@ export const refusedTypes: readonly RefusedChild[] = [
     changes: [[lines, 'readonly id: string;', 'readonly name: string;']],
     at: [lines, 'export interface Line {'],
     problem: 'Line has no field `id`.',
-    fix: 'Add `readonly id`: the timers of a line are told apart by it.',
+    fix: 'Add `readonly id`: it identifies the line to which a timer belongs.',
   },
   {
     title: 'a parent without a way to its children',
@@ -151,7 +151,7 @@ export const refusedChildRules: readonly RefusedChild[] = [
     title: 'a rule that is given its parent to change',
     changes: [[talking, 'type Parent = DeepReadonly<SwitchboardState>', 'type Parent = SwitchboardState']],
     at: [talking, 'export function greet'],
-    problem: "'greet' could change its parent: its fourth parameter, Parent, is not read-only in depth.",
+    problem: "'greet' could change its parent: its fourth parameter, Parent, is not deeply read-only.",
     fix: fixForParent,
   },
   {
@@ -161,7 +161,7 @@ export const refusedChildRules: readonly RefusedChild[] = [
     ],
     at: [talking, 'export function wordIsLast'],
     problem:
-      "'wordIsLast' could change its parent: its third parameter, Readonly<SwitchboardState>, is not read-only in depth.",
+      "'wordIsLast' could change its parent: its third parameter, Readonly<SwitchboardState>, is not deeply read-only.",
     fix: fixForParent,
   },
   {
@@ -202,7 +202,7 @@ export const refusedInEveryChart: readonly RefusedChild[] = [
     title: 'an event that a state of a child neither handles nor ignores',
     changes: [[line, "HungUp: ignore('The line is not in use.'),", '']],
     at: [line, 'idle: {'],
-    problem: "State 'idle' neither handles nor ignores HungUp. The same at spec/machines/line.machine.ts:44.",
+    problem: "State 'idle' neither handles nor ignores HungUp. Also at spec/machines/line.machine.ts:44.",
     fix: "Add a branch for it under `on`, or `HungUp: ignore('why')`, here or in a parent state.",
   },
   {
@@ -228,7 +228,7 @@ export const refusedInEveryChart: readonly RefusedChild[] = [
       [line, "always: { guard: 'rangEnough', target: 'ringing' }", "always: { target: 'ringing' }"],
     ],
     at: [line, "always: { target: 'ringing' }"],
-    problem: 'The eventless transitions idle → ringing → idle repeat without end: no guard can stop them.',
+    problem: 'The eventless transitions idle → ringing → idle loop forever: no guard can stop them.',
     fix: 'Add a guard that becomes false to one of them, or move one of them under `on`.',
   },
   {

@@ -14,7 +14,7 @@ export const circles: readonly RefusedChart[] = [
         a: { always: 'b' }, // here
         b: { always: 'a' },
       },`,
-    problem: 'The eventless transitions a → b → a repeat without end: no guard can stop them.',
+    problem: 'The eventless transitions a → b → a loop forever: no guard can stop them.',
     fix,
   },
   {
@@ -32,7 +32,7 @@ export const circles: readonly RefusedChart[] = [
         c: { always: 'a' },
       },`,
     guards: ['isOpen'],
-    problem: 'The eventless transitions a → c → a repeat without end: no guard can stop them.',
+    problem: 'The eventless transitions a → c → a loop forever: no guard can stop them.',
     fix,
   },
   {
@@ -42,7 +42,7 @@ export const circles: readonly RefusedChart[] = [
       states: {
         a: { always: { target: 'a', reenter: true } }, // here
       },`,
-    problem: 'The eventless transitions a → a repeat without end: no guard can stop them.',
+    problem: 'The eventless transitions a → a loop forever: no guard can stop them.',
     fix,
   },
 ];

@@ -1,4 +1,4 @@
-/** Charts with a rule, a delay or a final state in a place where it is not allowed. */
+/** Charts with a rule, a delay or a final state in a location where it is not allowed. */
 
 import { ignoresBoth, lineOfSetup, type RefusedChart } from './refused-charts.ts';
 
@@ -73,7 +73,7 @@ export const misplacedRules: readonly RefusedChart[] = [
     actions: ['toggle'],
     ruleLine: 11,
     problem: "'toggle' is used as an action, but returns a value, which would be lost.",
-    fix: 'Return nothing. Write a result to the state, or order an effect.',
+    fix: 'Return nothing. Write a result to the state, or request an effect.',
   },
   {
     title: 'an action without a parameter for the event',
@@ -107,7 +107,7 @@ export const misplacedRules: readonly RefusedChart[] = [
     chart: "on: { Closed: ignore('no'), Opened: { actions: 'other' } },",
     actions: ["other: raise({ type: 'Closed' })"],
     line: lineOfSetup,
-    problem: "The action 'other' raises another event than the current one.",
+    problem: "The action 'other' raises an event other than the current one.",
     fix: 'Raise the current event with raise(({ event }) => event), or run the other rule with `always`.',
   },
   {

@@ -2,8 +2,8 @@
 
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { emitCodec, LAYOUTS_FILE } from '../../tools/generate/codec/emit-codec.ts';
-import { changedLayouts } from '../../tools/generate/mistakes/changed-layouts.ts';
-import { readSources } from '../../tools/generate/mistakes/spec-sources.ts';
+import { changedLayouts } from '../../tools/generate/diagnostics/changed-layouts.ts';
+import { readSources } from '../../tools/generate/diagnostics/spec-sources.ts';
 import { ChartRefused } from '../../tools/generate/refusal.ts';
 import { SpecSource } from '../../tools/generate/source.ts';
 import { generatedProblems } from '../../tools/generate/type-check.ts';
@@ -43,7 +43,7 @@ function changesIn(messages: string): readonly string[] {
   const workshop = workshopWith(messages);
   workshop.write({ 'spec/released-layouts.txt': released });
   const changes = changedLayouts(workshop.root, readSources(workshop.root), codecOf(workshop));
-  return changes.map(({ place, problem, fix }) => `${place} ${problem} ${fix}`);
+  return changes.map(({ location, problem, fix }) => `${location} ${problem} ${fix}`);
 }
 
 const count = 'readonly count: number;';
@@ -55,14 +55,14 @@ it.each([
     /:4 .* 'hops' of Ping.* @since 2/,
   ],
   ['a removed field', both.replace(`  ${count}\n`, ''), /:1 .* 'count' of Ping, which is missing.* @until 2/],
-  ['another type', both.replace(count, 'readonly count: boolean;'), /:3 .* 'count' of Ping in another way/],
+  ['another type', both.replace(count, 'readonly count: boolean;'), /:3 .* 'count' of Ping differently/],
   [
     'a new message',
     `${both.replace('| Pong', '| Pong | Pang')}${pong.replaceAll('Pong', 'Pang')}`,
     /'Pang'.*@since 2/,
   ],
   ['a removed message', `${ping}export type PeerMessage = Ping;\n`, /'Pong', which is missing/],
-  ['another order', both.replace('Ping | Pong', 'Pong | Ping'), /another number for 'Pong'/],
+  ['another order', both.replace('Ping | Pong', 'Pong | Ping'), /different type number for 'Pong'/],
 ])('%s is refused after a release, with the missing tag', (_what, messages, expected) => {
   expect(changesIn(messages)).toEqual([expect.stringMatching(expected)]);
 });

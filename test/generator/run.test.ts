@@ -55,7 +55,7 @@ it('prints what it refuses and fails, with nothing written', async () => {
   expect(exitCode).toBe(1);
   expect(lines).toEqual([
     [
-      'Nothing was generated: spec/ has one mistake:',
+      'Nothing was generated: spec/ has one error:',
       'spec/machines/gate.machine.ts:10:28',
       "  State 'gate' neither handles nor ignores Closed.",
       "  Fix: Add a branch for it under `on`, or `Closed: ignore('why')`, here or in a parent state.",

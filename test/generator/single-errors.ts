@@ -1,16 +1,16 @@
-/** Typical mistakes while editing a specification. Each is made in the specification of the switchboard. */
+/** Typical errors while editing a specification. Each is made in the specification of the switchboard. */
 
-/** Path below spec/, the text that is there, and the mistake that takes its place. */
-type Change = readonly [path: string, text: string, mistake: string];
+/** Path below spec/, the text that is there, and the error that takes its location. */
+type Change = readonly [path: string, text: string, planted: string];
 
-export interface Mistake {
+export interface PlantedError {
   readonly title: string;
   readonly change: Change;
-  /** Another change, without which the mistake would be another one. */
+  /** Another change, without which the error would be another one. */
   readonly also?: Change;
-  /** The only complaint is about a place in this text, or at its end, in this file or in another one. */
+  /** The only message is about a location in this text, or at its end, in this file or in another one. */
   readonly at: readonly [path: string, text: string];
-  /** A part of the complaint. */
+  /** A part of the message. */
   readonly says: string;
 }
 
@@ -31,7 +31,7 @@ const talking = 'rules/talking.ts';
 const chart = 'machines/switchboard.machine.ts';
 const line = 'machines/line.machine.ts';
 
-export const ofSyntax: readonly Mistake[] = [
+export const ofSyntax: readonly PlantedError[] = [
   {
     title: 'a bracket too many in a rule',
     change: [talking, 'return own.rings >= 3;', 'return own.rings >= 3);'],
@@ -70,7 +70,7 @@ export const ofSyntax: readonly Mistake[] = [
   },
 ];
 
-export const ofNames: readonly Mistake[] = [
+export const ofNames: readonly PlantedError[] = [
   {
     title: 'a type that is not imported',
     change: [switching, "import type { LineEvent } from '../lines.ts';\n", ''],
@@ -121,7 +121,7 @@ export const ofNames: readonly Mistake[] = [
   },
 ];
 
-export const ofImpureCode: readonly Mistake[] = [
+export const ofImpureCode: readonly PlantedError[] = [
   {
     title: 'a random number in a rule',
     change: [talking, 'return own.rings >= 3;', 'return own.rings >= 3 * Math.random();'],
@@ -156,7 +156,7 @@ export const ofImpureCode: readonly Mistake[] = [
     title: 'a rule that waits',
     change: [talking, 'export function ring(', 'export async function ring('],
     at: [talking, 'export async function ring('],
-    says: 'cannot wait',
+    says: 'must be synchronous',
   },
   {
     title: 'a package in a rule',
@@ -182,7 +182,7 @@ export const ofImpureCode: readonly Mistake[] = [
   },
 ];
 
-export const ofCharts: readonly Mistake[] = [
+export const ofCharts: readonly PlantedError[] = [
   {
     title: 'a misspelt target',
     change: [chart, "ShiftEnded: { target: 'deserted' }", "ShiftEnded: { target: 'desertd' }"],
@@ -257,7 +257,7 @@ export const ofCharts: readonly Mistake[] = [
   },
 ];
 
-export const ofMessages: readonly Mistake[] = [
+export const ofMessages: readonly PlantedError[] = [
   {
     title: 'a list without a limit',
     change: ['messages.ts', '  /** @maxItems 9 */\n', ''],
@@ -266,7 +266,7 @@ export const ofMessages: readonly Mistake[] = [
   },
 ];
 
-export const ofTypes: readonly Mistake[] = [
+export const ofTypes: readonly PlantedError[] = [
   {
     title: 'a value that an action returns',
     change: [talking, '  own.words = [];\n', '  own.words = [];\n  return own.rings;\n'],

@@ -4,12 +4,11 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { emitCodec } from '../../tools/generate/codec/emit-codec.ts';
-import { refuseSyntaxError } from '../../tools/generate/mistakes/compiler-errors.ts';
-import { generateOrExplain } from '../../tools/generate/mistakes/explain.ts';
+import { refuseSyntaxError } from '../../tools/generate/diagnostics/compiler-errors.ts';
+import { generateOrExplain } from '../../tools/generate/diagnostics/explain.ts';
 import { ChartRefused, type Refusal, Refusals, textOf } from '../../tools/generate/refusal.ts';
 import { specProblems, type TypeProblem } from '../../tools/generate/type-check.ts';
 import {
-  type Mistake,
   messages,
   ofCharts,
   ofImpureCode,
@@ -17,11 +16,12 @@ import {
   ofNames,
   ofSyntax,
   ofTypes,
+  type PlantedError,
 } from './single-errors.ts';
 import { Workshop } from './workshop.ts';
 import { ofXState } from './xstate-errors.ts';
 
-const mistakes = [...ofNames, ...ofImpureCode, ...ofCharts, ...ofXState, ...ofMessages, ...ofTypes];
+const plantedErrors = [...ofNames, ...ofImpureCode, ...ofCharts, ...ofXState, ...ofMessages, ...ofTypes];
 
 let original: Workshop;
 let workshop: Workshop;
@@ -37,12 +37,12 @@ beforeEach(() => {
 afterEach(() => workshop.remove());
 afterAll(() => original.remove());
 
-/** One run of the compiler checks a copy with each mistake: spec/0/spec, spec/1/spec, … */
+/** One run of the compiler checks a copy with each error: spec/0/spec, spec/1/spec, … */
 async function problemsOfAll(): Promise<readonly TypeProblem[]> {
   const copies = new Workshop();
-  for (const [number, mistake] of mistakes.entries()) {
+  for (const [number, planted] of plantedErrors.entries()) {
     cpSync(join(original.root, 'spec'), join(copies.root, 'spec', `${number}`, 'spec'), { recursive: true });
-    make(mistake, copies, `spec/${number}/spec`);
+    make(planted, copies, `spec/${number}/spec`);
   }
   try {
     return await specProblems(copies.root);
@@ -51,8 +51,8 @@ async function problemsOfAll(): Promise<readonly TypeProblem[]> {
   }
 }
 
-function problemsOf(mistake: Mistake): readonly TypeProblem[] {
-  const folder = `spec/${mistakes.indexOf(mistake)}/`;
+function problemsOf(planted: PlantedError): readonly TypeProblem[] {
+  const folder = `spec/${plantedErrors.indexOf(planted)}/`;
   return problems
     .filter(({ path }) => path.startsWith(folder))
     .map((problem) => ({
@@ -63,7 +63,7 @@ function problemsOf(mistake: Mistake): readonly TypeProblem[] {
 }
 
 /** `known` are the type errors, if they are known. */
-async function complaints(known?: readonly TypeProblem[]): Promise<readonly Refusal[]> {
+async function refusalsOf(known?: readonly TypeProblem[]): Promise<readonly Refusal[]> {
   const emitters = [async (source: Parameters<typeof emitCodec>[0]) => emitCodec(source)];
   try {
     await generateOrExplain({ root: workshop.root, emitters, ...(known && { problems: known }) });
@@ -74,55 +74,55 @@ async function complaints(known?: readonly TypeProblem[]): Promise<readonly Refu
   return [];
 }
 
-function make({ change, also }: Mistake, where = workshop, folder = 'spec'): void {
-  for (const [path, text, mistake] of also === undefined ? [change] : [change, also])
-    where.plant(`${folder}/${path}`, text, mistake);
+function make({ change, also }: PlantedError, where = workshop, folder = 'spec'): void {
+  for (const [path, text, planted] of also === undefined ? [change] : [change, also])
+    where.plant(`${folder}/${path}`, text, planted);
 }
 
 const read = (path: string) => readFileSync(join(workshop.root, 'spec', path), 'utf8');
 
-/** True if the complaint is about a place in the wrong text, or at its end, where something is missing. */
-function isAt({ at: [path, wrong] }: Mistake, { place, column = 0 }: Refusal): boolean {
+/** True if the message is about a location in the wrong text, or at its end, where something is missing. */
+function isAt({ at: [path, wrong] }: PlantedError, { location, column = 0 }: Refusal): boolean {
   const text = read(path);
-  const [file, line] = place.split(':');
+  const [file, line] = location.split(':');
   const above = text.split('\n').slice(0, Number(line) - 1);
   const position = above.join('\n').length + (above.length > 0 ? 1 : 0) + column - 1;
   const start = text.indexOf(wrong);
   return file === `spec/${path}` && column > 0 && start <= position && position <= start + wrong.length;
 }
 
-function expectOnly(mistake: Mistake, told: readonly Refusal[]): void {
-  expect(told).toHaveLength(1);
-  const [complaint] = told as [Refusal];
-  expect(complaint).toSatisfy((each: Refusal) => isAt(mistake, each), `is at ${mistake.at.join(': ')}`);
-  expect(`${complaint.problem} ${complaint.fix}`).toContain(mistake.says);
+function expectOnly(planted: PlantedError, reported: readonly Refusal[]): void {
+  expect(reported).toHaveLength(1);
+  const [refusal] = reported as [Refusal];
+  expect(refusal).toSatisfy((each: Refusal) => isAt(planted, each), `is at ${planted.at.join(': ')}`);
+  expect(`${refusal.problem} ${refusal.fix}`).toContain(planted.says);
   // Only the compiler's own messages come without a fix.
-  if (![...ofSyntax, ...ofNames, ...ofTypes].includes(mistake)) expect(complaint.fix).not.toBe('');
+  if (![...ofSyntax, ...ofNames, ...ofTypes].includes(planted)) expect(refusal.fix).not.toBe('');
 }
 
-it('complains of nothing in the specification in which the mistakes are made', async () => {
-  expect(await complaints()).toEqual([]);
+it('reports nothing in the specification in which the errors are made', async () => {
+  expect(await refusalsOf()).toEqual([]);
 });
 
-it.each(ofSyntax)('complains once of $title', (mistake) => {
-  make(mistake);
+it.each(ofSyntax)('reports once: $title', (planted) => {
+  make(planted);
 
   const refusals = new Refusals();
-  refuseSyntaxError(`spec/${mistake.change[0]}`, read(mistake.change[0]), refusals);
+  refuseSyntaxError(`spec/${planted.change[0]}`, read(planted.change[0]), refusals);
 
-  expectOnly(mistake, refusals.all);
+  expectOnly(planted, refusals.all);
 });
 
-it.each(mistakes)('complains once of $title', async (mistake) => {
-  make(mistake);
+it.each(plantedErrors)('reports once: $title', async (planted) => {
+  make(planted);
 
-  const told = await complaints(problemsOf(mistake));
+  const reported = await refusalsOf(problemsOf(planted));
 
-  expectOnly(mistake, told);
+  expectOnly(planted, reported);
 });
 
-function named(title: string): Mistake {
-  return [...ofSyntax, ...mistakes].find((each) => each.title === title) as Mistake;
+function named(title: string): PlantedError {
+  return [...ofSyntax, ...plantedErrors].find((each) => each.title === title) as PlantedError;
 }
 
 it('reports a syntax error alone, because no other check can read the file', async () => {
@@ -130,23 +130,23 @@ it('reports a syntax error alone, because no other check can read the file', asy
   make(bracket);
   make(named('a misspelt target'));
 
-  expectOnly(bracket, await complaints());
+  expectOnly(bracket, await refusalsOf());
 });
 
 it('reports an error in a chart together with a type error in a rule', async () => {
   const both = [named('a misspelt guard'), named('a value that an action returns')];
-  for (const mistake of both) make(mistake);
+  for (const planted of both) make(planted);
 
-  const told = await complaints();
+  const reported = await refusalsOf();
 
-  expect(told).toHaveLength(2);
-  for (const mistake of both) expect(told.filter((each) => isAt(mistake, each))).toHaveLength(1);
+  expect(reported).toHaveLength(2);
+  for (const planted of both) expect(reported.filter((each) => isAt(planted, each))).toHaveLength(1);
 });
 
 it('prints the message of the compiler with file, line and column', async () => {
   workshop.plant('spec/rules/talking.ts', 'return own.rings >= 5;', 'return own.ring >= 5;');
 
-  const text = textOf(await complaints());
+  const text = textOf(await refusalsOf());
 
   expect(text).toMatch(
     /^spec\/rules\/talking\.ts:\d+:14\n {2}Property 'ring' does not exist on type 'Line'\. Did you mean 'rings'\?$/,
@@ -164,6 +164,6 @@ it('lists an unused rule, but generates the code', async () => {
 
   expect(files).not.toEqual([]);
   expect(unfinished).toMatchObject([
-    { place: 'spec/rules/talking.ts:8', problem: "The rule 'isNew' is not used." },
+    { location: 'spec/rules/talking.ts:8', problem: "The rule 'isNew' is not used." },
   ]);
 });

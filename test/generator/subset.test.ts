@@ -1,4 +1,4 @@
-/** Features of XState that the generator does not support: it refuses each by name and place. */
+/** Features of XState that the generator does not support: it refuses each by name and location. */
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { tinySpec } from './tiny-spec.ts';
@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => workshop.remove());
 
-/** A chart with many mistakes, each on a line of its own. The comment on the line is the expected message. */
+/** A chart with many errors, each on a line of its own. The comment on the line is the expected message. */
 const outside = `initial: 'ajar',
 invoke: { src: 'someone' }, // 'invoke' is not supported.
 tags: ['a'], // 'tags' is not supported.
@@ -55,7 +55,7 @@ states: {
   },
 },`;
 
-it('refuses every unsupported feature of XState, by name and place', async () => {
+it('refuses every unsupported feature of XState, by name and location', async () => {
   const lines = outside.split('\n');
   const expected = lines.flatMap((line, position) => {
     const [, problem] = line.split(' // ');
@@ -67,7 +67,7 @@ it('refuses every unsupported feature of XState, by name and place', async () =>
 
   const found = refusals
     .filter(({ problem }) => problem.includes('is not supported'))
-    .map(({ place, problem }) => ({ line: Number(place.split(':')[1]), problem }))
+    .map(({ location, problem }) => ({ line: Number(location.split(':')[1]), problem }))
     .sort((one, other) => one.line - other.line);
   expect(found).toEqual(expected);
 });

@@ -1,4 +1,4 @@
-/** A minimal specification, in which each test makes one mistake. */
+/** A minimal specification, in which each test makes one error. */
 
 const events = `export interface Opened { readonly type: 'Opened'; readonly by: string }
 export interface Closed { readonly type: 'Closed' }

@@ -1,6 +1,6 @@
-/** Features of XState that the generator refuses, and mistakes in the use of others. */
+/** Features of XState that the generator refuses, and errors in the use of others. */
 
-import type { Mistake } from './single-errors.ts';
+import type { PlantedError } from './single-errors.ts';
 
 const chart = 'machines/switchboard.machine.ts';
 const line = 'machines/line.machine.ts';
@@ -14,17 +14,17 @@ const importAll = [
   "import * as xstate from 'xstate';\nconst { setup } = xstate;",
 ] as const;
 
-/** `mistake` takes the place of a transition of the switchboard. */
-function inTransition(title: string, mistake: string, says: string): Mistake {
-  return { title, change: [chart, ended, mistake], also: importAll, at: [chart, mistake], says };
+/** `planted` replaces a transition of the switchboard. */
+function inTransition(title: string, planted: string, says: string): PlantedError {
+  return { title, change: [chart, ended, planted], also: importAll, at: [chart, planted], says };
 }
 
-/** `mistake` takes the place of a state that has one transition. */
-function inState(title: string, mistake: string, says: string): Mistake {
-  return { title, change: [chart, deserted, mistake], at: [chart, mistake], says };
+/** `planted` replaces a state that has one transition. */
+function inState(title: string, planted: string, says: string): PlantedError {
+  return { title, change: [chart, deserted, planted], at: [chart, planted], says };
 }
 
-const paths: readonly Mistake[] = [
+const paths: readonly PlantedError[] = [
   inState(
     'a parallel state',
     "deserted: { type: 'parallel', states: { a: {}, b: {} }, on: { ShiftBegun: 'staffed' } },",
@@ -48,7 +48,7 @@ const paths: readonly Mistake[] = [
   inState('a wildcard', "deserted: { on: { '*': 'staffed' } },", 'List every event'),
 ];
 
-const actions: readonly Mistake[] = [
+const actions: readonly PlantedError[] = [
   inTransition(
     'an inline assign',
     'ShiftEnded: { actions: xstate.assign({ log: [] }) },',
@@ -62,7 +62,7 @@ const actions: readonly Mistake[] = [
   inTransition(
     'an inline emit',
     "ShiftEnded: { actions: xstate.emit({ type: 'note', given: [] }) },",
-    'Order an effect',
+    'Request an effect',
   ),
   inTransition(
     'enqueueActions',
@@ -90,7 +90,7 @@ const actions: readonly Mistake[] = [
 ];
 
 const guarded = (guard: string) => `ShiftEnded: [{ guard: ${guard}, target: 'deserted' }, ignore('x')],`;
-const guards: readonly Mistake[] = [
+const guards: readonly PlantedError[] = [
   inTransition('a guard with an exclamation mark', guarded("'!lineIsDead'"), "Write not('lineIsDead')"),
   inTransition('two guards with an operator', guarded("'lineIsDead' && 'lineIsDead'"), 'Write and([…])'),
   inTransition(
@@ -112,7 +112,7 @@ const guards: readonly Mistake[] = [
   },
 ];
 
-const targets: readonly Mistake[] = [
+const targets: readonly PlantedError[] = [
   inTransition(
     'a target with a slash',
     "ShiftEnded: { target: '../deserted' },",
@@ -148,12 +148,12 @@ const targets: readonly Mistake[] = [
   inTransition('null as a transition', 'ShiftEnded: null,', "Write `ShiftEnded: ignore('why')`"),
 ];
 
-const states: readonly Mistake[] = [
+const states: readonly PlantedError[] = [
   inState('null as a state', `${deserted} lunch: null,`, 'Write `lunch: {}`'),
   inState(
     'an unknown type of state',
     "deserted: { type: 'start', on: { ShiftBegun: 'staffed' } },",
-    "'start' is not a type of state",
+    "'start' is not a state type",
   ),
   {
     title: 'a missing initial state',
@@ -193,11 +193,11 @@ const states: readonly Mistake[] = [
       `always: [{ guard: 'lineIsDead', actions: 'closeDeadLine' }, { actions: 'callAll' }],`,
     ],
     at: [chart, 'always: ['],
-    says: 'repeat without end',
+    says: 'loop forever',
   },
 ];
 
-const setups: readonly Mistake[] = [
+const setups: readonly PlantedError[] = [
   {
     title: 'a delay that is a function',
     change: [chart, 'delays: { shift: 8 }', 'delays: { shift: () => 8 }'],

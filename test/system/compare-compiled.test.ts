@@ -29,5 +29,5 @@ it('compares every step, also those after a crash, and notices a chart that does
   const exchanged = () => compareCompiled(lock, new Map([[lender, client]] as never));
 
   expect(count).toBeGreaterThan(100);
-  expect(exchanged).toThrow('does something else than XState');
+  expect(exchanged).toThrow('behaves differently from XState');
 });

@@ -1,4 +1,6 @@
-/** A specification whose machines run from bundles, because loading some fifty single files takes long. */
+/**
+ * A specification that loads its machines from bundles, because importing some fifty single files is slow.
+ */
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -15,7 +17,7 @@ export class BundledSource extends SpecSource {
       const name = file.getBaseName().replace(/\.ts$/, '.mjs');
       return await import(pathToFileURL(join(this.root, 'bundles', name)).href);
     } catch {
-      // The error of the file itself has the right place.
+      // Load the file itself, so that the error has the right source location.
       return super.load(file);
     }
   }

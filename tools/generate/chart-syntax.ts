@@ -1,4 +1,4 @@
-/** Finds the places and comments of a chart in its source text, because XState's machine has neither. */
+/** Finds the locations and comments of a chart in its source code, because XState's machine has neither. */
 
 import { posix } from 'node:path';
 import {
@@ -9,27 +9,27 @@ import {
   docOf,
   Node,
   type ObjectLiteralExpression,
-  type Place,
   type SourceFile,
+  type SourceLocation,
   type SpreadAssignment,
   type VariableDeclaration,
 } from './source.ts';
 
 /** A property of the chart, or an element of a list in it. */
 export interface Found {
-  /** The node that has the doc comment and the place. */
+  /** The node that carries the doc comment and the source location. */
   readonly at: Node;
   readonly value: Node;
 }
 
-const nowhere: Doc = { text: '', tags: [] };
+const noDoc: Doc = { text: '', tags: [] };
 
 export class ChartSyntax {
-  /** The call that creates the machine. */
+  /** The file that creates the machine. */
   readonly file: SourceFile;
   readonly #source: ChartSource;
   readonly #machine: Found | undefined;
-  /** Found nodes by path. Most are needed many times. */
+  /** A cache of lookups by path. Most nodes are needed many times. */
   readonly #found = new Map<string, Found | undefined>();
   readonly #callsByName = new Map<string, readonly CallExpression[]>();
   readonly #declarations = new Map<string, VariableDeclaration | undefined>();
@@ -40,20 +40,20 @@ export class ChartSyntax {
     this.#machine = this.#findMachine();
   }
 
-  /** The place of the node at this path of keys, or of its nearest ancestor that can be found. */
-  place(path: readonly (string | number)[]): Place {
+  /** The location of the node at this path of keys, or of its nearest ancestor that can be found. */
+  location(path: readonly (string | number)[]): SourceLocation {
     for (let length = path.length; length > 0; length -= 1) {
       const found = this.find(path.slice(0, length));
-      if (found !== undefined) return this.#source.place(found.at);
+      if (found !== undefined) return this.#source.location(found.at);
     }
     return this.#machine === undefined
       ? `${this.#source.pathOf(this.file)}:1`
-      : this.#source.place(this.#machine.at);
+      : this.#source.location(this.#machine.at);
   }
 
   doc(path: readonly (string | number)[]): Doc {
     const found = this.find(path);
-    return found === undefined ? nowhere : docOf(found.at);
+    return found === undefined ? noDoc : docOf(found.at);
   }
 
   /** Follows keys and positions from the root of the chart. */
@@ -69,7 +69,7 @@ export class ChartSyntax {
     return found;
   }
 
-  /** True if the branches are written as an array. Each of them has its own comment then. */
+  /** True if the branches are written as an array, in which case each has its own comment. */
   isList(path: readonly (string | number)[]): boolean {
     const found = this.find(path);
     return found !== undefined && Node.isArrayLiteralExpression(found.value);
@@ -92,7 +92,7 @@ export class ChartSyntax {
       );
   }
 
-  /** The value at a path of keys in the options of setup(), or in those that replace them. */
+  /** The value at a path of keys in the options of setup(), or in options that override them. */
   findInSetup(path: readonly string[]): Found | undefined {
     for (const options of this.#options) {
       let found: Found | undefined = { at: options, value: this.resolve(options) };
@@ -113,7 +113,10 @@ export class ChartSyntax {
     return [...new Set(found.flatMap(({ value }) => this.#keysOf(value)))];
   }
 
-  /** `machine.provide(options)` comes before `createMachine(chart, options)`, and that before `setup(options)`. */
+  /**
+   * The option objects, highest precedence first: `machine.provide(options)`, `createMachine(chart,
+   * options)`, `setup(options)`.
+   */
   get #options(): readonly Node[] {
     const machine = this.#machineCall;
     const provided = this.#calls('provide').filter(
@@ -126,7 +129,7 @@ export class ChartSyntax {
     );
   }
 
-  /** True for `machine.provide(…)`, also if it is called twice. */
+  /** True for `machine.provide(…)`, including chained calls. */
   #isOf(call: CallExpression, machine: CallExpression): boolean {
     const called = call.getExpression();
     const receiver = Node.isPropertyAccessExpression(called)
@@ -135,20 +138,20 @@ export class ChartSyntax {
     return receiver === machine || (Node.isCallExpression(receiver) && this.#isOf(receiver, machine));
   }
 
-  /** The place in setup() that declares a guard, an action or a delay. */
-  placeInSetup(name: string): Place {
+  /** The location in setup() that declares a guard, an action or a delay. */
+  locationInSetup(name: string): SourceLocation {
     const setup = this.#setup;
     for (const node of setup?.getDescendants() ?? []) {
       const names = Node.isShorthandPropertyAssignment(node) || Node.isPropertyAssignment(node);
-      if (names && keyOf(node) === name) return this.#source.place(node);
+      if (names && keyOf(node) === name) return this.#source.location(node);
     }
-    return this.placeOfSetup;
+    return this.locationOfSetup;
   }
 
   /** The call of setup(), or the machine if there is none. */
-  get placeOfSetup(): Place {
+  get locationOfSetup(): SourceLocation {
     const setup = this.#setup;
-    return setup === undefined ? this.place([]) : this.#source.place(setup);
+    return setup === undefined ? this.location([]) : this.#source.location(setup);
   }
 
   /** The names of types that setup() mentions for a key of `types`: 'ServerEvent' for events. */
@@ -236,7 +239,7 @@ export class ChartSyntax {
     return undefined;
   }
 
-  /** A state can be a constant of its own, with a comment there. A comment at its use has precedence. */
+  /** A state can be a separate constant with its own comment. A comment at the use site takes precedence. */
   #valueOf(property: ReturnType<ObjectLiteralExpression['getProperties']>[number]): Found {
     if (Node.isPropertyAssignment(property)) {
       return this.#constant(property, property.getInitializerOrThrow());
@@ -250,7 +253,7 @@ export class ChartSyntax {
   #constant(property: Node, value: Node): Found {
     const declaration = Node.isIdentifier(value) ? this.#declarationOf(value) : undefined;
     const resolved = this.resolve(value);
-    // A function in place of a name is wrong where it is used.
+    // If a function is used instead of a name, the error belongs at the use site.
     if (declaration === undefined || !Node.isObjectLiteralExpression(resolved))
       return { at: property, value: resolved };
     const statement = declaration.getVariableStatement() ?? declaration;
@@ -258,7 +261,7 @@ export class ChartSyntax {
     return { at: documented ? statement : property, value: resolved };
   }
 
-  /** The constant that a name in any file stands for. */
+  /** The constant that an identifier refers to, in its own file or an imported one. */
   #declarationOf(identifier: Node): VariableDeclaration | undefined {
     const name = identifier.getText();
     const file = identifier.getSourceFile();
@@ -316,7 +319,7 @@ export function keyOf(property: Property): string {
   return Node.isIdentifier(name) ? name.getText() : (literalIn(written) ?? written.getText());
 }
 
-/** The value of a text or a number in the code, which may also be a constant or a member of an enum. */
+/** The value of a string or number literal, which may also be a constant or an enum member. */
 export function literalIn(node: Node): string | undefined {
   const value =
     Node.isStringLiteral(node) || Node.isNoSubstitutionTemplateLiteral(node) || Node.isNumericLiteral(node)

@@ -1,10 +1,8 @@
-/**
- * The model of a machine that the checks and emitters use, with numbered branches and places in the source.
- */
+/** The model of a machine that the checks and emitters use, with numbered branches and source locations. */
 
 import type { Guard } from '../chart/guard.ts';
 import type { Importable } from './printer.ts';
-import type { Doc, FunctionDeclaration, Place, Type } from './source.ts';
+import type { Doc, FunctionDeclaration, SourceLocation, Type } from './source.ts';
 
 /** The cause of a transition: an event, a timer, or neither. */
 export type Trigger =
@@ -24,20 +22,21 @@ export interface Branch {
   /** The paths of all targets. There is more than one only with parallel states. */
   readonly targets: readonly string[];
   readonly reenter: boolean;
-  /** The target is a history state: `target` is entered only if `state` was not active before. */
+  /** Set if the target is a history state: `target` is entered only if `state` has no history yet. */
   readonly remembered?: Remembered;
   /** Does not include the action that raises the same event again: see `looksAgain`. */
   readonly actions: readonly string[];
+  /** True if the same event is raised again after the actions, and so processed in the new state. */
   readonly looksAgain: boolean;
   /** Why the event is ignored; empty for any other branch. */
   readonly why: string;
   readonly doc: Doc;
-  /** '§5.2', 'thesis §9.6': of the branch itself. */
+  /** The branch's own citation, such as '§5.2' or 'thesis §9.6'. */
   readonly citation: string;
-  readonly place: Place;
+  readonly location: SourceLocation;
 }
 
-/** The state inside which the last active state is entered again, and how deep. */
+/** The parent of a history state, and whether the history is deep. */
 export interface Remembered {
   readonly state: ChartState;
   readonly isDeep: boolean;
@@ -50,7 +49,7 @@ export interface BranchList {
   readonly branches: readonly Branch[];
   readonly doc: Doc;
   readonly citation: string;
-  readonly place: Place;
+  readonly location: SourceLocation;
 }
 
 export interface ChartState {
@@ -61,7 +60,7 @@ export interface ChartState {
   readonly children: readonly ChartState[];
   /** The child that is entered with a compound state. */
   readonly initial: ChartState | undefined;
-  /** The position in the chart. Entries run in this order, exits in the opposite one. */
+  /** The document order. Entry actions run in this order, exit actions in reverse. */
   readonly order: number;
   readonly entry: readonly string[];
   readonly exit: readonly string[];
@@ -70,9 +69,9 @@ export interface ChartState {
   readonly lists: readonly BranchList[];
   readonly doc: Doc;
   readonly citation: string;
-  readonly place: Place;
-  readonly entryPlace: Place;
-  readonly exitPlace: Place;
+  readonly location: SourceLocation;
+  readonly entryLocation: SourceLocation;
+  readonly exitLocation: SourceLocation;
 }
 
 /** A member of the union of events. */
@@ -91,7 +90,7 @@ export interface Rule {
   readonly arity: number;
   /** The type of the second parameter; undefined if the rule does not read the event. */
   readonly eventType: Type | undefined;
-  readonly place: Place;
+  readonly location: SourceLocation;
 }
 
 /** Declared relations between guards. The truth tables skip cases that contradict them. */
@@ -100,7 +99,7 @@ export interface Exclusions {
   readonly exclusive: readonly (readonly string[])[];
   /** At most one of these holds. */
   readonly atMostOne: readonly (readonly string[])[];
-  /** Where the first holds, the second does. */
+  /** Pairs in which the first guard implies the second. */
   readonly implies: readonly (readonly string[])[];
 }
 
@@ -117,19 +116,19 @@ export interface ChildOf {
   readonly one: string;
 }
 
-/** What the checks need to know of any machine. */
+/** The part of the model that both kinds of charts have. */
 export interface AnyChart {
   /** 'server': the id of the machine, the name of its folder and of the variable in generated code. */
   readonly name: string;
   /** 'spec/machines/server.machine.ts' */
   readonly source: string;
   readonly root: ChartState;
-  /** All states in the order of the document, the root first. */
+  /** All states in document order, the root first. */
   readonly states: readonly ChartState[];
   /** By number. */
   readonly branches: readonly Branch[];
   readonly events: readonly Pick<ChartEvent, 'name'>[];
-  /** The lengths of the timers, as setup() declares them. */
+  /** The durations of the timers, as setup() declares them. */
   readonly delays: ReadonlyMap<string, number>;
   readonly exclusions: Exclusions;
   readonly eventUnion: Importable;
@@ -149,11 +148,11 @@ export interface Chart extends AnyChart {
   /** The parent of a child machine. Set when all charts have been read. */
   parent: Chart | undefined;
   children: readonly Chart[];
-  /** The generated functions that were moved because their file was too long: their new files, by name. */
+  /** The new file of each generated function that was moved because its file was too long. */
   movedTo: ReadonlyMap<string, string>;
 }
 
-/** The names of all actions, also of those that run on entry and exit. */
+/** The names of all actions, including entry and exit actions. */
 export function actionsOf({ states, branches }: Pick<Chart, 'states' | 'branches'>): ReadonlySet<string> {
   const inStates = states.flatMap(({ entry, exit }) => [...entry, ...exit]);
   return new Set([...inStates, ...branches.flatMap(({ actions }) => actions)]);
@@ -164,19 +163,19 @@ export function timersOf(chart: AnyChart): readonly string[] {
   return [...new Set(chart.states.flatMap((state) => state.timers))];
 }
 
-/** The state itself, then its parents up to the root. */
+/** The state itself, then its ancestors up to the root. */
 export function lineage(state: ChartState): readonly ChartState[] {
   const states: ChartState[] = [];
   for (let at: ChartState | undefined = state; at !== undefined; at = at.parent) states.push(at);
   return states;
 }
 
-/** The states without children at or below a state, in the order of the document. */
+/** The leaf states at or below a state, in document order. */
 export function leavesOf(state: ChartState): readonly ChartState[] {
   return state.children.length === 0 ? [state] : state.children.flatMap(leavesOf);
 }
 
-/** A final state right below the root, or the root itself: the machine is done. */
+/** True for a top-level final state, or a final root. Entering it terminates the machine. */
 export function endsChart(state: ChartState): boolean {
   return state.kind === 'final' && (state.parent === undefined || state.parent.parent === undefined);
 }
@@ -191,13 +190,13 @@ export function nearestList(states: readonly ChartState[], trigger: Trigger): Br
   return states.map((state) => listOf(state, trigger)).find((list) => list !== undefined);
 }
 
-/** All branches that XState considers while a leaf is active: first its own, then those of its parents. */
+/** All branches that XState considers while a leaf is active: first its own, then those of its ancestors. */
 export function candidatesOf(leaf: ChartState, trigger: Trigger): readonly Branch[] {
   if (trigger.kind === 'after') return listOf(leaf, trigger)?.branches ?? [];
   return lineage(leaf).flatMap((state) => listsFor(state, trigger).flatMap(({ branches }) => branches));
 }
 
-/** The lists of a state for a trigger, also those of wildcards. The longest name comes first. */
+/** The lists of a state that match a trigger: the exact one first, then wildcards, longest first. */
 export function listsFor(state: ChartState, trigger: Trigger): readonly BranchList[] {
   const exact = state.lists.filter((list) => sameTrigger(list.trigger, trigger));
   const wild = state.lists.filter((list) => !exact.includes(list) && isWildcardFor(list.trigger, trigger));
@@ -207,13 +206,13 @@ export function listsFor(state: ChartState, trigger: Trigger): readonly BranchLi
   ];
 }
 
-/** '*' stands for every event, also those of timers; 'mouse.*' for 'mouse' and 'mouse.up'. */
+/** '*' matches every event, including timer events. 'mouse.*' matches 'mouse' and 'mouse.up'. */
 function isWildcardFor(wildcard: Trigger, trigger: Trigger): boolean {
   if (wildcard.kind !== 'on' || trigger.kind === 'always') return false;
   if (wildcard.event === '*') return true;
   const prefix = wildcard.event.replace(/\.\*$/, '');
-  const isMeant = trigger.kind === 'on' && `${trigger.event}.`.startsWith(`${prefix}.`);
-  return isMeant && wildcard.event.endsWith('.*');
+  const matches = trigger.kind === 'on' && `${trigger.event}.`.startsWith(`${prefix}.`);
+  return matches && wildcard.event.endsWith('.*');
 }
 
 function sameTrigger(left: Trigger, right: Trigger): boolean {
@@ -226,7 +225,7 @@ export function triggerText(trigger: Trigger): string {
   return trigger.kind === 'after' ? `after ${trigger.timer}` : 'always';
 }
 
-/** The name of a state in texts: its path, or the id of the machine for the root. */
+/** The name of a state in messages: its path, or the id of the machine for the root. */
 export function titleOf(chart: Pick<Chart, 'name'>, state: ChartState): string {
   return state.path === '' ? chart.name : state.path;
 }

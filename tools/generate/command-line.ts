@@ -13,7 +13,7 @@ export function generateCommand(): Command {
     .option('--watch', 'generate now, and again after each change in spec/');
 }
 
-/** Throws an Error that says which flag is wrong. */
+/** Throws an Error that names the invalid flag. */
 export function readCommandLine(words: readonly string[], command = generateCommand()) {
   const {
     check = false,

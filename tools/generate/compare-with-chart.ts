@@ -17,8 +17,8 @@ import type { Chart } from './project/templates/actor.ts';
 // biome-ignore lint/suspicious/noExplicitAny: The types of a chart are those of any project.
 export type AnyCompiledChart = Chart<any, any, any, any>;
 
-/** What a step has ordered, in order: 'emit {…}', 'startTimer lease 10000'. */
-type Orders = readonly string[];
+/** The effects of a step, in order: 'emit {…}', 'startTimer lease 10000'. */
+type RecordedEffects = readonly string[];
 
 export interface ComparedStep {
   readonly snapshot: AnyMachineSnapshot;
@@ -33,7 +33,7 @@ export class CompiledChartDiffers extends Error {
   override readonly name = 'CompiledChartDiffers';
 }
 
-/** Throws CompiledChartDiffers if XState and the compiled chart begin in different ways. */
+/** Throws CompiledChartDiffers if XState and the compiled chart differ in their initial transition. */
 export function compareStart(
   machine: AnyStateMachine,
   compiled: AnyCompiledChart,
@@ -51,7 +51,7 @@ export function compareStep(
   before: AnyMachineSnapshot,
   event: EventObject,
 ): ComparedStep {
-  // `transition` alone would go on after a final state; an actor does not.
+  // `transition` alone would continue after a final state; an actor does not.
   const isDone = before.status !== 'active';
   const [snapshot, actions] = isDone ? [before, []] : transition(machine, before, event);
   const { context, output } = before;
@@ -78,9 +78,9 @@ const activeIn = ({ _nodes: nodes }: AnyMachineSnapshot) => pathsOf(nodes);
 const pathsOf = (nodes: readonly AnyStateNode[]) => nodes.map(({ path }) => path.join('.'));
 
 /**
- * The states to which history states lead. A parallel chart has them as XState does, by the history state.
- * Other charts have one leaf for the state around it. There, a shallow history knows only the outer state, so
- * any leaf inside it will do.
+ * The recorded history. A parallel chart stores it as XState does, keyed by the history state. Other charts
+ * store one leaf per parent state. For shallow history only the direct child matters, so any leaf inside it
+ * will do.
  */
 function lastIn({ historyValue, machine }: AnyMachineSnapshot): Readonly<Record<string, unknown>> {
   const remembered = Object.entries(historyValue as Readonly<Record<string, readonly AnyStateNode[]>>);
@@ -100,7 +100,7 @@ function lastIn({ historyValue, machine }: AnyMachineSnapshot): Readonly<Record<
   return Object.fromEntries([...lists, ...exactLast.map(({ key, path }) => [key, path])]);
 }
 
-/** The name of a timer in compiled charts, by the event that XState sends when it ends. */
+/** The name of a timer in compiled charts, given the event that XState sends when it fires. */
 function timerNamed(machine: AnyStateMachine, event: string): string | undefined {
   for (const node of nodesIn(machine.root))
     for (const timer of Object.keys(node.config.after ?? {}))
@@ -108,7 +108,7 @@ function timerNamed(machine: AnyStateMachine, event: string): string | undefined
   return undefined;
 }
 
-/** Actors have other texts in XState, so they are left empty. */
+/** Serializes a value. Actor references differ between XState and compiled code, so they become `{}`. */
 const textOf = (value: unknown) =>
   JSON.stringify(value, (_, part) => (typeof part?.xstate$$type === 'number' ? {} : part));
 
@@ -119,7 +119,7 @@ interface Recorded {
     readonly context: unknown;
     readonly output?: unknown;
   };
-  readonly orders: Orders;
+  readonly orders: RecordedEffects;
   readonly took: readonly number[];
 }
 
@@ -139,7 +139,8 @@ function record(
       void orders.push(
         sendingOf({ targetId: typeof to === 'string' ? to : undefined, event, delay: delayMs, id }),
       ),
-    ...{ self: { send: () => {} }, system: { get: () => undefined } },
+    self: { send: () => {} },
+    system: { get: () => undefined },
     took: (transition) => void took.push(transition),
   });
   return { state, orders, took };
@@ -161,7 +162,7 @@ function compared({ snapshot, actions, recorded, compiled, title }: Compared): C
     context: snapshot.context,
     output: snapshot.output,
     orders: actions.flatMap(({ type, params }) =>
-      ordersOf(machine, type, params as Parameters<typeof ordersOf>[2]),
+      effectsOf(machine, type, params as Parameters<typeof effectsOf>[2]),
     ),
   };
   const { value, active, context, output } = recorded.state;
@@ -169,7 +170,7 @@ function compared({ snapshot, actions, recorded, compiled, title }: Compared): C
   const found = { value, ...list, context, output, orders: recorded.orders };
   if (!isDeepStrictEqual(found, expected)) {
     const text = [title, `XState:   ${JSON.stringify(expected)}`, `compiled: ${JSON.stringify(found)}`];
-    throw new CompiledChartDiffers(`The compiled chart does something else than XState: ${text.join('\n')}`);
+    throw new CompiledChartDiffers(`The compiled chart behaves differently from XState: ${text.join('\n')}`);
   }
   let started: readonly EventObject[] = [];
   const cancelled: string[] = [];
@@ -184,8 +185,11 @@ function compared({ snapshot, actions, recorded, compiled, title }: Compared): C
   return { snapshot, started, cancelled, took: recorded.took };
 }
 
-/** The same text as for the compiled chart. Functions of the chart that are actions are not compared. */
-function ordersOf(
+/**
+ * Formats an action of XState like the effects of the compiled chart. Plain function actions are not
+ * compared.
+ */
+function effectsOf(
   machine: AnyStateMachine,
   type: string,
   params: {
@@ -196,7 +200,7 @@ function ordersOf(
     readonly id?: string;
     readonly input?: unknown;
   },
-): Orders {
+): RecordedEffects {
   if (type === 'xstate.emit') return [`emit ${textOf(params.event)}`];
   if (type === 'xstate.sendTo') return [sendingOf(params)];
   if (type === 'xstate.cancel')

@@ -1,6 +1,6 @@
 /**
- * Prints a chart as one file with one createMachine, which Stately's editor can open. The code of guards and
- * actions becomes their names, because the editor only shows it.
+ * Prints a chart as one file with a single createMachine call, which Stately's editor can open. Guards and
+ * actions are reduced to their names, because the editor only displays them.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import type { AnyChart, Branch, BranchList, ChartState } from './chart.ts';
 import type { GeneratedFile } from './printer.ts';
 import type { Doc } from './source.ts';
 
-/** Writes the files into a folder, which may contain others. */
+/** Writes the files into a folder, which may contain other files. */
 export function writeStately(folder: string, charts: readonly AnyChart[]): void {
   mkdirSync(folder, { recursive: true });
   for (const { path, text } of charts.map(emitStately)) writeFileSync(join(folder, path), text);
@@ -54,7 +54,7 @@ function stateIn(chart: AnyChart, state: ChartState): { readonly [key: string]: 
   };
 }
 
-/** XState reports the results of invoked work as events. */
+/** XState reports the results of invoked actors as events. */
 function invocationsIn(chart: AnyChart, events: readonly BranchList[]): Value {
   const results = events.flatMap((list) => {
     const [, kind = '', id = ''] = /^xstate\.(done|error)\.actor\.(.*)$/.exec(keyOf(list)) ?? [];
@@ -123,7 +123,7 @@ function print(value: Value, depth: number): string {
   return `${open.trim()}\n${items.map((item) => `${indent}  ${item},\n`).join('')}${indent}${close.trim()}`;
 }
 
-/** A state without contents stays in the list of states. */
+/** True for values to omit. An empty state is not one of them: it must stay in the list of states. */
 function isEmpty(value: Value, key: string): boolean {
   const isContainer = ['on', 'after', 'states', 'entry', 'exit', 'actions'].includes(key);
   return value === undefined || (isContainer && typeof value === 'object' && Object.keys(value).length === 0);

@@ -22,7 +22,7 @@ class FormatterFailed extends Error {
   override readonly name = 'FormatterFailed';
 
   constructor(output: string, cause: unknown) {
-    super(`Cannot format the generated code, it is probably not TypeScript:\n${output}`, { cause });
+    super(`Cannot format the generated code, it probably has a syntax error:\n${output}`, { cause });
   }
 }
 
@@ -44,8 +44,8 @@ export function format(files: readonly GeneratedFile[]): readonly GeneratedFile[
 }
 
 /**
- * The program and its first arguments. The script of the package only looks for the native program, which
- * takes several times as long as formatting.
+ * The binary and its first arguments. The package's script only locates the native binary, and takes several
+ * times as long as the formatting itself.
  */
 function biomeCommand(): readonly [program: string, ...words: string[]] {
   const script = createRequire(import.meta.url).resolve('@biomejs/biome/bin/biome');
@@ -54,7 +54,7 @@ function biomeCommand(): readonly [program: string, ...words: string[]] {
   try {
     return [resolve(`${native}/biome${process.platform === 'win32' ? '.exe' : ''}`)];
   } catch {
-    // Systems with another C library have another package.
+    // Systems with a different C library use a different package.
     return [process.execPath, script];
   }
 }

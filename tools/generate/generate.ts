@@ -1,5 +1,5 @@
 /**
- * Generates the texts of generated/ from spec/: reads, checks, prints, formats and type-checks. Writes no
+ * Generates the contents of generated/ from spec/: reads, checks, prints, formats and type-checks. Writes no
  * files.
  */
 
@@ -11,7 +11,7 @@ import { checkGuards } from './check/guards.ts';
 import { checkRuleNames, checkStateNames } from './check/names.ts';
 import { checkSettling } from './check/settling.ts';
 import { checkSignatures } from './check/signatures.ts';
-import { checkStates, refuseInnerEnds } from './check/states.ts';
+import { checkStates, refuseNestedFinalStates } from './check/states.ts';
 import { checkTimers } from './check/timers.ts';
 import { checkUsage } from './check/usage.ts';
 import { emitBranches, emitChartDigests } from './emit/emit-branches.ts';
@@ -46,7 +46,7 @@ export class GeneratedCodeIsWrong extends Error {
 }
 
 /**
- * `root` is the folder that contains spec/. Throws ChartRefused with all mistakes. If `areTyped` gives true,
+ * `root` is the folder that contains spec/. Throws ChartRefused with all errors. If `areTyped` returns true,
  * the files are not type-checked, because the caller knows that they compile.
  */
 export async function generate(
@@ -86,7 +86,7 @@ async function print(source: SpecSource, charts: readonly Chart[], emitters: rea
   ];
 }
 
-/** Reads and checks all machines. Throws ChartRefused if one has a mistake. */
+/** Reads and checks all machines. Throws ChartRefused if one has an error. */
 async function readCharts(source: SpecSource): Promise<readonly Chart[]> {
   const refusals = new Refusals();
   const charts: ReadChart[] = [];
@@ -96,20 +96,20 @@ async function readCharts(source: SpecSource): Promise<readonly Chart[]> {
     const before = refusals.all.length;
     const syntax = new ChartSyntax(source, file);
     checkStateNames(syntax, refusals);
-    // XState would complain of what follows from these names, not of the names.
+    // XState would report the consequences of these names rather than the names.
     if (refusals.all.length > before) continue;
     const machine = await loadMachine(source, syntax, refusals);
     if (machine === undefined) continue;
     const read = readChart(source, syntax, machine, refusals);
     if (read === undefined) continue;
-    // A branch that could not be read would leave cases open that are none.
+    // If a branch could not be read, the completeness check would report its cases as unhandled.
     if (refusals.all.length === before) whole.add(read);
     if (refuseSecondMachine(charts, read, refusals)) continue;
     charts.push(read);
   }
   linkCharts(charts, refusals.all.length === 0, refusals);
   for (const read of charts) check(source, read, whole.has(read), refusals);
-  refusals.settle();
+  refusals.throwIfAny();
   return charts.map(({ chart }) => chart);
 }
 
@@ -119,7 +119,7 @@ function refuseSecondMachine(charts: readonly ReadChart[], read: ReadChart, refu
   const other = charts.find(({ chart }) => chart.name === name);
   if (other === undefined) return false;
   const problem = `The machine in ${other.chart.source} also has the id '${name}'.`;
-  refusals.add(read.syntax.place(['id']), problem, 'Choose another id.', { rank: 'cause' });
+  refusals.add(read.syntax.location(['id']), problem, 'Choose another id.', { rank: 'cause' });
   return true;
 }
 
@@ -129,7 +129,7 @@ function check(source: SpecSource, read: ReadChart, isWhole: boolean, refusals: 
   checkSignatures(chart, refusals);
   checkGuards(source, chart, refusals);
   checkStates(read, refusals);
-  if (read.hasAllPaths) refuseInnerEnds(chart, refusals);
+  if (read.hasAllPaths) refuseNestedFinalStates(chart, refusals);
   checkTimers(read, refusals);
   if (isWhole) checkCompleteness(chart, refusals);
   if (isWhole) checkSettling(chart, refusals);
@@ -151,21 +151,20 @@ function emitChart(chart: Chart): readonly GeneratedFile[] {
 }
 
 /**
- * Connects the charts of child and parent machines. `isWhole`: all machines could be read, so an unknown parent
- * is a mistake.
+ * Links child and parent charts. If `isWhole`, all machines could be read, so an unknown parent is an error.
  */
 function linkCharts(read: readonly ReadChart[], isWhole: boolean, refusals: Refusals): void {
   const byName = new Map(read.map(({ chart }) => [chart.name, chart]));
   for (const { chart, syntax } of read) {
     if (chart.childOf === undefined) continue;
-    const place = syntax.place(['meta', 'childOf']);
+    const location = syntax.location(['meta', 'childOf']);
     const parent = byName.get(chart.childOf.parent);
     if (parent === undefined) {
-      if (isWhole) refuseUnknownParent(chart, byName, { place, refusals });
+      if (isWhole) refuseUnknownParent(chart, byName, { location, refusals });
     } else if (parent.childOf !== undefined || parent === chart) {
       const problem = `The parent '${parent.name}' is itself a child of another machine.`;
       refusals.add(
-        place,
+        location,
         problem,
         'Make both machines children of the same parent: a child cannot have children.',
       );
@@ -179,10 +178,10 @@ function linkCharts(read: readonly ReadChart[], isWhole: boolean, refusals: Refu
 function refuseUnknownParent(
   chart: Chart,
   byName: ReadonlyMap<string, Chart>,
-  { place, refusals }: { readonly place: string; readonly refusals: Refusals },
+  { location, refusals }: { readonly location: string; readonly refusals: Refusals },
 ): void {
   const others = [...byName.values()].filter((each) => each !== chart && each.childOf === undefined);
   const known = others.map(({ name }) => name).join(', ') || 'there is none yet';
   const problem = `meta.childOf names the parent '${chart.childOf?.parent}', but there is no machine with this id.`;
-  refusals.add(place, problem, `Use the id of another machine: ${known}.`);
+  refusals.add(location, problem, `Use the id of another machine: ${known}.`);
 }

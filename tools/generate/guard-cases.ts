@@ -1,6 +1,6 @@
 /**
- * Finds cases, which are combinations of guard values: one that a list of branches leaves open, or one that
- * takes a certain branch. It searches for them, because the number of all cases doubles with each guard.
+ * Finds cases, which are assignments of truth values to guards: one that no branch of a list covers, or one
+ * that takes a given branch. It uses a small SAT solver, because the number of cases doubles with each guard.
  */
 
 import { atomsOf, type Guard } from '../chart/guard.ts';
@@ -28,7 +28,7 @@ export function coverAllCases(branches: readonly Branch[], exclusions: Exclusion
  * A possible case in which no branch is taken, with as few guards as possible, and few of them true;
  * undefined if there is none.
  */
-export function openCase(branches: readonly Branch[], exclusions: Exclusions): Case | undefined {
+export function uncoveredCase(branches: readonly Branch[], exclusions: Exclusions): Case | undefined {
   const relations = relationsOf(branches, exclusions);
   const none = noneOf(branches);
   if (findValues([...relations, ...none]) === undefined) return undefined;
@@ -49,18 +49,18 @@ export function openCase(branches: readonly Branch[], exclusions: Exclusions): C
 const noneOf = (branches: readonly Branch[]) => branches.map(({ guard }) => conditionOf(guard, false));
 const namesIn = (branches: readonly Branch[]) => new Set(branches.flatMap(({ guard }) => atomsOf(guard)));
 
-/** A longer list of guards that do not hold does not help. */
-const MOST_FALSE = 16;
+/** More false guards than this are summarized. */
+const MAX_LISTED_FALSE = 16;
 
 /** 'termIsCurrent, not logMatches' */
 export function caseText(found: Case): string {
-  const left = [...found].filter(([, value]) => !value).slice(MOST_FALSE);
+  const left = [...found].filter(([, value]) => !value).slice(MAX_LISTED_FALSE);
   const shown = [...found].filter(([name]) => !left.some(([other]) => other === name));
   const text = shown.map(([name, value]) => (value ? name : `not ${name}`)).join(', ');
   return left.length === 0 ? text : `${text}, and none of ${left.length} other guards`;
 }
 
-/** The declared relations between the guards of these branches, also through other guards. */
+/** The declared relations that involve the guards of these branches, directly or transitively. */
 function relationsOf(branches: readonly Branch[], exclusions: Exclusions): Condition[] {
   const names = namesIn(branches);
   const left = new Set(
@@ -88,7 +88,7 @@ const oneOf = (group: readonly string[]) => any(group.map((name) => is(name, tru
 const implication = ([premise = '', conclusion = '']: readonly string[]) =>
   any([is(premise, false), is(conclusion, true)]);
 
-/** Of each two guards, one is false. */
+/** Mutual exclusion: in each pair of guards, at least one is false. */
 function pairsOf(group: readonly string[]): readonly Condition[] {
   const names = [...new Set(group)];
   return names.flatMap((name, position) =>
@@ -96,7 +96,7 @@ function pairsOf(group: readonly string[]): readonly Condition[] {
   );
 }
 
-/** True where the guard has this value. A branch without a guard is always taken. */
+/** The condition under which the guard has this value. A missing guard is always true. */
 function conditionOf(guard: Guard | undefined, value: boolean): Condition {
   if (guard === undefined) return value ? all([]) : any([]);
   if (guard.kind === 'atom') return is(guard.name, value);
@@ -117,12 +117,12 @@ const all = (parts: readonly Condition[]) => ({ kind: 'all', parts }) as const;
 const any = (parts: readonly Condition[]) => ({ kind: 'any', parts }) as const;
 
 /**
- * Values that meet all conditions; undefined if there are none. Each value that is tried decides others at
- * once, so the search is short for conditions that people write, also for hundreds of names.
+ * Values that satisfy all conditions; undefined if there are none. This is backtracking with unit
+ * propagation, which is fast for handwritten conditions, even with hundreds of names.
  */
 function findValues(conditions: readonly Condition[], known: Values = new Map()): Values | undefined {
   const values = new Map(known);
-  const open = settle(conditions, values);
+  const open = propagate(conditions, values);
   if (open === undefined) return undefined;
   const name = open.map(firstName).find((each) => each !== undefined);
   if (name === undefined) return values;
@@ -131,12 +131,15 @@ function findValues(conditions: readonly Condition[], known: Values = new Map())
   );
 }
 
-/** Adds the values that the conditions require. Gives those that remain; undefined if one cannot be met. */
-function settle(conditions: readonly Condition[], values: Map<string, boolean>) {
+/**
+ * Unit propagation: adds the values that the conditions force. Returns the remaining conditions; undefined on
+ * a conflict.
+ */
+function propagate(conditions: readonly Condition[], values: Map<string, boolean>) {
   let open = conditions;
   for (let before = -1; before < values.size; ) {
     before = values.size;
-    const rest = restOf(all(open), values);
+    const rest = simplify(all(open), values);
     if (rest === false) return undefined;
     open = rest === true ? [] : rest.kind === 'all' ? rest.parts : [rest];
     for (const each of open) if (each.kind === 'is') values.set(each.name, each.value);
@@ -144,8 +147,8 @@ function settle(conditions: readonly Condition[], values: Map<string, boolean>) 
   return open;
 }
 
-/** The part of a condition that known values do not decide. */
-function restOf(condition: Condition, values: Values): Condition | boolean {
+/** Simplifies a condition with the known values. */
+function simplify(condition: Condition, values: Values): Condition | boolean {
   if (condition.kind === 'is') {
     const value = values.get(condition.name);
     return value === undefined ? condition : value === condition.value;
@@ -153,7 +156,7 @@ function restOf(condition: Condition, values: Values): Condition | boolean {
   const decisive = condition.kind === 'any';
   const parts: Condition[] = [];
   for (const part of condition.parts) {
-    const rest = restOf(part, values);
+    const rest = simplify(part, values);
     if (rest === decisive) return decisive;
     if (typeof rest !== 'boolean') parts.push(...(rest.kind === condition.kind ? rest.parts : [rest]));
   }

@@ -1,11 +1,8 @@
-/**
- * Runs a machine file, so that XState resolves targets and ids. Errors of XState are reported with their
- * place.
- */
+/** Imports a machine file, so that XState resolves targets and ids. XState's errors get a source location. */
 
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { ChartSyntax } from './chart-syntax.ts';
-import { pathOf, placeInStack, refuseState } from './mistakes/load-errors.ts';
+import { locationInStack, pathOf, refuseState } from './diagnostics/load-errors.ts';
 import type { Refusals } from './refusal.ts';
 import type { ChartSource } from './source.ts';
 
@@ -21,7 +18,7 @@ export async function loadMachine(
     if (machines.length === 1) return resolved(machines[0] as AnyStateMachine);
     const problem = `${source.pathOf(file)} exports ${machines.length} machines.`;
     const fix = 'Export exactly one machine, made with setup(…).createMachine(…).';
-    refusals.add(syntax.place([]), problem, fix, { rank: 'cause' });
+    refusals.add(syntax.location([]), problem, fix, { rank: 'cause' });
   } catch (error) {
     refuseFailure(source, syntax, error, refusals);
   }
@@ -46,22 +43,22 @@ function resolved(machine: AnyStateMachine): AnyStateMachine {
 function refuseFailure(source: ChartSource, syntax: ChartSyntax, error: unknown, refusals: Refusals): void {
   const message = (error instanceof Error ? error.message : String(error)).replaceAll(`${source.root}/`, '');
   const state = refuseState(source, syntax, message);
-  // One machine imports another, so what stops the first one stops the others as well.
+  // Machines import each other, so the same error may stop several of them.
   if (refusals.all.some(({ topic }) => topic === message)) return;
-  const bearing = { rank: 'cause', topic: message } as const;
+  const grouping = { rank: 'cause', topic: message } as const;
   if (state !== null) {
-    refusals.add(state.place, state.problem, state.fix, bearing);
+    refusals.add(state.location, state.problem, state.fix, grouping);
     return;
   }
   const problem = `The machine cannot be built: ${message.replace(/\s+/g, ' ')}`;
-  const thrown = placeInStack(source, error);
+  const thrown = locationInStack(source, error);
   const fix =
     thrown === null ? 'Correct this state: XState refuses it.' : 'Correct this line: it throws the error.';
-  refusals.add(thrown ?? placeOf(message, syntax), problem, fix, bearing);
+  refusals.add(thrown ?? locationOf(message, syntax), problem, fix, grouping);
 }
 
 /** XState names the state by its id: 'server.follower.hearing'. */
-function placeOf(message: string, syntax: ChartSyntax): string {
+function locationOf(message: string, syntax: ChartSyntax): string {
   const [, id = ''] = /(?:state node |State |state node "#)['"]#?([\w.]+)['"]/.exec(message) ?? [];
-  return syntax.place(pathOf(id));
+  return syntax.location(pathOf(id));
 }

@@ -13,13 +13,13 @@ import { watchSpec } from './watch.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const command = generateCommand();
 
-/** Null if the command line is wrong, or asked for help only. */
+/** Null if the command line is invalid, or only asks for help. */
 function settingsOrNull(): GenerateSettings | null {
   try {
     return readCommandLine(process.argv.slice(2), command);
   } catch (cause) {
     reportFailure(command, cause);
-    // Wrong flags and a refused specification have the same exit code.
+    // Invalid flags and a refused specification have the same exit code.
     if (process.exitCode !== undefined) process.exitCode = 1;
     return null;
   }
@@ -49,7 +49,7 @@ async function emitStately(...[, charts]: Parameters<Emitter>): ReturnType<Emitt
   return [];
 }
 
-/** Each run has a process of its own, because Node.js never reads an imported module again. */
+/** Each run needs a new process, because Node.js caches imported modules. */
 function generateInAnotherProcess(): Promise<void> {
   const child = spawn(process.execPath, [...process.execArgv, fileURLToPath(import.meta.url)], {
     stdio: 'inherit',

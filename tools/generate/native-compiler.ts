@@ -1,4 +1,7 @@
-/** The program that `bin/tsc` of TypeScript starts, without the Node.js process in between. */
+/**
+ * Locates the native binary that TypeScript's `bin/tsc` starts, to run it without a Node.js process in
+ * between.
+ */
 
 import * as fs from 'node:fs';
 import * as module from 'node:module';
@@ -9,5 +12,5 @@ const typescript = module.createRequire(import.meta.url).resolve('typescript/pac
 const finder = url.pathToFileURL(path.join(path.dirname(typescript), 'lib/getExePath.js')).href;
 const { default: findProgram }: { readonly default: (modules: object) => string } = await import(finder);
 
-/** The path of the program. */
+/** The path of the binary. */
 export const nativeCompiler = findProgram({ fs, module, path, url });

@@ -9,7 +9,7 @@ import { type Branch, type ChartState, endsChart, leavesOf, lineage } from './ch
 export interface Plan {
   /** Deepest first. */
   readonly left: readonly ChartState[];
-  /** Parents first. */
+  /** Ancestors first. */
   readonly entered: readonly ChartState[];
   /** The leaf that is active afterwards. */
   readonly leaf: ChartState;
@@ -34,7 +34,7 @@ export function initialPlan(root: ChartState): Plan {
   return { left: [], entered, leaf, ended: endsChart(leaf) ? lineage(leaf) : [] };
 }
 
-/** The leaves in which a branch can be taken. In a leaf that ends the chart, none can. */
+/** The leaves in which a branch can be taken. This excludes those that terminate the machine. */
 export function activeLeaves(branch: Branch): readonly ChartState[] {
   return leavesOf(branch.source).filter((leaf) => !endsChart(leaf));
 }

@@ -9,8 +9,8 @@ export interface Importable {
   readonly file: string;
   /** True if `file` is the name of a package. */
   readonly isPackage?: boolean;
-  /** The usual name in the importing file, if it is another one. */
-  readonly usual?: string;
+  /** The preferred name in the importing file, if it differs. */
+  readonly preferred?: string;
   /** The name stands for all exports of the file: `import * as name`. */
   readonly isNamespace?: boolean;
 }
@@ -40,12 +40,12 @@ export class Printer {
     this.#declared = declared instanceof Set ? declared : new Set(declared);
   }
 
-  /** Imports a type and gives its name in this file. */
+  /** Imports a type and returns its name in this file. */
   type(symbol: Importable): string {
     return this.#use(symbol).alias;
   }
 
-  /** Imports a function, class or constant and gives its name in this file. */
+  /** Imports a function, class or constant and returns its name in this file. */
   value(symbol: Importable): string {
     const used = this.#use(symbol);
     used.isValue = true;
@@ -89,7 +89,7 @@ export class Printer {
     const key = `${symbol.file}#${symbol.name}`;
     let used = this.#imports.get(key);
     if (used === undefined) {
-      used = { ...symbol, alias: this.#freeName(symbol.usual ?? symbol.name), isValue: false };
+      used = { ...symbol, alias: this.#freeName(symbol.preferred ?? symbol.name), isValue: false };
       this.#imports.set(key, used);
     }
     return used;
@@ -124,13 +124,13 @@ export class Printer {
   }
 }
 
-/** Files of farther folders come first, as formatters sort them. */
+/** Sorts imports as formatters do: more distant folders first. */
 function bySpecifier(one: string, other: string): number {
   const specifier = (line: string) => line.slice(line.lastIndexOf(" from '"));
   return specifier(one) < specifier(other) ? -1 : 1;
 }
 
-/** Breaks a paragraph into lines that fit the line width, with ` * ` before them. */
+/** Wraps a paragraph into lines that fit the line width when prefixed with ` * `. */
 export function fold(paragraph: string, width = 105): readonly string[] {
   const lines: string[] = [];
   let line = '';

@@ -21,7 +21,7 @@ export interface GenerateResult extends Difference {
   /** All files, by their paths in generated/. */
   readonly files: readonly GeneratedFile[];
   readonly charts: readonly CompiledChart[];
-  /** The mistakes in spec/. If there are any, nothing was written or compared. */
+  /** The errors in spec/. If there are any, nothing was written or compared. */
   readonly refusals: readonly Refusal[];
 }
 
@@ -67,7 +67,7 @@ export async function generateProject(
   return { files, charts: named, refusals: [], missing, changed, stale };
 }
 
-/** The constants in generated/ of a project, by their machines. */
+/** Loads the compiled charts of a project, keyed by their XState machines. */
 export async function loadCompiled(
   folder: string,
   { charts }: Pick<GenerateResult, 'charts'>,

@@ -18,13 +18,13 @@ export function readAlphabet(source: SpecSource, union: TypeDeclaration, refusal
     if (!Node.isInterfaceDeclaration(member) && !Node.isTypeAliasDeclaration(member)) {
       const problem = `A member of the union ${union.getName()} has no name.`;
       const fix = 'Export an interface for this event, and use its name in the union.';
-      refusals.add(source.place(member), problem, fix, { rank: 'cause' });
+      refusals.add(source.location(member), problem, fix, { rank: 'cause' });
       const [name] = typeNamesOf(member) ?? [];
       return name === undefined ? [] : [{ name, symbol: source.importable(union), type: member.getType() }];
     }
     if (!member.isExported()) {
       const problem = `The event ${member.getName()} is not exported.`;
-      refusals.add(source.place(member), problem, 'Write `export` before its declaration.');
+      refusals.add(source.location(member), problem, 'Write `export` before its declaration.');
     }
     const event = readEvent(source, member, refusals);
     return event === undefined ? [] : [event];
@@ -36,14 +36,14 @@ function readEvent(source: SpecSource, member: TypeDeclaration, refusals: Refusa
   const [name] = names ?? [];
   if (name === undefined || names?.length !== 1) {
     const problem = `The event ${member.getName()} has no field \`type\` with one literal value.`;
-    refusals.add(source.place(member), problem, `Add \`readonly type: '${member.getName()}'\` to it.`, {
+    refusals.add(source.location(member), problem, `Add \`readonly type: '${member.getName()}'\` to it.`, {
       rank: 'cause',
     });
     return undefined;
   }
   if (name === 'Timeout') {
     const problem = `The event ${member.getName()} has the type 'Timeout', which is reserved for the events of timers.`;
-    refusals.add(source.place(member), problem, 'Choose another type.');
+    refusals.add(source.location(member), problem, 'Choose another type.');
   }
   return { name, symbol: source.importable(member), type: member.getType() };
 }
@@ -54,7 +54,10 @@ function typeNamesOf(member: Node): readonly string[] | undefined {
   return type === undefined ? undefined : stringLiterals(type);
 }
 
-/** The declarations of all members, also of nested unions. A member without a name stays a node. */
+/**
+ * The declarations of all members, including those of nested unions. An anonymous member is returned as a
+ * node.
+ */
 function membersOf(source: SpecSource, declaration: TypeDeclaration): readonly Node[] {
   if (!Node.isTypeAliasDeclaration(declaration)) return [declaration];
   const written = declaration.getTypeNode();

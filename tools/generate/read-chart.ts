@@ -13,8 +13,8 @@ import {
 } from './chart.ts';
 import type { ChartSyntax } from './chart-syntax.ts';
 import { fixForName } from './check/names.ts';
+import { isTypo } from './diagnostics/suggestions.ts';
 import { pascal } from './emit/names.ts';
-import { isTypo } from './mistakes/suggestions.ts';
 import { readAlphabet } from './read-alphabet.ts';
 import { StateReader } from './read-states.ts';
 import type { Refusals } from './refusal.ts';
@@ -30,7 +30,7 @@ export interface ReadChart {
   readonly hasAllPaths: boolean;
 }
 
-/** Gives undefined if the other checks cannot run. The reason is in `refusals` then. */
+/** Returns undefined if the other checks cannot run. `refusals` then has the reason. */
 export function readChart(
   source: SpecSource,
   syntax: ChartSyntax,
@@ -47,7 +47,7 @@ export function readChart(
     if (type !== undefined) continue;
     const problem = `The type of the ${role} of machine '${machine.id}' cannot be found.`;
     refusals.add(
-      syntax.place([]),
+      syntax.location([]),
       problem,
       `Export it from a file in spec/, and use it in setup({ types }) or as a parameter of a rule.`,
       { rank: 'cause' },
@@ -79,7 +79,7 @@ export function readChart(
   return { chart, machine, syntax, hasAllPaths: reader.hasAllPaths };
 }
 
-/** XState would accept no event, or any. */
+/** Without these types, XState would accept either no event or any event. */
 function refuseUntyped(
   syntax: ChartSyntax,
   { state, events }: Readonly<Record<'state' | 'events', { getName(): string } | undefined>>,
@@ -89,7 +89,7 @@ function refuseUntyped(
   if (missing.length === 0) return;
   const problem = `setup() does not give the type of ${missing.join(' and ')}.`;
   const fix = `Write types: { context: {} as ${state?.getName()}, events: {} as ${events?.getName()} }.`;
-  refusals.add(syntax.placeOfSetup, problem, fix, { rank: 'cause' });
+  refusals.add(syntax.locationOfSetup, problem, fix, { rank: 'cause' });
 }
 
 function readRules(source: SpecSource): ReadonlyMap<string, Rule> {
@@ -101,7 +101,7 @@ function readRules(source: SpecSource): ReadonlyMap<string, Rule> {
       declaration,
       arity: declaration.getParameters().length,
       eventType: eventTypeOf(declaration),
-      place: source.place(declaration),
+      location: source.location(declaration),
     });
   }
   return rules;
@@ -136,7 +136,7 @@ function refuseNames(name: string, [root, ...others]: readonly ChartState[], ref
   const isName = (name: string) => /^[a-z][A-Za-z0-9]*$/.test(name);
   if (root !== undefined && !isName(name)) {
     refusals.add(
-      root.place,
+      root.location,
       `The id '${name}' cannot be the name of a folder and of a variable.`,
       fixForName,
     );
@@ -145,13 +145,13 @@ function refuseNames(name: string, [root, ...others]: readonly ChartState[], ref
     const key = keyOf(state);
     if (!isName(key))
       refusals.add(
-        state.place,
+        state.location,
         `The state '${state.path}' cannot be part of the name of a function.`,
         fixForName,
       );
     if (state.parent?.path === '' && key === name) {
       refusals.add(
-        state.place,
+        state.location,
         `The state '${key}' has the same name as its machine.`,
         'Rename one of them.',
       );
@@ -176,15 +176,15 @@ export function readExclusions(
   for (const key of Object.keys(meta).filter((each) => !known.includes(each))) {
     const meant = closestName(key, known);
     if (!isTypo(key, meant)) continue;
-    const place = syntax.place(['meta', key]);
-    refusals.add(place, `meta.${key} has no meaning.`, `Did you mean '${meant}'?`, { rank: 'cause' });
+    const location = syntax.location(['meta', key]);
+    refusals.add(location, `meta.${key} has no meaning.`, `Did you mean '${meant}'?`, { rank: 'cause' });
   }
   const read = (key: (typeof relations)[number]) => {
     const groups = meta[key] ?? [];
     if (areGroups(groups)) return groups;
     const problem = `meta.${key} is not a list of groups of guards.`;
     const fix = `Write ${key}: [['…', '…']], also for one group.`;
-    refusals.add(syntax.place(['meta', key]), problem, fix, { rank: 'cause' });
+    refusals.add(syntax.location(['meta', key]), problem, fix, { rank: 'cause' });
     return [];
   };
   return { exclusive: read('exclusive'), atMostOne: read('atMostOne'), implies: read('implies') };
@@ -204,6 +204,6 @@ function readChildOf(machine: AnyStateMachine, syntax: ChartSyntax, refusals: Re
   const problem = 'meta.childOf must have three names: parent, all and one.';
   const fix =
     "Write the id of the parent machine and names for all children and for one, as in { parent: 'server', all: 'followers', one: 'follower' }.";
-  refusals.add(syntax.place(['meta', 'childOf']), problem, fix, { rank: 'cause' });
+  refusals.add(syntax.location(['meta', 'childOf']), problem, fix, { rank: 'cause' });
   return undefined;
 }

@@ -1,6 +1,5 @@
 /**
- * Finds the commands that a parent's rule gives to its children, in the rule and in the functions that it
- * calls.
+ * Finds the commands that a parent's rule sends to its children, directly or in the functions that it calls.
  */
 
 import type { Chart } from './chart.ts';
@@ -36,7 +35,7 @@ export class CommandReader {
   }
 
   ofRules(names: readonly string[]): CalledCommands {
-    return united(
+    return merged(
       names.map((name) => {
         const rule = this.#parent.rules.get(name);
         return rule === undefined ? nothing : this.#ofFunction(rule.declaration);
@@ -47,21 +46,21 @@ export class CommandReader {
   #ofFunction(declaration: FunctionDeclaration): CalledCommands {
     const known = this.#known.get(declaration);
     if (known !== undefined) return known;
-    // Functions that call each other end here.
+    // Stops the recursion for mutually recursive functions.
     this.#known.set(declaration, nothing);
     const own = callsIn(declaration).map((call) => {
       const callee = call.getExpression();
       if (!Node.isPropertyAccessExpression(callee) || !commands.has(callee.getName())) return nothing;
-      if (!this.#isMeant(callee.getExpression())) return nothing;
+      if (!this.#isCommandsObject(callee.getExpression())) return nothing;
       return commandOf(callee.getName(), call.getArguments()[1]);
     });
     const used = functionsNamedIn(declaration).filter((each) => each !== declaration);
-    const found = united([...own, ...used.map((each) => this.#ofFunction(each))]);
+    const found = merged([...own, ...used.map((each) => this.#ofFunction(each))]);
     this.#known.set(declaration, found);
     return found;
   }
 
-  #isMeant(node: Node): boolean {
+  #isCommandsObject(node: Node): boolean {
     return node.getType().compilerType === this.#commands.compilerType;
   }
 }
@@ -85,7 +84,7 @@ function typesOf(event: Node): readonly string[] {
   });
 }
 
-function united(all: readonly CalledCommands[]): CalledCommands {
+function merged(all: readonly CalledCommands[]): CalledCommands {
   return {
     opens: all.some(({ opens }) => opens),
     closes: all.some(({ closes }) => closes),

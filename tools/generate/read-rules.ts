@@ -1,18 +1,18 @@
 /** Reads the names of guards and actions from XState's machine, and refuses everything else. */
 
 import type { Guard } from '../chart/guard.ts';
-import type { Bearing } from './refusal.ts';
+import type { Grouping } from './refusal.ts';
 import { Node } from './source.ts';
 
 /** An unsupported feature or value, and what to write instead. */
 export interface Unsupported {
   readonly problem: string;
   readonly fix: string;
-  /** The key inside the refused property with the exact place. */
+  /** A key inside the refused property that gives a more exact location. */
   readonly inside?: string;
-  /** Set if the property has a misspelt name. The branch or state then seems to lack it. */
-  readonly bearing?: Bearing;
-  /** Set if the feature leads to states or handles events. Without it, states seem to be unreachable. */
+  /** Set if the property name is misspelt, which makes other checks report the property as missing. */
+  readonly grouping?: Grouping;
+  /** Set if the feature leads to states or handles events. Ignoring it would make states look unreachable. */
   readonly isPath?: boolean;
 }
 
@@ -20,7 +20,7 @@ export function isUnsupported(value: object | string): value is Unsupported {
   return typeof value === 'object' && 'problem' in value;
 }
 
-/** The features of XState that a kind of charts may use, and how its guards and actions are named. */
+/** The features of XState that one kind of chart may use, and how its guards and actions are named. */
 export interface Dialect {
   /** How a branch ignores an event, as in `Opened: ignore('why')`. */
   readonly ignoring: string;
@@ -36,12 +36,12 @@ export interface Dialect {
 }
 
 const asRule = 'Export it as a rule from spec/rules, declare it in setup() and use its name here.';
-const asEffect = 'Order an effect in a rule under spec/rules. The runtime carries it out.';
+const asEffect = 'Request an effect in a rule under spec/rules. The runtime executes it.';
 const combined = 'Write and([…]) if all must hold, or or([…]) if one is enough.';
 
 /**
- * A name stays a string. and(), or() and not() make functions of that name which carry their parts in
- * `guards`; stateIn() makes one that carries a `stateValue`; any other function was written in place.
+ * A named guard is a string. and(), or() and not() return functions of that name with their operands in
+ * `guards`, and stateIn() returns one with a `stateValue`. Any other function is an inline guard.
  */
 export function readGuard(raw: unknown): Guard | Unsupported {
   if (typeof raw === 'string') return readName(raw);
@@ -50,16 +50,16 @@ export function readGuard(raw: unknown): Guard | Unsupported {
   return typeof raw === 'function' ? readFunction(raw) : refuseObject(raw, 'a guard');
 }
 
-/** `'a' && 'b'` is 'b' when the chart is read. */
+/** `'a' && 'b'` evaluates to 'b' before XState sees it, so it must be detected in the source code. */
 export function guardInCode(written: Node | undefined): Unsupported | undefined {
   if (written === undefined || !Node.isBinaryExpression(written)) return undefined;
-  return { problem: `${written.getText()} chooses one of the names.`, fix: combined };
+  return { problem: `${written.getText()} evaluates to just one of the names.`, fix: combined };
 }
 
 function readName(name: string): Guard | Unsupported {
   if (!/[!&|]/.test(name)) return { kind: 'atom', name };
   const fix = /[&|]/.test(name) ? combined : `Write not('${name.replace(/^!\s*/, '')}').`;
-  return { problem: `The guard '${name}' is a text, not an expression.`, fix };
+  return { problem: `The guard '${name}' is a string, not an expression.`, fix };
 }
 
 function readFunction(raw: object & { readonly name: string }): Guard | Unsupported {
@@ -69,8 +69,8 @@ function readFunction(raw: object & { readonly name: string }): Guard | Unsuppor
       return { problem: `${name}() needs a list of guards.`, fix: `Write ${name}(['…', '…']).` };
     }
     const parts = raw.guards.map(readGuard);
-    const outside = parts.find(isUnsupported);
-    return outside ?? { kind: raw.name as 'and' | 'or' | 'not', parts: parts as Guard[] };
+    const unsupported = parts.find(isUnsupported);
+    return unsupported ?? { kind: raw.name as 'and' | 'or' | 'not', parts: parts as Guard[] };
   }
   if ('stateValue' in raw) {
     return {
@@ -83,7 +83,7 @@ function readFunction(raw: object & { readonly name: string }): Guard | Unsuppor
   return { problem: `The inline guard ${name}is not supported.`, fix };
 }
 
-/** What to write instead of the functions of XState that make actions. */
+/** What to write instead of XState's action creators. */
 const insteadOf: Readonly<Record<string, string>> = {
   assign:
     'Change the state in a rule: export it from spec/rules, declare it in setup() and use its name here.',

@@ -12,12 +12,12 @@ import {
 import type { ChartSyntax } from './chart-syntax.ts';
 import { type Dialect, isUnsupported, type Unsupported } from './read-rules.ts';
 import type { Refusals } from './refusal.ts';
-import { type Doc, Node, type Place } from './source.ts';
+import { type Doc, Node, type SourceLocation } from './source.ts';
 
 type Path = readonly (string | number)[];
 type Transitions = readonly AnyTransitionDefinition[];
 type Origin = Pick<Branch, 'source' | 'trigger'>;
-type Growing<Shape> = { -readonly [Key in keyof Shape]: Shape[Key] };
+type Mutable<Shape> = { -readonly [Key in keyof Shape]: Shape[Key] };
 
 const noDoc: Doc = { text: '', tags: [] };
 
@@ -28,9 +28,9 @@ export class StateReader {
   readonly dialect: Dialect;
   readonly states: ChartState[] = [];
   readonly branches: Branch[] = [];
-  /** False if an unsupported feature may lead to a state, which then seems to be unreachable. */
+  /** False if an unsupported feature may lead to a state, which would then look unreachable. */
   hasAllPaths = true;
-  readonly #byNode = new Map<AnyStateNode, Growing<ChartState>>();
+  readonly #byNode = new Map<AnyStateNode, Mutable<ChartState>>();
 
   constructor(machine: AnyStateMachine, syntax: ChartSyntax, refusals: Refusals, dialect: Dialect) {
     this.machine = machine;
@@ -59,7 +59,7 @@ export class StateReader {
     this.#refuseKeys(node, path);
     this.#refuseSecondId(node, path);
     const doc = this.syntax.doc(path);
-    const state: Growing<ChartState> = {
+    const state: Mutable<ChartState> = {
       path: node.path.join('.'),
       kind: node.type === 'parallel' && this.#supports('type', node) ? 'parallel' : kindOf(node),
       parent,
@@ -72,9 +72,9 @@ export class StateReader {
       lists: [],
       doc,
       citation: citation(doc, node.meta),
-      place: this.syntax.place(path),
-      entryPlace: this.syntax.place([...path, 'entry']),
-      exitPlace: this.syntax.place([...path, 'exit']),
+      location: this.syntax.location(path),
+      entryLocation: this.syntax.location([...path, 'entry']),
+      exitLocation: this.syntax.location([...path, 'exit']),
     };
     this.states.push(state);
     this.#byNode.set(node, state);
@@ -94,17 +94,17 @@ export class StateReader {
     }
   }
 
-  /** XState would take the second state for both. */
+  /** XState would resolve the id to the second state only. */
   #refuseSecondId(node: AnyStateNode, path: Path): void {
     const other = [...this.#byNode.keys()].find(({ id }) => id === node.id);
     if (other === undefined) return;
     const problem = `Two states have the id '${node.id}'.`;
-    const fix = 'Delete it, or choose another id. A state without an id has that of its path.';
-    this.refusals.add(this.syntax.place([...path, 'id']), problem, fix, { rank: 'cause' });
+    const fix = 'Delete it, or choose another id. By default, the id of a state is its path.';
+    this.refusals.add(this.syntax.location([...path, 'id']), problem, fix, { rank: 'cause' });
   }
 
-  #refuse({ problem, fix, bearing, isPath = false }: Unsupported, path: Path): void {
-    this.refusals.add(this.syntax.place(path), problem, fix, bearing);
+  #refuse({ problem, fix, grouping, isPath = false }: Unsupported, path: Path): void {
+    this.refusals.add(this.syntax.location(path), problem, fix, grouping);
     if (isPath) this.hasAllPaths = false;
   }
 
@@ -152,7 +152,7 @@ export class StateReader {
     return this.dialect.refuseStateKey(key, value, node.parent === undefined) === undefined;
   }
 
-  /** The branches for the result of a state or of invoked work, which XState reports as an event. */
+  /** The branches for the completion of a state or an invoked actor, which XState reports as an event. */
   #readResult(
     { source, event }: { readonly source: ChartState; readonly event: string },
     node: AnyStateNode,
@@ -194,7 +194,7 @@ export class StateReader {
     if (transitions.length === 0 && this.dialect.needsReasons) {
       const problem = `The list of branches for ${triggerText(trigger)} is empty.`;
       this.refusals.add(
-        this.syntax.place(path),
+        this.syntax.location(path),
         problem,
         `Write ${this.dialect.ignoring}, or delete the list.`,
       );
@@ -203,12 +203,12 @@ export class StateReader {
     const branches = transitions.map((transition, position) =>
       this.#readBranch({ source, trigger }, transition, isList ? [...path, position] : path),
     );
-    return { source, trigger, branches, doc, citation: citation(doc), place: this.syntax.place(path) };
+    return { source, trigger, branches, doc, citation: citation(doc), location: this.syntax.location(path) };
   }
 
   /** A branch in an array has a comment of its own. A single branch has the comment of its list. */
   #readBranch({ source, trigger }: Origin, transition: AnyTransitionDefinition, path: Path): Branch {
-    const place = this.syntax.place(path);
+    const location = this.syntax.location(path);
     const doc: Doc = typeof path.at(-1) === 'number' ? this.syntax.doc(path) : noDoc;
     const before = this.refusals.all.length;
     this.#refuseTransition(transition, path);
@@ -220,9 +220,9 @@ export class StateReader {
       this.#refuse(guard, [...path, 'guard']);
     }
     const [named, looksAgain] = this.#actionsOf(transition, trigger, path);
-    const aim = transition.target?.[0] as AnyStateNode | undefined;
-    const isHistory = aim !== undefined && this.#isHistory(aim);
-    const target = isHistory ? defaultOf(aim) : aim;
+    const declaredTarget = transition.target?.[0] as AnyStateNode | undefined;
+    const isHistory = declaredTarget !== undefined && this.#isHistory(declaredTarget);
+    const target = isHistory ? defaultOf(declaredTarget) : declaredTarget;
     const why =
       target === undefined && named.length === 0 && !looksAgain ? transition.description : undefined;
     const branch: Branch = {
@@ -233,16 +233,16 @@ export class StateReader {
       target: target === undefined ? undefined : this.#byNode.get(target),
       targets: targetsOf(transition),
       reenter: transition.reenter,
-      ...(isHistory ? this.#rememberedBy(aim) : {}),
+      ...(isHistory ? this.#rememberedBy(declaredTarget) : {}),
       actions: named,
       looksAgain,
       why: why ?? '',
       doc: doc.text === '' && why === undefined ? { ...doc, text: transition.description ?? '' } : doc,
       citation: citation(doc, transition.meta),
-      place,
+      location,
     };
-    // What was refused would have given it something to do.
-    if (this.refusals.all.length === before) this.#refuseSilence(branch);
+    // A branch whose action or target was refused is not really empty.
+    if (this.refusals.all.length === before) this.#refuseEmptyBranch(branch);
     this.branches.push(branch);
     return branch;
   }
@@ -250,21 +250,20 @@ export class StateReader {
   /** If `after` has one timer only, the comment may be above `after` itself. */
   #docOfList(source: ChartState, trigger: Trigger, path: Path): Doc {
     const doc = this.syntax.doc(path);
-    const isSilent = doc.text === '' && doc.tags.length === 0;
-    return isSilent && trigger.kind === 'after' && source.timers.length === 1
+    const isUndocumented = doc.text === '' && doc.tags.length === 0;
+    return isUndocumented && trigger.kind === 'after' && source.timers.length === 1
       ? this.syntax.doc(path.slice(0, -1))
       : doc;
   }
 
-  /** XState ignores the end of such a path. */
+  /** XState would silently ignore the end of a malformed path. */
   #refuseTarget(path: Path): void {
     const found = this.syntax.find([...path, 'target']) ?? this.syntax.find(path);
     const target = found && Node.isStringLiteral(found.value) ? found.value.getLiteralValue() : '';
     if (target === '' || target === '.' || /^[#.]?[^./]+(?:\.[^./]+)*$/.test(target)) return;
     const problem = `The target '${target}' is not the path of a state.`;
-    const fix =
-      "Write 'state' for one next to this state, '.state' for one inside, or '#id.state' from the root.";
-    this.refusals.add(this.syntax.place(path), problem, fix);
+    const fix = "Write 'state' for a sibling, '.state' for a child, or '#id.state' from the root.";
+    this.refusals.add(this.syntax.location(path), problem, fix);
   }
 
   #refuseTransition(transition: AnyTransitionDefinition, path: Path): void {
@@ -274,7 +273,7 @@ export class StateReader {
     }
   }
 
-  #refuseSilence(branch: Branch): void {
+  #refuseEmptyBranch(branch: Branch): void {
     if (
       !this.dialect.needsReasons ||
       branch.target !== undefined ||
@@ -285,10 +284,10 @@ export class StateReader {
       return;
     const problem = 'This branch does nothing and gives no reason.';
     const fix = `Write ${this.dialect.ignoring}, or give it an action or a target.`;
-    this.refusals.add(branch.place, problem, fix);
+    this.refusals.add(branch.location, problem, fix);
   }
 
-  /** Gives the names of the rules, and true if the same event is raised after them. */
+  /** Returns the names of the rules, and whether the same event is raised after them. */
   #actionsOf(
     transition: AnyTransitionDefinition,
     trigger: Trigger,
@@ -299,30 +298,30 @@ export class StateReader {
     const rules = names.filter((name) => !raises(name));
     if (rules.length === names.length) return [rules, false];
     const raising = names.filter(raises);
-    const place = this.syntax.place([...path, 'actions']);
+    const location = this.syntax.location([...path, 'actions']);
     if (raising.length > 1 || !raises(names.at(-1) ?? '')) {
       const problem = `'${raising[0]}' raises the current event again, but is not the last action.`;
       this.refusals.add(
-        place,
+        location,
         problem,
         'Put it last, and only once: the event is handled again after all other actions.',
       );
     }
-    if (trigger.kind !== 'on') this.#refuseRaise(raising[0] ?? '', place);
+    if (trigger.kind !== 'on') this.#refuseRaise(raising[0] ?? '', location);
     return [rules, true];
   }
 
   readonly #raises = (name: string) => this.dialect.repeatsEvent(this.machine.implementations.actions[name]);
 
-  #refuseRaise(name: string, place: Place): void {
+  #refuseRaise(name: string, location: SourceLocation): void {
     const problem = `'${name}' raises the current event again, but there is no event here.`;
-    this.refusals.add(place, problem, 'Use it only under `on`. Here, run the other rule with `always`.');
+    this.refusals.add(location, problem, 'Use it only under `on`. Here, run the other rule with `always`.');
   }
 
   /** The rules under `entry` and `exit`. */
   #rulesIn(raw: unknown, path: Path): readonly string[] {
     const names = this.#namesIn(raw, path);
-    for (const name of names.filter(this.#raises)) this.#refuseRaise(name, this.syntax.place(path));
+    for (const name of names.filter(this.#raises)) this.#refuseRaise(name, this.syntax.location(path));
     return names.filter((name) => !this.#raises(name));
   }
 
@@ -342,7 +341,7 @@ function pathOf(node: AnyStateNode): Path {
 const targetsOf = ({ target = [] }: AnyTransitionDefinition) =>
   (target as readonly AnyStateNode[]).map(({ path }) => path.join('.'));
 
-/** The state that a history state enters if there is nothing to remember. */
+/** The default target of a history state, entered if there is no history yet. */
 function defaultOf({ config, machine, parent }: AnyStateNode): AnyStateNode | undefined {
   const { target } = config as { readonly target?: string };
   if (target === undefined) return parent?.initial.target[0] as AnyStateNode | undefined;
@@ -354,7 +353,7 @@ function kindOf(node: AnyStateNode): ChartState['kind'] {
   return Object.keys(node.states).length > 0 ? 'compound' : 'atomic';
 }
 
-/** Citations stand in tags of the doc comment, or in `meta: { paper, thesis }`. */
+/** Citations are tags of the doc comment, or `meta: { paper, thesis }`. */
 function citation(doc: Doc, meta?: unknown): string {
   const { paper, thesis } = (meta ?? {}) as { paper?: string; thesis?: string };
   const cited = [citationOf(doc), paper ?? '', thesis === undefined ? '' : `thesis ${thesis}`];

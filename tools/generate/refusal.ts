@@ -1,8 +1,8 @@
-/** The mistakes in a specification, each with its place and a fix. */
+/** The generator's diagnostics. A refusal is one error in a specification, with its location and a fix. */
 
 export interface Refusal {
   /** 'spec/machines/server.machine.ts:31' */
-  readonly place: string;
+  readonly location: string;
   /** From 1. Undefined if only the line is known. */
   readonly column?: number | undefined;
   /** What is wrong, and why. */
@@ -12,47 +12,53 @@ export interface Refusal {
 }
 
 export function textOf(refusals: readonly Refusal[]): string {
-  const placeOf = ({ place, column }: Refusal) => (column === undefined ? place : `${place}:${column}`);
+  const locationOf = ({ location, column }: Refusal) =>
+    column === undefined ? location : `${location}:${column}`;
   return refusals
     .flatMap((refusal) => [
-      placeOf(refusal),
+      locationOf(refusal),
       `  ${refusal.problem}`,
       ...(refusal.fix === '' ? [] : [`  Fix: ${refusal.fix}`]),
     ])
     .join('\n');
 }
 
-/** The relation of a refusal to others. */
-export interface Bearing {
+/** How a refusal is ranked and grouped with others. */
+export interface Grouping {
   /**
-   * A cause makes other checks fail, so it is shown without their refusals. A leftover can be a result of any
-   * other mistake, so it is shown only if there is no other.
+   * A cause makes other checks fail, so it hides their refusals. A secondary refusal may result from any
+   * other error, so it is shown only if there is no other.
    */
-  readonly rank?: 'cause' | 'leftover';
+  readonly rank?: 'cause' | 'secondary';
   /**
-   * Refusals with the same topic have the same cause. Only the first is shown, with the places of the others.
+   * Refusals with the same topic have the same cause. Only the first is shown, with the others' locations.
    */
   readonly topic?: string;
 }
 
-type Found = Refusal & Bearing;
+type Found = Refusal & Grouping;
 
 /** Collects refusals, so that one run shows all of them. */
 export class Refusals {
   readonly #found: Found[] = [];
 
-  add(place: string, problem: string, fix: string, bearing: Bearing & Pick<Refusal, 'column'> = {}): void {
-    const known = this.#found.some((refusal) => refusal.place === place && refusal.problem === problem);
-    if (!known) this.#found.push({ place, problem, fix, ...bearing });
+  add(
+    location: string,
+    problem: string,
+    fix: string,
+    grouping: Grouping & Pick<Refusal, 'column'> = {},
+  ): void {
+    const known = this.#found.some((refusal) => refusal.location === location && refusal.problem === problem);
+    if (!known) this.#found.push({ location, problem, fix, ...grouping });
   }
 
   get all(): readonly Found[] {
     return this.#found;
   }
 
-  /** Only the causes, if there are any; null if there are no refusals. */
+  /** The refusals of the highest rank that occurs; null if there are none. */
   get refused(): ChartRefused | null {
-    const ranks = ['cause', undefined, 'leftover'] as const;
+    const ranks = ['cause', undefined, 'secondary'] as const;
     const shown = ranks.map((rank) => this.#found.filter((found) => found.rank === rank));
     const first = shown.find((found) => found.length > 0);
     if (first === undefined) return null;
@@ -60,7 +66,7 @@ export class Refusals {
   }
 
   /** Throws if there are refusals. */
-  settle(): void {
+  throwIfAny(): void {
     const { refused } = this;
     if (refused !== null) throw refused;
   }
@@ -71,34 +77,35 @@ function oneOfEachTopic(found: readonly Found[]): readonly Refusal[] {
     ({ topic }, position) =>
       topic === undefined || found.findIndex((other) => other.topic === topic) === position,
   );
-  return shown.map(({ place, column, problem, fix, topic }) => {
+  return shown.map(({ location, column, problem, fix, topic }) => {
     const others = topic === undefined ? [] : found.filter((other) => other.topic === topic);
-    return { place, column, problem: problem + sameAt(place, others), fix };
+    return { location, column, problem: problem + sameAt(location, others), fix };
   });
 }
 
-/** The maximum number of other places in a message. */
-const NAMED_PLACES = 3;
+/** The maximum number of other locations in a message. */
+const MAX_LISTED_LOCATIONS = 3;
 
-/** A sentence about the other places of a mistake; empty if there are none. */
-export function sameAt(place: string, others: readonly { readonly place: string }[]): string {
-  const places = [...new Set(others.map((other) => other.place))].filter((other) => other !== place);
-  if (places.length === 0) return '';
-  const more = places.length > NAMED_PLACES ? ` and ${places.length - NAMED_PLACES} more` : '';
-  return ` The same at ${places.slice(0, NAMED_PLACES).join(', ')}${more}.`;
+/** A sentence that lists the other locations of an error; empty if there are none. */
+export function sameAt(location: string, others: readonly { readonly location: string }[]): string {
+  const locations = [...new Set(others.map((other) => other.location))].filter((other) => other !== location);
+  if (locations.length === 0) return '';
+  const more =
+    locations.length > MAX_LISTED_LOCATIONS ? ` and ${locations.length - MAX_LISTED_LOCATIONS} more` : '';
+  return ` Also at ${locations.slice(0, MAX_LISTED_LOCATIONS).join(', ')}${more}.`;
 }
 
-/** The specification has mistakes, so nothing was generated. */
+/** The specification has errors, so nothing was generated. */
 export class ChartRefused extends Error {
   override readonly name = 'ChartRefused';
   readonly refusals: readonly Refusal[];
-  /** True if all refusals can be results of mistakes that only the compiler finds. */
-  readonly isLeftover: boolean;
+  /** True if all refusals may result from errors that only the compiler finds. */
+  readonly isSecondary: boolean;
 
-  constructor(refusals: readonly Refusal[], isLeftover = false) {
-    const count = refusals.length === 1 ? 'one mistake' : `${refusals.length} mistakes`;
+  constructor(refusals: readonly Refusal[], isSecondary = false) {
+    const count = refusals.length === 1 ? 'one error' : `${refusals.length} errors`;
     super(`Nothing was generated: spec/ has ${count}:\n${textOf(refusals)}`);
     this.refusals = refusals;
-    this.isLeftover = isLeftover;
+    this.isSecondary = isSecondary;
   }
 }

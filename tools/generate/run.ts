@@ -18,8 +18,8 @@ export interface Run {
 }
 
 /**
- * Gives the exit code. Mistakes in the specification are printed without a stack, because they are no fault
- * of the generator.
+ * Returns the exit code. Errors in the specification are printed without a stack trace, because they are not
+ * bugs in the generator.
  */
 export async function run(options: Run): Promise<0 | 1> {
   const { root, isCheck, print, cache } = options;
@@ -27,7 +27,7 @@ export async function run(options: Run): Promise<0 | 1> {
   try {
     const folder = join(root, 'generated');
     const cached = cache?.find() ?? null;
-    // A check refuses unfinished work, with a message that is not in the cache.
+    // `--check` fails on warnings, with a message that is not in the cache.
     const isUsable = cached !== null && !(isCheck && cached.unfinished !== '');
     const { files, unfinished } = isUsable ? cached : await generateAndSave(options);
     const { missing, changed, stale } = isCheck ? differences(folder, files) : writeFiles(folder, files);
@@ -52,7 +52,7 @@ export async function run(options: Run): Promise<0 | 1> {
 
 async function generateAndSave({ root, isCheck, emitters, cache }: Run): Promise<CachedRun> {
   // Loading these modules takes longer than a whole cached run.
-  const { generateOrExplain } = await import('./mistakes/explain.ts');
+  const { generateOrExplain } = await import('./diagnostics/explain.ts');
   const { ChartRefused, textOf } = await import('./refusal.ts');
   const { generatedProblems } = await import('./type-check.ts');
   // Files that are unchanged in generated/ are type-checked with the rest of the repository.

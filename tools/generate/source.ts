@@ -1,6 +1,6 @@
 /**
- * The only file of the generator that uses ts-morph. It type-checks the specification without its machines,
- * because XState's types take seconds. Of the machines it reads only the syntax.
+ * Reads Raft's specification with ts-morph. It loads the types of everything except the machines, because
+ * XState's types take seconds. Of the machines it reads only the syntax.
  */
 
 import { relative } from 'node:path';
@@ -57,8 +57,8 @@ export interface Doc {
   readonly tags: readonly { readonly name: string; readonly text: string }[];
 }
 
-/** A place in the form that editors understand: 'spec/rules/log.ts:12'. */
-export type Place = string;
+/** A source location in the form that editors understand: 'spec/rules/log.ts:12'. */
+export type SourceLocation = string;
 
 /** The strict options of the repository, because generated code is type-checked with them. */
 const compilerOptions: ts.CompilerOptions = {
@@ -82,18 +82,18 @@ const compilerOptions: ts.CompilerOptions = {
   types: [],
 };
 
-/** The files with charts, as text. */
+/** The source files that contain charts. */
 export interface ChartSource {
   /** The folder that contains spec/. */
   readonly root: string;
-  /** The files in which a chart and its parts can be, sorted by path. */
+  /** The files that may contain a chart or a part of one, sorted by path. */
   readonly chartFiles: readonly SourceFile[];
   pathOf(file: SourceFile): string;
-  place(node: Node): Place;
+  location(node: Node): SourceLocation;
   load(file: SourceFile): Promise<Readonly<Record<string, unknown>>>;
 }
 
-/** The specification as text and types. It does not notice later edits. */
+/** A snapshot of the specification's syntax and types. Later edits are not picked up. */
 export class SpecSource implements ChartSource {
   readonly root: string;
   /** All files of spec/ except the machines, sorted by path. */
@@ -111,8 +111,8 @@ export class SpecSource implements ChartSource {
 
   /**
    * `root` is the folder that contains spec/ and generated/. With `others`, only the machines are read from
-   * `root`, because reading the types of all other files takes long. `edits` are the texts of those that
-   * differ, by path; null: deleted. After edits, `others` cannot be used any more.
+   * `root` and the other files are reused, because reading their types is slow. `edits` has the contents of
+   * those that differ, by path; null means deleted. If there are edits, `others` must not be used again.
    */
   constructor(root: string, others?: SpecSource, edits: ReadonlyMap<string, string | null> = new Map()) {
     this.root = root;
@@ -127,7 +127,7 @@ export class SpecSource implements ChartSource {
     this.#types = same === undefined ? typesIn(this.files) : same.#types;
   }
 
-  /** The exports of a machine file, which runs. */
+  /** Imports a machine file, which executes it. */
   load(file: SourceFile): Promise<Readonly<Record<string, unknown>>> {
     return import(pathToFileURL(file.getFilePath()).href);
   }
@@ -174,7 +174,7 @@ export class SpecSource implements ChartSource {
     return relative(root, file.getFilePath()).replaceAll('\\', '/');
   }
 
-  place(node: Node): Place {
+  location(node: Node): SourceLocation {
     const file = node.getSourceFile();
     // ts-morph would count the lines again for each node.
     const { line } = file.compilerNode.getLineAndCharacterOfPosition(node.getStart());
@@ -197,7 +197,7 @@ interface Parser {
 /** TypeScript's own declarations, such as `lib.es5.d.ts`, by path. */
 const library = new Map<string, ts.SourceFile>();
 
-/** Parses TypeScript's own declarations only once, because this takes as long as everything else. */
+/** Parses TypeScript's lib files only once, because that takes as long as everything else together. */
 function shareLibrary(project: Project): void {
   const { _context } = project as unknown as {
     readonly _context: { readonly compilerFactory: { readonly documentRegistry: Parser } };
@@ -242,7 +242,7 @@ export interface ParseError {
   readonly text: string;
 }
 
-/** The syntax errors in a text, in order. */
+/** The syntax errors in source code, in order. */
 export function syntaxErrors(text: string): readonly ParseError[] {
   const parsed = ts.createSourceFile('text.ts', text, ts.ScriptTarget.ES2023);
   const { parseDiagnostics } = parsed as unknown as { readonly parseDiagnostics: readonly ts.Diagnostic[] };
@@ -253,7 +253,7 @@ export function syntaxErrors(text: string): readonly ParseError[] {
 }
 
 /**
- * The exported types by name. If a name occurs twice, the first file counts, and an interface before an
+ * The exported types by name. If a name occurs twice, the first file wins, and an interface wins over an
  * alias.
  */
 function typesIn(
@@ -300,7 +300,7 @@ export function functionsNamedIn(node: Node): readonly FunctionDeclaration[] {
   // `getDescendantsOfKind` would create an object for every token.
   const identifiers = [node, ...node.forEachDescendantAsArray()].filter(Node.isIdentifier);
   return identifiers.flatMap((each) => {
-    // To look up the symbols of all identifiers takes seconds.
+    // Looking up the symbols of all identifiers would take seconds.
     if (names !== null && !names.has(each.getText())) return [];
     const symbol = each.getSymbol();
     const declarations = (symbol?.getAliasedSymbol() ?? symbol)?.getDeclarations() ?? [];

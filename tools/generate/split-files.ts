@@ -10,24 +10,26 @@ import { kebab } from './emit/names.ts';
 import type { GeneratedFile } from './printer.ts';
 
 /** `test/tidy` refuses longer files. */
-const MOST_LINES = 600;
+const MAX_LINES = 600;
 
 interface PrintedFunction {
   readonly name: string;
-  /** The lines up to its end. */
+  /** Its length in lines, including the comment before it. */
   readonly lines: number;
 }
 
-/** `files` are formatted. Gives true if functions must move, so that the charts must be printed again. */
+/**
+ * `files` must be formatted. Returns true if functions were moved, so that the charts must be printed again.
+ */
 export function moveFunctions(charts: readonly Chart[], files: readonly GeneratedFile[]): boolean {
   let hasMoved = false;
   for (const chart of charts) {
     const own = files.filter(({ path }) => posix.dirname(path) === kebab(chart.name));
-    for (const parts of groupBy(own, ({ path }) => usualName(path))) {
+    for (const parts of groupBy(own, ({ path }) => baseName(path))) {
       const functions = parts.flatMap(({ text }) => functionsIn(text));
       const count = parts.length + 1;
       if (!parts.some(isLong) || functions.length < count) continue;
-      const moved = distribute(functions, usualName(parts[0]?.path ?? ''), count);
+      const moved = distribute(functions, baseName(parts[0]?.path ?? ''), count);
       hasMoved ||= moved.some(([name, file]) => chart.movedTo.get(name) !== file);
       chart.movedTo = new Map([...chart.movedTo, ...moved]);
     }
@@ -35,25 +37,25 @@ export function moveFunctions(charts: readonly Chart[], files: readonly Generate
   return hasMoved;
 }
 
-const isLong = ({ text }: GeneratedFile) => text.split('\n').length - 1 > MOST_LINES;
+const isLong = ({ text }: GeneratedFile) => text.split('\n').length - 1 > MAX_LINES;
 
 /** 'leader' for 'server/leader-2.ts'. */
-const usualName = (path: string) => posix.basename(path, '.ts').replace(/-\d+$/, '');
+const baseName = (path: string) => posix.basename(path, '.ts').replace(/-\d+$/, '');
 
 function functionsIn(text: string): readonly PrintedFunction[] {
   const lines = text.split('\n');
   let start = 0;
-  return lines.flatMap((line, place) => {
+  return lines.flatMap((line, index) => {
     const [, name] = /^(?:export )?function (\w+)/.exec(line) ?? [];
     if (name === undefined) return [];
-    const end = lines.indexOf('}', place);
-    const found = { name, lines: end - (start === 0 ? place : start) };
+    const end = lines.indexOf('}', index);
+    const found = { name, lines: end - (start === 0 ? index : start) };
     start = end;
     return [found];
   });
 }
 
-/** The file of each function, in parts of about the same length. */
+/** Assigns each function to a file, so that the files have about the same length. */
 function distribute(functions: readonly PrintedFunction[], file: string, count: number) {
   const total = functions.reduce((sum, { lines }) => sum + lines, 0);
   let before = 0;

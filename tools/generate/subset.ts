@@ -1,7 +1,7 @@
 /** The features of XState that the generator does not support, and what to write instead. */
 
 import { closestName } from '../../runtime/raft/closest-name.ts';
-import { causeOf, isTypo } from './mistakes/suggestions.ts';
+import { isTypo, undeclaredName } from './diagnostics/suggestions.ts';
 import {
   type Dialect,
   guardInCode,
@@ -37,7 +37,7 @@ const insteadOf = {
   activities: asEvent,
   onError: 'Report the error with an event of its own.',
   onSnapshot: 'Report the change with an event of its own.',
-  history: 'Lead to a certain state. If it varies, store it in the context and choose it with guards.',
+  history: 'Target a specific state. If it varies, store it in the context and choose it with guards.',
   onDone: 'Use `always` with a guard, or let the last transition lead to the next state directly.',
   output: 'Call an effect in the entry of the final state.',
   tags: 'Use a parent state instead: pictures and coverage show it.',
@@ -48,7 +48,7 @@ const insteadOf = {
 /** The features that lead to states. */
 const paths = new Set(['invoke', 'onError', 'onSnapshot', 'history', 'onDone', 'route']);
 
-/** Names of version 4 of XState and of other tools. */
+/** Keys from XState 4 and from other tools, with their equivalents. */
 const otherNames: Readonly<Record<string, string>> = {
   cond: 'guard',
   condition: 'guard',
@@ -78,11 +78,11 @@ export const ruleCharts: Dialect = {
   repeatsEvent: raisesSameEvent,
 };
 
-/** Gives the reason why a key of a state, or its value, is not supported. */
+/** Returns the reason why a key of a state, or its value, is not supported. */
 function insteadOfStateKey(key: string, value: unknown, isRoot: boolean): Unsupported | undefined {
   if (key === 'type') return insteadOfType(value);
   if (key === 'initial' && typeof value !== 'string') {
-    return outside(
+    return notSupported(
       'An initial transition with actions',
       'Write only the name of the initial state, and move the actions to its entry.',
     );
@@ -96,27 +96,27 @@ function insteadOfStateKey(key: string, value: unknown, isRoot: boolean): Unsupp
 function insteadOfType(value: unknown): Unsupported | undefined {
   if (value === 'parallel') {
     const fix = 'Move one of the parallel regions to a chart of its own, or keep its data in the context.';
-    return { ...outside('A parallel state', fix), isPath: true };
+    return { ...notSupported('A parallel state', fix), isPath: true };
   }
-  if (value === 'history') return { ...outside('A history state', insteadOf.history), isPath: true };
+  if (value === 'history') return { ...notSupported('A history state', insteadOf.history), isPath: true };
   if (stateTypes.includes(String(value))) return undefined;
-  return { problem: `'${value}' is not a type of state.`, fix: "Delete `type`, or write 'final'." };
+  return { problem: `'${value}' is not a state type.`, fix: "Delete `type`, or write 'final'." };
 }
 
-/** Gives the reason why a key of a transition, or its value, is not supported. */
+/** Returns the reason why a key of a transition, or its value, is not supported. */
 function insteadOfTransitionKey(key: string, value: unknown): Unsupported | undefined {
   if (key === 'target' && Array.isArray(value) && value.length > 1) {
     const fix = 'Write one target: without parallel states only one can be active.';
-    return { ...outside('A transition to several targets', fix), isPath: true };
+    return { ...notSupported('A transition to several targets', fix), isPath: true };
   }
   if (key === 'reenter' && typeof value !== 'boolean')
-    return outside(`The value '${value}' of reenter`, 'Write true or false, without quotes.');
+    return notSupported(`The value '${value}' of reenter`, 'Write true or false, without quotes.');
   if (transitionKeys.has(key) || resolvedKeys.has(key)) return undefined;
   return misspelt(key, transitionKeys) ?? unsupported(key);
 }
 
 function unsupported(key: string): Unsupported {
-  const what = outside(`'${key}'`, fixFor[key]);
+  const what = notSupported(`'${key}'`, fixFor[key]);
   return paths.has(key) ? { ...what, isPath: true } : what;
 }
 
@@ -124,25 +124,30 @@ function unsupported(key: string): Unsupported {
 function misspelt(key: string, known: ReadonlySet<string>): Unsupported | undefined {
   const other = otherNames[key];
   const similar = key in fixFor ? null : closestName(key, known);
-  const meant = other !== undefined && known.has(other) ? other : isTypo(key, similar) ? similar : undefined;
-  if (meant === undefined) return undefined;
-  return { problem: `'${key}' has no meaning here.`, fix: `Did you mean '${meant}'?`, bearing: causeOf(key) };
+  const suggestion =
+    other !== undefined && known.has(other) ? other : isTypo(key, similar) ? similar : undefined;
+  if (suggestion === undefined) return undefined;
+  return {
+    problem: `'${key}' has no meaning here.`,
+    fix: `Did you mean '${suggestion}'?`,
+    grouping: undeclaredName(key),
+  };
 }
 
 function insteadOfDelay(value: unknown): Unsupported | undefined {
   const numeric = Object.keys(value ?? {}).find((delay) => !Number.isNaN(Number(delay)));
   if (numeric === undefined) return undefined;
   const fix = 'Declare a name for it in setup({ delays }), and use the name here.';
-  return { ...outside(`The numeric delay ${numeric}`, fix), inside: numeric };
+  return { ...notSupported(`The numeric delay ${numeric}`, fix), inside: numeric };
 }
 
 function insteadOfWildcard(value: unknown): Unsupported | undefined {
   const wildcard = Object.keys(value ?? {}).find((event) => event === '*' || event.endsWith('.*'));
   if (wildcard === undefined) return undefined;
   const fix = 'List every event, so that a new one is never handled by accident.';
-  return { ...outside(`The wildcard '${wildcard}'`, fix), inside: wildcard, isPath: true };
+  return { ...notSupported(`The wildcard '${wildcard}'`, fix), inside: wildcard, isPath: true };
 }
 
-function outside(what: string, fix = 'Use states, guards and actions instead.'): Unsupported {
+function notSupported(what: string, fix = 'Use states, guards and actions instead.'): Unsupported {
   return { problem: `${what} is not supported.`, fix };
 }

@@ -1,4 +1,4 @@
-/** Type-checks with the native compiler of TypeScript, which is several times as fast as that of ts-morph. */
+/** Type-checks with TypeScript's native compiler, which is several times as fast as the one in ts-morph. */
 
 import { execFile } from 'node:child_process';
 import {
@@ -49,12 +49,14 @@ export function ruleProblems(root: string): Promise<readonly TypeProblem[]> {
   const real = realpathSync(root);
   const compilerOptions = { incremental: true, tsBuildInfoFile: join(real, '.cache/rules.tsbuildinfo') };
   return check(real, {
-    ...{ rootDir: real, compilerOptions },
-    ...{ include: ['spec/**/*.ts'], exclude: ['spec/machines'] },
+    rootDir: real,
+    compilerOptions,
+    include: ['spec/**/*.ts'],
+    exclude: ['spec/machines'],
   });
 }
 
-/** The errors that files would have in generated/. The folder itself does not change. */
+/** The errors that `files` would have in generated/. The folder itself is not changed. */
 export function generatedProblems(
   root: string,
   files: readonly GeneratedFile[],
@@ -68,8 +70,8 @@ export function generatedProblems(
 }
 
 /**
- * The errors in spec/ of any project, and those that files would have in its generated/. The options come
- * from its tsconfig.json, but the kind of its modules does not matter.
+ * The errors in a project's spec/, and those that `files` would have in its generated/. The options come from
+ * the project's tsconfig.json, except for the module settings.
  */
 export function projectProblems(
   root: string,
@@ -81,9 +83,14 @@ export function projectProblems(
   const typeRoots = foldersAbove(real).map((folder) => join(folder, 'node_modules/@types'));
   const nodeTypes = typeRoots.some((folder) => existsSync(join(folder, 'node'))) ? ['node'] : [];
   const compilerOptions = {
-    ...{ module: 'preserve', moduleResolution: 'bundler', verbatimModuleSyntax: false },
-    ...{ allowImportingTsExtensions: true, isolatedModules: false, skipLibCheck: true, declaration: false },
-    // The temporary tsconfig.json is elsewhere, where there are no packages with types.
+    module: 'preserve',
+    moduleResolution: 'bundler',
+    verbatimModuleSyntax: false,
+    allowImportingTsExtensions: true,
+    isolatedModules: false,
+    skipLibCheck: true,
+    declaration: false,
+    // The temporary tsconfig.json is outside the project, so it would not find the @types packages.
     typeRoots,
     ...(hasOwn ? {} : { strict: true, target: 'es2023', lib: ['es2023', 'dom'], types: nodeTypes }),
   };
@@ -100,7 +107,10 @@ function foldersAbove(folder: string): readonly string[] {
   return parent === folder ? [folder] : [folder, ...foldersAbove(parent)];
 }
 
-/** Runs with files in a temporary folder, beside a link to spec/. Imports find the packages of the root. */
+/**
+ * Writes `files` to a temporary folder beside a symlink to spec/, and calls `run` with it. The folder is
+ * below the root, so that imports resolve to the project's packages.
+ */
 async function withCopy<Result>(
   parent: string,
   { real, files }: { readonly real: string; readonly files: readonly GeneratedFile[] },
@@ -154,13 +164,11 @@ async function check(
 }
 
 /** Rejects if the compiler does not run. Type errors are a normal result. */
-function compile(given: readonly string[], cwd: string): Promise<string> {
+function compile(args: readonly string[], cwd: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    execFile(nativeCompiler, given, { cwd, maxBuffer: 1 << 28 }, (error, printed, complaint) => {
+    execFile(nativeCompiler, args, { cwd, maxBuffer: 1 << 28 }, (error, printed, stderr) => {
       if (error === null || typeof error.code === 'number') return resolve(printed);
-      reject(
-        new Error(`Cannot run the TypeScript compiler: ${complaint || error.message}`, { cause: error }),
-      );
+      reject(new Error(`Cannot run the TypeScript compiler: ${stderr || error.message}`, { cause: error }));
     });
   });
 }
@@ -172,9 +180,9 @@ function parse(printed: string): readonly TypeProblem[] {
     const [, path, line, column, code, message] =
       /^(.+?)\((\d+),(\d+)\): error TS(\d+): (.*)$/.exec(text) ?? [];
     if (path !== undefined && message !== undefined) {
-      const place = path.replaceAll('\\', '/');
+      const location = path.replaceAll('\\', '/');
       const numbers = { line: Number(line), column: Number(column), code: Number(code) };
-      found.push({ path: place, ...numbers, lines: [message] });
+      found.push({ path: location, ...numbers, lines: [message] });
     } else if (/^\s+\S/.test(text)) found.at(-1)?.lines.push(text.trim());
   }
   return found;

@@ -3,8 +3,8 @@
 import { type FSWatcher, readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
 
-/** The delay after a change, because editors write a file several times in a row. */
-const quietMs = 100;
+/** The debounce delay: editors often write a file several times in a row. */
+const DEBOUNCE_MS = 100;
 
 export interface Watch {
   /** Settles when the watch is closed. */
@@ -21,11 +21,11 @@ function foldersIn(folder: string): readonly string[] {
   return [folder, ...inside.flatMap(({ name }) => foldersIn(join(folder, name)))];
 }
 
-/** Runs at once and after each change. A change during a run causes one more run. */
+/** Runs immediately and after each change. A change during a run causes one more run. */
 export function watchSpec(folder: string, run: () => Promise<void>): Watch {
   let isRunning = false;
   let hasChanged = false;
-  let quiet: NodeJS.Timeout | undefined;
+  let debounce: NodeJS.Timeout | undefined;
 
   const runUntilUnchanged = async () => {
     hasChanged = true;
@@ -38,17 +38,17 @@ export function watchSpec(folder: string, run: () => Promise<void>): Watch {
     isRunning = false;
   };
 
-  const notice = () => {
-    clearTimeout(quiet);
-    quiet = setTimeout(runUntilUnchanged, quietMs);
+  const onChange = () => {
+    clearTimeout(debounce);
+    debounce = setTimeout(runUntilUnchanged, DEBOUNCE_MS);
   };
-  const watchers = foldersIn(folder).map((each) => watch(each, notice));
+  const watchers = foldersIn(folder).map((each) => watch(each, onChange));
   const ended = new Promise<void>((resolve) => (watchers[0] as FSWatcher).once('close', resolve));
   void runUntilUnchanged();
   return {
     ended,
     close: () => {
-      clearTimeout(quiet);
+      clearTimeout(debounce);
       for (const watcher of watchers) watcher.close();
     },
   };

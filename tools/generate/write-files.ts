@@ -14,12 +14,12 @@ export interface Difference {
 /** The generator owns generated/, so a file that it did not generate is stale. */
 export function differences(folder: string, files: readonly GeneratedFile[]): Difference {
   const present = new Set(filesIn(folder));
-  const made = new Set(files.map((file) => file.path));
+  const expected = new Set(files.map((file) => file.path));
   const isChanged = (file: GeneratedFile) => readFileSync(join(folder, file.path), 'utf8') !== file.text;
   return {
     missing: files.filter((file) => !present.has(file.path)).map((file) => file.path),
     changed: files.filter((file) => present.has(file.path) && isChanged(file)).map((file) => file.path),
-    stale: [...present].filter((path) => !made.has(path)).sort(),
+    stale: [...present].filter((path) => !expected.has(path)).sort(),
   };
 }
 

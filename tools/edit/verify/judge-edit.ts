@@ -11,7 +11,7 @@ import { type EditedBranches, findEditedBranches } from './safety/edited-branche
 import { describeCounterexample, describeSafety, meaningOf } from './safety/format-safety.ts';
 import { judgeSimulation } from './safety/judge-simulation.ts';
 import { type Safety, searchSafety } from './safety/search-safety.ts';
-import { simulation, tidiness } from './steps.ts';
+import { qualityChecks, simulation } from './steps.ts';
 import { type Verdict, verdictOf } from './verdict.ts';
 import type { VerifyOptions } from './verify.ts';
 
@@ -39,7 +39,7 @@ export async function judgeEdit(options: VerifyOptions): Promise<Verdict> {
 /** Runs the simulation, the protocol tests and the static checks concurrently. */
 async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedBranches): Promise<Verdict> {
   const { root, print, printProgress } = options;
-  const others = tidiness(root, edited.changesPaths);
+  const others = qualityChecks(root, edited.changesPaths);
   const steps = runSteps([simulation, ...others], stepRunner(root), () => undefined);
   const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
   const found = await findDifferences(root, { onProgress });

@@ -1,4 +1,4 @@
-/** `npm run verify`: looks for harm that an edit of `spec/` does. `npm run check`: types, style, files. */
+/** `npm run verify` checks an edit of `spec/` for violations. `npm run check` runs the static checks. */
 
 import { fileURLToPath } from 'node:url';
 import { reportFailure, scriptCommand } from '../../build/script-command.ts';
@@ -9,16 +9,13 @@ import { verify } from './verify.ts';
 
 const command = scriptCommand('verify')
   .description(
-    'Looks for runs in which an edited specification does harm, and tells what it does differently. ' +
-      'Exit code 0: no violation found, and as tested. 1: every other verdict about the edit. ' +
-      '2: the check failed.',
+    'Searches for safety and liveness violations in an edited specification, and reports changed behaviour. ' +
+      'Exit code 0: no violation was found, and all tests pass. 1: any other verdict. ' +
+      '2: verify itself failed.',
   )
   .option('--accept', 'record the differences as intended, so that the tests expect them')
   .option('--check', 'run only the steps of `npm run check`: types, style, unused code, generated files')
-  .option(
-    '--self-check',
-    'plant known mistakes in the specification, and tell which of them the search finds',
-  )
+  .option('--self-check', 'plant known bugs in the specification, and report which of them the search finds')
   .option('--json', 'print one JSON object instead of text');
 
 /** The number of lines that are shown of a failed step's output. */

@@ -6,7 +6,7 @@ import { type Step, withPrograms } from './steps.ts';
 
 export interface Outcome {
   readonly name: string;
-  /** Null: it was skipped, because a prerequisite failed. */
+  /** Null if the step was skipped because a prerequisite failed. */
   readonly isPassed: boolean | null;
   readonly seconds: number;
   /** Standard output and standard error. */
@@ -38,7 +38,7 @@ export function stepRunner(root: string): RunStep {
 /**
  * Runs the prerequisites one after the other, and then the other steps in parallel, `concurrency` at a time.
  * The others all run to the end, because several failures say more about an edit than the first one alone.
- * `onOutcome` gets each outcome at once; the result has them in the order of the steps.
+ * `onOutcome` is called as soon as a step ends; the result has them in the order of the steps.
  */
 export async function runSteps(
   steps: readonly Step[],

@@ -49,7 +49,7 @@ export const checks: readonly Step[] = [
     name: 'generated',
     question: 'Does generated/ match the specification?',
     command: [...generator, '--check'],
-    // A mistake in the specification makes the other steps fail, too.
+    // An error in the specification makes the other steps fail, too.
     isPrerequisite: true,
   },
   lint,
@@ -57,7 +57,7 @@ export const checks: readonly Step[] = [
   types,
 ];
 
-/** Compiles the specification. It names mistakes of types and of the chart. */
+/** Compiles the specification. It reports type errors and errors in the charts. */
 export const generate: Step = {
   name: 'generate',
   question: 'Is the specification valid?',
@@ -66,7 +66,7 @@ export const generate: Step = {
 
 export const simulation: Step = {
   name: 'simulation',
-  question: 'Do larger clusters survive faults without harm, and recover?',
+  question: 'Do larger clusters stay safe under faults, and recover?',
   command: [
     'tsx',
     'tools/cluster/simulate/main.ts',
@@ -86,17 +86,17 @@ const coverage: Step = {
   command: ['tsx', 'tools/paths/main.ts'],
 };
 
-/** Projects made from Raft lack the packages of some tools. */
+/** Projects created from the Raft template lack the packages that some tools need. */
 const protocolTypes: Step = { ...types, command: ['tsc', '-b', 'spec/machines', 'generated'] };
 
-/** The other files are as before, and checking all of them takes longer than searching for harm. */
+/** The other files are unchanged, and checking all of them takes longer than the search. */
 const protocolStyle: Step = { ...lint, command: ['biome', 'check', 'spec', 'generated'] };
 
 /**
- * What `npm run verify` calls untidy. Projects made from Raft have a style of their own. Path tests take the
- * same transitions as before unless a chart or a guard was edited.
+ * The checks behind the verdict `untidy`. Projects created from the Raft template have their own style. Path
+ * coverage changes only if a chart or a guard was edited.
  */
-export function tidiness(root: string, changesPaths: boolean): readonly Step[] {
+export function qualityChecks(root: string, changesPaths: boolean): readonly Step[] {
   const steps = existsSync(join(root, '.biome.json')) ? [types, protocolStyle, unusedCode] : [protocolTypes];
   return changesPaths ? [coverage, ...steps] : steps;
 }

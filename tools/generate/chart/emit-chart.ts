@@ -1,4 +1,4 @@
-/** Draws the pictures of the machines, for the README and for readers of generated/. */
+/** Draws the machines as SVG diagrams, for the README and for readers of generated/. */
 
 import type { Chart } from '../chart.ts';
 import type { GeneratedFile } from '../printer.ts';
@@ -14,7 +14,7 @@ import { type BranchNumbers, type Mark, readDrawing } from './read-drawing.ts';
 import { STYLE } from './svg-style.ts';
 import { CHARACTER_WIDTH, MARK_WIDTH, PADDING, ROW_HEIGHT, TITLE_HEIGHT } from './text-metrics.ts';
 
-/** Gives one picture per machine, with the machine's id as its name. */
+/** Returns one diagram per machine, named after the machine's id. */
 export async function emitCharts(charts: readonly Chart[]): Promise<readonly GeneratedFile[]> {
   const laidOut = await Promise.all(charts.map((chart) => layOut(readDrawing(chart))));
   return laidOut.map((chart) => ({ path: `${chart.name}.svg`, text: drawSvg(chart) }));
@@ -40,7 +40,7 @@ const MARKS: Readonly<Record<Mark, string>> = {
   exit: 'M0 -4 v8 M3 0 h7 m-3 -3 l3 3 l-3 3',
 };
 
-/** For light and dark pages. It needs no script, font or variable. */
+/** The SVG works on light and dark backgrounds, and needs no script, web font or CSS variable. */
 export function drawSvg(chart: LaidOutChart, hasLegend = true): string {
   const { width, name } = chart;
   const height = chart.height + (hasLegend ? LEGEND_HEIGHT : 0);
@@ -76,8 +76,8 @@ function drawBox({ box, area, textArea, text, depth }: PlacedBox): string {
   const kind = box.isEverywhere ? 'everywhere' : box.isFinal ? 'final' : depth === 0 ? 'role' : 'child';
   const inner = { x: area.x + 3.5, y: area.y + 3.5, width: area.width - 7, height: area.height - 7 };
   const titleY = textArea.y + 21;
-  const rows = text.rows.flatMap((row, place) => {
-    const y = textArea.y + TITLE_HEIGHT + place * ROW_HEIGHT + 11;
+  const rows = text.rows.flatMap((row, index) => {
+    const y = textArea.y + TITLE_HEIGHT + index * ROW_HEIGHT + 11;
     return grouped(row.branches, [
       row.mark === null ? '' : drawMark(row.mark, textArea.x + PADDING, y),
       row.left === '' ? '' : word(row.mark ?? 'event', textArea.x + PADDING + MARK_WIDTH, y, row.left),
@@ -103,7 +103,7 @@ function drawLine({ points, arrow }: PlacedArrow): string {
   if (first === undefined || last === undefined || beforeLast === undefined) return '';
   const bends = others
     .slice(0, -1)
-    .map((bend, place) => round(points[place] as Point, bend, others[place + 1] as Point));
+    .map((bend, index) => round(points[index] as Point, bend, others[index + 1] as Point));
   const path = [`M${at(first)}`, ...bends, `L${at(last)}`].join(' ');
   const main = arrow === null ? '' : ` ${arrow.lines[0]?.mark ?? 'event'}`;
   const branches = arrow?.lines.flatMap((line) => line.branches) ?? [];
@@ -122,8 +122,8 @@ function grouped(branches: BranchNumbers, drawn: readonly string[]): readonly st
 function drawLabel({ label }: PlacedArrow): string {
   if (label === null) return '';
   const { area, text } = label;
-  const rows = text.rows.flatMap((row, place) => {
-    const y = area.y + place * ROW_HEIGHT + 14;
+  const rows = text.rows.flatMap((row, index) => {
+    const y = area.y + index * ROW_HEIGHT + 14;
     return grouped(row.branches, [
       row.mark === null ? '' : drawMark(row.mark, area.x + 4, y),
       word(row.isGuard ? 'guard' : (row.mark ?? 'event'), area.x + 4 + MARK_WIDTH, y, row.text),
@@ -132,7 +132,9 @@ function drawLabel({ label }: PlacedArrow): string {
   return rows.join('\n');
 }
 
-/** A clock for timers, an envelope for events, an infinity for what holds always, and doors. */
+/**
+ * A clock for timers, an envelope for events, an infinity sign for `always`, and doors for entry and exit.
+ */
 function drawMark(mark: Mark, x: number, baseline: number): string {
   return `<path class="mark ${mark}" transform="translate(${number(x)} ${number(baseline - 4)})" d="${MARKS[mark]}"/>`;
 }
@@ -145,8 +147,8 @@ function word(kind: string, x: number, y: number, text: string): string {
 function round(before: Point, bend: Point, after: Point): string {
   const towards = (from: Point, to: Point): Point => {
     const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-    const share = Math.min(CORNER, length / 2) / length;
-    return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+    const fraction = Math.min(CORNER, length / 2) / length;
+    return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
   };
   return `L${at(towards(bend, before))} Q${at(bend)} ${at(towards(bend, after))}`;
 }

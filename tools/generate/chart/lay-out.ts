@@ -1,6 +1,5 @@
 /**
- * Computes the positions in a drawing. The result is plain data, so a page can draw it without a layout
- * engine.
+ * Computes the layout of a diagram. The result is plain data, so it can be rendered without a layout engine.
  */
 
 import type { ELK, ElkExtendedEdge, ElkNode } from 'elkjs';
@@ -21,12 +20,12 @@ export interface PlacedBox {
   readonly box: Box;
   readonly area: Area;
   readonly text: BoxText;
-  /** The place of the title and the rows. */
+  /** The area of the title and the rows. */
   readonly textArea: Area;
   readonly depth: number;
 }
 
-/** The dot from which a machine, or a state with children, begins. */
+/** The dot that marks the initial state of a machine or a compound state. */
 export interface PlacedDot {
   readonly area: Area;
 }
@@ -70,7 +69,7 @@ const rootOptions = {
   'elk.edgeLabels.placement': 'CENTER',
 };
 
-/** For a part of a page: everything is closer together. */
+/** Tighter spacing, for a diagram that is embedded in the inspector. */
 const compactOptions = {
   'elk.padding': '[top=2,left=2,bottom=2,right=2]',
   'elk.spacing.nodeNode': '20',
@@ -80,7 +79,7 @@ const compactOptions = {
   'elk.layered.spacing.nodeNodeBetweenLayers': '20',
   'elk.layered.spacing.edgeNodeBetweenLayers': '10',
 };
-/** States with children do not inherit options. A search from the dot puts the initial state first. */
+/** Compound states do not inherit options. A depth-first search from the dot puts the initial state first. */
 const compactInside = {
   'elk.layered.nodePlacement.strategy': 'LINEAR_SEGMENTS',
   'elk.layered.cycleBreaking.strategy': 'DEPTH_FIRST',
@@ -90,9 +89,9 @@ const compactInside = {
 export async function layOut(drawing: Drawing, isCompact = false): Promise<LaidOutChart> {
   const inside = isCompact ? compactInside : {};
   const dots = dotsOf(drawing);
-  const arrows = drawing.arrows.map((arrow, place) => ({
+  const arrows = drawing.arrows.map((arrow, index) => ({
     arrow,
-    id: `arrow${place}`,
+    id: `arrow${index}`,
     text: arrowText(arrow.lines),
   }));
   const unplaced: ElkNode = {
@@ -140,7 +139,7 @@ interface Dot {
   readonly within: string | null;
 }
 
-/** A dot for each place with several possible initial states. */
+/** An initial dot for the machine and for each compound state, unless it has only one child. */
 function dotsOf(drawing: Drawing): readonly Dot[] {
   const within = (boxes: readonly Box[], parent: string | null): readonly Dot[] => {
     const initial = boxes.find((box) => box.isInitial);
@@ -160,9 +159,9 @@ function dotNode(dot: Dot): ElkNode {
 /** Places the regions of parallel states below each other. */
 function regionOrder({ isParallel = false, children }: Box): readonly ElkExtendedEdge[] {
   const own = isParallel ? children.slice(1) : [];
-  const before = (place: number) => children[place]?.id ?? '';
+  const before = (index: number) => children[index]?.id ?? '';
   return [
-    ...own.map(({ id }, place) => ({ id: `before ${id}`, sources: [before(place)], targets: [id] })),
+    ...own.map(({ id }, index) => ({ id: `before ${id}`, sources: [before(index)], targets: [id] })),
     ...children.flatMap(regionOrder),
   ];
 }
@@ -195,7 +194,7 @@ function node(box: Box, around: Surroundings): ElkNode {
       ...inside,
       'elk.padding': padding(text.height + 8),
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
-      // Drawn downwards, the engine works on the transposed picture, and transposes everything but this.
+      // For the direction DOWN, ELK transposes the graph, but not this option.
       'elk.nodeSize.minimum': `(${text.height},${text.width})`,
     },
     children,
@@ -206,7 +205,7 @@ function node(box: Box, around: Surroundings): ElkNode {
 const isEntered = ({ id }: Box, arrows: readonly Arrow[]) =>
   arrows.some(({ from, to }) => to.startsWith(`${id}.`) && !`${from}.`.startsWith(`${id}.`));
 
-/** The engine leads arrows around nodes, but not around the text of a box that they enter. */
+/** ELK routes arrows around nodes but not around the text of a box, so the text gets a node of its own. */
 function textNode({ id }: Box, { width, height }: BoxText): ElkNode {
   return {
     id: `text of ${id}`,
@@ -227,7 +226,7 @@ function placeBox(box: Box, nodes: ReadonlyMap<string, ElkNode>, depth: number):
   return [own, ...box.children.flatMap((child) => placeBox(child, nodes, depth + 1))];
 }
 
-/** With the padding at the left and above, which the node does not contain. */
+/** Adds the left and top padding, which the node does not include. */
 function textAreaOf(node: ElkNode | undefined): Area | null {
   if (node === undefined) return null;
   const { x, y, width, height } = areaOf(node);
@@ -245,7 +244,7 @@ function pointsOf(edge: ElkExtendedEdge | undefined): readonly Point[] {
   return [section.startPoint, ...(section.bendPoints ?? []), section.endPoint];
 }
 
-/** All charts share it: creating one takes as long as a layout. */
+/** Shared by all charts, because creating an engine takes as long as a layout. */
 let engine: Promise<ELK> | null = null;
 
 /** Loaded on demand, because it is large. The types of this CommonJS module have no default export. */

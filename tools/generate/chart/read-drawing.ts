@@ -1,6 +1,6 @@
 /**
- * Reads the contents of a picture from a chart. Branches within a role are text in its box; others are
- * arrows.
+ * Reads the contents of a diagram from a chart. Branches within a role become text in its box; the others
+ * become arrows.
  */
 
 import type { Guard } from '../../chart/guard.ts';
@@ -40,7 +40,7 @@ const keyOf = ({ path }: ChartState) => path.split('.').at(-1) ?? '';
 const marks = { after: 'timer', on: 'event', always: 'always' } as const;
 
 /** All branches of a state: first those of timers, then of events, then `always`. */
-function waysOf({ lists }: ChartState) {
+function branchesOf({ lists }: ChartState) {
   const branches = lists.flatMap((list) => list.branches);
   return (['after', 'on', 'always'] as const).flatMap((kind) =>
     branches.filter(({ trigger }) => trigger.kind === kind).map((branch) => ({ branch, mark: marks[kind] })),
@@ -66,14 +66,14 @@ function linesOf(state: ChartState): readonly BoxLine[] {
     lines.set(trigger, line);
   };
   add('entry', 'entry', namedOf(state.entry));
-  for (const { branch, mark } of waysOf(state)) {
+  for (const { branch, mark } of branchesOf(state)) {
     if (!isArrow(branch)) add(mark, triggerOf(branch), effectsOf(branch));
   }
   add('exit', 'exit', namedOf(state.exit));
   return [...lines.values()].filter((line) => line.effects.length > 0);
 }
 
-/** A short text about the branch; empty if it only ignores the event. */
+/** A short label for the branch; empty if it only ignores the event. */
 function effectsOf({
   number,
   source,
@@ -95,7 +95,7 @@ function namedOf(actions: readonly string[]): readonly Effect[] {
 }
 
 function arrowsOf(state: ChartState): readonly Arrow[] {
-  return waysOf(state)
+  return branchesOf(state)
     .filter(({ branch }) => isArrow(branch))
     .map(({ branch, mark }) => {
       const trigger = mark === 'always' ? '' : triggerOf(branch);
@@ -129,15 +129,15 @@ function merge(arrows: readonly Arrow[]): readonly Arrow[] {
     merged.set(key, arrow);
     for (const line of lines) {
       const guard = /\[.*\]$/.exec(line.text)?.[0];
-      const place = arrow.lines.findIndex(
+      const index = arrow.lines.findIndex(
         (known) => guard !== undefined && known.mark === line.mark && known.text.endsWith(` ${guard}`),
       );
-      const known = arrow.lines[place];
+      const known = arrow.lines[index];
       if (known === undefined || guard === undefined) {
         arrow.lines.push(line);
       } else {
         const trigger = line.text.slice(0, -guard.length - 1);
-        arrow.lines[place] = {
+        arrow.lines[index] = {
           ...known,
           text: `${known.text.slice(0, -guard.length - 1)}, ${trigger} ${guard}`,
           branches: [...known.branches, ...line.branches],

@@ -1,4 +1,6 @@
-/** Colours of the charts, once for light and once for dark. Plain rules: some viewers know no variables. */
+/**
+ * The light and dark colours of the diagrams. They are plain rules, because some viewers lack CSS variables.
+ */
 
 interface Palette {
   readonly page: string;

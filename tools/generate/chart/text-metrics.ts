@@ -1,4 +1,4 @@
-/** Computes the size of texts. There is no browser to measure them, so the font is monospaced. */
+/** Computes the size of labels. There is no browser to measure them, so the font is monospaced. */
 
 import type { ArrowLine, Box, BranchNumbers, Effect } from './read-drawing.ts';
 
@@ -33,8 +33,8 @@ export interface BoxText {
 export function boxText(box: Box): BoxText {
   const rows = box.lines.flatMap(({ mark, trigger, effects }) =>
     effectRows(effects).map(
-      ({ text: right, branches }, place): Row =>
-        place === 0 ? { mark, left: trigger, right, branches } : { mark: null, left: '', right, branches },
+      ({ text: right, branches }, index): Row =>
+        index === 0 ? { mark, left: trigger, right, branches } : { mark: null, left: '', right, branches },
     ),
   );
   const left = Math.max(0, ...rows.map((row) => row.left.length)) * CHARACTER_WIDTH;
@@ -70,10 +70,10 @@ export function arrowText(lines: readonly ArrowLine[]): ArrowText {
     const parts = fold(text, ARROW_CHARACTERS);
     const guard = parts.findIndex((part) => part.startsWith('['));
     return parts.map(
-      (part, place): ArrowRow => ({
-        mark: place === 0 ? mark : null,
-        text: place > guard && guard !== -1 ? ` ${part}` : part,
-        isGuard: guard !== -1 && place >= guard,
+      (part, index): ArrowRow => ({
+        mark: index === 0 ? mark : null,
+        text: index > guard && guard !== -1 ? ` ${part}` : part,
+        isGuard: guard !== -1 && index >= guard,
         branches,
       }),
     );

@@ -10,10 +10,10 @@ import {
 } from '../source.ts';
 import type { ChildToCheck } from './children.ts';
 
-/** Gives the type of the children's commands in the parent's effects, if it is declared. */
+/** Returns the type of the children's commands in the parent's effects, if it is declared. */
 export function checkChildDeclarations(child: ChildToCheck): Type | undefined {
   checkOwn(child);
-  checkHome(child);
+  checkParentState(child);
   checkTimeout(child);
   return readCommands(child);
 }
@@ -23,15 +23,15 @@ function checkOwn({ source, chart, one, refusals }: ChildToCheck): void {
   if (own !== undefined && own.getType().getProperty('id') === undefined) {
     const problem = `${chart.stateType.name} has no field \`id\`.`;
     refusals.add(
-      source.place(own),
+      source.location(own),
       problem,
-      `Add \`readonly id\`: the timers of a ${one} are told apart by it.`,
+      `Add \`readonly id\`: it identifies the ${one} to which a timer belongs.`,
     );
   }
   if (chart.root.children.length > 0) return;
   const problem = `The chart of a ${one} has no states.`;
   refusals.add(
-    chart.root.place,
+    chart.root.location,
     problem,
     'Add states, or delete the chart and keep plain data in the state of the parent.',
   );
@@ -40,7 +40,7 @@ function checkOwn({ source, chart, one, refusals }: ChildToCheck): void {
 /**
  * The state of the parent must hold the children as Children, so that only their own chart can change them.
  */
-function checkHome({ source, chart, parent, all, refusals }: ChildToCheck): void {
+function checkParentState({ source, chart, parent, all, refusals }: ChildToCheck): void {
   const state = source.typeNamed(parent.stateType.name);
   if (state === undefined) return;
   const field = propertyOf(state, all);
@@ -50,15 +50,15 @@ function checkHome({ source, chart, parent, all, refusals }: ChildToCheck): void
   if (roles === undefined) {
     const problem = `${parent.stateType.name} has no field '${all}' of type Children.`;
     const fix = `Add \`${all}: Children<${chart.stateType.name}, …Role>\`, with Children from spec/children.ts.`;
-    refusals.add(source.place(state), problem, fix);
+    refusals.add(source.location(state), problem, fix);
     return;
   }
   const states = leavesOf(chart.root).map(({ path }) => path);
-  const differ = differencesOf(states, roles, 'no state');
+  const differ = differencesOf(states, roles, 'not a state');
   if (differ.length === 0) return;
   const problem = `The roles of '${all}' in ${parent.stateType.name} are not the states of ${chart.name}: ${differ.join(', ')}.`;
   const declared = role?.getAliasSymbol()?.getDeclarations()[0] ?? state;
-  refusals.add(source.place(declared), problem, `Write the type of the role as ${union(states)}.`);
+  refusals.add(source.location(declared), problem, `Write the type of the role as ${union(states)}.`);
 }
 
 /** The timeouts of children are events of the parent, whose chart decides whether they still apply. */
@@ -72,27 +72,27 @@ function checkTimeout({ source, chart, parent, one, refusals }: ChildToCheck): v
   const declaration = event === undefined ? undefined : source.typeNamed(event.symbol.name);
   if (declaration === undefined) {
     const problem = `${parent.name} has no event for the timeouts of a ${one}.`;
-    const place = events === undefined ? parent.root.place : source.place(events);
-    refusals.add(place, problem, `Add to ${parent.eventUnion.name} an interface ${name} ${shape}.`);
+    const location = events === undefined ? parent.root.location : source.location(events);
+    refusals.add(location, problem, `Add to ${parent.eventUnion.name} an interface ${name} ${shape}.`);
     return;
   }
   const timer = propertyOf(declaration, 'timer');
   const named = (timer && stringLiterals(timer)) ?? [];
-  const differ = differencesOf(timers, named, 'no timer');
+  const differ = differencesOf(timers, named, 'not a timer');
   const hasId = propertyOf(declaration, 'id') !== undefined;
   if (differ.length === 0 && hasId) return;
   const written = Node.isInterfaceDeclaration(declaration) && declaration.getProperty('timer')?.getTypeNode();
   const list = written ? source.typeNamed(written.getText()) : undefined;
   if (hasId && list !== undefined) {
     const wrong = `${list.getName()} does not list the timers of a ${one}: ${differ.join(', ')}.`;
-    refusals.add(source.place(list), wrong, `Write this type as ${union(timers)}.`);
+    refusals.add(source.location(list), wrong, `Write this type as ${union(timers)}.`);
     return;
   }
   const problem = `${name} does not match the timers of a ${one}.`;
-  refusals.add(source.place(declaration), problem, `Declare it as ${shape}.`);
+  refusals.add(source.location(declaration), problem, `Declare it as ${shape}.`);
 }
 
-/** "'rest' is missing", "'pause' is no timer" */
+/** "'rest' is missing", "'pause' is not a timer" */
 function differencesOf(
   actual: readonly string[],
   declared: readonly string[],
@@ -110,7 +110,7 @@ function readCommands({ source, chart, parent, all, one, refusals }: ChildToChec
   if (ownEffects !== undefined && propertyOf(ownEffects, all) !== undefined) {
     const problem = `With ${chart.effectsType.name}, a ${one} could give commands to other ${all}.`;
     const fix = `Move \`${all}\` to ${parent.effectsType.name}, which only the rules of ${parent.name} get.`;
-    refusals.add(source.place(ownEffects), problem, fix);
+    refusals.add(source.location(ownEffects), problem, fix);
   }
   if (effects === undefined) return undefined;
   const commands = propertyOf(effects, all);
@@ -118,7 +118,7 @@ function readCommands({ source, chart, parent, all, one, refusals }: ChildToChec
   const problem = `${parent.effectsType.name} has no commands for ${all}.`;
   const type = `ChildCommands<${chart.stateType.name}, ${chart.eventUnion.name}, ${union(timersOf(chart)) || 'never'}>`;
   refusals.add(
-    source.place(effects),
+    source.location(effects),
     problem,
     `Add \`readonly ${all}: ${type}\`, with ChildCommands from spec/children.ts.`,
   );

@@ -26,8 +26,8 @@ export interface ChildToCheck {
   /** 'lines' and 'line' */
   readonly all: string;
   readonly one: string;
-  /** The place of `meta.childOf`. */
-  readonly place: string;
+  /** The location of `meta.childOf`. */
+  readonly location: string;
   readonly refusals: Refusals;
 }
 
@@ -35,8 +35,8 @@ export function checkChild(source: SpecSource, { chart, syntax }: ReadChart, ref
   const { parent, childOf } = chart;
   if (parent === undefined || childOf === undefined) return;
   const { all, one } = childOf;
-  const place = syntax.place(['meta', 'childOf']);
-  const child: ChildToCheck = { source, chart, parent, all, one, place, refusals };
+  const location = syntax.location(['meta', 'childOf']);
+  const child: ChildToCheck = { source, chart, parent, all, one, location, refusals };
   const commands = checkChildDeclarations(child);
   checkChildRules(child);
   if (commands !== undefined) checkChildCommands(child, new CommandReader(parent, commands));
@@ -64,7 +64,7 @@ function checkOwn({ source, chart, one, refusals }: ChildToCheck, rule: Rule): v
   if (own === undefined || first === undefined || own.isAssignableTo(first.getType())) return;
   const problem = `'${rule.name}' is a rule of a ${one}, but its first parameter is ${textOf(rule, 0)}.`;
   const fix = 'An action of a child takes (own, event, effects, parent), a guard takes (own, event, parent).';
-  refusals.add(rule.place, problem, fix);
+  refusals.add(rule.location, problem, fix);
 }
 
 function checkEffects({ source, chart, one, refusals }: ChildToCheck, rule: Rule): void {
@@ -72,7 +72,7 @@ function checkEffects({ source, chart, one, refusals }: ChildToCheck, rule: Rule
   const third = rule.declaration.getParameters()[2];
   if (effects === undefined || third === undefined || effects.isAssignableTo(third.getType())) return;
   const problem = `'${rule.name}' needs ${textOf(rule, 2)}, but the rules of a ${one} get only ${chart.effectsType.name}.`;
-  refusals.add(rule.place, problem, 'Move these effects to an action of the parent.');
+  refusals.add(rule.location, problem, 'Move these effects to an action of the parent.');
 }
 
 /** A shallow Readonly would let a child push to a list of its parent. */
@@ -83,9 +83,9 @@ function checkParent({ parent, refusals }: ChildToCheck, rule: Rule, position: n
     isDeeplyReadonly(rule.declaration, textOf(rule, position), parent.stateType.name)
   )
     return;
-  const problem = `'${rule.name}' could change its parent: its ${ordinals[position]} parameter, ${textOf(rule, position)}, is not read-only in depth.`;
+  const problem = `'${rule.name}' could change its parent: its ${ordinals[position]} parameter, ${textOf(rule, position)}, is not deeply read-only.`;
   const fix = `Declare it as DeepReadonly<${parent.stateType.name}>, with DeepReadonly from spec/children.ts.`;
-  refusals.add(rule.place, problem, fix);
+  refusals.add(rule.location, problem, fix);
 }
 
 /** Accepts the type itself, or an alias of it in the same file. */
@@ -96,38 +96,43 @@ function isDeeplyReadonly(rule: FunctionDeclaration, text: string, state: string
 }
 
 function textOf(rule: Rule, position: number): string {
-  return rule.declaration.getParameters()[position]?.getTypeNode()?.getText() ?? 'something without a type';
+  return rule.declaration.getParameters()[position]?.getTypeNode()?.getText() ?? 'untyped';
 }
 
 /** A parent must close each child that it opens, and send each event that a child handles. */
 function checkChildCommands(child: ChildToCheck, reader: CommandReader): void {
   const { parent } = child;
-  refuseUnheard(child, reader.ofRules([...actionsOf(parent)]));
+  refuseMissingCommands(child, reader.ofRules([...actionsOf(parent)]));
   for (const state of parent.states) refuseOpenEntry(child, reader, state);
   for (const branch of parent.branches) refuseOpenBranch(child, reader, branch);
 }
 
-/** A command with a misspelt event or a wrong type seems to be missing. */
-const leftover = { rank: 'leftover' } as const;
+/** A command with a misspelt event or a wrong type looks as if it were missing. */
+const secondary = { rank: 'secondary' } as const;
 
-function refuseUnheard(
-  { source, chart, parent, all, one, place, refusals }: ChildToCheck,
-  given: CalledCommands,
+function refuseMissingCommands(
+  { source, chart, parent, all, one, location, refusals }: ChildToCheck,
+  called: CalledCommands,
 ): void {
   const by = `in a rule that the chart of ${parent.name} uses`;
-  if (!given.opens) {
+  if (!called.opens) {
     const problem = `No rule of ${parent.name} opens a ${one}.`;
-    refusals.add(place, problem, `Call effects.${all}.open(id, …) ${by}.`, leftover);
+    refusals.add(location, problem, `Call effects.${all}.open(id, …) ${by}.`, secondary);
   }
-  for (const event of chart.events.filter(({ name }) => !given.tells.has(name))) {
+  for (const event of chart.events.filter(({ name }) => !called.tells.has(name))) {
     const declaration = source.typeNamed(event.symbol.name);
     const problem = `No rule of ${parent.name} sends ${event.name} to a ${one}.`;
     const fix = `Call effects.${all}.tell(id, …) with it ${by}, or delete the event.`;
-    refusals.add(declaration === undefined ? place : source.place(declaration), problem, fix, leftover);
+    refusals.add(
+      declaration === undefined ? location : source.location(declaration),
+      problem,
+      fix,
+      secondary,
+    );
   }
-  if (timersOf(chart).length > 0 && !given.expires) {
+  if (timersOf(chart).length > 0 && !called.expires) {
     const problem = `No rule of ${parent.name} passes timeouts on to a ${one}.`;
-    refusals.add(place, problem, `Call effects.${all}.expire(event.id, event.timer) ${by}.`, leftover);
+    refusals.add(location, problem, `Call effects.${all}.expire(event.id, event.timer) ${by}.`, secondary);
   }
 }
 
@@ -138,7 +143,7 @@ function refuseOpenEntry(
 ): void {
   if (!reader.ofRules(state.entry).opens || reader.ofRules(state.exit).closes) return;
   const problem = `The entry of '${titleOf(parent, state)}' opens ${all}, but its exit closes none.`;
-  refusals.add(state.entryPlace, problem, fixFor(all, one));
+  refusals.add(state.entryLocation, problem, fixFor(all, one));
 }
 
 /** For every leaf, a state that is active after the branch must close the child on its exit. */
@@ -152,7 +157,7 @@ function refuseOpenBranch(
   if (activeLeaves(branch).every((leaf) => lineage(planOf(branch, leaf).leaf).some(closes))) return;
   const where = titleOf(parent, branch.source);
   const problem = `A branch of '${where}' opens a ${one}, but no state that is active afterwards closes it on exit.`;
-  refusals.add(branch.place, problem, fixFor(all, one));
+  refusals.add(branch.location, problem, fixFor(all, one));
 }
 
 function fixFor(all: string, one: string): string {

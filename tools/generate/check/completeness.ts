@@ -16,7 +16,7 @@ import {
   titleOf,
   triggerText,
 } from '../chart.ts';
-import { caseText, coverAllCases, openCase, takenBranches } from '../guard-cases.ts';
+import { caseText, coverAllCases, takenBranches, uncoveredCase } from '../guard-cases.ts';
 import type { Refusals } from '../refusal.ts';
 
 /** True if one of these branches is taken in every possible case. */
@@ -31,7 +31,7 @@ export function checkCompleteness(chart: AnyChart, refusals: Refusals): void {
       .flatMap((leaf) => [
         ...chart.events
           .map(({ name }) => ({ leaf, trigger: { kind: 'on', event: name } as const }))
-          .filter((each) => concerns(chart, each) && !isLeftAtOnce(chart, leaf)),
+          .filter((each) => concerns(chart, each) && !isTransient(chart, leaf)),
         { leaf, trigger: { kind: 'always' } as const },
       ]),
     ...chart.states.flatMap((state) =>
@@ -42,8 +42,8 @@ export function checkCompleteness(chart: AnyChart, refusals: Refusals): void {
   checkShadows(chart, taken, refusals);
 }
 
-/** No event can arrive in a state that an eventless transition leaves in every case. */
-function isLeftAtOnce(chart: AnyChart, leaf: ChartState): boolean {
+/** True if an eventless transition always leaves the state, so that no event can arrive in it. */
+function isTransient(chart: AnyChart, leaf: ChartState): boolean {
   const branches = candidatesOf(leaf, { kind: 'always' });
   return branches.every(({ target }) => target !== undefined) && completes(chart, branches);
 }
@@ -63,25 +63,27 @@ interface Case {
   readonly trigger: Trigger;
 }
 
-/** Gives the branches that can be taken. */
+/** Returns the branches that can be taken. */
 function checkCase(chart: AnyChart, { leaf, trigger }: Case, refusals: Refusals): readonly Branch[] {
   const branches = candidatesOf(leaf, trigger);
   const [first] = branches;
-  const mayStayOpen = trigger.kind === 'always' || leaf.kind === 'final';
+  const mayBeUnhandled = trigger.kind === 'always' || leaf.kind === 'final';
   const where = `${triggerText(trigger)} in state '${titleOf(chart, leaf)}'`;
   if (first === undefined) {
-    if (!mayStayOpen) refuseUnhandled(chart, { leaf, trigger }, refusals);
+    if (!mayBeUnhandled) refuseUnhandled(chart, { leaf, trigger }, refusals);
     return [];
   }
-  const open = mayStayOpen ? undefined : openCase(branches, chart.exclusions);
-  if (open !== undefined) {
-    const problem = `${where} has no branch for the case: ${caseText(open)}.`;
-    refusals.add(first.place, problem, fixForOpenCase(chart), { topic: `open ${triggerText(trigger)}` });
+  const uncovered = mayBeUnhandled ? undefined : uncoveredCase(branches, chart.exclusions);
+  if (uncovered !== undefined) {
+    const problem = `${where} has no branch for the case: ${caseText(uncovered)}.`;
+    refusals.add(first.location, problem, fixForUncoveredCase(chart), {
+      topic: `open ${triggerText(trigger)}`,
+    });
   }
   return takenBranches(branches, chart.exclusions);
 }
 
-const fixForOpenCase = ({ ignoring }: AnyChart) =>
+const fixForUncoveredCase = ({ ignoring }: AnyChart) =>
   `Add a branch for this case, or end the list with ${ignoring}. If it cannot happen, declare that in ` +
   'meta.exclusive, meta.atMostOne or meta.implies of the machine.';
 
@@ -90,21 +92,25 @@ function refuseUnhandled(chart: AnyChart, { leaf, trigger }: Case, refusals: Ref
   const problem = `State '${titleOf(chart, leaf)}' neither handles nor ignores ${event}.`;
   const key = /^\w+( |$)/.test(event) ? event : `'${event}'`;
   const fix = `Add a branch for it under \`on\`, or \`${key}: ${chart.ignoring}\`, here or in a parent state.`;
-  refusals.add(leaf.place, problem, fix, { topic: `unhandled ${event}` });
+  refusals.add(leaf.location, problem, fix, { topic: `unhandled ${event}` });
 }
 
 function checkShadows(chart: AnyChart, taken: ReadonlySet<Branch>, refusals: Refusals): void {
   for (const branch of chart.branches) {
-    if (taken.has(branch) || !isUnderstood(chart, branch)) continue;
+    if (taken.has(branch) || !hasKnownEvent(chart, branch)) continue;
     const guard = branch.guard === undefined ? 'without a guard' : `with guard ${guardText(branch.guard)}`;
     const where = `${triggerText(branch.trigger)} in state '${titleOf(chart, branch.source)}'`;
-    const problem = `A branch of ${where}, ${guard}, can never be taken: other branches come first in every case.`;
-    refusals.add(branch.place, problem, 'Move it before those branches, add a guard to them, or delete it.');
+    const problem = `A branch of ${where}, ${guard}, can never be taken: other branches take precedence in every case.`;
+    refusals.add(
+      branch.location,
+      problem,
+      'Move it before those branches, add a guard to them, or delete it.',
+    );
   }
 }
 
 /** A branch for an unknown event is refused elsewhere. */
-function isUnderstood(chart: AnyChart, branch: Branch): boolean {
+function hasKnownEvent(chart: AnyChart, branch: Branch): boolean {
   const { trigger } = branch;
   return trigger.kind !== 'on' || chart.events.some((event) => event.name === trigger.event);
 }

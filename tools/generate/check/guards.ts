@@ -5,8 +5,8 @@ import type { Chart } from '../chart.ts';
 import type { Refusals } from '../refusal.ts';
 import { calledFunction, type FunctionDeclaration, Node, type SpecSource } from '../source.ts';
 
-/** The methods that change an array, a set or a map. */
-const changing = new Set(
+/** The methods that mutate an array, a set or a map. */
+const mutatingMethods = new Set(
   'push pop shift unshift splice sort reverse fill copyWithin add delete clear set'.split(' '),
 );
 
@@ -19,16 +19,16 @@ export function checkGuards(source: SpecSource, chart: Chart, refusals: Refusals
     const write = rule && writes.in(rule.declaration, 0);
     if (write === undefined) continue;
     const problem = `The guard '${name}' changes the state, but a guard may only read it.`;
-    refusals.add(source.place(write), problem, 'Do this in an action.', { topic: `guard ${name}` });
+    refusals.add(source.location(write), problem, 'Do this in an action.', { topic: `guard ${name}` });
   }
 }
 
-/** The first node that changes the value of one of these variables, also in the functions that are called. */
+/** The first node that mutates one of these variables, directly or in a called function. */
 export function firstChange(body: Node, names: Iterable<string>): Node | undefined {
   return new Writes().find(body.getParent() ?? body, new Set(names));
 }
 
-/** Finds the first node that changes the value of a parameter, also in the functions that are called. */
+/** Finds the first node that mutates a parameter, directly or in a called function. */
 class Writes {
   readonly #known = new Map<FunctionDeclaration, (Node | undefined)[]>();
 
@@ -36,7 +36,7 @@ class Writes {
     const known = this.#known.get(declaration) ?? [];
     this.#known.set(declaration, known);
     if (position in known) return known[position];
-    // Functions that call each other end here.
+    // Stops the recursion for mutually recursive functions.
     known[position] = undefined;
     const parameter = declaration.getParameters()[position];
     if (parameter !== undefined) {
@@ -57,7 +57,7 @@ class Writes {
       if (!Node.isCallExpression(node)) return undefined;
       const called = calledFunction(node);
       const position = node.getArguments().findIndex(isPart);
-      // The call is reported, not the line in a function that actions may use.
+      // Report the call rather than the mutation: actions may legitimately use the called function.
       return called !== undefined && position >= 0 && this.in(called, position) !== undefined
         ? node
         : undefined;
@@ -65,7 +65,7 @@ class Writes {
   }
 }
 
-/** The object that a node changes. */
+/** The object that a node mutates. */
 function changedBy(node: Node): Node | undefined {
   if (Node.isBinaryExpression(node)) {
     const operator = node.getOperatorToken().getText();
@@ -75,7 +75,7 @@ function changedBy(node: Node): Node | undefined {
   if (Node.isDeleteExpression(node)) return objectOf(node.getExpression());
   if (!Node.isCallExpression(node)) return undefined;
   const method = node.getExpression();
-  return Node.isPropertyAccessExpression(method) && changing.has(method.getName())
+  return Node.isPropertyAccessExpression(method) && mutatingMethods.has(method.getName())
     ? method.getExpression()
     : undefined;
 }

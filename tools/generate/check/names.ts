@@ -1,7 +1,7 @@
-/** Checks names in the source text, because later steps would silently drop or confuse them. */
+/** Checks names in the source code, because later stages would silently drop or confuse them. */
 
 import type { ChartSyntax } from '../chart-syntax.ts';
-import { positionAt, type Sources } from '../mistakes/spec-sources.ts';
+import { positionAt, type Sources } from '../diagnostics/spec-sources.ts';
 import type { Refusals } from '../refusal.ts';
 import { Node, type SpecSource } from '../source.ts';
 
@@ -15,9 +15,9 @@ export function checkRuleNames(source: SpecSource, refusals: Refusals): void {
     const name = rule.getName() ?? '';
     const first = known.get(name);
     if (first === undefined || first === rule) continue;
-    const problem = `The rule '${name}' is exported here and at ${source.place(first)}.`;
+    const problem = `The rule '${name}' is exported here and at ${source.location(first)}.`;
     refusals.add(
-      source.place(rule),
+      source.location(rule),
       problem,
       'Rename one of them: a chart refers to a rule by its name alone.',
     );
@@ -25,8 +25,8 @@ export function checkRuleNames(source: SpecSource, refusals: Refusals): void {
 }
 
 /**
- * Runs before XState, which reads a dot as a path, never sees a key that sets the prototype, and fails if a
- * state or a transition is no object.
+ * Must run before XState loads the machine: XState reads a dot as a path separator, never sees a `__proto__`
+ * key, and throws if a state or a transition is not an object.
  */
 export function checkStateNames(syntax: ChartSyntax, refusals: Refusals): void {
   checkBelow([]);
@@ -34,23 +34,23 @@ export function checkStateNames(syntax: ChartSyntax, refusals: Refusals): void {
   function checkBelow(path: readonly string[]): void {
     for (const key of ['on', 'after'])
       for (const trigger of syntax.keys([...path, key]))
-        refuseNothing([...path, key, trigger], "ignore('why')");
+        refuseNonObject([...path, key, trigger], "ignore('why')");
     for (const key of syntax.keys([...path, 'states'])) {
       const child = [...path, 'states', key];
       const problem = problemOf(key);
-      if (problem !== null) refusals.add(syntax.place(child), problem, fixForName);
-      else if (!refuseNothing(child, '{}')) checkBelow(child);
+      if (problem !== null) refusals.add(syntax.location(child), problem, fixForName);
+      else if (!refuseNonObject(child, '{}')) checkBelow(child);
     }
   }
 
-  /** Gives true if the value is nothing, or plain data where a state belongs. */
-  function refuseNothing(path: readonly string[], instead: string): boolean {
+  /** Returns true if the value is refused: a transition that is null, or a state that is not an object. */
+  function refuseNonObject(path: readonly string[], instead: string): boolean {
     const value = syntax.find(path)?.value;
     const isState = path.at(-2) === 'states';
     if (value === undefined || !(isState ? isPlain(value) : Node.isNullLiteral(value))) return false;
     const name = path.at(-1) ?? '';
     const problem = `The ${isState ? 'state' : 'transition'} '${name}' is ${value.getText()}.`;
-    refusals.add(syntax.place(path), problem, `Write \`${name}: ${instead}\`, or delete it.`, {
+    refusals.add(syntax.location(path), problem, `Write \`${name}: ${instead}\`, or delete it.`, {
       rank: 'cause',
     });
     return true;
@@ -90,9 +90,9 @@ export function checkEventTypes(sources: Sources, refusals: Refusals): void {
       const other = events.find((each) => each.type === type && each.name !== name);
       // The event that is named after the type is taken to be correct, or else the first one.
       if (other === undefined || name === type || (other.name !== type && at < other.at)) continue;
-      const { place, column } = positionAt(path, text, at);
+      const { location, column } = positionAt(path, text, at);
       const problem = `${name} and ${other.name} both have the type '${type}'.`;
-      refusals.add(place, problem, `Write \`type: '${name}'\`.`, { column, rank: 'cause' });
+      refusals.add(location, problem, `Write \`type: '${name}'\`.`, { column, rank: 'cause' });
     }
   }
 }

@@ -1,48 +1,48 @@
-/** Eventless transitions must come to an end: a circle of them that no guard can leave would never do so. */
+/** Checks that eventless transitions terminate: a cycle that no guard can break would loop forever. */
 
 import { type AnyChart, type Branch, type ChartState, candidatesOf, leavesOf, titleOf } from '../chart.ts';
 import { coverAllCases, takenBranches } from '../guard-cases.ts';
 import { planOf } from '../plan.ts';
 import type { Refusals } from '../refusal.ts';
 
-/** Per leaf that is left at once, whatever its guards answer: the branches by which it may be left. */
-type Restless = ReadonlyMap<ChartState, readonly Branch[]>;
+/** For each leaf that is left immediately whatever its guards return, the branches that may leave it. */
+type TransientStates = ReadonlyMap<ChartState, readonly Branch[]>;
 
 export function checkSettling(chart: AnyChart, refusals: Refusals): void {
-  const restless = restlessLeaves(chart);
-  for (const leaf of restless.keys()) {
-    const circle = circleFrom(leaf, restless);
-    const [first] = circle;
-    const branch = first && restless.get(first)?.[0];
+  const transient = transientLeaves(chart);
+  for (const leaf of transient.keys()) {
+    const cycle = cycleFrom(leaf, transient);
+    const [first] = cycle;
+    const branch = first && transient.get(first)?.[0];
     if (first === undefined || branch === undefined) continue;
-    const way = [...circle, first].map((state) => titleOf(chart, state)).join(' → ');
-    const problem = `The eventless transitions ${way} repeat without end: no guard can stop them.`;
+    const path = [...cycle, first].map((state) => titleOf(chart, state)).join(' → ');
+    const problem = `The eventless transitions ${path} loop forever: no guard can stop them.`;
     refusals.add(
-      branch.place,
+      branch.location,
       problem,
       'Add a guard that becomes false to one of them, or move one of them under `on`.',
     );
   }
 }
 
-/** Only leaves from which nothing but such leaves is reached: all others can come to rest. */
-function restlessLeaves(chart: AnyChart): Restless {
-  const restless = new Map<ChartState, readonly Branch[]>();
-  for (const leaf of leavesOf(chart.root)) restless.set(leaf, certainBranches(chart, leaf));
+/** The transient leaves from which only transient leaves are reachable. From all others, a step can end. */
+function transientLeaves(chart: AnyChart): TransientStates {
+  const transient = new Map<ChartState, readonly Branch[]>();
+  for (const leaf of leavesOf(chart.root)) transient.set(leaf, certainBranches(chart, leaf));
   let before: number;
   do {
-    before = restless.size;
-    for (const [leaf, branches] of restless) {
-      const leadsOn = (branch: Branch) => restless.has(planOf(branch, leaf).leaf);
-      if (branches.length === 0 || !branches.every(leadsOn)) restless.delete(leaf);
+    before = transient.size;
+    for (const [leaf, branches] of transient) {
+      const leadsOn = (branch: Branch) => transient.has(planOf(branch, leaf).leaf);
+      if (branches.length === 0 || !branches.every(leadsOn)) transient.delete(leaf);
     }
-  } while (restless.size < before);
-  return restless;
+  } while (transient.size < before);
+  return transient;
 }
 
 /**
- * The branches that may be taken in a leaf, if one that changes something is taken in each case; otherwise
- * none. The last branch comes first: it needs the fewest guards.
+ * The branches that may be taken in a leaf, provided that every case takes one that changes something;
+ * otherwise none. They are reversed, because the last branch needs the fewest guards.
  */
 function certainBranches(chart: AnyChart, leaf: ChartState): readonly Branch[] {
   const branches = leaf.kind === 'final' ? [] : candidatesOf(leaf, { kind: 'always' });
@@ -51,20 +51,20 @@ function certainBranches(chart: AnyChart, leaf: ChartState): readonly Branch[] {
   return taken.every(changes) ? taken.toReversed() : [];
 }
 
-/** XState asks again after a branch with an action, also if no state was left. */
+/** XState re-evaluates eventless transitions after a branch with an action, even if no state was left. */
 const changes = ({ target, actions }: Branch) => target !== undefined || actions.length > 0;
 
-/** One circle that is reached from a leaf; its first state is the one that comes first in the chart. */
-function circleFrom(start: ChartState, restless: Restless): readonly ChartState[] {
-  const way: ChartState[] = [];
+/** A cycle that is reachable from a leaf, rotated to begin with its first state in document order. */
+function cycleFrom(start: ChartState, transient: TransientStates): readonly ChartState[] {
+  const path: ChartState[] = [];
   let leaf: ChartState | undefined = start;
-  while (leaf !== undefined && !way.includes(leaf)) {
-    way.push(leaf);
-    const branch: Branch | undefined = restless.get(leaf)?.[0];
+  while (leaf !== undefined && !path.includes(leaf)) {
+    path.push(leaf);
+    const branch: Branch | undefined = transient.get(leaf)?.[0];
     leaf = branch && planOf(branch, leaf).leaf;
   }
-  const circle = leaf === undefined ? [] : way.slice(way.indexOf(leaf));
-  const first = Math.min(...circle.map((state) => state.order));
-  const turn = circle.findIndex((state) => state.order === first);
-  return [...circle.slice(turn), ...circle.slice(0, turn)];
+  const cycle = leaf === undefined ? [] : path.slice(path.indexOf(leaf));
+  const first = Math.min(...cycle.map((state) => state.order));
+  const rotation = cycle.findIndex((state) => state.order === first);
+  return [...cycle.slice(rotation), ...cycle.slice(0, rotation)];
 }

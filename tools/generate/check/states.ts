@@ -1,7 +1,7 @@
-/** States: each can be reached, and handles only known events. */
+/** Checks that every state is reachable and handles only known events. */
 
 import { type AnyChart, type ChartState, endsChart, leavesOf, titleOf, triggerText } from '../chart.ts';
-import { causeOf, nextStep } from '../mistakes/suggestions.ts';
+import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import { activeLeaves, initialPlan, planOf } from '../plan.ts';
 import type { Refusals } from '../refusal.ts';
 
@@ -13,7 +13,7 @@ export interface Checked {
 
 export function checkStates({ chart, hasAllPaths }: Checked, refusals: Refusals): void {
   if (hasAllPaths) refuseUnreachable(chart, refusals);
-  refuseEndWithMore(chart, refusals);
+  refuseFinalWithContents(chart, refusals);
   refuseUnknownEvents(chart, refusals);
 }
 
@@ -24,7 +24,7 @@ function refuseUnreachable(chart: AnyChart, refusals: Refusals): void {
     // The states inside an unreachable state are unreachable as well.
     if (isReached(state) || (state.parent !== undefined && !isReached(state.parent))) continue;
     const problem = `State '${titleOf(chart, state)}' is never entered: no branch from a reachable state leads to it.`;
-    refusals.add(state.place, problem, 'Add a branch that leads to it, or delete it.');
+    refusals.add(state.location, problem, 'Add a branch that leads to it, or delete it.');
   }
 }
 
@@ -32,7 +32,7 @@ function reachableLeaves(chart: AnyChart): ReadonlySet<ChartState> {
   const { root } = chart;
   const starts = root.kind === 'parallel' ? root.children : [root];
   const reached = new Set(starts.map((state) => initialPlan(state).leaf));
-  // A set that grows while it is walked through: what is added is walked through as well.
+  // Iterating over a Set also visits the elements that are added meanwhile.
   for (const leaf of reached) {
     for (const branch of chart.branches) {
       if (activeLeaves(branch).includes(leaf)) reached.add(planOf(branch, leaf).leaf);
@@ -42,38 +42,38 @@ function reachableLeaves(chart: AnyChart): ReadonlySet<ChartState> {
 }
 
 /**
- * Entering a final state below another state makes XState raise an event of its own, and `always` is asked
- * again.
+ * Entering a nested final state makes XState raise a done event and re-evaluate `always`, which the generated
+ * code does not do.
  */
-export function refuseInnerEnds(chart: AnyChart, refusals: Refusals): void {
+export function refuseNestedFinalStates(chart: AnyChart, refusals: Refusals): void {
   const hasAlways = chart.branches.some((branch) => branch.trigger.kind === 'always');
   for (const state of chart.states) {
     if (!hasAlways || state.kind !== 'final' || state.parent?.parent === undefined) continue;
     const problem = `State '${state.path}' is a final state inside another state. A chart with eventless transitions does not support that.`;
     refusals.add(
-      state.place,
+      state.location,
       problem,
       "Delete `type: 'final'`: inside another state it has no effect of its own.",
     );
   }
 }
 
-/** The machine is done in such a state. */
-function refuseEndWithMore(chart: AnyChart, refusals: Refusals): void {
+/** A top-level final state terminates the machine, so it must have no substates or transitions. */
+function refuseFinalWithContents(chart: AnyChart, refusals: Refusals): void {
   for (const state of chart.states.filter(endsChart)) {
     const [child] = state.children;
     const [list] = state.lists;
     const more = child === undefined ? list && triggerText(list.trigger) : `the state '${child.path}'`;
     if (more === undefined) continue;
     const problem = `State '${state.path}' is final, but has ${more}. Nothing happens after a final state.`;
-    const place = (child ?? list ?? state).place;
-    refusals.add(place, problem, "Delete it, or delete `type: 'final'`.", { rank: 'cause' });
+    const location = (child ?? list ?? state).location;
+    refusals.add(location, problem, "Delete it, or delete `type: 'final'`.", { rank: 'cause' });
   }
 }
 
 export function refuseUnknownEvents(chart: AnyChart, refusals: Refusals): void {
   const known = chart.events.map((event) => event.name);
-  // A parent that cannot be told of timeouts is refused with its child.
+  // A missing timeout event of a parent is reported by the checks of its child.
   const timeouts = chart.children.map(({ childOf }) => `${childOf?.one}Timeout`.toLowerCase());
   const handled = new Set(chart.branches.map(({ trigger }) => trigger.kind === 'on' && trigger.event));
   for (const list of chart.states.flatMap((state) => state.lists)) {
@@ -82,11 +82,11 @@ export function refuseUnknownEvents(chart: AnyChart, refusals: Refusals): void {
     if (timeouts.includes(trigger.event.toLowerCase())) continue;
     if (/^xstate\.|^\*$|\.\*$/.test(trigger.event)) continue;
     const problem = `The event '${trigger.event}' is not in ${chart.eventUnion.name}.`;
-    // An event that was renamed is handled nowhere under its new name.
+    // If exactly one event has no handler, it is probably the new name of this one.
     const unhandled = known.filter((name) => !handled.has(name));
-    const meant = unhandled.length === 1 ? unhandled : known;
+    const candidates = unhandled.length === 1 ? unhandled : known;
     const declare = `Add it to the union in ${chart.eventUnion.file}`;
-    const fix = nextStep(trigger.event, meant, declare);
-    refusals.add(list.place, problem, fix, causeOf(trigger.event));
+    const fix = fixForUndeclared(trigger.event, candidates, declare);
+    refusals.add(list.location, problem, fix, undeclaredName(trigger.event));
   }
 }

@@ -1,4 +1,6 @@
-/** Timers: no two with the same name run at the same time, and none is restarted for ever. */
+/**
+ * Checks that no two timers with the same name run at once, and that none is restarted before it can fire.
+ */
 
 import {
   type AnyChart,
@@ -12,7 +14,7 @@ import {
 import type { ChartSyntax } from '../chart-syntax.ts';
 import { planOf } from '../plan.ts';
 import type { Refusals } from '../refusal.ts';
-import type { Place } from '../source.ts';
+import type { SourceLocation } from '../source.ts';
 
 interface Timed {
   readonly chart: AnyChart;
@@ -23,7 +25,7 @@ export function checkTimers({ chart, syntax }: Timed, refusals: Refusals): void 
   refuseSharedTimers(chart, refusals);
   const { delays } = chart;
   for (const [name, length] of delays)
-    if (!isLength(length)) refuseLength(name, length, syntax.placeInSetup(name), refusals);
+    if (!isDuration(length)) refuseDuration(name, length, syntax.locationInSetup(name), refusals);
   const isShorter = (one: string, other: string) => Number(delays.get(one)) < Number(delays.get(other));
   for (const list of chart.states.flatMap(({ lists }) => lists)) {
     const { trigger } = list;
@@ -36,12 +38,12 @@ export function checkTimers({ chart, syntax }: Timed, refusals: Refusals): void 
   }
 }
 
-const isLength = (length: unknown) => typeof length === 'number' && length > 0 && length < Infinity;
+const isDuration = (length: unknown) => typeof length === 'number' && length > 0 && length < Infinity;
 
-function refuseLength(name: string, length: unknown, place: Place, refusals: Refusals): void {
+function refuseDuration(name: string, length: unknown, location: SourceLocation, refusals: Refusals): void {
   const given = typeof length === 'function' ? 'a function' : String(length);
-  const problem = `The length of the timer '${name}' is ${given} instead of a positive number.`;
-  refusals.add(place, problem, 'Write a number. The runtime knows the unit, and can change the length.');
+  const problem = `The duration of the timer '${name}' is ${given} instead of a positive number.`;
+  refusals.add(location, problem, 'Write a number. The runtime knows the unit, and can change the duration.');
 }
 
 /** The runtime has one timer for each name, and it cancels the timer when either state is left. */
@@ -57,7 +59,7 @@ function refuseSharedTimers(chart: AnyChart, refusals: Refusals): void {
       const fix =
         `Delete it here: the timer of '${above}' also expires while '${state.path}' is active. If the reaction ` +
         `must differ here, move the timer from '${above}' to each state inside. It then starts again with each of them.`;
-      refusals.add(listOf(state, { kind: 'after', timer })?.place ?? state.place, problem, fix);
+      refusals.add(listOf(state, { kind: 'after', timer })?.location ?? state.location, problem, fix);
     }
   }
 }
@@ -80,7 +82,7 @@ interface Restart {
 
 function refuseRestart(
   chart: AnyChart,
-  { source, place }: BranchList,
+  { source, location }: BranchList,
   { state, shorter, longer }: Restart,
   refusals: Refusals,
 ): void {
@@ -90,5 +92,5 @@ function refuseRestart(
     state === source
       ? `Move '${shorter}' to a state inside '${title}' that enters only itself again.`
       : `Choose a target inside '${title}', so that '${title}' is not left.`;
-  refusals.add(place, problem, fix);
+  refusals.add(location, problem, fix);
 }

@@ -1,11 +1,11 @@
-/** Names: each that is used must exist, and each that is declared must be used. */
+/** Checks that every name in use is declared, and that every declared name is used. */
 
 import type { AnyStateMachine } from 'xstate';
 import { closestName } from '../../../runtime/raft/closest-name.ts';
 import { atomsOf } from '../../chart/guard.ts';
 import type { Chart } from '../chart.ts';
 import type { ChartSyntax } from '../chart-syntax.ts';
-import { causeOf, nextStep } from '../mistakes/suggestions.ts';
+import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import type { ReadChart } from '../read-chart.ts';
 import { isRaise, raisesSameEvent } from '../read-rules.ts';
 import type { Refusals } from '../refusal.ts';
@@ -15,7 +15,7 @@ type Kind = 'guard' | 'action' | 'delay';
 
 interface Use {
   readonly name: string;
-  readonly place: string;
+  readonly location: string;
 }
 
 export function checkUsage(source: SpecSource, read: ReadChart, refusals: Refusals): void {
@@ -40,30 +40,32 @@ class UsageCheck {
   check(machine: AnyStateMachine): void {
     const { guards, actions, delays } = machine.implementations;
     const { states, branches } = this.#chart;
-    const askedIn = branches.flatMap(({ guard, place }) => atomsOf(guard).map((name) => ({ name, place })));
-    const rulesIn = [
-      ...states.flatMap(({ entry, entryPlace: place }) => entry.map((name) => ({ name, place }))),
-      ...states.flatMap(({ exit, exitPlace: place }) => exit.map((name) => ({ name, place }))),
-      ...branches.flatMap(({ actions: names, place }) => names.map((name) => ({ name, place }))),
+    const guardUses = branches.flatMap(({ guard, location }) =>
+      atomsOf(guard).map((name) => ({ name, location })),
+    );
+    const actionUses = [
+      ...states.flatMap(({ entry, entryLocation: location }) => entry.map((name) => ({ name, location }))),
+      ...states.flatMap(({ exit, exitLocation: location }) => exit.map((name) => ({ name, location }))),
+      ...branches.flatMap(({ actions: names, location }) => names.map((name) => ({ name, location }))),
     ];
-    const delaysIn = states.flatMap(({ lists }) =>
-      lists.flatMap(({ trigger, place }) =>
-        trigger.kind === 'after' ? [{ name: trigger.timer, place }] : [],
+    const delayUses = states.flatMap(({ lists }) =>
+      lists.flatMap(({ trigger, location }) =>
+        trigger.kind === 'after' ? [{ name: trigger.timer, location }] : [],
       ),
     );
     this.#isRaise = (name) => isRaise(actions[name]);
     const isRaising = (name: string) => raisesSameEvent(actions[name]);
     const rules = Object.keys(actions).filter((name) => !isRaising(name));
     const declared = { guard: Object.keys(guards), action: rules, delay: Object.keys(delays) };
-    this.#checkKind('guard', askedIn, declared);
-    this.#checkKind('action', rulesIn, declared);
-    this.#checkKind('delay', delaysIn, declared);
+    this.#checkKind('guard', guardUses, declared);
+    this.#checkKind('action', actionUses, declared);
+    this.#checkKind('delay', delayUses, declared);
     this.#refuseUnusedRaise(Object.keys(actions).filter(isRaising));
     this.#refuseOtherRaises(rules.filter((name) => isRaise(actions[name])));
-    this.#checkExclusions(askedIn, declared.guard);
+    this.#checkExclusions(guardUses, declared.guard);
     for (const name of Object.keys(machine.implementations.actors)) {
       const fix = 'Start the work with an effect, and report its end with an event.';
-      this.#refusals.add(this.#syntax.placeInSetup(name), `The actor '${name}' is not supported.`, fix);
+      this.#refusals.add(this.#syntax.locationInSetup(name), `The actor '${name}' is not supported.`, fix);
     }
   }
 
@@ -74,7 +76,7 @@ class UsageCheck {
       const { name } = use;
       const isNumber = kind === 'delay' && !Number.isNaN(Number(name));
       const isOfOtherKind = kind !== 'delay' && all[kind === 'guard' ? 'action' : 'guard'].includes(name);
-      if (declared.includes(name) && !isRule(name)) this.#refuseOther(kind, use);
+      if (declared.includes(name) && !isRule(name)) this.#refuseNonRule(kind, use);
       if (declared.includes(name) || isNumber) continue;
       if (isOfOtherKind) this.#refuseMixedUp(kind, use);
       else this.#refuseUndeclared(kind, use, declared);
@@ -84,42 +86,42 @@ class UsageCheck {
     }
   }
 
-  #refuseUndeclared(kind: Kind, { name, place }: Use, declared: readonly string[]): void {
+  #refuseUndeclared(kind: Kind, { name, location }: Use, declared: readonly string[]): void {
     const problem = `The ${kind} '${name}' is not declared.`;
     const declare = `Declare it in setup({ ${kind}s })`;
     const rule = kind === 'delay' ? undefined : this.#chart.rules.get(name);
     if (rule === undefined)
-      this.#refusals.add(place, problem, nextStep(name, declared, declare), causeOf(name));
+      this.#refusals.add(location, problem, fixForUndeclared(name, declared, declare), undeclaredName(name));
     else
-      this.#refusals.add(place, problem, `${declare}. ${rule.place} exports it.`, {
+      this.#refusals.add(location, problem, `${declare}. ${rule.location} exports it.`, {
         rank: 'cause',
         topic: name,
       });
   }
 
-  /** It is declared, but not as an exported function. */
-  #refuseOther(kind: Kind, { name, place }: Use): void {
+  /** The name is declared in setup(), but is not an exported function of spec/rules. */
+  #refuseNonRule(kind: Kind, { name, location }: Use): void {
     const constant = this.#source.ruleConstant(name);
-    const bearing = { rank: 'cause', topic: name } as const;
+    const grouping = { rank: 'cause', topic: name } as const;
     if (constant !== undefined) {
       const problem = `The ${kind} '${name}' is a constant, but a rule must be a function declaration.`;
       const fix = `Write \`export function ${name}(…)\`.`;
-      this.#refusals.add(this.#source.place(constant), problem, fix, bearing);
+      this.#refusals.add(this.#source.location(constant), problem, fix, grouping);
       return;
     }
     const problem = `The ${kind} '${name}' is not a rule: no file in spec/rules exports it.`;
     const fix = `Export a function ${name} from a file in spec/rules, and list it in setup() under the same name.`;
-    this.#refusals.add(place, problem, fix, bearing);
+    this.#refusals.add(location, problem, fix, grouping);
   }
 
   /** A guard is used or declared as an action, or an action as a guard. */
-  #refuseMixedUp(kind: 'guard' | 'action', { name, place }: Use): void {
-    const bearing = { rank: 'cause', topic: name } as const;
-    const answers = this.#chart.rules.get(name)?.declaration.getReturnType().isBoolean() === true;
-    const really = answers ? 'guard' : 'action';
-    if (really === kind) {
-      const problem = `'${name}' is ${really === 'guard' ? 'a guard' : 'an action'}, but setup() declares it under ${kind === 'guard' ? 'actions' : 'guards'}.`;
-      this.#refusals.add(this.#syntax.placeInSetup(name), problem, `Move it to \`${kind}s\`.`, bearing);
+  #refuseMixedUp(kind: 'guard' | 'action', { name, location }: Use): void {
+    const grouping = { rank: 'cause', topic: name } as const;
+    const returnsBoolean = this.#chart.rules.get(name)?.declaration.getReturnType().isBoolean() === true;
+    const actualKind = returnsBoolean ? 'guard' : 'action';
+    if (actualKind === kind) {
+      const problem = `'${name}' is ${actualKind === 'guard' ? 'a guard' : 'an action'}, but setup() declares it under ${kind === 'guard' ? 'actions' : 'guards'}.`;
+      this.#refusals.add(this.#syntax.locationInSetup(name), problem, `Move it to \`${kind}s\`.`, grouping);
       return;
     }
     const [problem, fix] =
@@ -129,17 +131,17 @@ class UsageCheck {
             `'${name}' is a guard, but is used as an action.`,
             'Write it under `guard`, or use an action here.',
           ];
-    this.#refusals.add(place, problem, fix, bearing);
+    this.#refusals.add(location, problem, fix, grouping);
   }
 
   #refuseUnused(kind: Kind, name: string): void {
     const problem = `The ${kind} '${name}' is declared in setup(), but the chart does not use it.`;
     this.#refusals.add(
-      this.#syntax.placeInSetup(name),
+      this.#syntax.locationInSetup(name),
       problem,
       'Use it in the chart, or delete its declaration.',
       {
-        rank: 'leftover',
+        rank: 'secondary',
       },
     );
   }
@@ -151,10 +153,10 @@ class UsageCheck {
 
   #refuseOtherRaises(raising: readonly string[]): void {
     for (const name of raising) {
-      const problem = `The action '${name}' raises another event than the current one.`;
+      const problem = `The action '${name}' raises an event other than the current one.`;
       const fix =
         'Raise the current event with raise(({ event }) => event), or run the other rule with `always`.';
-      this.#refusals.add(this.#syntax.placeInSetup(name), problem, fix);
+      this.#refusals.add(this.#syntax.locationInSetup(name), problem, fix);
     }
   }
 
@@ -162,27 +164,27 @@ class UsageCheck {
   #checkExclusions(used: readonly Use[], declared: readonly string[]): void {
     for (const [key, groups] of Object.entries(this.#chart.exclusions)) {
       for (const [position, group] of groups.entries()) {
-        const place = this.#syntax.place(['meta', key, position]);
+        const location = this.#syntax.location(['meta', key, position]);
         for (const name of group.filter((each: string) => !used.some((use) => use.name === each)))
-          this.#refuseRelation(key, { name, place }, declared);
+          this.#refuseRelation(key, { name, location }, declared);
         if (key === 'implies' && group.length !== 2) {
           const problem = `An entry of meta.implies has ${group.length} guards instead of 2.`;
           this.#refusals.add(
-            place,
+            location,
             problem,
-            "Write ['premise', 'conclusion']: where the first guard holds, the second holds too.",
+            "Write ['premise', 'conclusion']: the first guard implies the second.",
           );
         }
       }
     }
   }
 
-  #refuseRelation(key: string, { name, place }: Use, declared: readonly string[]): void {
-    const problem = `meta.${key} names '${name}', which is no guard of this chart.`;
+  #refuseRelation(key: string, { name, location }: Use, declared: readonly string[]): void {
+    const problem = `meta.${key} names '${name}', which is not a guard of this chart.`;
     const meant = closestName(name, declared);
     if (declared.includes(name) || meant === null)
-      this.#refusals.add(place, problem, 'Correct the name, or delete it.', { rank: 'leftover' });
-    // Without the relation, cases seem to be open that cannot happen.
-    else this.#refusals.add(place, problem, `Did you mean '${meant}'?`, causeOf(name));
+      this.#refusals.add(location, problem, 'Correct the name, or delete it.', { rank: 'secondary' });
+    // Without the relation, impossible cases would be reported as unhandled.
+    else this.#refusals.add(location, problem, `Did you mean '${meant}'?`, undeclaredName(name));
   }
 }

@@ -85,8 +85,8 @@ function check(printer: Printer, shape: FieldShape, checked: Checked): string {
     case 'nullable':
       return `(${value} === null ? null : ${check(printer, shape.item, checked)})`;
     case 'list': {
-      const item = check(printer, shape.item, { ...checked, value: 'item', field: 'place' });
-      return call('refuseItems', `${shape.maxItems}`, `(item, place) => ${item}`);
+      const item = check(printer, shape.item, { ...checked, value: 'item', field: 'label' });
+      return call('refuseItems', `${shape.maxItems}`, `(item, label) => ${item}`);
     }
     case 'record':
       return call('refuseRecord', `refuseFieldsOf${shape.record.name}`);

@@ -43,7 +43,7 @@ export function emitCodec(source: SpecSource): readonly GeneratedFile[] {
   ];
 }
 
-/** The encoding of all messages, for each version. `spec/released-layouts.txt` has those that are released. */
+/** The encoding of all messages in each version. `spec/released-layouts.txt` has the released ones. */
 export const LAYOUTS_FILE = 'messages/layouts.txt';
 
 const layoutText = (shapes: MessageShapes, version: number) =>
@@ -82,7 +82,7 @@ function emitPeerCodec(
   const types = sealed.map((record) => ({ name: record.name, type: printer.type(record.declared) }));
   printLayouts(printer, versions, all);
   printer.doc(
-    'Encodes and decodes messages. A codec has a buffer of its own, so it serves one thread and any number of peers.',
+    'Encodes and decodes messages. A codec has a buffer of its own, so use one per thread, for any number of peers.',
   );
   printer.print('export interface PeerCodec {');
   printer.doc('Appends the message, which must be well formed, to the bytes of the writer.');
@@ -99,7 +99,7 @@ function emitPeerCodec(
     );
     printer.print(`seal${name}(record: ${type}): Uint8Array;`);
     printer.doc(
-      `Gives the sealed bytes of all records to \`copy\`, in order. Records that lie side by side are one piece.`,
+      `Passes the sealed bytes of all records to \`copy\`, in order. Adjacent records are passed as one range.`,
     );
     printer.print(`copy${name}(records: readonly ${type}[], copy: ${copyBytes}): void;`);
     printer.doc(
@@ -179,7 +179,9 @@ function printFactory(printer: Printer, shapes: MessageShapes): void {
     name: record.name,
     read: printer.value(sealFunction('read', record)),
   }));
-  printer.doc('`checksum` guards sealed records: the same function on every server, and on every disk.');
+  printer.doc(
+    '`checksum` protects sealed records. It must be the same function for every server and every disk.',
+  );
   printer.print(
     `export function createPeerCodec(checksum: ${checksum}): PeerCodec {`,
     `const reader = new ${reader}();`,

@@ -43,7 +43,7 @@ function printCopy(printer: Printer, record: RecordShape): void {
   const isSealed = printer.value(inMessages('sealer', 'isSealed'));
   const copySealed = printer.value(inMessages('sealer', 'copySealed'));
   const type = printer.type(record.declared);
-  printer.doc('Gives the sealed bytes of all records to `copy`, in order and in as few pieces as possible.');
+  printer.doc('Passes the sealed bytes of all records to `copy`, in order and in as few ranges as possible.');
   printer.print(
     `export function copy${record.name}(records: readonly ${type}[], copy: ${copyBytes}, sealer: ${sealerType(printer)}): void {`,
     `for (const record of records) if (!${isSealed}(record)) makeSeal(record, sealer);`,
@@ -79,7 +79,9 @@ function printRead(printer: Printer, record: RecordShape): void {
     `export function read${record.name}(reader: ${reader}, checksum: ${checksum}): ${type} {`,
     'const start = reader.position;',
     'const outerEnd = reader.openSeal(checksum);',
-    ...(record.keeper === null ? readPlain(printer, record) : readKeeper(printer, record, record.keeper)),
+    ...(record.recordClass === null
+      ? readPlain(printer, record)
+      : readIntoClass(printer, record, record.recordClass)),
     'return record;',
     '}',
     '',
@@ -97,8 +99,8 @@ function readPlain(printer: Printer, record: RecordShape): readonly string[] {
   ];
 }
 
-/** The payload, which is the last field, is left where it is. */
-function readKeeper(printer: Printer, record: RecordShape, keeper: Importable): readonly string[] {
+/** Reads the record into its class. The payload, which is the last field, stays in the input buffer. */
+function readIntoClass(printer: Printer, record: RecordShape, recordClass: Importable): readonly string[] {
   const fields = record.fields.slice(0, -1);
   const payload = record.fields.at(-1) as Field;
   const most = payload.shape.kind === 'bytes' ? payload.shape.maxBytes : 0;
@@ -106,7 +108,7 @@ function readKeeper(printer: Printer, record: RecordShape, keeper: Importable): 
     ...readFields(printer, { ...record, fields }),
     `const byteLength = reader.skipBlob('${payload.name}', ${most});`,
     'reader.closeSeal(outerEnd);',
-    `const record = new ${printer.value(keeper)}(${literal({ ...record, fields })}, reader.bytes, byteLength);`,
+    `const record = new ${printer.value(recordClass)}(${literal({ ...record, fields })}, reader.bytes, byteLength);`,
     'record.keepSeal(reader.bytes, start);',
     ...checkRead(printer, record),
   ];
@@ -122,7 +124,7 @@ function printSealing(printer: Printer, record: RecordShape): void {
   const payload = record.fields.find((field) => field.shape.kind === 'bytes')?.name;
   printer.print(
     `function makeSeal(record: ${printer.type(record.declared)}, sealer: ${sealerType(printer)}): void {`,
-    `const writer = sealer.begin(${roomFor(record)});`,
+    `const writer = sealer.begin(${maxSizeExpression(record)});`,
     `const start = writer.length - ${printer.value(inMessages('sealer', 'SEAL_BYTES'))};`,
     ...writeFields(printer, record, 'record'),
     'sealer.finish(record, writer, start);',
@@ -135,8 +137,8 @@ function printSealing(printer: Printer, record: RecordShape): void {
 }
 
 /** An expression for the maximum size of a seal in bytes. */
-function roomFor(record: RecordShape): string {
-  const fixed = record.fields.reduce((sum, field) => sum + mostBytes(field.shape), 8);
+function maxSizeExpression(record: RecordShape): string {
+  const fixed = record.fields.reduce((sum, field) => sum + maxSizeOf(field.shape), 8);
   const payload = record.fields.find((field) => field.shape.kind === 'bytes')?.name;
   return payload === undefined ? `${fixed}` : `${fixed} + record.${payload}.length`;
 }
@@ -145,7 +147,7 @@ function roomFor(record: RecordShape): string {
  * The maximum size without the content of a payload. For lists and records it is an estimate, because the
  * arena can grow.
  */
-function mostBytes(shape: FieldShape): number {
+function maxSizeOf(shape: FieldShape): number {
   switch (shape.kind) {
     case 'boolean':
     case 'choice':
@@ -153,7 +155,7 @@ function mostBytes(shape: FieldShape): number {
     case 'text':
       return 8 + shape.maxBytes;
     case 'nullable':
-      return 1 + mostBytes(shape.item);
+      return 1 + maxSizeOf(shape.item);
     default:
       return 8;
   }

@@ -1,16 +1,16 @@
-/** The layouts of the messages: each version of the cluster that changes a message has one. */
+/** The wire layouts of the messages. Each cluster version that changes a message has its own. */
 
 import type { Field, MessageShapes, RecordShape } from './message-shapes.ts';
-import { FIRST_VERSION } from './read-field-life.ts';
+import { FIRST_VERSION } from './read-field-versions.ts';
 
 /** The versions with a layout of their own, in order. */
 export function layoutVersions({ messages }: MessageShapes): readonly number[] {
   const changes = messages.flatMap(({ since, fields }) => [
     since,
-    ...fields.flatMap(({ life }) => (life === undefined ? [] : [life.since, life.until])),
+    ...fields.flatMap(({ versions }) => (versions === undefined ? [] : [versions.since, versions.until])),
   ]);
-  const versions = new Set([FIRST_VERSION, ...changes.filter(Number.isFinite)]);
-  return [...versions].sort((one, other) => one - other);
+  const distinct = new Set([FIRST_VERSION, ...changes.filter(Number.isFinite)]);
+  return [...distinct].sort((one, other) => one - other);
 }
 
 /** The messages of a version. Fields that it does not send have a constant. */
@@ -20,12 +20,12 @@ export function shapesAt(shapes: MessageShapes, version: number): MessageShapes 
 }
 
 function messageAt(message: RecordShape, version: number): RecordShape {
-  if (message.fields.every(({ life }) => life === undefined)) return message;
+  if (message.fields.every(({ versions }) => versions === undefined)) return message;
   return { ...message, fields: message.fields.map((field) => fieldAt(field, version)) };
 }
 
 function fieldAt(field: Field, version: number): Field {
-  const { life } = field;
-  if (life === undefined || (life.since <= version && version < life.until)) return field;
-  return { ...field, constant: life.missing };
+  const { versions } = field;
+  if (versions === undefined || (versions.since <= version && version < versions.until)) return field;
+  return { ...field, constant: versions.missing };
 }

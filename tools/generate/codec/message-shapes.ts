@@ -19,17 +19,17 @@ export interface Field {
   readonly name: string;
   readonly shape: FieldShape;
   /** Undefined if all versions of the cluster send the field. */
-  readonly life?: FieldLife | undefined;
+  readonly versions?: FieldVersions | undefined;
   /** The value of a field that this layout does not send, as code. */
   readonly constant?: string;
 }
 
 /** The versions of the cluster that send a field. */
-export interface FieldLife {
+export interface FieldVersions {
   readonly since: number;
   /** The first version without the field; infinite if there is none. */
   readonly until: number;
-  /** The value that other versions read, as code. */
+  /** The default value that other versions read, as code. */
   readonly missing: string;
 }
 
@@ -46,10 +46,10 @@ export interface RecordShape {
   readonly fields: readonly Field[];
   readonly isSealed: boolean;
   /**
-   * The class of spec/ whose objects are read instead of plain ones. They keep their seal, and need no view
-   * of their payload. Null if there is none.
+   * The class in spec/ that decoded records are instances of, instead of plain objects. Its instances store
+   * their sealed bytes themselves, and need no separate view of their payload. Null if there is none.
    */
-  readonly keeper: Importable | null;
+  readonly recordClass: Importable | null;
   /** The check refuse<Name> of spec/rules, if it exists. */
   readonly rule: Importable | null;
 }
@@ -63,7 +63,7 @@ export interface MessageShapes {
   readonly records: readonly RecordShape[];
 }
 
-/** True if the record is sealed or contains a sealed one. Its codec needs a checksum then. */
+/** True if the record is sealed or contains a sealed one, in which case its codec needs a checksum. */
 export function holdsSeal(record: RecordShape): boolean {
   return record.isSealed || record.fields.some((field) => shapeHoldsSeal(field.shape));
 }
@@ -80,7 +80,7 @@ export function withSeals({ messages, records }: MessageShapes): readonly Record
 }
 
 /**
- * Describes the encoding of all messages as text. Equal texts mean equal encodings. Names are included,
+ * Describes the encoding of all messages as a string. Equal strings mean equal encodings. Names are included,
  * limits and comments are not.
  */
 export function layoutOf(shapes: MessageShapes): string {

@@ -32,7 +32,7 @@ export function readFieldShape(types: MessageTypes, property: Node): Result {
   return new FieldTypes(types, property).shape(node, boundsOf(types, property), null);
 }
 
-/** Reads one field. Refusals have the place of its declaration. */
+/** Reads one field. Refusals have the location of its declaration. */
 class FieldTypes {
   readonly #types: MessageTypes;
   readonly #property: Node;
@@ -105,7 +105,7 @@ class FieldTypes {
       return this.#list(argument, bounds);
     const declaration = this.#types.declarationOf(node);
     if (declaration !== undefined && Node.isInterfaceDeclaration(declaration)) {
-      if (this.#types.isUnderWay(declaration))
+      if (this.#types.isInProgress(declaration))
         return this.#refuse(`contains its own type ${name}`, 'Use a flat list.');
       return { kind: 'record', record: this.#types.record(declaration) };
     }
@@ -134,7 +134,7 @@ class FieldTypes {
   #lacks(tag: string): undefined {
     return this.#refuse(
       `has no @${tag}`,
-      `Add @${tag} <number> to its doc comment: the codec reads nothing without a limit.`,
+      `Add @${tag} <number> to its doc comment: the codec requires a size limit.`,
     );
   }
 

@@ -10,18 +10,18 @@ import {
   stringLiterals,
 } from '../source.ts';
 import type { Field, MessageShapes, RecordShape } from './message-shapes.ts';
-import { FIRST_VERSION, readFieldLife, readVersion } from './read-field-life.ts';
 import { readFieldShape } from './read-field-shape.ts';
+import { FIRST_VERSION, readFieldVersions, readVersion } from './read-field-versions.ts';
 
 export const UNION = 'PeerMessage';
 
-/** Throws ChartRefused with all mistakes. */
+/** Throws ChartRefused with all errors. */
 export function readMessageShapes(source: SpecSource): MessageShapes {
   const refusals = new Refusals();
   const reader = new MessageTypes(source, refusals);
   const shapes = reader.read();
   refuseUnusedChecks(source, shapes, refusals);
-  refusals.settle();
+  refusals.throwIfAny();
   return shapes;
 }
 
@@ -30,7 +30,7 @@ export class MessageTypes {
   readonly source: SpecSource;
   readonly refusals: Refusals;
   readonly #records = new Map<string, RecordShape>();
-  readonly #underWay = new Set<string>();
+  readonly #inProgress = new Set<string>();
 
   constructor(source: SpecSource, refusals: Refusals) {
     this.source = source;
@@ -61,14 +61,14 @@ export class MessageTypes {
     const name = declaration.getName();
     const known = this.#records.get(name);
     if (known !== undefined) return known;
-    this.#underWay.add(name);
+    this.#inProgress.add(name);
     const fields = this.#fields(declaration);
-    this.#underWay.delete(name);
+    this.#inProgress.delete(name);
     const doc = docOf(declaration);
     const rule = this.source.rules.get(`${CHECK_PREFIX}${name}`);
     const isSealed = doc.tags.some((tag) => tag.name === 'sealed');
     const hasPayload = fields.some((field) => field.shape.kind === 'bytes');
-    const keeper = isSealed && hasPayload ? this.source.classFor(name) : undefined;
+    const recordClass = isSealed && hasPayload ? this.source.classFor(name) : undefined;
     const record: RecordShape = {
       name,
       declared: this.source.importable(declaration),
@@ -77,7 +77,7 @@ export class MessageTypes {
       since: readVersion(this, declaration, 'since') ?? FIRST_VERSION,
       fields,
       isSealed,
-      keeper: keeper === undefined ? null : this.source.importable(keeper),
+      recordClass: recordClass === undefined ? null : this.source.importable(recordClass),
       rule: rule === undefined ? null : this.source.importable(rule),
     };
     this.#refuseRecord(record, declaration);
@@ -85,12 +85,12 @@ export class MessageTypes {
     return record;
   }
 
-  /** True while the interface is being read. A second use then means that it contains itself. */
-  isUnderWay(declaration: InterfaceDeclaration): boolean {
-    return this.#underWay.has(declaration.getName());
+  /** True while the interface is being read. Meeting it again means that it is recursive. */
+  isInProgress(declaration: InterfaceDeclaration): boolean {
+    return this.#inProgress.has(declaration.getName());
   }
 
-  /** The interface or type alias of spec/ to which a reference leads; undefined for other types. */
+  /** The interface or type alias in spec/ that a reference resolves to; undefined for other types. */
   declarationOf(reference: Node): Node | undefined {
     if (!Node.isTypeReference(reference)) return undefined;
     const symbol = reference.getTypeName().getSymbol();
@@ -100,11 +100,11 @@ export class MessageTypes {
   }
 
   refuse(node: Node, problem: string, fix: string): undefined {
-    this.refusals.add(this.source.place(node), problem, fix);
+    this.refusals.add(this.source.location(node), problem, fix);
     return undefined;
   }
 
-  /** The interfaces of a union in order, also through aliases. */
+  /** The interfaces of a union in order, with aliases resolved. */
   #members(node: Node): readonly InterfaceDeclaration[] {
     if (Node.isUnionTypeNode(node)) return node.getTypeNodes().flatMap((member) => this.#members(member));
     const declaration = this.declarationOf(node);
@@ -132,7 +132,7 @@ export class MessageTypes {
       } else if (member.getName() !== 'type') {
         const shape = readFieldShape(this, member);
         if (shape === undefined) continue;
-        fields.push({ name: member.getName(), shape, life: readFieldLife(this, member, shape) });
+        fields.push({ name: member.getName(), shape, versions: readFieldVersions(this, member, shape) });
       }
     }
     return fields;
@@ -171,7 +171,10 @@ export class MessageTypes {
     if (declaration.getMembers().every((member) => member.getSymbol()?.getName() === 'type')) {
       this.refuse(declaration, `${name} has no fields.`, 'Add a field, such as the sender.');
     }
-    if (record.tag === null && (record.since > FIRST_VERSION || record.fields.some(({ life }) => life))) {
+    if (
+      record.tag === null &&
+      (record.since > FIRST_VERSION || record.fields.some(({ versions }) => versions))
+    ) {
       this.refuse(
         declaration,
         `${name} is not a message, but has a version.`,
@@ -208,7 +211,7 @@ function refuseUnusedChecks(source: SpecSource, shapes: MessageShapes, refusals:
     const better = `${CHECK_PREFIX}${checked}`;
     const isRenamed = checked !== undefined && types.has(checked) && !source.rules.has(better);
     refusals.add(
-      source.place(rule),
+      source.location(rule),
       type === ''
         ? `The rule '${name}' would never run: a check of messages is called ${CHECK_PREFIX}<Type>.`
         : `The rule '${name}' would never run: no message is or contains a '${type}'.`,
@@ -216,12 +219,12 @@ function refuseUnusedChecks(source: SpecSource, shapes: MessageShapes, refusals:
         ? `Rename the rule to '${better}', after the type that it checks.`
         : `Use '${type || '<Type>'}' in a message, or delete the rule with its type.`,
       // A field that is refused hides the types in it.
-      { rank: 'leftover' },
+      { rank: 'secondary' },
     );
   }
 }
 
-/** True if a rule returns a text or null, as checks do. Rules of charts return a boolean or nothing. */
+/** True if a rule returns a string or null, as checks do. Guards and actions return a boolean or nothing. */
 function givesReason(rule: FunctionDeclaration): boolean {
   const type = rule.getReturnType().getNonNullableType();
   return type.isString() || (!type.isNever() && stringLiterals(type) !== undefined);

@@ -1,7 +1,7 @@
 /**
- * branches.ts: the table of all branches, with one file per file of handlers. numbers.ts: their numbers. They
- * are counted when it is loaded, so that a new branch does not change the lines of others.
- * chart-digests.ts: a hash of each machine.
+ * Emits three things. branches.ts is the table of all branches, in one part per file of handlers. numbers.ts
+ * has the branch numbers; it computes them at load time, so that a new branch does not change the lines of
+ * the others. chart-digests.ts has a hash of each machine.
  */
 
 import { createHash } from 'node:crypto';
@@ -13,7 +13,7 @@ import { groupBy } from './group-by.ts';
 import { fileNameOf, kebab, namesOf } from './names.ts';
 
 /** Keeps a file below 600 lines: most branches have 11. */
-const MOST_BRANCHES = 45;
+const MAX_BRANCHES = 45;
 
 export function emitBranches(chart: Chart): readonly GeneratedFile[] {
   const names = namesOf(chart);
@@ -57,9 +57,9 @@ function emitNumbers(chart: Chart): GeneratedFile {
 }
 
 function partsOfTable(branches: readonly Branch[]) {
-  const count = Math.ceil(branches.length / MOST_BRANCHES);
+  const count = Math.ceil(branches.length / MAX_BRANCHES);
   return Array.from({ length: count }, (_, part) => ({
-    branches: branches.slice(part * MOST_BRANCHES, (part + 1) * MOST_BRANCHES),
+    branches: branches.slice(part * MAX_BRANCHES, (part + 1) * MAX_BRANCHES),
     suffix: part === 0 ? '' : `-${part + 1}`,
   }));
 }

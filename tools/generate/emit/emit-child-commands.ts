@@ -1,6 +1,6 @@
 /**
- * commands.ts: the commands that a parent chart may give to its children. connect.ts: gives them to the rules
- * of the parent.
+ * Emits commands.ts, with the commands that a parent chart can send to its children, and connect.ts, which
+ * makes them available to the parent's rules.
  */
 
 import { type Chart, type ChartState, endsChart, lineage } from '../chart.ts';

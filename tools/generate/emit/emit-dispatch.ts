@@ -1,4 +1,4 @@
-/** dispatch.ts and settle.ts: call the handler of the active state. */
+/** Emits dispatch.ts and settle.ts, which call the handler of the active state. */
 
 import {
   type BranchList,
@@ -15,7 +15,7 @@ import { type GeneratedFile, Printer } from '../printer.ts';
 import { FunctionFiles } from './function-files.ts';
 import { groupBy } from './group-by.ts';
 import { kebab, namesOf } from './names.ts';
-import { given, parametersOf, printFunction } from './print-function.ts';
+import { argumentsOf, parametersOf, printFunction } from './print-function.ts';
 
 export function emitDispatch(chart: Chart): readonly GeneratedFile[] {
   const names = namesOf(chart);
@@ -33,7 +33,7 @@ export function emitDispatch(chart: Chart): readonly GeneratedFile[] {
   return files.all();
 }
 
-/** Gives no file if the chart has no eventless transitions. */
+/** Returns no file if the chart has no eventless transitions. */
 export function emitSettle(chart: Chart): readonly GeneratedFile[] {
   if (!settles(chart)) return [];
   const printer = new Printer(`${kebab(chart.name)}/settle.ts`, chart.source, ['settleOnce']);
@@ -57,7 +57,9 @@ function printDispatch(chart: Chart, printer: Printer): void {
   const isChild = chart.parent !== undefined;
   const union = printer.type(chart.eventUnion);
   const event = isChild ? union : `${union} | ${printer.type(namesOf(chart).timeout)}`;
-  printer.doc('Calls the handler of the active state. Gives true if the same event must be processed again.');
+  printer.doc(
+    'Calls the handler of the active state. Returns true if the same event must be processed again.',
+  );
   printFunction(printer, {
     name: 'dispatch',
     parameters: parametersOf(chart, printer, [['event', event]]),
@@ -66,7 +68,7 @@ function printDispatch(chart: Chart, printer: Printer): void {
       'switch (event.type) {',
       ...chart.events.flatMap(({ name }) => [
         `case '${name}':`,
-        `return ${dispatcherOf(chart, printer, { kind: 'on', event: name })}(${given(chart, 'event')});`,
+        `return ${dispatcherOf(chart, printer, { kind: 'on', event: name })}(${argumentsOf(chart, 'event')});`,
       ]),
       ...(isChild ? [] : ["case 'Timeout':", ...byTimer(chart, printer, 'event.timer')]),
       '}',
@@ -93,7 +95,7 @@ const dispatcherOf = (chart: Chart, printer: Printer, trigger: Trigger) =>
 function byTimer(chart: Chart, printer: Printer, timer: string): readonly string[] {
   const cases = timersOf(chart).flatMap((name) => [
     `case '${name}':`,
-    `return ${dispatcherOf(chart, printer, { kind: 'after', timer: name })}(${given(chart)});`,
+    `return ${dispatcherOf(chart, printer, { kind: 'after', timer: name })}(${argumentsOf(chart)});`,
   ]);
   return cases.length === 0 ? ['return false;'] : [`switch (${timer}) {`, ...cases, '}'];
 }
@@ -125,19 +127,19 @@ function printByRole(chart: Chart, printer: Printer, trigger: Trigger): void {
   });
 }
 
-/** A handler that is shared by at least this many states becomes the default case. */
-const commonFrom = 3;
+/** A handler that is shared by more than this many states becomes the default case. */
+const DEFAULT_CASE_THRESHOLD = 3;
 
 /** Prints a switch over the active state. States with the same handler share a case. */
 function byRole(chart: Chart, printer: Printer, trigger: Trigger): readonly string[] {
   const names = namesOf(chart);
   const event = trigger.kind === 'on' ? ['event'] : [];
   const call = (list: BranchList) =>
-    `return ${printer.value(names.handler(list))}(${given(chart, ...event)});`;
+    `return ${printer.value(names.handler(list))}(${argumentsOf(chart, ...event)});`;
   const otherwise = trigger.kind === 'always' ? "return 'at rest';" : 'return false;';
   const leaves = leavesOf(chart.root);
   const handled = leaves.flatMap((leaf) => {
-    // The handler calls those of the parents itself.
+    // The handler itself falls through to those of the ancestors.
     const list = endsChart(leaf) ? undefined : nearestList(lineage(leaf), trigger);
     return list === undefined ? [] : [{ leaf, list }];
   });
@@ -151,7 +153,9 @@ function byRole(chart: Chart, printer: Printer, trigger: Trigger): readonly stri
   ];
   const last = (group: typeof handled) => call((group[0] as (typeof handled)[number]).list);
   const unhandled = leaves.filter((leaf) => !handled.some((one) => one.leaf === leaf));
-  const common = groups.find((group) => group.length > commonFrom && group.length > unhandled.length);
+  const common = groups.find(
+    (group) => group.length > DEFAULT_CASE_THRESHOLD && group.length > unhandled.length,
+  );
   if (common === undefined) {
     const rest = unhandled.length === 0 ? [] : ['default:', otherwise];
     return [`switch (${names.variable}.role) {`, ...groups.flatMap(groupCases), ...rest, '}'];

@@ -1,4 +1,4 @@
-/** enter-exit.ts: the functions that enter and leave a state. All branches use them. */
+/** Emits enter-exit.ts: the functions that enter and leave a state. All branches use them. */
 
 import { type Chart, type ChartState, leavesOf, lineage, titleOf } from '../chart.ts';
 import type { Plan } from '../plan.ts';
@@ -6,7 +6,7 @@ import type { GeneratedFile, Printer } from '../printer.ts';
 import { FunctionFiles } from './function-files.ts';
 import { groupBy } from './group-by.ts';
 import { type Names, namesOf } from './names.ts';
-import { callAction, given, idAfter, parametersOf, printFunction } from './print-function.ts';
+import { argumentsOf, callAction, idAfter, parametersOf, printFunction } from './print-function.ts';
 
 export function emitEnterExit(chart: Chart): readonly GeneratedFile[] {
   const names = namesOf(chart);
@@ -36,7 +36,7 @@ export function hasExit(state: ChartState): boolean {
   return state.exit.length + state.timers.length > 0;
 }
 
-/** The states between a state and one of its leaves that have something to do on exit. */
+/** The states between a state and one of its leaves that have exit actions or timers. */
 function exitsInside(state: ChartState, leaf: ChartState): readonly ChartState[] {
   const path = lineage(leaf);
   return path.slice(0, path.indexOf(state)).filter(hasExit);
@@ -49,7 +49,7 @@ export function exitDependsOnLeaf(state: ChartState): boolean {
   return exits.some((exit) => exit.length !== first.length || exit.some((each, at) => each !== first[at]));
 }
 
-/** The states that a branch leaves, together with all active states below them. */
+/** The source states whose exit actions depend on which of their leaves is active. */
 function statesWithDynamicExit(chart: Chart): readonly ChartState[] {
   const sources = new Set(chart.branches.filter((branch) => branch.target).map((branch) => branch.source));
   return chart.states.filter((state) => sources.has(state) && exitDependsOnLeaf(state));
@@ -98,13 +98,15 @@ export function exitSwitch(
 
 function exitCalls(chart: Chart, printer: Printer, states: readonly ChartState[]): readonly string[] {
   const { exit } = namesOf(chart);
-  return states.filter(hasExit).map((state) => `${printer.value(exit(state))}(${given(chart)});`);
+  return states.filter(hasExit).map((state) => `${printer.value(exit(state))}(${argumentsOf(chart)});`);
 }
 
-/** Calls the entries of a plan, and the exits if the machine ends with it. */
+/** Calls the entry functions of a plan, and the exit functions if the plan terminates the machine. */
 export function entryCalls(chart: Chart, printer: Printer, { entered, ended }: Plan): readonly string[] {
   const { enter } = namesOf(chart);
-  const entries = entered.filter(hasEntry).map((state) => `${printer.value(enter(state))}(${given(chart)});`);
+  const entries = entered
+    .filter(hasEntry)
+    .map((state) => `${printer.value(enter(state))}(${argumentsOf(chart)});`);
   return [...entries, ...exitCalls(chart, printer, ended)];
 }
 

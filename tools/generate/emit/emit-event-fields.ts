@@ -19,7 +19,7 @@ export function emitEventFields(source: SpecSource, charts: readonly Chart[]): G
   );
   const types = new FieldTypeTexts(source, refusals);
   const fields = [...events.values()].map(({ name, type }) => `${name}: ${types.ofEvent(type)},`);
-  refusals.settle();
+  refusals.throwIfAny();
 
   const printer = new Printer('event-fields.ts', 'the events and messages in spec/');
   printer.print(declaredTypes);
@@ -64,8 +64,8 @@ class FieldTypeTexts {
   readonly constants = new Map<string, string>();
   readonly #source: SpecSource;
   readonly #refusals: Refusals;
-  /** The interfaces whose fields are being read. A second use then means that one contains itself. */
-  readonly #underWay = new Set<Type>();
+  /** The interfaces whose fields are being read. Meeting one again means that it is recursive. */
+  readonly #inProgress = new Set<Type>();
   readonly #named = new Map<Type, string>();
 
   constructor(source: SpecSource, refusals: Refusals) {
@@ -111,22 +111,20 @@ class FieldTypeTexts {
     return this.#isRecord(type) ? this.#recordText(type) : undefined;
   }
 
-  /**
-   * False for functions, for classes of JavaScript such as Map, and for an interface that contains itself.
-   */
+  /** False for functions, built-in classes such as Map, and recursive interfaces. */
   #isRecord(type: Type): boolean {
     const declarations = type.getSymbol()?.getDeclarations() ?? [];
     const isOurs = declarations.some((each) => this.#source.files.includes(each.getSourceFile()));
-    return isOurs && type.isObject() && type.getCallSignatures().length === 0 && !this.#underWay.has(type);
+    return isOurs && type.isObject() && type.getCallSignatures().length === 0 && !this.#inProgress.has(type);
   }
 
-  /** A type without a name, or with the name of another one, is written in full. */
+  /** An anonymous type, or one whose name is already taken, is printed inline. */
   #recordText(type: Type): string {
     const known = this.#named.get(type);
     if (known !== undefined) return known;
-    this.#underWay.add(type);
+    this.#inProgress.add(type);
     const fields = this.#fields(type);
-    this.#underWay.delete(type);
+    this.#inProgress.delete(type);
     const name = type.isInterface() ? type.getSymbolOrThrow().getName() : undefined;
     if (name === undefined || this.constants.has(name)) return `{ kind: 'record', fields: ${fields} }`;
     this.constants.set(name, `{ kind: 'record', name: '${name}', fields: ${fields} }`);
@@ -140,7 +138,7 @@ class FieldTypeTexts {
     if (tag === undefined) return '';
     if (!/^\d+$/.test(tag.text))
       this.#refusals.add(
-        this.#source.place(field),
+        this.#source.location(field),
         `@${name} ${tag.text} is not a number.`,
         `Write @${name} 1.`,
       );
@@ -149,7 +147,7 @@ class FieldTypeTexts {
 
   #refuse(type: Type, field: Node): void {
     this.#refusals.add(
-      this.#source.place(field),
+      this.#source.location(field),
       `A field of an event has the type ${type.getText(field)}, which traces cannot contain.`,
       'Use a number, boolean, string, string literals, Uint8Array, an interface, a list of these, or T | null.',
     );

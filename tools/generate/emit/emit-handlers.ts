@@ -1,4 +1,4 @@
-/** The handlers: one function per state and trigger. The root and each of its children have a file. */
+/** Emits the handlers: one function per state and trigger. The root and each top-level state have a file. */
 
 import type { Guard } from '../../chart/guard.ts';
 import { type Branch, type BranchList, type Chart, lineage, nearestList } from '../chart.ts';
@@ -9,7 +9,7 @@ import { FunctionFiles } from './function-files.ts';
 import { groupBy } from './group-by.ts';
 import { fileNameOf, namesOf } from './names.ts';
 import { printBranch } from './print-branch.ts';
-import { given, parametersOf, printFunction } from './print-function.ts';
+import { argumentsOf, parametersOf, printFunction } from './print-function.ts';
 
 /** A function for a list of branches, or for a part of it if the whole list would be too long. */
 interface Handler {
@@ -36,11 +36,11 @@ export function emitHandlers(chart: Chart): readonly GeneratedFile[] {
 function handlersOf(chart: Chart, list: BranchList): readonly Handler[] {
   const names = namesOf(chart);
   const parts = partsOf(chart, list);
-  return parts.map((branches, place) => ({
+  return parts.map((branches, index) => ({
     list,
-    symbol: names.handler(list, place + 1),
+    symbol: names.handler(list, index + 1),
     branches,
-    next: place + 1 < parts.length ? names.handler(list, place + 2) : undefined,
+    next: index + 1 < parts.length ? names.handler(list, index + 2) : undefined,
   }));
 }
 
@@ -62,18 +62,18 @@ function printHandler(chart: Chart, printer: Printer, { list, symbol, branches, 
       event === undefined ? [] : [['event', printer.type(event.symbol)]],
     ),
     returns: list.trigger.kind === 'always' ? printer.type(names.settling) : 'boolean',
-    body: isComplete ? body : [...body, afterAll(chart, printer, list, next)],
+    body: isComplete ? body : [...body, fallThrough(chart, printer, list, next)],
   });
 }
 
-/** XState asks the parents when no branch of the state itself is enabled. For timers it does not. */
-function afterAll(chart: Chart, printer: Printer, list: BranchList, next: Importable | undefined): string {
+/** The statement that runs if no branch is enabled. XState then tries the ancestors, except for timers. */
+function fallThrough(chart: Chart, printer: Printer, list: BranchList, next: Importable | undefined): string {
   const parents = list.trigger.kind === 'after' ? [] : lineage(list.source).slice(1);
   const parent = nearestList(parents, list.trigger);
   const other = next ?? (parent && namesOf(chart).handler(parent));
   if (other === undefined) return list.trigger.kind === 'always' ? "return 'at rest';" : 'return false;';
   const event = list.trigger.kind === 'on' ? ['event'] : [];
-  return `return ${printer.value(other)}(${given(chart, ...event)});`;
+  return `return ${printer.value(other)}(${argumentsOf(chart, ...event)});`;
 }
 
 /** The citation of the list, of its only branch, or of the state. */
@@ -84,25 +84,25 @@ function citationFor(list: BranchList): string {
 }
 
 /** The limits of `.biome.json` for generated code, with room for lines that the formatter breaks. */
-const MOST_CONDITIONS = 18;
-const MOST_LINES = 80;
+const MAX_CONDITIONS = 18;
+const MAX_LINES = 80;
 
-/** Divides a long list, because the linter refuses a function that is long or has many conditions. */
+/** Splits a long list, because the linter rejects a function that is long or has many conditions. */
 function partsOf(chart: Chart, { branches }: BranchList): readonly (readonly Branch[])[] {
   const parts: Branch[][] = [];
   let lines = 0;
   let conditions = 0;
   for (const branch of branches) {
     const own = linesOf(chart, branch);
-    const asked = branch.guard === undefined ? 0 : 1 + operatorsIn(branch.guard);
+    const ownConditions = branch.guard === undefined ? 0 : 1 + operatorsIn(branch.guard);
     lines += own;
-    conditions += asked;
+    conditions += ownConditions;
     const part = parts.at(-1);
-    if (part !== undefined && lines <= MOST_LINES && conditions <= MOST_CONDITIONS) part.push(branch);
+    if (part !== undefined && lines <= MAX_LINES && conditions <= MAX_CONDITIONS) part.push(branch);
     else {
       parts.push([branch]);
       lines = own;
-      conditions = asked;
+      conditions = ownConditions;
     }
   }
   return parts;

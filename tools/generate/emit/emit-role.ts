@@ -1,4 +1,4 @@
-/** role.ts: the types of the states, the timers and the effects of a step. */
+/** Emits role.ts: the types of the states, the timers and the effects of a step. */
 
 import { type Chart, endsChart, leavesOf, timersOf } from '../chart.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
@@ -60,13 +60,13 @@ function printTimeout(printer: Printer): void {
 function printStepEffects(chart: Chart, printer: Printer): void {
   const effects = printer.type(chart.effectsType);
   const without = chart.children.map(({ childOf }) => `'${childOf?.all}'`).join(' | ');
-  const ordered = without === '' ? effects : `Omit<${effects}, ${without}>`;
+  const base = without === '' ? effects : `Omit<${effects}, ${without}>`;
   const timed = (method: string) => [
     ...(chart.parent === undefined ? [`  ${method}(timer: TimerName): void;`] : []),
     ...kindsOf(chart, printer).map(({ timer, id }) => `  ${method}(timer: ${timer}, id: ${id}): void;`),
   ];
   printer.doc('The effects of the rules, and those of the chart itself.');
-  printer.print(`export interface StepEffects extends ${ordered} {`);
+  printer.print(`export interface StepEffects extends ${base} {`);
   printer.doc('Starts the timer. A running timer is restarted.');
   printer.print(...timed('startTimer'));
   printer.doc('Stops the timer, if it is running.');

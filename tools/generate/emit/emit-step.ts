@@ -1,4 +1,4 @@
-/** step.ts: the functions that start the machine and process an event completely. */
+/** Emits step.ts: the functions that start the machine and process an event to completion. */
 
 import type { Chart } from '../chart.ts';
 import { initialPlan } from '../plan.ts';
@@ -8,10 +8,10 @@ import { settles } from './emit-dispatch.ts';
 import { entryCalls } from './emit-enter-exit.ts';
 import { chartDoesNotSettle } from './emit-shared.ts';
 import { kebab, namesOf } from './names.ts';
-import { given, parametersOf, printFunction } from './print-function.ts';
+import { argumentsOf, parametersOf, printFunction } from './print-function.ts';
 
-/** A step with more rounds has an endless loop in the chart. Normal steps need fewer than ten. */
-const fuse = 1000;
+/** A step with more rounds indicates an endless loop in the chart. Normal steps need fewer than ten. */
+const MAX_ROUNDS = 1000;
 
 export function emitStep(chart: Chart): GeneratedFile {
   const own = ['start', 'step', 'settle', 'enter', 'expire', 'leave'];
@@ -30,7 +30,7 @@ export function emitStep(chart: Chart): GeneratedFile {
 }
 
 function settleOf(chart: Chart): readonly string[] {
-  return settles(chart) ? [`settle(${given(chart)});`] : [];
+  return settles(chart) ? [`settle(${argumentsOf(chart)});`] : [];
 }
 
 function looksAgain(chart: Chart): boolean {
@@ -63,7 +63,7 @@ function printStart(chart: Chart, printer: Printer): void {
   });
 }
 
-/** A step of a parent gets effects without the commands for its children. */
+/** The name of the effects parameter. A parent receives effects without the commands for its children. */
 function incoming(chart: Chart): string {
   return chart.children.length === 0 ? 'effects' : 'given';
 }
@@ -113,12 +113,12 @@ function printExpire(chart: Chart, printer: Printer): void {
     name: 'expire',
     parameters: parametersOf(chart, printer, [['timer', printer.type(names.timer)]]),
     returns: 'void',
-    body: [`${dispatch}(${given(chart, 'timer')});`, ...settleOf(chart)],
+    body: [`${dispatch}(${argumentsOf(chart, 'timer')});`, ...settleOf(chart)],
   });
 }
 
 function bodyOfStep(chart: Chart, printer: Printer): readonly string[] {
-  const dispatch = `${printer.value(namesOf(chart).dispatch)}(${given(chart, 'event')})`;
+  const dispatch = `${printer.value(namesOf(chart).dispatch)}(${argumentsOf(chart, 'event')})`;
   const settle = settleOf(chart);
   if (!looksAgain(chart)) return [`${dispatch};`, ...settle];
   const error = `new ${printer.value(chartDoesNotSettle)}('${chart.name}', ${chart.name}.role, event.type)`;
@@ -126,7 +126,7 @@ function bodyOfStep(chart: Chart, printer: Printer): readonly string[] {
     `let looksAgain = ${dispatch};`,
     ...settle,
     'for (let round = 1; looksAgain; round += 1) {',
-    `if (round > ${fuse}) throw ${error};`,
+    `if (round > ${MAX_ROUNDS}) throw ${error};`,
     `looksAgain = ${dispatch};`,
     ...settle,
     '}',
@@ -144,9 +144,9 @@ function printSettle(chart: Chart, printer: Printer): void {
     returns: 'void',
     body: [
       'let round = 0;',
-      `while (${printer.value(names.settleOnce)}(${given(chart)}) === 'changed') {`,
+      `while (${printer.value(names.settleOnce)}(${argumentsOf(chart)}) === 'changed') {`,
       'round += 1;',
-      `if (round > ${fuse}) throw new ${printer.value(chartDoesNotSettle)}('${chart.name}', ${server}.role, 'always');`,
+      `if (round > ${MAX_ROUNDS}) throw new ${printer.value(chartDoesNotSettle)}('${chart.name}', ${server}.role, 'always');`,
       '}',
     ],
   });

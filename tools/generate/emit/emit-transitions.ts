@@ -1,4 +1,4 @@
-/** transitions.md: a table of every machine, to compare with the paper. */
+/** Emits transitions.md: a table of each machine's transitions, for comparison with the paper. */
 
 import { guardText } from '../../chart/guard.ts';
 import { type Branch, type Chart, type ChartState, titleOf, triggerText } from '../chart.ts';
@@ -17,22 +17,24 @@ export function emitTransitions(all: readonly Chart[]): GeneratedFile {
     '',
     '# Transitions',
     '',
-    'In a state, the first row whose guard holds is taken; if none does, the parent state is asked, the machine last.',
-    'A target in _italics_ is left and entered anew. ↻ looks at the same event again, in the new state.',
+    'In a state, the first row whose guard holds is taken; if none does, the parent state is tried, and the root last.',
+    'A target in _italics_ is left and re-entered. ↻ processes the same event again, in the new state.',
   ];
   return { path: 'transitions.md', text: [...header, ...charts.flatMap(section), ''].join('\n') };
 }
 
 function section(chart: Chart): readonly string[] {
   const { parent, childOf } = chart;
-  const home = `One for each id in \`${childOf?.all}\` of ${parent?.name}; its address ends in \`${childOf?.one}:<id>\`.`;
-  const about = parent === undefined ? [] : ['', home];
+  const intro = `One for each id in \`${childOf?.all}\` of ${parent?.name}; its address ends in \`${childOf?.one}:<id>\`.`;
+  const about = parent === undefined ? [] : ['', intro];
   return ['', `## ${chart.name}`, ...about, ...chart.states.flatMap((state) => stateSection(chart, state))];
 }
 
 function stateSection(chart: Chart, state: ChartState): readonly string[] {
   const title = state.path === '' ? 'in every state' : state.path;
-  const said = [state.doc.text.replace(/\s+/g, ' '), cited(state.citation)].filter((part) => part !== '');
+  const description = [state.doc.text.replace(/\s+/g, ' '), cited(state.citation)].filter(
+    (part) => part !== '',
+  );
   const facts = [
     state.kind === 'final' ? 'Final: nothing happens any more.' : '',
     state.initial === undefined ? '' : `Begins in ${code(state.initial.path)}.`,
@@ -48,7 +50,7 @@ function stateSection(chart: Chart, state: ChartState): readonly string[] {
     '|---|---|---|---|---|',
     ...rows.map((row) => `| ${row.join(' | ')} |`),
   ];
-  const paragraphs = [said.join(' '), facts.join(' ')].filter((part) => part !== '');
+  const paragraphs = [description.join(' '), facts.join(' ')].filter((part) => part !== '');
   return [
     '',
     `### ${chart.name}: ${title}`,

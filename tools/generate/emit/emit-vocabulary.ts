@@ -50,7 +50,7 @@ export type * from '../spec/vocabulary.ts';`);
   return printer.file();
 }
 
-/** The types of locks, apart from those of the protocol: programs need none of them. */
+/** The lock types have a separate file, because they are not part of the public API. */
 function emitLockVocabulary(): GeneratedFile {
   const printer = new Printer('lock-vocabulary.ts', 'spec/');
   printer.print(`export type * from '../spec/locks.ts';
@@ -58,7 +58,7 @@ export { lockEndMs, renewalsAreUnconfirmed, requestHasExpired } from '../spec/ru
   return printer.file();
 }
 
-/** The types and rules for the disks of other servers: programs need none of them. */
+/** The types and rules that track the disks of other servers. They are not part of the public API. */
 function emitDiskVocabulary(): GeneratedFile {
   const printer = new Printer('disk-vocabulary.ts', 'spec/');
   printer.print(`export type * from '../spec/disks.ts';

@@ -1,4 +1,4 @@
-/** The files of functions. A file that would be too long is split: see ../split-files.ts. */
+/** Assigns generated functions to files. A file that would be too long is split: see ../split-files.ts. */
 
 import { posix } from 'node:path';
 import type { Chart } from '../chart.ts';

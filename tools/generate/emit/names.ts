@@ -1,4 +1,4 @@
-/** The names in generated code. They are in one place, because all emitters use them. */
+/** The names in generated code, shared by all emitters. */
 
 import { type BranchList, type Chart, type ChartState, lineage, type Trigger } from '../chart.ts';
 import type { Importable } from '../printer.ts';
@@ -9,9 +9,9 @@ export function namesOf(chart: Chart) {
   const folder = kebab(chart.name);
   const type = pascal(chart.name);
   const file = (name: string) => `generated/${folder}/${name}.ts`;
-  const inFile = (usual: string, name: string): Importable => ({
+  const inFile = (preferred: string, name: string): Importable => ({
     name,
-    file: file(chart.movedTo.get(name) ?? usual),
+    file: file(chart.movedTo.get(name) ?? preferred),
   });
   const inRole = (name: string) => inFile('role', name);
   const inEnterExit = (name: string) => inFile('enter-exit', name);
@@ -36,7 +36,7 @@ export function namesOf(chart: Chart) {
     first: { name: 'first', file: file('numbers'), isNamespace: true },
     /** The class with the parent's commands for a child machine. */
     commands: { name: `${type}Commands`, file: file('commands') },
-    /** The function that gives the rules of a parent access to its children. */
+    /** The function that connects the rules of a parent to its children. */
     connect: { name: 'connect', file: file('connect') },
     file,
     /** The function for a list of branches. If the list is long, it calls the function for the next part. */

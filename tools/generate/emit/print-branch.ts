@@ -6,7 +6,7 @@ import { activeLeaves, type Plan, planOf } from '../plan.ts';
 import { fold, type Importable, type Printer } from '../printer.ts';
 import { entryCalls, exitDependsOnLeaf, hasExit } from './emit-enter-exit.ts';
 import { namesOf } from './names.ts';
-import { callAction, callGuard, given, tookBranch } from './print-function.ts';
+import { argumentsOf, callAction, callGuard, tookBranch } from './print-function.ts';
 
 /** `isLast`: all other cases are handled before, so the guard is not checked. */
 export function printBranch(
@@ -26,7 +26,7 @@ export function printBranch(
 
 function statementsOf(chart: Chart, printer: Printer, branch: Branch, event: 'event' | 'undefined') {
   const names = namesOf(chart);
-  const call = (symbol: Importable) => `${printer.value(symbol)}(${given(chart)});`;
+  const call = (symbol: Importable) => `${printer.value(symbol)}(${argumentsOf(chart)});`;
   const leaves = activeLeaves(branch);
   const plans = leaves.map((leaf) => planOf(branch, leaf));
   const [plan] = plans;
@@ -38,7 +38,7 @@ function statementsOf(chart: Chart, printer: Printer, branch: Branch, event: 'ev
     ...(compares ? [`const before = ${names.variable}.role;`] : []),
     ...exitsOf(chart, branch, plan).map(call),
     ...branch.actions.map((action) => `${callAction(chart, printer, action, event)};`),
-    // Others see a child at any time: its role changes when all is done, as it does in the chart.
+    // A child's role is visible to its parent at any time, so it changes last, as it does in XState.
     ...(chart.parent === undefined ? roleChange(chart, plans) : []),
     ...entryCalls(chart, printer, plan),
     ...(chart.parent === undefined ? [] : roleChange(chart, plans)),
@@ -47,8 +47,8 @@ function statementsOf(chart: Chart, printer: Printer, branch: Branch, event: 'ev
 }
 
 /**
- * The exits: first inside the source, where they can depend on the active leaf, then the source and its
- * parents.
+ * The exit functions: first those inside the source, which can depend on the active leaf, then those of the
+ * source and its ancestors.
  */
 function exitsOf(chart: Chart, branch: Branch, plan: Plan): readonly Importable[] {
   const names = namesOf(chart);

@@ -46,7 +46,7 @@ export function parametersOf(chart: Chart, printer: Printer, between: Parameters
 }
 
 /** The arguments for these parameters. They have the same names in all functions. */
-export function given(chart: Chart, ...between: readonly string[]): string {
+export function argumentsOf(chart: Chart, ...between: readonly string[]): string {
   const parent = chart.parent === undefined ? [] : [chart.parent.name];
   return [chart.name, ...between, 'effects', ...parent].join(', ');
 }
@@ -57,8 +57,8 @@ export function idAfter(chart: Chart): string {
 }
 
 /**
- * `effects.took(first.leaderAlways + 3)`, or for a child `effects.took('follower', follower.id, first.…)`. The
- * number is relative, so that a new branch changes only the code of its own list.
+ * Prints `effects.took(first.leaderAlways + 3)`, or for a child `effects.took('follower', follower.id,
+ * first.…)`. The number is relative, so that a new branch changes only the code of its own list.
  */
 export function tookBranch(chart: Chart, printer: Printer, branch: Branch): string {
   const { first, handler } = namesOf(chart);
@@ -73,33 +73,30 @@ function parentOf({ parent }: Chart, printer: Printer): Parameters {
   return [[parent.name, `${printer.type(deepReadonly)}<${printer.type(parent.stateType)}>`]];
 }
 
-type EventGiven = 'event' | 'undefined';
+type EventArgument = 'event' | 'undefined';
 
 interface RuleCall {
   readonly chart: Chart;
   readonly printer: Printer;
   readonly name: string;
-  readonly event: EventGiven;
+  readonly event: EventArgument;
 }
 
-/**
- * `event` is undefined where there is none to look at: entries, exits, timers and eventless
- * transitions.
- */
-export function callAction(chart: Chart, printer: Printer, name: string, event: EventGiven): string {
+/** `event` is 'undefined' for entry and exit actions, timers and eventless transitions, which have none. */
+export function callAction(chart: Chart, printer: Printer, name: string, event: EventArgument): string {
   return callRule({ chart, printer, name, event }, false);
 }
 
 /** Guards get no effects, because they only decide. */
-export function callGuard(chart: Chart, printer: Printer, name: string, event: EventGiven): string {
+export function callGuard(chart: Chart, printer: Printer, name: string, event: EventArgument): string {
   return callRule({ chart, printer, name, event }, true);
 }
 
 function callRule({ chart, printer, name, event }: RuleCall, isGuard: boolean): string {
   const rule = ruleNamed(chart, name);
   const parent = chart.parent === undefined ? [] : [chart.parent.name];
-  const given = [chart.name, event, ...(isGuard ? [] : ['effects']), ...parent].slice(0, rule.arity);
-  return `${printer.value(rule.symbol)}(${given.join(', ')})`;
+  const args = [chart.name, event, ...(isGuard ? [] : ['effects']), ...parent].slice(0, rule.arity);
+  return `${printer.value(rule.symbol)}(${args.join(', ')})`;
 }
 
 function ruleNamed(chart: Chart, name: string): Rule {
@@ -108,13 +105,13 @@ function ruleNamed(chart: Chart, name: string): Rule {
   return rule;
 }
 
-/** The checks refuse unknown rules, so this error is a fault of the generator. */
+/** The checks refuse unknown rules, so this error is a bug in the generator. */
 class RuleMissing extends Error {
   override readonly name = 'RuleMissing';
 
   constructor(rule: string) {
     super(
-      `Cannot print a call of '${rule}': no file under spec/rules exports it, and no check said so. Report it.`,
+      `Cannot print a call of '${rule}': no file under spec/rules exports it. Please report this generator bug.`,
     );
   }
 }

@@ -1,8 +1,8 @@
-/** The statements of a generated function, and the names that they need from outside. */
+/** The statements of a generated function, and the free variables that they use. */
 
 import { layOut } from './layout.ts';
 
-/** What generated functions hand on to each other, in the order of their parameters. */
+/** The values that generated functions pass to each other, in parameter order. */
 export const LOCALS = ['context', 'event', 'effects', 'raised', 'isActive'] as const;
 export type Local = (typeof LOCALS)[number];
 
@@ -26,7 +26,9 @@ export class Body {
     for (const name of other.uses) this.uses.add(name);
   }
 
-  /** Functions that enter and leave states take only events of the chart, not the results of XState. */
+  /**
+   * Entry and exit functions are typed for the chart's own events, not for XState's done and error events.
+   */
   castEvent(type: string): void {
     const cast = `event as unknown as ${type}`;
     this.statements = this.statements.map(({ text, depth }) => ({

@@ -1,4 +1,6 @@
-/** The functions in a chart. XState calls them with `{ context, event }`; generated code uses their text. */
+/**
+ * Reads the functions in a chart. XState calls them with `{ context, event }`; generated code inlines them.
+ */
 
 import { firstChange } from '../check/guards.ts';
 import type { Refusals } from '../refusal.ts';
@@ -24,8 +26,8 @@ export function isFunction(node: Node): node is FunctionNode {
   );
 }
 
-/** What the function gets, as names of generated code. */
-export interface Given {
+/** The arguments of the function, as names in generated code. */
+export interface Arguments {
   /** The fields of its first argument: `{ context: 'context', event: 'event' }`. */
   readonly fields: Readonly<Record<string, string>>;
   /** Its second argument. */
@@ -48,22 +50,22 @@ export class FunctionReader {
     this.#refusals = refusals;
   }
 
-  /** The result of the function, or its body if it has other statements than `return`. */
-  apply(node: FunctionNode, given: Given): Applied {
+  /** The returned expression of the function, or its body if it has statements other than `return`. */
+  apply(node: FunctionNode, args: Arguments): Applied {
     const names = new Map<string, string>();
     const [first, second] = node.getParameters();
-    if (first !== undefined) this.#readFirst(first, given, names);
-    if (second !== undefined) this.#read(second.getNameNode(), given.params ?? 'undefined', names);
+    if (first !== undefined) this.#readFirst(first, args, names);
+    if (second !== undefined) this.#read(second.getNameNode(), args.params ?? 'undefined', names);
     const body = resultOf(node);
     this.#refuseChange(body, names);
     this.#refuseSelf(body, names);
     const whole = first?.getNameNode();
     const fields = new Set<string>();
-    /** `all.context` for a parameter that is not taken apart. */
+    /** `all.context` for a parameter that is not destructured. */
     const rewrite = (part: Node) => {
       if (!Node.isPropertyAccessExpression(part) || part.getExpression().getText() !== whole?.getText())
         return undefined;
-      const field = this.#fieldOf(given, part.getName());
+      const field = this.#fieldOf(args, part.getName());
       if (field === undefined) this.#refuseField(part, part.getName());
       else fields.add(field);
       return field;
@@ -73,15 +75,15 @@ export class FunctionReader {
     return { text, uses: new Set([...used, ...fields]), isBlock: Node.isBlock(body) };
   }
 
-  /** The state before a step must stay as it was. */
+  /** A step must not mutate the previous state. */
   #refuseChange(body: Node, names: ReadonlyMap<string, string>): void {
     const change = this.#source.isProtocol ? firstChange(body, names.keys()) : undefined;
     if (change === undefined) return;
-    const problem = `\`${change.getText()}\` changes the context or the event itself.`;
-    this.#refusals.add(this.#source.place(change), problem, 'Give the new values to assign().');
+    const problem = `\`${change.getText()}\` mutates the context or the event.`;
+    this.#refusals.add(this.#source.location(change), problem, 'Pass the new values to assign().');
   }
 
-  /** A compiled actor can only be sent to. */
+  /** A compiled actor supports only `send`. */
   #refuseSelf(body: Node, names: ReadonlyMap<string, string>): void {
     body.forEachDescendant((each) => {
       if (!Node.isPropertyAccessExpression(each) || each.getName() === 'send') return;
@@ -89,26 +91,29 @@ export class FunctionReader {
       if (names.get(name) !== 'effects.self') return;
       const problem = `${name}.${each.getName()} is not available in compiled charts.`;
       const fix = "Read the `context`, or write the action sendTo('id', event).";
-      this.#refusals.add(this.#source.place(each), problem, fix, { topic: `self ${each.getName()}` });
+      this.#refusals.add(this.#source.location(each), problem, fix, { topic: `self ${each.getName()}` });
     });
   }
 
   /** In a protocol, actors reach each other only with emitted events. */
-  #fieldOf({ fields }: Given, key: string): string | undefined {
+  #fieldOf({ fields }: Arguments, key: string): string | undefined {
     return this.#source.isProtocol && ['self', 'system'].includes(key) ? undefined : fields[key];
   }
 
-  #readFirst(parameter: ParameterDeclaration, given: Given, names: Map<string, string>): void {
+  #readFirst(parameter: ParameterDeclaration, args: Arguments, names: Map<string, string>): void {
     const pattern = parameter.getNameNode();
     if (!Node.isObjectBindingPattern(pattern)) {
       const name = pattern.getText();
       if (usesWhole(parameter))
-        this.#refuse(parameter, `'${name}' stands for all that XState gives to a function.`);
+        this.#refuse(
+          parameter,
+          `'${name}' uses XState's argument object as a whole, which is not supported.`,
+        );
       return;
     }
     for (const element of pattern.getElements()) {
       const key = element.getPropertyNameNode()?.getText() ?? element.getName();
-      const field = this.#fieldOf(given, key);
+      const field = this.#fieldOf(args, key);
       if (field === undefined) this.#refuseField(element, key);
       else this.#read(element.getNameNode(), field, names);
     }
@@ -121,7 +126,7 @@ export class FunctionReader {
       return;
     }
     if (!Node.isObjectBindingPattern(pattern)) {
-      this.#refuse(pattern, 'A list of parameters in brackets is not supported.');
+      this.#refuse(pattern, 'Array destructuring in a parameter is not supported.');
       return;
     }
     for (const element of pattern.getElements()) {
@@ -133,25 +138,25 @@ export class FunctionReader {
   }
 
   #refuse(node: Node, problem: string): void {
-    this.#refusals.add(this.#source.place(node), problem, 'Write `({ context, event }) => …`.');
+    this.#refusals.add(this.#source.location(node), problem, 'Write `({ context, event }) => …`.');
   }
 
   #refuseField(node: Node, key: string): void {
-    const place = this.#source.place(node);
+    const location = this.#source.location(node);
     if (key === 'spawn' && !this.#source.isProtocol) {
       const fix = "Write the action spawnChild(…, { id: 'name' }), and send events to 'name'.";
-      this.#refusals.add(place, 'spawn() is not supported.', fix);
-    } else if (key === 'spawn') this.#refusals.add(place, onlyHere('spawn()'), asMessage);
+      this.#refusals.add(location, 'spawn() is not supported.', fix);
+    } else if (key === 'spawn') this.#refusals.add(location, onlyHere('spawn()'), asMessage);
     else
       this.#refusals.add(
-        place,
+        location,
         `'${key}' is not available in compiled charts.`,
         `Use only ${key === 'self' ? 'the context and the event. Emitted events have a field `to` for the receiver' : 'the context and the event'}.`,
       );
   }
 }
 
-/** True if a function hands on all that it gets, such as `(given) => console.log(given)`. */
+/** True if a function uses its first argument as a whole, such as `(args) => console.log(args)`. */
 export function usesWhole(parameter: ParameterDeclaration | undefined): boolean {
   const name = parameter?.getNameNode();
   const isUse = (each: Node) =>
@@ -168,7 +173,7 @@ export function usesWhole(parameter: ParameterDeclaration | undefined): boolean 
 export const onlyHere = (what: string) => `${what} reaches only actors of this process.`;
 export const asMessage = "Write emit({ …, to: 'server' }), and name the actor in system.ts.";
 
-/** The result of a function, or its body if it has other statements. */
+/** The returned expression of a function, or its body if it has other statements. */
 export function resultOf(node: FunctionNode): Node {
   const body = node.getBody() ?? node;
   if (Node.isParenthesizedExpression(body)) return body.getExpression();

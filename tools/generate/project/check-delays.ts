@@ -1,6 +1,6 @@
-/** Delays: each name must be declared. XState would end such a timer at once. */
+/** Checks that each named delay is declared. XState would fire an undeclared one immediately. */
 
-import { causeOf, nextStep } from '../mistakes/suggestions.ts';
+import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import type { Refusals } from '../refusal.ts';
 import type { ProjectChart } from './model.ts';
 
@@ -8,11 +8,11 @@ type Read = Pick<ProjectChart, 'chart' | 'machine'>;
 
 export function checkDelays({ chart, machine }: Read, refusals: Refusals): void {
   const declared = Object.keys(machine.implementations.delays);
-  for (const { trigger, place } of chart.states.flatMap(({ lists }) => lists)) {
+  for (const { trigger, location } of chart.states.flatMap(({ lists }) => lists)) {
     if (trigger.kind !== 'after' || /^\d/.test(trigger.timer) || declared.includes(trigger.timer)) continue;
     const { timer } = trigger;
     const problem = `The delay '${timer}' is not declared.`;
-    const fix = nextStep(timer, declared, 'Declare it in setup({ delays }), or write a number');
-    refusals.add(place, problem, fix, causeOf(timer));
+    const fix = fixForUndeclared(timer, declared, 'Declare it in setup({ delays }), or write a number');
+    refusals.add(location, problem, fix, undeclaredName(timer));
   }
 }

@@ -1,7 +1,7 @@
-/** Invoked work: the program does it, so only its name matters. */
+/** Checks invoked actors. The application implements them, so only their names matter. */
 
 import { literalIn } from '../chart-syntax.ts';
-import { causeOf, nextStep } from '../mistakes/suggestions.ts';
+import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import type { Refusals } from '../refusal.ts';
 import type { ProjectChart } from './model.ts';
 
@@ -14,7 +14,7 @@ export function checkInvocations({ machine, syntax, nodes }: Read, refusals: Ref
       const watched = syntax.find([...path, position, 'onSnapshot']);
       if (watched !== undefined)
         refusals.add(
-          syntax.place([...path, position, 'onSnapshot']),
+          syntax.location([...path, position, 'onSnapshot']),
           '`onSnapshot` is not supported.',
           'Report the change with an event of its own.',
         );
@@ -23,8 +23,8 @@ export function checkInvocations({ machine, syntax, nodes }: Read, refusals: Ref
       if (name === undefined || name in machine.implementations.actors) continue;
       const known = syntax.keysInSetup('actors');
       const problem = `The actor '${name}' is not declared.`;
-      const fix = nextStep(name, known, 'Declare it in setup({ actors })');
-      refusals.add(syntax.place([...path, position]), problem, fix, causeOf(name));
+      const fix = fixForUndeclared(name, known, 'Declare it in setup({ actors })');
+      refusals.add(syntax.location([...path, position]), problem, fix, undeclaredName(name));
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Messages: each receiver that the charts name must be an actor of system.ts. */
+/** Checks that each receiver that the charts name is an actor of system.ts. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,15 +19,16 @@ export function checkReceivers(source: ProjectSource, refusals: Refusals): void 
         const to = textAt(message, 'to');
         if (to === undefined || to === '' || actors.includes(to)) continue;
         const problem = `'${textAt(message, 'type')}' is sent to '${to}', but system.ts has no such actor.`;
-        const meant = closestName(to, actors);
-        const fix = meant === null ? `Use one of: ${actors.join(', ')}.` : `Did you mean '${meant}'?`;
-        refusals.add(source.place(message), problem, fix);
+        const suggestion = closestName(to, actors);
+        const fix =
+          suggestion === null ? `Use one of: ${actors.join(', ')}.` : `Did you mean '${suggestion}'?`;
+        refusals.add(source.location(message), problem, fix);
       }
     }
   }
 }
 
-/** The names in `system({ actors: { … } })`; none if they cannot be read from the text. */
+/** The names in `system({ actors: { … } })`; none if they cannot be read from the source code. */
 function actorsIn(file: SourceFile): readonly string[] {
   const call = callsIn(file).find((each) => calleeOf(each) === 'system');
   const [options] = call?.getArguments() ?? [];

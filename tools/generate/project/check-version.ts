@@ -1,4 +1,4 @@
-/** Files that the generator cannot read at all get one message each. */
+/** Detects files that the generator cannot compile at all, so that each gets a single message. */
 
 import type { Refusals } from '../refusal.ts';
 import { callsIn, Node, type SourceFile } from '../source.ts';
@@ -23,7 +23,7 @@ const oldMethods = ['withConfig', 'withContext'];
 /** Exports of XState 6 that version 5 does not have. */
 const newExports = ['createAsyncLogic', 'createCallbackLogic', 'createListenLogic', 'types'];
 
-/** Gives true if it has refused the file. */
+/** Returns true if it has refused the file. */
 export function refuseOtherVersion(source: ProjectSource, file: SourceFile, refusals: Refusals): boolean {
   const imported = file
     .getImportDeclarations()
@@ -42,19 +42,20 @@ export function refuseOtherVersion(source: ProjectSource, file: SourceFile, refu
     old === undefined
       ? 'Write the chart with setup() and createMachine() of XState 5.'
       : 'Convert the chart first: https://stately.ai/docs/migration.';
-  refusals.add(source.place(found), problem, fix, { rank: 'cause' });
+  refusals.add(source.location(found), problem, fix, { rank: 'cause' });
   return true;
 }
 
-/** A machine made inside a function can use its parameters, which compiled code does not have. */
+/** A machine that is created inside a function can use its parameters, which compiled code does not have. */
 export function refuseFactory(source: ProjectSource, file: SourceFile, refusals: Refusals): boolean {
   const calls = callsIn(file).filter((call) => calleeOf(call) === 'createMachine');
   const [first] = calls;
   const hasParameters = (call: Node) => (call.getFirstAncestor(isFunction)?.getParameters().length ?? 0) > 0;
   if (first === undefined || !calls.every(hasParameters)) return false;
-  const problem = 'This machine is made inside a function, so its code cannot be compiled alone.';
-  const fix = 'Export the machine itself, and give it as `input` what the function gets.';
-  refusals.add(source.place(first), problem, fix, { rank: 'cause' });
+  const problem =
+    'This machine is created by a function with parameters, so it cannot be compiled on its own.';
+  const fix = 'Export the machine itself, and pass the parameters as `input`.';
+  refusals.add(source.location(first), problem, fix, { rank: 'cause' });
   return true;
 }
 
@@ -67,9 +68,9 @@ function isOld(node: Node): boolean {
   return Node.isPropertyAccessExpression(parent) && oldMethods.includes(node.getText());
 }
 
-const given = ['context', 'event', 'self', 'system', 'spawn'];
+const argumentFields = ['context', 'event', 'self', 'system', 'spawn'];
 
-/** `(context, event) => context.count` in assign(): version 5 gives one object. */
+/** `(context, event) => context.count` in assign(): version 5 passes a single object. */
 function isOldAssigner(node: Node): boolean {
   if (!isFunction(node)) return false;
   const [first, second] = node.getParameters().map((each) => each.getNameNode());
@@ -79,7 +80,7 @@ function isOldAssigner(node: Node): boolean {
   const isRead = node.forEachDescendant((each) =>
     Node.isPropertyAccessExpression(each) &&
     each.getExpression().getText() === first.getText() &&
-    !given.includes(each.getName())
+    !argumentFields.includes(each.getName())
       ? true
       : undefined,
   );
@@ -88,7 +89,7 @@ function isOldAssigner(node: Node): boolean {
   return isRead === true || (hasTypes && Node.isIdentifier(second));
 }
 
-/** False for the data of a program, such as `assign({ services: [] })`. */
+/** False for application data, such as `assign({ services: [] })`. */
 function isInChart(property: Node): boolean {
   const around = property.getFirstAncestor((each) => Node.isCallExpression(each) || isFunction(each));
   return around !== undefined && ['createMachine', 'Machine'].includes(calleeOf(around));

@@ -1,11 +1,11 @@
-/** Copies code of the specification, with other names for what its functions get as arguments. */
+/** Copies code from the specification, and renames the parameters of its functions. */
 
 import { namesIn } from '../check/guards.ts';
 import { type Identifier, Node } from '../source.ts';
 
 export interface Copied {
   readonly text: string;
-  /** The given names that occur in it. */
+  /** The replaced names that occur in it. */
   readonly uses: ReadonlySet<string>;
 }
 
@@ -20,15 +20,15 @@ export class Copier {
   readonly #check: (copied: Node) => void;
 
   /**
-   * `use` gives the new name of a name that is declared outside the copied code. `check` is called for all
-   * code that is copied.
+   * `use` returns the new name for an identifier that is declared outside the copied code. `check` is called
+   * for all code that is copied.
    */
   constructor(use: (outer: Identifier) => string, check: (copied: Node) => void) {
     this.#use = use;
     this.#check = check;
   }
 
-  /** Copies a function whose parts are copied on their own: they may use its names. */
+  /** Makes the names of an enclosing function available to the code that `run` copies. */
   inside<Result>(names: Replacements, run: () => Result): Result {
     const before = this.#around;
     this.#around = new Map([...before, ...names]);
@@ -37,7 +37,7 @@ export class Copier {
     return result;
   }
 
-  /** `rewrite` gives other code for whole parts; undefined: the part is copied. */
+  /** `rewrite` returns replacement code for a whole node, or undefined to copy the node. */
   copy(
     node: Node,
     replaced: Replacements,
@@ -57,7 +57,7 @@ export class Copier {
     return { text: isStatement(node) ? dedent(text, indentOf(source, start)) : onOneLine(text), uses };
   }
 
-  /** In the order of the text. */
+  /** In source order. */
   #editsIn(root: Node, { replaced, uses, rewrite }: Changes): readonly Edit[] {
     const edits: Edit[] = [];
     const visit = (node: Node): boolean => {
@@ -66,9 +66,9 @@ export class Copier {
         edits.push({ at: node.getStart(), length: node.getWidth(), instead: rewritten });
       else if (Node.isIdentifier(node) && isReference(node) && !isShadowed(node, root)) {
         const name = node.getText();
-        const given = replaced.get(name) ?? this.#around.get(name);
-        if (given !== undefined) uses.add(name);
-        const instead = given ?? this.#use(node);
+        const replacement = replaced.get(name) ?? this.#around.get(name);
+        if (replacement !== undefined) uses.add(name);
+        const instead = replacement ?? this.#use(node);
         const isShort = Node.isShorthandPropertyAssignment(node.getParent());
         if (instead !== name)
           edits.push({
@@ -145,7 +145,7 @@ function isStatement(node: Node): boolean {
   return hasBlock || /\/\/|\/\*|`/.test(node.getText());
 }
 
-/** An expression that was broken into lines may fit on one line in its new place. */
+/** An expression that was broken into lines may fit on one line in the generated code. */
 export function onOneLine(text: string): string {
   return text.replace(/,?\s*\n\s*/g, (found, at: number) => {
     const before = text.charAt(at - 1);

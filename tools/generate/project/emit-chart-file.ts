@@ -1,4 +1,4 @@
-/** Prints the file of a compiled chart: its types, its functions, and the constant for the program. */
+/** Prints the file of a compiled chart: its types, its functions, and the exported constant. */
 
 import type { AnyChart } from '../chart.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
@@ -24,10 +24,10 @@ import { TableWriter } from './write-tables.ts';
 const actorFile = 'generated/actor.ts';
 
 /** The file has the name of the machine file: 'server.ts' for spec/server.machine.ts. */
-export function emitChartFile(given: ProjectChart, source: ProjectSource, refusals: Refusals): GeneratedFile {
-  const file = new ChartFile(given, source, refusals);
+export function emitChartFile(model: ProjectChart, source: ProjectSource, refusals: Refusals): GeneratedFile {
+  const file = new ChartFile(model, source, refusals);
   const printed = file.print();
-  return file.needsTable ? new ChartFile({ ...given, isTable: true }, source, refusals).print() : printed;
+  return file.needsTable ? new ChartFile({ ...model, isTable: true }, source, refusals).print() : printed;
 }
 
 /** In generated/. */
@@ -35,7 +35,7 @@ export const pathFor = ({ source }: Pick<AnyChart, 'source'>) =>
   source.replace(/^spec\//, '').replace(/\.machine\.ts$/, '.ts');
 
 class ChartFile {
-  readonly #given: ProjectChart;
+  readonly #model: ProjectChart;
   readonly #types: TypeNames;
   readonly #printer: Printer;
   readonly #outer: OuterNames;
@@ -47,19 +47,19 @@ class ChartFile {
   readonly #tables: TableWriter;
   readonly #names: Set<string>;
   readonly #functions: StateFunctions;
-  /** True if functions for each event are not enough for this chart. */
+  /** True if the chart cannot be compiled to one function per event, and needs a table instead. */
   needsTable = false;
 
-  constructor(given: ProjectChart, source: ProjectSource, refusals: Refusals) {
-    const { type, variable, chart, code } = given;
-    this.#given = given;
+  constructor(model: ProjectChart, source: ProjectSource, refusals: Refusals) {
+    const { type, variable, chart, code } = model;
+    this.#model = model;
     const declared = ['Event', 'Emitted', 'Input', 'Timer', 'Effects', 'Result', 'State'].map(
       (end) => type + end,
     );
     this.#names = new Set([
       ...declared,
       variable,
-      given.parameter,
+      model.parameter,
       'On',
       'Context',
       'Received',
@@ -83,24 +83,24 @@ class ChartFile {
     this.#copier = new Copier(this.#outer.use, this.#outer.refuseImpure);
     this.#types = this.#namesOfTypes();
     const shared = { source, refusals, code, types: this.#types, copier: this.#copier, outer: this.#outer };
-    const stateIn = (call: Node) => activeIn(given, call, refusals, source.place(call));
+    const stateIn = (call: Node) => activeIn(model, call, refusals, source.location(call));
     this.#writer = new CodeWriter({ ...shared, stateIn, freeName: this.#freeName });
-    const options = { given, writer: this.#writer, types: this.#types, freeName: this.#freeName };
+    const options = { model, writer: this.#writer, types: this.#types, freeName: this.#freeName };
     this.#functions = new StateFunctions(options);
     this.#states = new StateWriter(options, this.#functions);
     this.#handlers = new HandlerWriter({ ...options, states: this.#states });
-    this.#declarations = new DeclarationWriter(given, this.#types, (type) => this.#text(type));
-    this.#tables = new TableWriter(given, this.#types);
+    this.#declarations = new DeclarationWriter(model, this.#types, (type) => this.#text(type));
+    this.#tables = new TableWriter(model, this.#types);
   }
 
   #namesOfTypes(): TypeNames {
-    const { type, syntax } = this.#given;
+    const { type, syntax } = this.#model;
     const context = typeInSetup(syntax, 'context');
     const isTaken =
       (syntax.file.getInterface(type) ?? syntax.file.getTypeAlias(type)) !== undefined ||
       context?.getText() === type;
     const state = isTaken ? `${type}State` : type;
-    // Imports with this name get another one.
+    // Reserve the name, so that an import with the same name gets an alias.
     this.#names.add(state);
     const input = this.#text(typeInSetup(syntax, 'input'));
     return {
@@ -112,15 +112,16 @@ class ChartFile {
       emitted: `${type}Emitted`,
       effects: `${type}Effects`,
       input: input.includes('{') ? `${type}Input` : input || 'undefined',
-      received: this.#given.results.length === 0 ? `${type}Event` : 'Received',
+      received: this.#model.results.length === 0 ? `${type}Event` : 'Received',
       state,
     };
   }
 
   readonly #freeName = (text: string): string => {
-    const usual = identifier(text);
-    let name = usual;
-    for (let number = 2; this.#names.has(name) || isReserved(name); number += 1) name = `${usual}${number}`;
+    const preferred = identifier(text);
+    let name = preferred;
+    for (let number = 2; this.#names.has(name) || isReserved(name); number += 1)
+      name = `${preferred}${number}`;
     this.#names.add(name);
     return name;
   };
@@ -130,9 +131,9 @@ class ChartFile {
   }
 
   print(): GeneratedFile {
-    const { chart } = this.#given;
+    const { chart } = this.#model;
     const types = this.#declarations.exported();
-    const declaration = this.#given.isTable ? this.#table() : this.#handlersAndSteps();
+    const declaration = this.#model.isTable ? this.#table() : this.#handlersAndSteps();
     const functions = [...this.#outer.copies, ...this.#writer.functions, ...this.#functions.texts];
     const code = [...functions, ...declaration, ...this.#tables.tags()].join('\n\n');
     const printer = this.#printer;
@@ -146,7 +147,7 @@ class ChartFile {
   #table(): readonly string[] {
     this.#printer.value({ name: 'parallelChart', file: 'generated/parallel.ts' });
     const options = {
-      given: this.#given,
+      model: this.#model,
       writer: this.#writer,
       functions: this.#functions,
       types: this.#types,
@@ -156,7 +157,7 @@ class ChartFile {
 
   #handlersAndSteps(): readonly string[] {
     const step = writeStep({
-      given: this.#given,
+      model: this.#model,
       types: this.#types,
       writer: this.#writer,
       states: this.#states,
@@ -169,14 +170,14 @@ class ChartFile {
     return [
       ...handlers.map(({ text }) => text),
       ...(this.#handlers.ignores ? [this.#tables.ignored()] : []),
-      ...(this.#given.remembered.length > 0 ? [this.#tables.lastOf()] : []),
+      ...(this.#model.remembered.length > 0 ? [this.#tables.lastOf()] : []),
       ...step.functions,
       this.#constant(step.methods),
     ];
   }
 
   #constant(methods: readonly string[]): string {
-    const { variable, type } = this.#given;
+    const { variable, type } = this.#model;
     const types = [this.#types.state, this.#types.received, `${type}Emitted`, this.#types.input];
     return [
       ...layOut(`export const ${variable}: Chart<${types.join(', ')}> = {`, 0),

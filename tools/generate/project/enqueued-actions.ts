@@ -1,4 +1,4 @@
-/** Rewrites the function of enqueueActions(): each enqueued action becomes its own statements in place. */
+/** Rewrites the callback of enqueueActions(): each enqueued action is replaced by its statements. */
 
 import { isUnsupported } from '../read-rules.ts';
 import { type CallExpression, Node } from '../source.ts';
@@ -16,27 +16,27 @@ export interface EnqueueOptions {
 }
 
 /**
- * XState runs the actions after the function. So the function sees the context `before` them, and each action
- * sees the changes of the others.
+ * XState runs the actions only after the callback has returned. So the callback reads the initial context,
+ * named `before`, while each action sees the changes of the previous ones.
  */
-export function enqueuedBlock(given: FunctionNode, options: EnqueueOptions): string {
-  return new EnqueuedActions(given, options).block();
+export function enqueuedBlock(callback: FunctionNode, options: EnqueueOptions): string {
+  return new EnqueuedActions(callback, options).block();
 }
 
 class EnqueuedActions {
-  readonly #given: FunctionNode;
+  readonly #callback: FunctionNode;
   readonly #options: EnqueueOptions;
-  /** The names that the function gives to `context`, `event`, `enqueue` and `check`. */
+  /** The names that the callback uses for `context`, `event`, `enqueue` and `check`. */
   readonly #names: ReadonlyMap<string, string>;
 
-  constructor(given: FunctionNode, options: EnqueueOptions) {
-    this.#given = given;
+  constructor(callback: FunctionNode, options: EnqueueOptions) {
+    this.#callback = callback;
     this.#options = options;
-    this.#names = namesOf(given);
+    this.#names = namesOf(callback);
   }
 
   get #body(): Node {
-    return this.#given.getBody() ?? this.#given;
+    return this.#callback.getBody() ?? this.#callback;
   }
 
   block(): string {
@@ -44,7 +44,7 @@ class EnqueuedActions {
     const around = new Map([
       [this.#names.get('context') ?? 'context', 'before'],
       [this.#names.get('event') ?? 'event', 'event'],
-      ...paramsOf(this.#given, this.#options.scope.params ?? 'undefined'),
+      ...paramsOf(this.#callback, this.#options.scope.params ?? 'undefined'),
     ]);
     const { text } = copier.inside(around, () => copier.copy(this.#body, around, this.#rewrite));
     const statements = Node.isBlock(this.#body) ? text.slice(1, -1) : text;
@@ -54,7 +54,7 @@ class EnqueuedActions {
   }
 
   readonly #rewrite = (part: Node): string | undefined => {
-    if (Node.isReturnStatement(part) && part.getFirstAncestor(isFunctionLike) === this.#given)
+    if (Node.isReturnStatement(part) && part.getFirstAncestor(isFunctionLike) === this.#callback)
       return 'return context;';
     if (
       Node.isCallExpression(part) &&
@@ -106,8 +106,8 @@ function isFunctionLike(node: Node): node is FunctionNode {
 }
 
 /** The names of the second parameter, with the code that has their values. */
-function paramsOf(given: FunctionNode, params: string): readonly (readonly [string, string])[] {
-  const pattern = given.getParameters()[1]?.getNameNode();
+function paramsOf(callback: FunctionNode, params: string): readonly (readonly [string, string])[] {
+  const pattern = callback.getParameters()[1]?.getNameNode();
   if (Node.isIdentifier(pattern)) return [[pattern.getText(), params]];
   const elements = Node.isObjectBindingPattern(pattern) ? pattern.getElements() : [];
   return elements.map((each) => {
@@ -116,8 +116,8 @@ function paramsOf(given: FunctionNode, params: string): readonly (readonly [stri
   });
 }
 
-function namesOf(given: FunctionNode): ReadonlyMap<string, string> {
-  const pattern = given.getParameters()[0]?.getNameNode();
+function namesOf(callback: FunctionNode): ReadonlyMap<string, string> {
+  const pattern = callback.getParameters()[0]?.getNameNode();
   const elements = Node.isObjectBindingPattern(pattern) ? pattern.getElements() : [];
   return new Map(
     elements.map((each) => [each.getPropertyNameNode()?.getText() ?? each.getName(), each.getName()]),

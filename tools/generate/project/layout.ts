@@ -1,11 +1,11 @@
-/** Breaks long lines of TypeScript the way formatters do, so that the kit needs no formatter. */
+/** Wraps long lines of TypeScript the way formatters do, so that the kit needs no formatter. */
 
 import { fold } from '../printer.ts';
 
 /** The width that most formatters use for wide code. */
 const WIDTH = 110;
 
-/** Indents a statement, and breaks it if it is too long. Texts with several lines keep their line breaks. */
+/** Indents a statement, and breaks it if it is too long. A multi-line statement keeps its line breaks. */
 export function layOut(statement: string, depth: number): readonly string[] {
   const indent = '  '.repeat(depth);
   if (statement.includes('\n'))
@@ -28,7 +28,7 @@ export function layOutType(head: string, type: string, depth: number): readonly 
   return `${'  '.repeat(depth)}${head}\n${lines.join('\n')};`.split('\n');
 }
 
-/** The result of a function that is a constant gets a line of its own, unless it begins with a bracket. */
+/** Puts the body of an arrow function on its own line, unless it begins with a bracket. */
 function breakArrow(statement: string, depth: number): readonly string[] | undefined {
   const arrow = [...topLevel(statement)].find(({ at }) => statement.startsWith('=> ', at))?.at;
   if (!statement.startsWith('const ') || arrow === undefined) return undefined;
@@ -37,7 +37,7 @@ function breakArrow(statement: string, depth: number): readonly string[] | undef
   return [...layOut(statement.slice(0, arrow + 2), depth), ...layOut(result, depth + 1)];
 }
 
-/** The statement after `if (…)` gets a line of its own, or each part of the condition before a block. */
+/** Puts the statement after `if (…)` on its own line or, before a block, each operand of the condition. */
 function breakCondition(statement: string, depth: number): readonly string[] | undefined {
   const [condition] = groupsIn(statement);
   if (!statement.startsWith('if (') || condition === undefined) return undefined;
@@ -56,7 +56,7 @@ function breakCondition(statement: string, depth: number): readonly string[] | u
   return [...layOut(statement.slice(0, end), depth), ...layOut(statement.slice(end).trimStart(), depth + 1)];
 }
 
-/** Each result of a choice gets a line of its own. */
+/** Puts each branch of a conditional expression on its own line. */
 function breakTernary(statement: string, depth: number): readonly string[] | undefined {
   const marks = [...topLevel(statement)].filter(({ text }) => text === '?' || text === ':');
   const [first, second] = marks;
@@ -68,7 +68,7 @@ function breakTernary(statement: string, depth: number): readonly string[] | und
   ];
 }
 
-/** The items in the last pair of brackets get a line each. An object that is the only item stays there. */
+/** Puts each item in the last pair of brackets on its own line. If the only item is an object, wraps that. */
 function breakList(statement: string, depth: number): readonly string[] | undefined {
   const group = groupsIn(statement)
     .filter(({ start, end }) => statement.slice(start + 1, end).trim() !== '')
@@ -138,7 +138,7 @@ function* topLevel(text: string, withBrackets = false): Generator<Mark> {
     }
     if (')]}'.includes(character)) depth -= 1;
     const isBracket = '()[]{}'.includes(character);
-    // `a?.b`, `a ?? b` and `a?: b` are no choices.
+    // `a?.b`, `a ?? b` and `a?: b` are not conditional expressions.
     const isPart = character === '?' && /^\?[.?:]|^\?\?/.test(text.slice(at, at + 2));
     if (isPart) at += 1;
     else if (depth === 0 && (!isBracket || withBrackets)) yield { at, text: character };
@@ -153,8 +153,8 @@ function endOfString(text: string, start: number): number {
   return at;
 }
 
-/** Moves a line to the right, and keeps its own indent. */
-export function deepen(line: string, depth: number): readonly string[] {
+/** Indents a line further, in addition to its own indentation. */
+export function indentBy(line: string, depth: number): readonly string[] {
   const own = /^ */.exec(line)?.[0].length ?? 0;
   return layOut(line.trimStart(), depth + own / 2);
 }

@@ -1,4 +1,4 @@
-/** An ordinary chart with everything that its code is written from. */
+/** The model of an ordinary chart from which its code is written, and functions that derive names. */
 
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { AnyChart, ChartState } from '../chart.ts';
@@ -15,17 +15,20 @@ export interface ProjectChart {
   readonly variable: string;
   /** 'server': the parameter with the whole state. */
   readonly parameter: string;
-  /** 'Server': the beginning of the names of its types. */
+  /** 'Server': the prefix of its type names. */
   readonly type: string;
-  /** The code is a table for parallel.ts, because several states can be active, or for other reasons. */
+  /**
+   * True if the chart is compiled to a table for parallel.ts: it has parallel states, nested timers with the
+   * same name, or eventless transitions that read the event.
+   */
   readonly isTable: boolean;
   /** The events that the chart handles, but that are not in their type. */
   readonly undeclared: readonly string[];
-  /** False if code must compare the names of events as texts, because their types are more than texts. */
-  readonly hasTextEvents: boolean;
-  /** The events that XState makes itself, such as 'xstate.done.state.server.busy', if the chart handles them. */
+  /** False if the event types are not plain string literals, so that code must cast them to compare them. */
+  readonly hasStringEvents: boolean;
+  /** XState's built-in events that the chart handles, such as 'xstate.done.state.server.busy'. */
   readonly results: readonly string[];
-  /** The states with a history state: it enters the state again that was active last. */
+  /** The states that contain a history state. */
   readonly remembered: readonly ChartState[];
 }
 
@@ -34,10 +37,10 @@ export const isActive = (variable: string, leaf: ChartState) => `${variable}.val
 
 /** The name of a timer. It has the path of its state if a timer of the same name may run at the same time. */
 export function timerIn(node: AnyStateNode, timer: string): string {
-  const rivals = nodesIn(node.machine.root).filter(
-    (other) => timer in (other.config.after ?? {}) && areTogether(node, other),
+  const conflicting = nodesIn(node.machine.root).filter(
+    (other) => timer in (other.config.after ?? {}) && canBeActiveTogether(node, other),
   );
-  return rivals.length === 0 ? timerName(timer) : `${timerName(timer)} in ${node.path.join('.')}`;
+  return conflicting.length === 0 ? timerName(timer) : `${timerName(timer)} in ${node.path.join('.')}`;
 }
 
 export const nodesIn = (node: AnyStateNode): readonly AnyStateNode[] => [
@@ -46,7 +49,7 @@ export const nodesIn = (node: AnyStateNode): readonly AnyStateNode[] => [
 ];
 
 /** True for two states that can be active at the same time. */
-function areTogether(one: AnyStateNode, other: AnyStateNode): boolean {
+function canBeActiveTogether(one: AnyStateNode, other: AnyStateNode): boolean {
   const steps = one.path.findIndex((key, position) => key !== other.path[position]);
   const common = steps === -1 ? one.path : one.path.slice(0, steps);
   if (common.length === one.path.length || common.length === other.path.length) return one !== other;
@@ -68,7 +71,7 @@ export function pascal(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** A name of a chart can be any text: 'isValidDate' of 'isValidDate?'. */
+/** Turns any name from a chart into an identifier: 'isValidDate' for 'isValidDate?'. */
 export function identifier(text: string): string {
   if (isIdentifier(text)) return text;
   const name = camel(text);
@@ -86,10 +89,10 @@ const reserved = new Set(
   ).split(' '),
 );
 
-/** True for a word of the language, which cannot be a name. */
+/** True for a reserved word. */
 export const isReserved = (name: string) => reserved.has(name);
 
-/** A text in generated code, with the quotes that a formatter would choose. */
+/** A string literal, with the quotes that a formatter would choose. */
 export function quoted(text: string): string {
   const written = JSON.stringify(text);
   if (text.includes("'") && !text.includes('"')) return written;

@@ -2,7 +2,7 @@
 
 import { docOf, Node } from '../source.ts';
 import { Body, LOCALS, type Local, list, localsIn } from './body.ts';
-import { type FunctionNode, type FunctionReader, type Given, isFunction } from './chart-functions.ts';
+import { type Arguments, type FunctionNode, type FunctionReader, isFunction } from './chart-functions.ts';
 import { docComment, layOut } from './layout.ts';
 import type { OuterNames } from './outer-names.ts';
 import { calleeOf, type UsedCode } from './read-code.ts';
@@ -16,13 +16,13 @@ interface NamedRule {
 }
 
 export class NamedRules {
-  readonly #given: WriterOptions;
+  readonly #options: WriterOptions;
   readonly #writer: CodeWriter;
   readonly #reader: FunctionReader;
   readonly #named = new Map<string, NamedRule>();
 
-  constructor(given: WriterOptions, writer: CodeWriter, reader: FunctionReader) {
-    this.#given = given;
+  constructor(options: WriterOptions, writer: CodeWriter, reader: FunctionReader) {
+    this.#options = options;
     this.#writer = writer;
     this.#reader = reader;
   }
@@ -32,10 +32,12 @@ export class NamedRules {
   }
 
   action(used: UsedCode): NamedRule {
-    return this.#once('action', used, (rule) => this.#writer.withGiven(rule, () => this.#writeAction(rule)));
+    return this.#once('action', used, (rule) =>
+      this.#writer.withArguments(rule, () => this.#writeAction(rule)),
+    );
   }
 
-  /** Writes the function of a named rule when it is used first. */
+  /** Writes the function of a named rule at its first use. */
   #once(kind: string, used: UsedCode, write: (used: UsedCode) => NamedRule): NamedRule {
     const key = `${kind} ${used.name}`;
     const known = this.#named.get(key) ?? write(used);
@@ -43,15 +45,15 @@ export class NamedRules {
     return known;
   }
 
-  #writeGuard({ name: usual = '', node }: UsedCode): NamedRule {
-    const name = this.#given.freeName(usual);
+  #writeGuard({ name: preferred = '', node }: UsedCode): NamedRule {
+    const name = this.#options.freeName(preferred);
     const { params, declaration } = this.#parameterOf(node);
-    const scope = { owner: name, eventType: this.#given.types.event, params, declaration };
-    const called = functionIn(node, this.#given.outer);
+    const scope = { owner: name, eventType: this.#options.types.event, params, declaration };
+    const called = functionIn(node, this.#options.outer);
     const { text, uses, isBlock } =
       called === undefined
         ? { ...this.#writer.condition(node, scope), isBlock: false }
-        : this.#reader.apply(called, givenIn(scope));
+        : this.#reader.apply(called, argumentsIn(scope));
     const locals = LOCALS.filter((local) => uses.has(local));
     const parameters = list(this.#writer.parameters(locals, scope), ...declaration);
     const doc = commentOf(node);
@@ -61,10 +63,10 @@ export class NamedRules {
     return { name, locals, hasParams: declaration.length > 0, changesContext: false };
   }
 
-  #writeAction({ name: usual = '', node }: UsedCode): NamedRule {
-    const name = this.#given.freeName(usual);
+  #writeAction({ name: preferred = '', node }: UsedCode): NamedRule {
+    const name = this.#options.freeName(preferred);
     const { params, declaration } = this.#parameterOf(node);
-    const scope = { owner: name, eventType: this.#given.types.event, params, declaration };
+    const scope = { owner: name, eventType: this.#options.types.event, params, declaration };
     const [queue] =
       calleeOf(node) === 'enqueueActions' && Node.isCallExpression(node) ? node.getArguments() : [];
     if (queue !== undefined && isFunction(queue)) {
@@ -76,8 +78,8 @@ export class NamedRules {
         changesContext: true,
       };
     }
-    const own = functionIn(node, this.#given.outer);
-    const work = own && this.#reader.apply(own, givenIn(scope));
+    const own = functionIn(node, this.#options.outer);
+    const work = own && this.#reader.apply(own, argumentsIn(scope));
     if (work?.isBlock) {
       const locals = LOCALS.filter((local) => work.uses.has(local));
       const parameters = list(this.#writer.parameters(locals, scope), ...declaration);
@@ -90,7 +92,7 @@ export class NamedRules {
     const locals = localsIn(body);
     if (changesContext) body.returnContext();
     const parameters = list(this.#writer.parameters(locals, scope), ...declaration);
-    const result = changesContext ? this.#given.types.context : 'void';
+    const result = changesContext ? this.#options.types.context : 'void';
     const head = layOut(`function ${name}(${parameters}): ${result} {`, 0);
     this.#writer.functions.push(commentOf(node) + [...head, ...body.lines(1), '}'].join('\n'));
     return { name, locals, hasParams: declaration.length > 0, changesContext };
@@ -98,7 +100,7 @@ export class NamedRules {
 
   /** The second parameter of a rule, or of the first function in it that has one. */
   #parameterOf(node: Node): { readonly params?: string; readonly declaration: readonly string[] } {
-    const own = functionIn(node, this.#given.outer);
+    const own = functionIn(node, this.#options.outer);
     const all: FunctionNode[] = own === undefined ? [] : [own];
     if (own === undefined) node.forEachDescendant((each) => void (isFunction(each) && all.push(each)));
     const parameter = all.map((each) => each.getParameters()[1]).find((each) => each !== undefined);
@@ -106,18 +108,18 @@ export class NamedRules {
     const pattern = parameter.getNameNode();
     const params = Node.isIdentifier(pattern) ? pattern.getText() : 'params';
     const type = parameter.getTypeNode();
-    const text = type === undefined ? 'unknown' : this.#given.copier.copy(type, new Map()).text;
+    const text = type === undefined ? 'unknown' : this.#options.copier.copy(type, new Map()).text;
     return { params, declaration: [`${params}: ${text}`] };
   }
 }
 
 function functionIn(node: Node, outer: OuterNames): FunctionNode | undefined {
-  const meant = Node.isIdentifier(node) ? outer.meaningOf(node) : node;
-  return meant !== undefined && isFunction(meant) ? meant : undefined;
+  const resolved = Node.isIdentifier(node) ? outer.definitionOf(node) : node;
+  return resolved !== undefined && isFunction(resolved) ? resolved : undefined;
 }
 
-/** What a function gets at this place. */
-export function givenIn({ context = 'context', params }: Scope): Given {
+/** The arguments that a function receives in this scope. */
+export function argumentsIn({ context = 'context', params }: Scope): Arguments {
   const actors = { self: 'effects.self', system: 'effects.system' };
   return { fields: { context, event: 'event', ...actors }, params };
 }

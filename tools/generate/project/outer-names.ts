@@ -1,6 +1,8 @@
-/** The names outside a copied function: generated code imports what they mean, or gets a copy of it. */
+/**
+ * Resolves the free variables of copied code: the generated file imports their declarations, or copies them.
+ */
 
-import { impureWords, refuseOutsideName } from '../mistakes/impure-code.ts';
+import { impureWords, refuseGlobal } from '../diagnostics/impure-code.ts';
 import type { Importable, Printer } from '../printer.ts';
 import type { Refusals } from '../refusal.ts';
 import {
@@ -22,16 +24,16 @@ export interface OuterOptions {
   readonly source: ProjectSource;
   readonly printer: Printer;
   readonly refusals: Refusals;
-  /** Gives a name that the generated file does not use yet. */
+  /** Returns a name that the generated file does not use yet. */
   readonly freeName: (name: string) => string;
-  /** Keeps a name for an import. */
+  /** Reserves a name for an import. */
   readonly reserve: (name: string) => void;
   /** The type of the events. */
   readonly event: string;
 }
 
 export class OuterNames {
-  /** The declarations that are copied, those that others need first. */
+  /** The copied declarations, in dependency order. */
   readonly copies: string[] = [];
   readonly #source: ProjectSource;
   readonly #printer: Printer;
@@ -42,7 +44,7 @@ export class OuterNames {
   #hasAssertion = false;
   readonly #known = new Map<Declaration, string>();
   readonly #importable = new Map<SourceFile, boolean>();
-  /** The names of the language and its platform that copied code uses. */
+  /** The globals that copied code uses. */
   readonly #globals = new Set<string>();
 
   constructor({ source, printer, refusals, freeName, reserve, event }: OuterOptions) {
@@ -54,7 +56,7 @@ export class OuterNames {
     this.#freeName = freeName;
   }
 
-  /** The name in the generated file. Names of the language stay as they are. */
+  /** The name in the generated file. Globals keep their names. */
   use = (identifier: Identifier): string => {
     const name = identifier.getText();
     const file = identifier.getSourceFile();
@@ -69,7 +71,7 @@ export class OuterNames {
       const symbol = {
         name: isNamespace ? name : imported.name,
         file: this.#source.pathOf(from),
-        usual: name,
+        preferred: name,
       };
       return this.#import({ ...symbol, ...(isNamespace ? { isNamespace } : {}) }, identifier);
     }
@@ -77,7 +79,7 @@ export class OuterNames {
     if (found !== undefined) return this.#useDeclaration(found, identifier);
     const problem = `'${name}' comes from a file that uses XState or a package, and cannot be copied.`;
     this.#refusals.add(
-      this.#source.place(identifier),
+      this.#source.location(identifier),
       problem,
       'Import the names that are needed from the file that declares them.',
     );
@@ -102,8 +104,8 @@ export class OuterNames {
 
   #useGlobal(identifier: Identifier): string {
     const name = identifier.getText();
-    const refused = name === 'console' || !this.#source.isProtocol ? null : refuseOutsideName(name);
-    if (refused !== null) this.#refusals.add(this.#source.place(identifier), refused.problem, refused.fix);
+    const refused = name === 'console' || !this.#source.isProtocol ? null : refuseGlobal(name);
+    if (refused !== null) this.#refusals.add(this.#source.location(identifier), refused.problem, refused.fix);
     if (isInType(identifier) || isReserved(name) || this.#globals.has(name)) return name;
     // A function of the chart may have the same name.
     if (this.#freeName(name) !== name) return `globalThis.${name}`;
@@ -111,8 +113,8 @@ export class OuterNames {
     return name;
   }
 
-  /** The function or value that a name of the specification stands for; undefined for other names. */
-  meaningOf(identifier: Identifier): Node | undefined {
+  /** The function or value in the specification that a name refers to; undefined for other names. */
+  definitionOf(identifier: Identifier): Node | undefined {
     const declared = this.#declarationOf(identifier);
     return Node.isVariableDeclaration(declared) ? declared.getInitializer() : declared;
   }
@@ -148,8 +150,8 @@ export class OuterNames {
       ? declaration.getVariableStatementOrThrow()
       : declaration;
     if (Node.isVariableStatement(statement) && statement.getDeclarationKind() !== 'const') {
-      const problem = `'${declaration.getName()}' can change outside the context, so equal events could have different results.`;
-      this.#refusals.add(this.#source.place(declaration), problem, 'Move it to the context.');
+      const problem = `'${declaration.getName()}' can change outside the context, so the same events could have different results.`;
+      this.#refusals.add(this.#source.location(declaration), problem, 'Move it to the context.');
     }
     const rename = (part: Node) => (part === declaration.getNameNode() ? name : undefined);
     const copied = new Copier(this.use, this.refuseImpure).copy(declaration, new Map(), rename);
@@ -185,12 +187,12 @@ export class OuterNames {
     }
     if (isInType(identifier) || (from !== 'xstate' && !this.#source.isProtocol)) {
       const isNamespace = imported === '*';
-      const symbol = { name: isNamespace ? name : imported, file: from, isPackage: true, usual: name };
+      const symbol = { name: isNamespace ? name : imported, file: from, isPackage: true, preferred: name };
       return this.#import({ ...symbol, ...(isNamespace ? { isNamespace } : {}) }, identifier);
     }
     const problem = `'${name}' is from the package '${from}', but compiled charts use no packages.`;
-    const fix = 'Write it in spec/, or emit an event, and let the program do the work.';
-    this.#refusals.add(this.#source.place(identifier), problem, fix, { topic: `${from} ${name}` });
+    const fix = 'Write it in spec/, or emit an event, and let the application handle it.';
+    this.#refusals.add(this.#source.location(identifier), problem, fix, { topic: `${from} ${name}` });
     return name;
   }
 }
@@ -204,7 +206,7 @@ function enumeration(declaration: EnumDeclaration, name: string, type: string): 
   return layOut(`const ${name} = { ${members.join(', ')} } as unknown as typeof ${type};`, 0).join('\n');
 }
 
-/** True for a name of a type, also in `typeof name`. */
+/** True for an identifier in a type position, including `typeof name`. */
 const isInType = (identifier: Identifier) => {
   const around = identifier.getFirstAncestor(Node.isTypeNode);
   if (!Node.isExpressionWithTypeArguments(around)) return around !== undefined;
@@ -235,7 +237,7 @@ function declarationIn(file: SourceFile, name: string) {
   );
 }
 
-/** What a file of the project exports under a name, also if it only passes it on. */
+/** The declaration that a project file exports under a name, following re-exports. */
 function exportOf(file: SourceFile, name: string): Declaration | undefined {
   const [found] = file.getExportedDeclarations().get(name) ?? [];
   const isKnown =

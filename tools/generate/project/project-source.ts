@@ -1,10 +1,10 @@
-/** The files in spec/ of any project, as text and types. Packages are not read, because they take seconds. */
+/** Reads a project's spec/ with ts-morph. Packages are not read, because that takes seconds. */
 
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Node, Project, type SourceFile, ts } from 'ts-morph';
-import { type CallExpression, type ChartSource, callsIn, type Place } from '../source.ts';
+import { type CallExpression, type ChartSource, callsIn, type SourceLocation } from '../source.ts';
 
 const compilerOptions: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2023,
@@ -19,7 +19,7 @@ const compilerOptions: ts.CompilerOptions = {
 
 export class ProjectSource implements ChartSource {
   readonly root: string;
-  /** With system.ts, all runs are explored: code may then depend only on the context and the event. */
+  /** True if the project has a system.ts. It is then model-checked, so its code must be deterministic. */
   readonly isProtocol: boolean;
   readonly chartFiles: readonly SourceFile[];
   readonly #project: Project;
@@ -47,7 +47,7 @@ export class ProjectSource implements ChartSource {
     return this.chartFiles.filter((file) => file.getBaseName().endsWith('.machine.ts'));
   }
 
-  /** Another text of the project. */
+  /** Parses the contents of a project file outside spec/. */
   parse(text: string): SourceFile {
     return this.#project.createSourceFile(join(this.root, 'parsed.ts'), text, { overwrite: true });
   }
@@ -56,7 +56,7 @@ export class ProjectSource implements ChartSource {
     return relative(this.root, file.getFilePath()).replaceAll('\\', '/');
   }
 
-  place(node: Node): Place {
+  location(node: Node): SourceLocation {
     return `${this.pathOf(node.getSourceFile())}:${node.getStartLineNumber()}`;
   }
 
@@ -68,16 +68,16 @@ export class ProjectSource implements ChartSource {
 }
 
 /**
- * In a project without `"type": "module"`, all exports are inside the default one. A function without parameters
- * may make the machine: it then has no name.
+ * In a project without `"type": "module"`, all exports are inside the default export. A factory function
+ * without parameters may create the machine, which then has no name.
  */
 async function load(file: SourceFile): Promise<Readonly<Record<string, unknown>>> {
   const exported = await import(pathToFileURL(file.getFilePath()).href);
   const all: Record<string, unknown> = { ...(exported.default as object | undefined), ...exported };
-  for (const maker of file.getFunctions()) {
-    const make = all[maker.getName() ?? 'default'];
-    const isMaker = maker.getParameters().length === 0 && callsIn(maker).some(isCreation);
-    if (isMaker && typeof make === 'function') all[''] = make();
+  for (const factory of file.getFunctions()) {
+    const make = all[factory.getName() ?? 'default'];
+    const isFactory = factory.getParameters().length === 0 && callsIn(factory).some(isCreation);
+    if (isFactory && typeof make === 'function') all[''] = make();
   }
   return all;
 }

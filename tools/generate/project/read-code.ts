@@ -3,23 +3,23 @@
 import type { AnyStateMachine } from 'xstate';
 import type { Guard } from '../../chart/guard.ts';
 import { type ChartSyntax, literalIn } from '../chart-syntax.ts';
-import { causeOf, nextStep } from '../mistakes/suggestions.ts';
+import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import { type Dialect, isUnsupported, type Unsupported } from '../read-rules.ts';
 import { type CallExpression, Node } from '../source.ts';
 import { asMessage, isFunction, onlyHere, resultOf } from './chart-functions.ts';
 import { onOneLine } from './copy-code.ts';
 import { refuseStateKey, refuseTransitionKey } from './supported.ts';
 
-/** A guard or an action at one place of the chart. */
+/** One use of a guard or an action in the chart. */
 export interface UsedCode {
   /** The name in setup(); undefined for code in the chart itself. */
   readonly name: string | undefined;
-  /** The code; of a named rule, its definition. */
+  /** The inline code, or the definition of a named rule. */
   readonly node: Node;
   /** The code of `params`, if there are any. */
   readonly params: Node | undefined;
-  /** The code for the parameters of the function that makes the action, such as `carry('goat')`. */
-  readonly given?: ReadonlyMap<string, Node>;
+  /** The arguments of the factory that creates the action, such as `carry('goat')`, by parameter name. */
+  readonly args?: ReadonlyMap<string, Node>;
 }
 
 export class ChartCode implements Dialect {
@@ -58,15 +58,15 @@ export class ChartCode implements Dialect {
     const used = this.#named(node, 'guards');
     if (isUnsupported(used)) return used;
     const definition = this.#syntax.resolve(used.node);
-    // setup() may declare a name for other guards.
+    // A named guard may be an alias or a combination of other guards.
     return isName(definition) || ['and', 'or', 'not', 'stateIn'].includes(calleeOf(definition))
       ? this.guard(undefined, definition)
       : this.#atom(callText(used), used);
   }
 
   #combined(called: string, node: CallExpression): Guard | Unsupported {
-    const [given] = node.getArguments();
-    const list = given && this.#syntax.resolve(given);
+    const [argument] = node.getArguments();
+    const list = argument && this.#syntax.resolve(argument);
     const parts = Node.isArrayLiteralExpression(list) ? list.getElements() : list === undefined ? [] : [list];
     const read = parts.map((part) => this.guard(undefined, part));
     return read.find(isUnsupported) ?? { kind: called as 'and' | 'or' | 'not', parts: read as Guard[] };
@@ -87,7 +87,7 @@ export class ChartCode implements Dialect {
     return this.#elementsOf(written).map((each) => this.#action(each));
   }
 
-  /** Also those of lists that are constants. */
+  /** The elements of a list, with spreads and constants resolved. */
   #elementsOf(written: Node): readonly Node[] {
     const node = this.#syntax.resolve(written);
     if (Node.isSpreadElement(node)) return this.#elementsOf(node.getExpression());
@@ -100,14 +100,14 @@ export class ChartCode implements Dialect {
     const used = this.#usedAction(node);
     if (isUnsupported(used)) return used;
     const written = this.#syntax.resolve(used.node);
-    const { node: definition, given } = madeBy(written) ?? { node: written, given: new Map() };
+    const { node: definition, args } = createdBy(written) ?? { node: written, args: new Map() };
     const refused = this.insteadOf(definition);
     const made = this.#machine.implementations.actions[used.name ?? ''];
-    // A call may make a function that is no action of XState.
+    // A factory may also return a plain function instead of a built-in action.
     const isFunctionMade = typeof made === 'function' && !('resolve' in made);
     if (refused !== undefined && !isFunctionMade) return refused;
     const name = used.name === undefined ? onOneLine(node.getText()) : callText(used);
-    this.rules.set(name, { ...used, node: definition, given });
+    this.rules.set(name, { ...used, node: definition, args });
     return name;
   }
 
@@ -115,9 +115,9 @@ export class ChartCode implements Dialect {
     return isName(node) ? this.#named(node, 'actions') : { name: undefined, node, params: undefined };
   }
 
-  /** What to write instead of an action. `called` is the name of the function that makes it. */
+  /** What to write instead of an action. `called` is the name of the function that creates it. */
   insteadOf(node: Node, called = calleeOf(node)): Unsupported | undefined {
-    if (this.#isProtocol && onlyInPrograms.includes(called))
+    if (this.#isProtocol && notInProtocols.includes(called))
       return called === 'cancel'
         ? { problem: 'cancel() is not supported.', fix: leaveState }
         : { problem: onlyHere(`${called}()`), fix: asMessage };
@@ -126,7 +126,7 @@ export class ChartCode implements Dialect {
       return { problem: 'A delayed raise() is not supported.', fix: 'Use `after` in the state that waits.' };
     if (called === '' || isBuiltIn(called)) return undefined;
     const problem = `The result of ${called}() cannot be read from the code.`;
-    return { problem, fix: 'Write the action itself here.', bearing: { topic: 'made actions' } };
+    return { problem, fix: 'Write the action itself here.', grouping: { topic: 'made actions' } };
   }
 
   /** `'name'` or `{ type: 'name', params }`. */
@@ -136,15 +136,15 @@ export class ChartCode implements Dialect {
     const what = kind === 'guards' ? 'guard' : 'action';
     const name = type && literalIn(type);
     if (name === undefined) {
-      const problem = `\`${onOneLine(node.getText())}\` is not the name of ${what === 'guard' ? 'a guard' : 'an action'}, and no function.`;
+      const problem = `\`${onOneLine(node.getText())}\` is neither a function nor the name of ${what === 'guard' ? 'a guard' : 'an action'}.`;
       return { problem, fix: `Write \`({ context, event }) => …\`, or declare it in setup({ ${kind} }).` };
     }
     const declared = this.#syntax.findInSetup([kind, name]);
     if (declared !== undefined)
       return { name, node: declared.value, params: isObject ? this.#valueAt(node, 'params') : undefined };
     const known = this.#syntax.keysInSetup(kind);
-    const fix = nextStep(name, known, `Declare it in setup({ ${kind} })`);
-    return { problem: `The ${what} '${name}' is not declared.`, fix, bearing: causeOf(name) };
+    const fix = fixForUndeclared(name, known, `Declare it in setup({ ${kind} })`);
+    return { problem: `The ${what} '${name}' is not declared.`, fix, grouping: undeclaredName(name) };
   }
 
   #valueAt(node: Node, key: string): Node | undefined {
@@ -155,51 +155,51 @@ export class ChartCode implements Dialect {
   }
 }
 
-/** What a name stands for, also in another file. */
-function meaningOf(node: Node): Node | undefined {
+/** The definition that a name refers to, following imports. */
+function definitionOf(node: Node): Node | undefined {
   const symbol = node.getSymbol();
   const [declared] = (symbol?.getAliasedSymbol() ?? symbol)?.getDeclarations() ?? [];
   const value = Node.isVariableDeclaration(declared) ? declared.getInitializer() : declared;
-  return Node.isIdentifier(value) ? meaningOf(value) : value;
+  return Node.isIdentifier(value) ? definitionOf(value) : value;
 }
 
-/** The action that a function of the project makes: `assign(…)` of `carry('goat')`. */
-function madeBy(node: Node): Pick<Required<UsedCode>, 'node' | 'given'> | undefined {
+/** The action that a factory in the project returns: the `assign(…)` inside `carry('goat')`. */
+function createdBy(node: Node): Pick<Required<UsedCode>, 'node' | 'args'> | undefined {
   if (!Node.isCallExpression(node) || isBuiltIn(calleeOf(node))) return undefined;
-  const maker = meaningOf(node.getExpression());
-  if (maker === undefined || !isFunction(maker)) return undefined;
-  const made = resultOf(maker);
+  const factory = definitionOf(node.getExpression());
+  if (factory === undefined || !isFunction(factory)) return undefined;
+  const made = resultOf(factory);
   if (!isBuiltIn(calleeOf(made))) return undefined;
-  const parameters = maker.getParameters().map((each) => each.getNameNode());
-  const given = parameters.flatMap((name, position) => {
+  const parameters = factory.getParameters().map((each) => each.getNameNode());
+  const args = parameters.flatMap((name, position) => {
     const argument = node.getArguments()[position];
     return Node.isIdentifier(name) && argument !== undefined ? [[name.getText(), argument] as const] : [];
   });
-  return given.length === parameters.length ? { node: made, given: new Map(given) } : undefined;
+  return args.length === parameters.length ? { node: made, args: new Map(args) } : undefined;
 }
 
 /** True for the name of a rule, and for an object with this name and its parameters. */
 const isName = (node: Node) => Node.isObjectLiteralExpression(node) || literalIn(node) !== undefined;
 
-/** 'assign' of `assign(…)` and `xstate.assign(…)`; empty if the code is no call. */
+/** 'assign' of `assign(…)` and `xstate.assign(…)`; empty if the code is not a call. */
 export function calleeOf(node: Node): string {
   return Node.isCallExpression(node) ? (node.getExpression().getText().split('.').at(-1) ?? '') : '';
 }
 
-/** Actions for other actors, which the actors of a protocol cannot reach, and for single timers. */
-const onlyInPrograms = ['cancel', 'forwardTo', 'sendParent', 'sendTo', 'spawnChild', 'stop', 'stopChild'];
-const builtIn = ['assign', 'emit', 'enqueueActions', 'log', 'raise', ...onlyInPrograms];
+/** Actions that address other actors or single timers. A model-checked protocol must not use them. */
+const notInProtocols = ['cancel', 'forwardTo', 'sendParent', 'sendTo', 'spawnChild', 'stop', 'stopChild'];
+const builtIn = ['assign', 'emit', 'enqueueActions', 'log', 'raise', ...notInProtocols];
 const leaveState = 'Leave the state that started the timer: this cancels it.';
 
-/** True for the functions of XState that make actions. */
+/** True for XState's action creators. */
 export const isBuiltIn = (called: string) => builtIn.includes(called);
 
-/** 'isHolder(event.from)': how a use of a named rule is called in messages. */
+/** How messages refer to a use of a named rule: 'isHolder(event.from)'. */
 function callText({ name, params }: UsedCode): string {
   return params === undefined ? `${name}` : `${name}(${titleOf(params)})`;
 }
 
-/** A function is known by its result. */
+/** An arrow function is identified by its body. */
 function titleOf(node: Node): string {
   const body = Node.isArrowFunction(node) ? node.getBody() : node;
   return onOneLine((Node.isParenthesizedExpression(body) ? body.getExpression() : body).getText());

@@ -18,7 +18,7 @@ import type { ProjectSource } from './project-source.ts';
 import { ChartCode } from './read-code.ts';
 import { type DeclaredEvents, declaredEvents } from './types-in-setup.ts';
 
-/** Gives undefined if the chart has mistakes that make everything else pointless. */
+/** Returns undefined if the chart has errors that prevent all further checks. */
 export async function readProjectChart(
   source: ProjectSource,
   file: SourceFile,
@@ -65,7 +65,7 @@ export async function readProjectChart(
     ...read,
     isTable,
     undeclared,
-    hasTextEvents: declared.areTexts && undeclared.length === 0,
+    hasStringEvents: declared.areStrings && undeclared.length === 0,
     variable: variable || name,
     parameter: isReserved(name) ? `${name}State` : identifier(name),
     type: pascal(identifier(name)),
@@ -74,7 +74,7 @@ export async function readProjectChart(
   };
 }
 
-/** True if a state has a timer of the same name as a state around it. */
+/** True if a state has a timer of the same name as one of its ancestors. */
 const hasSharedTimers = ({ states }: AnyChart) =>
   states.some((state) =>
     state.timers.some((timer) =>

@@ -1,7 +1,7 @@
-/** Errors of syntax and of types, in spec/ and in the code that was compiled from it. */
+/** Reports syntax and type errors, in spec/ and in the code that was compiled from it. */
 
-import { refuseSyntaxError, refuseTypeErrors } from '../mistakes/compiler-errors.ts';
-import { isUnusedName } from '../mistakes/unfinished.ts';
+import { refuseSyntaxError, refuseTypeErrors } from '../diagnostics/compiler-errors.ts';
+import { isUnusedName } from '../diagnostics/unfinished.ts';
 import type { GeneratedFile } from '../printer.ts';
 import type { Refusals } from '../refusal.ts';
 import { projectProblems, type TypeProblem } from '../type-check.ts';
@@ -12,7 +12,7 @@ import { typeInSetup } from './types-in-setup.ts';
 export interface Compiled {
   readonly charts: readonly ProjectChart[];
   readonly files: readonly GeneratedFile[];
-  /** Then types must be right in spec/, too. */
+  /** If true, type errors in spec/ are reported even if the generated code compiles. */
   readonly isProtocol: boolean;
 }
 
@@ -20,7 +20,10 @@ export function refuseSyntax(source: ProjectSource, refusals: Refusals): void {
   for (const file of source.chartFiles) refuseSyntaxError(source.pathOf(file), file.getFullText(), refusals);
 }
 
-/** Wrong types in compiled code come from spec/, from types that are missing there, or from the generator. */
+/**
+ * A type error in compiled code comes from spec/, from missing type declarations there, or from the
+ * generator.
+ */
 export async function refuseTypes(
   folder: string,
   { charts, files, isProtocol }: Compiled,
@@ -29,7 +32,7 @@ export async function refuseTypes(
   const all = await projectProblems(folder, files);
   const problems = all.filter((problem) => !isUnusedName(problem) && !isOfPlatform(problem));
   const isWrong = problems.some(({ path }) => path.startsWith('generated/'));
-  // Code that nothing explores may have mistakes that do not matter here.
+  // Without a system to model-check, type errors that do not reach the generated code are ignored.
   const inSpec = problems.filter(({ path }) => path.startsWith('spec/') && (isWrong || isProtocol));
   if (!isWrong && inSpec.length === 0) return;
   if (isWrong) refuseMissingTypes(charts, refusals);
@@ -41,20 +44,20 @@ export async function refuseTypes(
       .find((file) => `generated/${file.path}` === path)
       ?.text.split('\n')
       [line - 1]?.trim();
-    const problem = `The compiled code has a wrong type in \`${written}\`: ${lines.join(' ')}`;
-    const fix = 'This is a mistake of the generator. Write the chart in another way.';
+    const problem = `The compiled code has a type error in \`${written}\`: ${lines.join(' ')}`;
+    const fix = 'This is a bug in the generator. As a workaround, write the chart differently.';
     refusals.add(`${path}:${line}`, problem, fix, { topic: path });
   }
 }
 
-/** Without types, code of the chart may do what TypeScript refuses. */
+/** Without declared types, the copied code may fail to compile. */
 function refuseMissingTypes(charts: readonly ProjectChart[], refusals: Refusals): void {
   for (const { syntax } of charts) {
     const missing = ['events', 'context'].filter((key) => typeInSetup(syntax, key) === undefined);
     if (missing.length === 0) continue;
     const problem = `The chart does not give the type of its ${missing.join(' and its ')}.`;
     const fix = "Write setup({ types: { context: {} as { … }, events: {} as { type: 'Opened' } | … } }).";
-    refusals.add(syntax.placeOfSetup, problem, fix);
+    refusals.add(syntax.locationOfSetup, problem, fix);
   }
 }
 

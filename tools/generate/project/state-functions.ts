@@ -13,7 +13,7 @@ interface Written {
 }
 
 export interface StateOptions {
-  readonly given: ProjectChart;
+  readonly model: ProjectChart;
   readonly writer: CodeWriter;
   readonly types: TypeNames;
   readonly freeName: (name: string) => string;
@@ -22,14 +22,14 @@ export interface StateOptions {
 export class StateFunctions {
   /** In the order in which they were needed. */
   readonly texts: string[] = [];
-  readonly #given: ProjectChart;
+  readonly #model: ProjectChart;
   readonly #writer: CodeWriter;
   readonly #types: TypeNames;
   readonly #freeName: (name: string) => string;
   readonly #written = new Map<string, Written>();
 
-  constructor({ given, writer, types, freeName }: StateOptions) {
-    this.#given = given;
+  constructor({ model, writer, types, freeName }: StateOptions) {
+    this.#model = model;
     this.#writer = writer;
     this.#types = types;
     this.#freeName = freeName;
@@ -41,7 +41,7 @@ export class StateFunctions {
     for (const state of ended) this.#add(this.#exitOf(state), body);
   }
 
-  /** The active state decides which states are left, unless all of them have the same things to do. */
+  /** Adds the exit statements. They depend on the active leaf, unless they are the same for all leaves. */
   leave(plans: readonly Plan[], body: Body): void {
     const sequences = plans.map(({ left }) =>
       left.filter((state) => this.#exitOf(state).body.statements.length > 0),
@@ -70,9 +70,9 @@ export class StateFunctions {
     });
   }
 
-  /** The program does the work, and its result arrives as an event. */
+  /** The application runs the invoked actor, and its result arrives as an event. */
   #invoke(state: ChartState, body: Body, scope: Scope): void {
-    const { nodes, syntax } = this.#given;
+    const { nodes, syntax } = this.#model;
     const node = nodes.get(state);
     for (const [position, { id, src }] of node?.invoke.entries() ?? []) {
       const path = [...(node?.path.flatMap((key) => ['states', key]) ?? []), 'invoke', position, 'input'];
@@ -86,12 +86,12 @@ export class StateFunctions {
     }
   }
 
-  /** The parent of a final state is done. */
+  /** Entering a final state raises the done event of its parent. */
   #reportEnd(state: ChartState, body: Body, scope: Scope): void {
-    const { nodes, results, syntax } = this.#given;
+    const { nodes, results, syntax } = this.#model;
     const parent = state.parent && nodes.get(state.parent);
     const type = `xstate.done.state.${parent?.id}`;
-    if (this.#given.isTable || state.kind !== 'final' || !results.includes(type)) return;
+    if (this.#model.isTable || state.kind !== 'final' || !results.includes(type)) return;
     const path = nodes.get(state)?.path.flatMap((key) => ['states', key]) ?? [];
     const written = syntax.find([...path, 'output'])?.value;
     const output = written === undefined ? undefined : this.#writer.value(written, scope, { kind: 'Output' });
@@ -102,23 +102,23 @@ export class StateFunctions {
   }
 
   #startTimer(state: ChartState, timer: string, body: Body, scope: Scope): void {
-    const declared = this.#given.syntax.findInSetup(['delays', timer]);
-    const isFunction = typeof this.#given.machine.implementations.delays[timer] === 'function';
+    const declared = this.#model.syntax.findInSetup(['delays', timer]);
+    const isFunction = typeof this.#model.machine.implementations.delays[timer] === 'function';
     const length =
       isFunction && declared ? this.#writer.value(declared.value, scope, { kind: 'Delay' }) : undefined;
-    const given = length === undefined ? '' : `, ${length.text}`;
-    body.add(`effects.startTimer(${this.#timer(state, timer)}${given});`, [
+    const delay = length === undefined ? '' : `, ${length.text}`;
+    body.add(`effects.startTimer(${this.#timer(state, timer)}${delay});`, [
       'effects',
       ...(length?.uses ?? []),
     ]);
   }
 
   #timer(state: ChartState, timer: string): string {
-    const node = this.#given.nodes.get(state);
+    const node = this.#model.nodes.get(state);
     return quoted(node === undefined ? timer : timerIn(node, timer));
   }
 
-  /** Adds what happens when one state is entered or left. */
+  /** Adds the statements that enter or leave one state. */
   one(verb: 'enter' | 'exit', state: ChartState, body: Body): void {
     this.#add(verb === 'enter' ? this.#entryOf(state) : this.#exitOf(state), body);
   }
@@ -129,8 +129,8 @@ export class StateFunctions {
       for (const action of state.exit) this.#writer.action(action, body, scope);
       for (const timer of state.timers)
         body.add(`effects.cancelTimer(${this.#timer(state, timer)});`, ['effects']);
-      // The steps of a table stop the work themselves.
-      for (const { id } of (!this.#given.isTable && this.#given.nodes.get(state)?.invoke) || [])
+      // For a table, parallel-step.ts stops the invoked actors itself.
+      for (const { id } of (!this.#model.isTable && this.#model.nodes.get(state)?.invoke) || [])
         body.add(`effects.stop(${quoted(id)});`, ['effects']);
       return body;
     });
@@ -143,7 +143,7 @@ export class StateFunctions {
     const known = this.#written.get(key);
     if (known !== undefined) return known;
     const name = this.#freeName(`exitInside${pascal(domain === undefined ? '' : this.#nameOf(domain))}`);
-    const cases = leavesOf(domain ?? this.#given.chart.root).map((leaf) => {
+    const cases = leavesOf(domain ?? this.#model.chart.root).map((leaf) => {
       const body = new Body();
       const states = lineage(leaf);
       const left = domain === undefined ? states : states.slice(0, states.indexOf(domain));
@@ -168,11 +168,11 @@ export class StateFunctions {
     const locals = localsIn(body).filter((local) => local !== 'context');
     const hasContext = body.uses.has('context') || changesContext;
     const result = changesContext ? this.#types.context : 'void';
-    const given = [
+    const parameters = [
       `${variable}: ${this.#types.state}`,
       this.#writer.parameters(locals, { eventType: this.#types.event }),
     ];
-    const head = `function ${name}(${given.filter((each) => each !== '').join(', ')}): ${result} {`;
+    const head = `function ${name}(${parameters.filter((each) => each !== '').join(', ')}): ${result} {`;
     const start = hasContext ? [`  ${body.changesContext ? 'let' : 'const'} { context } = ${variable};`] : [];
     const end = changesContext ? ['  return context;'] : [];
     this.texts.push([head, ...start, ...body.lines(1), ...end, '}'].join('\n'));
@@ -182,26 +182,26 @@ export class StateFunctions {
     return { body: call, callee: undefined };
   }
 
-  /** More than one statement is worth a function. */
+  /** Writes an entry or exit once. It becomes a function if it has more than one statement. */
   #once(state: ChartState, verb: 'enter' | 'exit', write: (scope: Scope) => Body): Written {
     const key = `${verb} ${state.path}`;
     const known = this.#written.get(key);
     if (known !== undefined) return known;
-    const usual = verb + pascal(this.#nameOf(state));
-    const scope = { owner: usual, eventType: this.#types.event };
+    const preferred = verb + pascal(this.#nameOf(state));
+    const scope = { owner: preferred, eventType: this.#types.event };
     const body = write(scope);
     const written = {
       body,
-      callee: body.statements.length > 1 ? this.#function(usual, body, scope) : undefined,
+      callee: body.statements.length > 1 ? this.#function(preferred, body, scope) : undefined,
     };
     this.#written.set(key, written);
     return written;
   }
 
-  #function(usual: string, body: Body, scope: Scope): Callee {
+  #function(preferred: string, body: Body, scope: Scope): Callee {
     const { changesContext } = body;
     const locals = localsIn(body);
-    const name = this.#freeName(usual);
+    const name = this.#freeName(preferred);
     if (changesContext) body.returnContext();
     const result = changesContext ? this.#types.context : 'void';
     const head = `function ${name}(${this.#writer.parameters(locals, scope)}): ${result} {`;
@@ -215,6 +215,6 @@ export class StateFunctions {
 
   /** 'server': the parameter with the whole state. */
   get #variable(): string {
-    return this.#given.parameter;
+    return this.#model.parameter;
   }
 }

@@ -20,7 +20,7 @@ const ARGUMENTS = [
   'emitted',
 ];
 
-/** The type that setup() gives for the context, the events, the emitted events or the input. */
+/** The type that setup() declares for the context, the events, the emitted events or the input. */
 export function typeInSetup(syntax: ChartSyntax, key: string): Node | undefined {
   const types = syntax.findInSetup(['types']) ?? syntax.find(['types']);
   const whole = types && castIn(types.at);
@@ -37,11 +37,11 @@ function membersOf(type: Node): TypeLiteralNode | InterfaceDeclaration | undefin
   const name = type.getTypeName().getSymbol();
   const [declared] = (name?.getAliasedSymbol() ?? name)?.getDeclarations() ?? [];
   if (Node.isInterfaceDeclaration(declared)) return declared;
-  const meant = Node.isTypeAliasDeclaration(declared) ? declared.getTypeNode() : undefined;
-  return meant && membersOf(meant);
+  const aliased = Node.isTypeAliasDeclaration(declared) ? declared.getTypeNode() : undefined;
+  return aliased && membersOf(aliased);
 }
 
-/** The type of the first context, for a chart that does not give one. */
+/** The inferred type of the initial context, for a chart that does not declare one. */
 export function contextIn(syntax: ChartSyntax): string {
   const written = syntax.find(['context'])?.value;
   const type = Node.isArrowFunction(written) ? written.getReturnType() : written?.getType();
@@ -76,7 +76,7 @@ const KNOWN_NAMES = new Set(
   ).split(' '),
 );
 
-/** False if a type that TypeScript has found mentions others, which generated code would have to import. */
+/** False if an inferred type refers to other types, which generated code would have to import. */
 function hasOnlyKnownNames(type: string): boolean {
   const names = type.replace(/"[^"]*"|'[^']*'/g, '').match(/[A-Za-z_$][\w$]*(?!\w*\??:)/g) ?? [];
   return names.every((name) => KNOWN_NAMES.has(name));
@@ -96,8 +96,10 @@ export function eventNamesIn(node: Node | undefined): readonly (readonly string[
 /** How a chart declares its events. */
 export interface DeclaredEvents {
   readonly names: readonly string[];
-  /** False if some names are members of enums, patterns or types of packages: code then compares texts. */
-  readonly areTexts: boolean;
+  /**
+   * False if some names are members of enums, patterns or types of packages: code then casts them to strings.
+   */
+  readonly areStrings: boolean;
   /** False if there may be events with other names. */
   readonly areAll: boolean;
 }
@@ -111,5 +113,5 @@ export function declaredEvents(syntax: ChartSyntax): DeclaredEvents {
     return names?.isEnumLiteral() || names?.getUnionTypes().some((each) => each.isEnumLiteral());
   });
   const areAll = members.length > 0 && members.every((names) => names.length > 0);
-  return { names: members.flat(), areTexts: !isEnum && (areAll || members.length === 0), areAll };
+  return { names: members.flat(), areStrings: !isEnum && (areAll || members.length === 0), areAll };
 }

@@ -3,24 +3,24 @@
 import type { Guard } from '../../chart/guard.ts';
 import type { Refusal, Refusals } from '../refusal.ts';
 import { Node } from '../source.ts';
-import { orderFor } from './actor-orders.ts';
+import { effectFor } from './actor-effects.ts';
 import { type Body, LOCALS, type Local, list } from './body.ts';
 import { type Applied, type FunctionNode, FunctionReader, isFunction, usesWhole } from './chart-functions.ts';
 import type { Copied, Copier } from './copy-code.ts';
 import { enqueuedBlock } from './enqueued-actions.ts';
 import { layOut, splitAt } from './layout.ts';
-import { givenIn, NamedRules } from './named-rules.ts';
+import { argumentsIn, NamedRules } from './named-rules.ts';
 import type { OuterNames } from './outer-names.ts';
 import type { ProjectSource } from './project-source.ts';
 import { type ChartCode, calleeOf, isBuiltIn, type UsedCode } from './read-code.ts';
 
-/** The place in generated code to which the code of the chart is copied. */
+/** The scope in generated code into which the code of the chart is copied. */
 export interface Scope {
   /** The function that contains it. Helpers are named after it. */
   readonly owner: string;
   /** The type of `event`. */
   readonly eventType: string;
-  /** The name of the context, if it is another one. */
+  /** The name of the context variable, if it is not `context`. */
   readonly context?: string;
   /** The parameter of a named rule: 'token' and 'token: number'. */
   readonly params?: string | undefined;
@@ -49,31 +49,31 @@ export interface WriterOptions {
   readonly outer: OuterNames;
   /** The condition that one of some states is active. */
   readonly stateIn: (call: Node) => Copied;
-  /** Gives a name that the file does not use yet. */
+  /** Returns a name that the file does not use yet. */
   readonly freeName: (name: string) => string;
 }
 
 export class CodeWriter {
   /** The functions for named rules and for code with several statements. */
   readonly functions: string[] = [];
-  readonly #given: WriterOptions;
+  readonly #options: WriterOptions;
   readonly #reader: FunctionReader;
   readonly #named: NamedRules;
   readonly #opaque = new Map<Node, string>();
-  /** The arguments of the function that makes the action which is being written. */
+  /** The arguments of the factory that creates the action currently being written. */
   #parameters: ReadonlyMap<string, Node> = new Map();
 
-  constructor(given: WriterOptions) {
-    this.#given = given;
-    this.#reader = new FunctionReader(given.copier, given.source, given.refusals);
-    this.#named = new NamedRules(given, this, this.#reader);
+  constructor(options: WriterOptions) {
+    this.#options = options;
+    this.#reader = new FunctionReader(options.copier, options.source, options.refusals);
+    this.#named = new NamedRules(options, this, this.#reader);
   }
 
   /** The condition, and the names that it uses. */
   guard(guard: Guard, scope: Scope, isPart = false): Copied {
     if (guard.kind === 'atom') {
       const { text, uses } = this.#atom(guard.name, scope);
-      return { text: isPart && isOpen(text) ? `(${text})` : text, uses };
+      return { text: isPart && needsParentheses(text) ? `(${text})` : text, uses };
     }
     const parts = guard.parts.map((part) => this.guard(part, scope, true));
     const uses = new Set(parts.flatMap((part) => [...part.uses]));
@@ -87,27 +87,30 @@ export class CodeWriter {
   }
 
   #atom(name: string, scope: Scope): Copied {
-    const used = this.#given.code.guards.get(name);
+    const used = this.#options.code.guards.get(name);
     if (used === undefined) return { text: 'true', uses: new Set() };
-    if (calleeOf(used.node) === 'stateIn') return this.#given.stateIn(used.node);
+    if (calleeOf(used.node) === 'stateIn') return this.#options.stateIn(used.node);
     if (used.name === undefined) return this.condition(used.node, scope);
     const { locals, hasParams, name: called } = this.#named.guard(used);
     const params = hasParams ? [this.#paramsOf(used, scope)] : [];
-    const given = locals.map((local) => this.#handOver(local, scope));
-    const text = `${called}(${list(...given, ...params.map((each) => each.text))})`;
+    const args = locals.map((local) => this.#argumentFor(local, scope));
+    const text = `${called}(${list(...args, ...params.map((each) => each.text))})`;
     return { text, uses: new Set([...locals, ...params.flatMap((each) => [...each.uses])]) };
   }
 
-  /** The result of a guard without a name. */
+  /** The expression for an inline guard. */
   condition(node: Node, scope: Scope): Copied {
     return this.#isOpaque(node)
       ? this.#opaqueCall(node, scope, 'Test')
       : this.value(node, scope, { kind: 'Guard', type: 'boolean' });
   }
 
-  /** True for code that stands for a function without being one, such as `Banner.close` or `notify('done')`. */
+  /**
+   * True for an expression that evaluates to a function but cannot be inlined, such as `Banner.close` or
+   * `notify('done')`.
+   */
   #isOpaque(node: Node): boolean {
-    const declared = Node.isIdentifier(node) ? this.#given.outer.meaningOf(node) : node;
+    const declared = Node.isIdentifier(node) ? this.#options.outer.definitionOf(node) : node;
     if (declared === undefined) return true;
     return isFunction(declared) ? usesWhole(declared.getParameters()[0]) : !isBuiltIn(calleeOf(declared));
   }
@@ -115,51 +118,51 @@ export class CodeWriter {
   /** Declares a constant for such code, and calls it as XState does. */
   #opaqueCall(node: Node, { owner, context = 'context' }: Scope, type: 'Work' | 'Test'): Copied {
     const known = this.#opaque.get(node);
-    const name = known ?? this.#given.freeName(`${owner}${type}`);
+    const name = known ?? this.#options.freeName(`${owner}${type}`);
     if (known === undefined) {
-      const { text } = this.#given.copier.copy(node, new Map());
+      const { text } = this.#options.copier.copy(node, new Map());
       this.functions.push(layOut(`const ${name}: ${type} = ${text};`, 0).join('\n'));
       this.#opaque.set(node, name);
     }
-    const given = context === 'context' ? context : `context: ${context}`;
-    return { text: `${name}({ ${given}, event })`, uses: new Set(['context', 'event']) };
+    const args = context === 'context' ? context : `context: ${context}`;
+    return { text: `${name}({ ${args}, event })`, uses: new Set(['context', 'event']) };
   }
 
   refuse(node: Node, { problem, fix }: Pick<Refusal, 'problem' | 'fix'>): void {
-    this.#given.refusals.add(this.#given.source.place(node), problem, fix);
+    this.#options.refusals.add(this.#options.source.location(node), problem, fix);
   }
 
   /** Adds the statements of an action. */
   action(name: string, body: Body, scope: Scope): void {
-    const used = this.#given.code.rules.get(name);
+    const used = this.#options.code.rules.get(name);
     if (used === undefined) return;
     if (used.name === undefined) {
-      this.withGiven(used, () => this.write(used.node, body, scope));
+      this.withArguments(used, () => this.write(used.node, body, scope));
       return;
     }
     const { locals, hasParams, name: called, changesContext } = this.#named.action(used);
     const params = hasParams ? [this.#paramsOf(used, scope)] : [];
-    const given = locals.map((local) => this.#handOver(local, scope));
-    const call = `${called}(${list(...given, ...params.map((each) => each.text))});`;
+    const args = locals.map((local) => this.#argumentFor(local, scope));
+    const call = `${called}(${list(...args, ...params.map((each) => each.text))});`;
     const uses = [...locals, ...params.flatMap((each) => [...each.uses])];
     body.add(changesContext ? `context = ${call}` : call, uses);
   }
 
-  /** Writes an action that a function makes. The arguments of the function replace its parameters. */
-  withGiven<Result>({ given = new Map() }: UsedCode, write: () => Result): Result {
+  /** Writes an action that a factory creates. The factory's arguments replace its parameters. */
+  withArguments<Result>({ args = new Map() }: UsedCode, write: () => Result): Result {
     const before = this.#parameters;
-    const { copier } = this.#given;
-    const texts = [...given].map(([name, node]) => [name, copier.copy(node, new Map()).text] as const);
-    this.#parameters = given;
+    const { copier } = this.#options;
+    const texts = [...args].map(([name, node]) => [name, copier.copy(node, new Map()).text] as const);
+    this.#parameters = args;
     const result = copier.inside(new Map(texts), write);
     this.#parameters = before;
     return result;
   }
 
-  /** Named rules take only events of the chart, not the results of XState. */
-  #handOver(local: Local, { context, eventType }: Scope): string {
+  /** Named rules are typed for the chart's own events, so XState's done and error events need a cast. */
+  #argumentFor(local: Local, { context, eventType }: Scope): string {
     if (local === 'event' && eventType.startsWith("On<'xstate."))
-      return `event as unknown as ${this.#given.types.event}`;
+      return `event as unknown as ${this.#options.types.event}`;
     return local === 'context' ? (context ?? local) : local;
   }
 
@@ -169,13 +172,13 @@ export class CodeWriter {
       : this.value(params, scope, { kind: 'Params' });
   }
 
-  /** The first context, which may be a function of `{ input }`. */
+  /** The initial context, which may be a function of `{ input }`. */
   initial(node: Node): Copied {
-    if (!isFunction(node)) return this.#given.copier.copy(node, new Map());
-    const { context, input } = this.#given.types;
+    if (!isFunction(node)) return this.#options.copier.copy(node, new Map());
+    const { context, input } = this.#options.types;
     const applied = this.#reader.apply(node, { fields: { input: 'input' } });
     if (!applied.isBlock) return applied;
-    const name = this.#given.freeName('initialContext');
+    const name = this.#options.freeName('initialContext');
     const uses = applied.uses.has('input') ? ['input'] : [];
     this.addFunction(
       `function ${name}(${uses.map(() => `input: ${input}`).join('')}): ${context} {`,
@@ -184,20 +187,20 @@ export class CodeWriter {
     return { text: `${name}(${uses.join('')})`, uses: applied.uses };
   }
 
-  /** The result of a chart that has ended, which may be a function of `{ context }`. */
+  /** The output of a chart that has terminated, which may be a function of `{ context }`. */
   output(node: Node): Copied {
     return isFunction(node)
       ? this.#reader.apply(node, { fields: { context: 'context' } })
-      : this.#given.copier.copy(node, new Map());
+      : this.#options.copier.copy(node, new Map());
   }
 
   /** The value of code that may be a function of `{ context, event }`. */
   value(written: Node, scope: Scope, helper: { readonly kind: string; readonly type?: string }): Copied {
     const node = (Node.isIdentifier(written) && this.#parameters.get(written.getText())) || written;
-    const declared = Node.isIdentifier(node) ? this.#given.outer.meaningOf(node) : undefined;
+    const declared = Node.isIdentifier(node) ? this.#options.outer.definitionOf(node) : undefined;
     const called = declared !== undefined && isFunction(declared) ? declared : node;
-    if (!isFunction(called)) return this.#given.copier.copy(called, new Map());
-    const applied = this.#reader.apply(called, givenIn(scope));
+    if (!isFunction(called)) return this.#options.copier.copy(called, new Map());
+    const applied = this.#reader.apply(called, argumentsIn(scope));
     return applied.isBlock ? this.#helper(applied, scope, helper) : applied;
   }
 
@@ -208,7 +211,7 @@ export class CodeWriter {
     { kind, type }: { readonly kind: string; readonly type?: string },
   ): Copied {
     const { owner, params = '', declaration = [] } = scope;
-    const name = this.#given.freeName(`${owner}${kind}`);
+    const name = this.#options.freeName(`${owner}${kind}`);
     const locals = LOCALS.filter((local) => uses.has(local));
     const own = uses.has(params) ? declaration : [];
     const parameters = list(this.parameters(locals, scope), ...own);
@@ -225,7 +228,7 @@ export class CodeWriter {
 
   /** 'context: Lock, event: ServerEvent' */
   parameters(locals: readonly Local[], scope: Pick<Scope, 'eventType'>): string {
-    const { types } = this.#given;
+    const { types } = this.#options;
     const typeOf = {
       context: types.context,
       event: scope.eventType,
@@ -236,26 +239,26 @@ export class CodeWriter {
     return locals.map((local) => `${local}: ${typeOf[local]}`).join(', ');
   }
 
-  /** Adds the statements of an action without a name. */
+  /** Adds the statements of an inline action. */
   write(node: Node, body: Body, scope: Scope): void {
     const called = calleeOf(node);
-    const given = Node.isCallExpression(node) ? node.getArguments() : [];
-    if (isBuiltIn(called)) this.builtIn(called, given, body, scope);
+    const args = Node.isCallExpression(node) ? node.getArguments() : [];
+    if (isBuiltIn(called)) this.builtIn(called, args, body, scope);
     else this.#call(node, body, scope);
   }
 
-  /** Adds the statements of `assign(…)`, `emit(…)` and the other actions that XState has. */
-  builtIn(called: string, given: readonly Node[], body: Body, scope: Scope): void {
-    const [argument] = given;
+  /** Adds the statements of `assign(…)`, `emit(…)` and XState's other built-in actions. */
+  builtIn(called: string, args: readonly Node[], body: Body, scope: Scope): void {
+    const [argument] = args;
     if (called === 'assign' && argument !== undefined) this.#assign(argument, body, scope);
     else if (called === 'emit' && argument !== undefined) {
       const { text, uses } = this.value(argument, scope, {
         kind: 'Message',
-        type: this.#given.types.emitted,
+        type: this.#options.types.emitted,
       });
       body.add(`effects.emit(${text});`, ['effects', ...uses]);
-    } else if (called === 'raise' && argument !== undefined && given.length === 1) {
-      const { text, uses } = this.value(argument, scope, { kind: 'Event', type: this.#given.types.event });
+    } else if (called === 'raise' && argument !== undefined && args.length === 1) {
+      const { text, uses } = this.value(argument, scope, { kind: 'Event', type: this.#options.types.event });
       body.add(`raised.push(${text});`, ['raised', ...uses]);
     } else if (called === 'log') {
       const { text, uses } =
@@ -266,24 +269,24 @@ export class CodeWriter {
     } else if (called === 'enqueueActions' && argument !== undefined && isFunction(argument)) {
       this.#enqueue(argument, body, scope);
     } else {
-      const order = orderFor(called, given, {
+      const effect = effectFor(called, args, {
         value: (node, kind) => this.value(node, scope, { kind }),
-        delay: (name) => this.#given.code.delay(name),
+        delay: (name) => this.#options.code.delay(name),
       });
-      body.add(`${order.text};`, ['effects', ...order.uses]);
+      body.add(`${effect.text};`, ['effects', ...effect.uses]);
     }
   }
 
   #enqueue(argument: FunctionNode, body: Body, scope: Scope): void {
-    const { freeName } = this.#given;
+    const { freeName } = this.#options;
     const name = freeName(`${scope.owner}Actions`);
     const locals = this.enqueueFunction(argument, name, scope);
     body.add(`context = ${name}(${list('context', ...locals)});`, ['context', ...locals]);
   }
 
-  /** Gives what the function needs besides the context. */
+  /** Writes the function, and returns the parameters that it needs besides the context. */
   enqueueFunction(argument: FunctionNode, name: string, scope: Scope): readonly Local[] {
-    const { code, types, copier } = this.#given;
+    const { code, types, copier } = this.#options;
     const block = enqueuedBlock(argument, { code, copier, writer: this, scope: { ...scope, owner: name } });
     const locals = (['event', 'effects', 'raised', 'isActive'] as const).filter((local) =>
       mentions(block, local),
@@ -297,7 +300,7 @@ export class CodeWriter {
     return locals;
   }
 
-  /** A function that only does something, such as `({ event }) => show(event.text)`. */
+  /** A function that is called for its side effects, such as `({ event }) => show(event.text)`. */
   #call(node: Node, body: Body, scope: Scope): void {
     if (this.#isOpaque(node)) {
       const { text, uses } = this.#opaqueCall(node, scope, 'Work');
@@ -310,7 +313,7 @@ export class CodeWriter {
 
   #assign(argument: Node, body: Body, scope: Scope): void {
     if (!Node.isObjectLiteralExpression(argument)) {
-      const type = `Partial<${this.#given.types.context}>`;
+      const type = `Partial<${this.#options.types.context}>`;
       const { text, uses } = this.value(argument, scope, { kind: 'Update', type });
       const [, fields] = /^\{ (.*) \}$/s.exec(text) ?? [];
       body.add(`context = { ...context, ${fields ?? `...${text}`} };`, ['context', ...uses]);
@@ -318,10 +321,10 @@ export class CodeWriter {
     }
     const fields = argument.getProperties().map((property): Copied => {
       if (Node.isSpreadAssignment(property) || Node.isShorthandPropertyAssignment(property))
-        return this.#given.copier.copy(property, new Map());
+        return this.#options.copier.copy(property, new Map());
       const key = property.getNameNode().getText();
       const value = Node.isPropertyAssignment(property) ? property.getInitializerOrThrow() : property;
-      const type = `${this.#given.types.context}['${property.getName()}']`;
+      const type = `${this.#options.types.context}['${property.getName()}']`;
       const { text, uses } = this.value(value, scope, { kind: pascal(property.getName()), type });
       return { text: `${key}: ${text}`, uses };
     });
@@ -333,8 +336,8 @@ export class CodeWriter {
 /** True if the code uses a variable of this name. */
 const mentions = (code: string, name: string) => new RegExp(`(?<![\\w$.'])${name}(?![\\w$':])`).test(code);
 
-/** True if an operator in the text needs brackets around it beside `&&` and `||`. */
-function isOpen(text: string): boolean {
+/** True if the expression needs parentheses as an operand of `&&` or `||`. */
+function needsParentheses(text: string): boolean {
   return text.includes('??') || ['?', '|', '&'].some((operator) => splitAt(text, operator).length > 1);
 }
 

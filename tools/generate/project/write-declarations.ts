@@ -8,19 +8,19 @@ import { contextIn, eventNamesIn, resultType, typeInSetup } from './types-in-set
 import type { TypeNames } from './write-code.ts';
 
 export class DeclarationWriter {
-  readonly #given: ProjectChart;
+  readonly #model: ProjectChart;
   readonly #types: TypeNames;
   readonly #textOf: (type: Node | undefined) => string;
 
   /** `textOf` copies a type, and imports what it needs. */
-  constructor(given: ProjectChart, types: TypeNames, textOf: (type: Node | undefined) => string) {
-    this.#given = given;
+  constructor(model: ProjectChart, types: TypeNames, textOf: (type: Node | undefined) => string) {
+    this.#model = model;
     this.#types = types;
     this.#textOf = textOf;
   }
 
   exported(): readonly string[] {
-    const { chart, syntax, type } = this.#given;
+    const { chart, syntax, type } = this.#model;
     const textOf = (key: string) => {
       const node = typeInSetup(syntax, key);
       return node === undefined ? undefined : this.#textOf(node);
@@ -29,7 +29,7 @@ export class DeclarationWriter {
     const fields = /\bevent\b/.test(syntax.file.getText()) ? '; [field: string]: any' : '';
     const untyped = chart.events.map(({ name }) => `{ type: ${quoted(name)}${fields} }`);
     const events = textOf('events') ?? untyped.join(' | ');
-    const timers = timerNamesOf(this.#given).map(quoted);
+    const timers = timerNamesOf(this.#model).map(quoted);
     return [
       ...layOutType(`export type ${type}Event =`, events, 0),
       ...layOutType(`export type ${type}Emitted =`, textOf('emitted') ?? 'never', 0),
@@ -49,7 +49,7 @@ export class DeclarationWriter {
   }
 
   #valueLines(): readonly string[] {
-    const { chart, isTable } = this.#given;
+    const { chart, isTable } = this.#model;
     if (isTable)
       return [
         ...valueLines('readonly value:', chart.root, 1),
@@ -61,8 +61,8 @@ export class DeclarationWriter {
   }
 
   #lastLines(): readonly string[] {
-    if (this.#given.isTable) return ['  readonly last: Readonly<Record<string, readonly string[]>>;'];
-    const fields = this.#given.remembered.flatMap((state) => {
+    if (this.#model.isTable) return ['  readonly last: Readonly<Record<string, readonly string[]>>;'];
+    const fields = this.#model.remembered.flatMap((state) => {
       const values = leavesOf(state).map(({ path }) => quoted(path));
       return layOutType(`readonly ${propertyName(state.path)}?:`, values.join(' | '), 2);
     });
@@ -71,7 +71,7 @@ export class DeclarationWriter {
   }
 
   #outputLines(): readonly string[] {
-    const { syntax } = this.#given;
+    const { syntax } = this.#model;
     if (syntax.find(['output']) === undefined) return [];
     const type = this.#textOf(typeInSetup(syntax, 'output')) || 'unknown';
     return ['  /** When the chart has ended. */', ...layOutType('readonly output?:', type, 1)];
@@ -79,7 +79,7 @@ export class DeclarationWriter {
 
   /** The results that XState reports as events. */
   #resultLines(): readonly string[] {
-    const { type, results, syntax, machine } = this.#given;
+    const { type, results, syntax, machine } = this.#model;
     if (results.length === 0) return [];
     const types = results.map((event) => {
       const value = resultType(syntax, event, machine);
@@ -91,7 +91,7 @@ export class DeclarationWriter {
 
   /** Short names for types, if the code uses them. */
   aliases(code: string): readonly string[] {
-    const { type } = this.#given;
+    const { type } = this.#model;
     const all = [
       [/\bReceived\b/, `type Received = ${type}Event | ${type}Result;`],
       [/\bOn</, `type On<Type extends ${this.#typeOfNames}> = ${this.#eventOfType}`],
@@ -112,14 +112,14 @@ export class DeclarationWriter {
 
   get #typeOfNames(): string {
     const names = `${this.#types.received}['type']`;
-    return this.#given.hasTextEvents ? names : 'string';
+    return this.#model.hasStringEvents ? names : 'string';
   }
 
-  /** An event whose `type` has several values is the event for each of them. */
+  /** The definition of `On<Type>`. An event whose `type` is a union matches each of its members. */
   get #eventOfType(): string {
     const { received } = this.#types;
-    const names = eventNamesIn(typeInSetup(this.#given.syntax, 'events'));
-    const isEnum = !this.#given.hasTextEvents;
+    const names = eventNamesIn(typeInSetup(this.#model.syntax, 'events'));
+    const isEnum = !this.#model.hasStringEvents;
     if (!isEnum && names.every((each) => each.length < 2)) return `Extract<${received}, { type: Type }>;`;
     return [
       `${received} extends infer Event`,

@@ -1,4 +1,4 @@
-/** Writes one function per list of branches, and the choice between them by the active state. */
+/** Writes one function per list of branches, and the dispatch on the active state. */
 
 import {
   type BranchList,
@@ -25,7 +25,7 @@ interface Handler {
 }
 
 export interface HandlerOptions {
-  readonly given: ProjectChart;
+  readonly model: ProjectChart;
   readonly writer: CodeWriter;
   readonly states: StateWriter;
   readonly types: TypeNames;
@@ -45,16 +45,16 @@ export class HandlerWriter {
   }
 
   /**
-   * The statements that react to a trigger: they return the new state. `eventOf` gives the code of the event,
-   * for the id of the state that handles it.
+   * The statements that handle a trigger and return the new state. `eventOf` returns the code of the event,
+   * given the id of the state that handles it.
    */
   choice(trigger: Trigger, eventOf: (id: string) => string, uses: Set<string>): readonly string[] {
-    const { chart } = this.#options.given;
+    const { chart } = this.#options.model;
     const groups = new Map<string, ChartState[]>();
     for (const leaf of leavesOf(chart.root)) {
       const owner = lineage(leaf).find((state) => listOf(state, trigger) !== undefined);
-      const event = eventOf((owner && this.#options.given.nodes.get(owner)?.id) ?? '');
-      // Timers and invoked work run only while the state that has started them is active.
+      const event = eventOf((owner && this.#options.model.nodes.get(owner)?.id) ?? '');
+      // Timers and invoked actors run only while the state that started them is active.
       const isBound =
         trigger.kind === 'after' || (trigger.kind === 'on' && /^xstate\.\w+\.actor\./.test(trigger.event));
       const isOver = (isBound && owner === undefined) || endsChart(leaf);
@@ -66,7 +66,7 @@ export class HandlerWriter {
 
   /** All lists that XState tries, up to the first that always has a branch. */
   #chainOf(leaf: ChartState, trigger: Trigger): readonly BranchList[] {
-    const { exclusions } = this.#options.given.chart;
+    const { exclusions } = this.#options.model.chart;
     const all = lineage(leaf).flatMap((state) => {
       const lists = listsFor(state, trigger);
       // Two states may wait for timers of the same name. Only the one that runs counts.
@@ -94,8 +94,8 @@ export class HandlerWriter {
     }
     const { name, locals, needsState } = this.#handler(chain);
     for (const local of locals) if (local !== 'event' || /^event\b/.test(event)) uses.add(local);
-    const given = locals.map((local) => (local === 'event' ? event : local));
-    return `${name}(${[...(needsState ? ['state'] : []), ...given].join(', ')})`;
+    const args = locals.map((local) => (local === 'event' ? event : local));
+    return `${name}(${[...(needsState ? ['state'] : []), ...args].join(', ')})`;
   }
 
   #handler(chain: readonly BranchList[]): Handler {
@@ -104,10 +104,10 @@ export class HandlerWriter {
     if (known !== undefined) return known;
     const { freeName } = this.#options;
     const [list, ...next] = chain as [BranchList, ...BranchList[]];
-    const name = freeName(nameOf(list, this.#options.given));
+    const name = freeName(nameOf(list, this.#options.model));
     const scope: Scope = {
       owner: name,
-      eventType: eventTypeOf(list.trigger, this.#options.given, this.#options.types),
+      eventType: eventTypeOf(list.trigger, this.#options.model, this.#options.types),
     };
     const handler = this.#write(list, next, scope);
     this.#handlers.set(key, handler);
@@ -118,12 +118,12 @@ export class HandlerWriter {
     const { states, writer } = this.#options;
     const variable = this.#variable;
     const body = new Body();
-    let isOpen = true;
+    let fallsThrough = true;
     for (const branch of branches) {
-      if (!isOpen) break;
+      if (!fallsThrough) break;
       if (branch.guard === undefined) {
         states.transition(branch, body, scope, 0);
-        isOpen = false;
+        fallsThrough = false;
       } else {
         const { text, uses } = writer.guard(branch.guard, scope);
         body.add(`if (${text}) {`, uses);
@@ -131,7 +131,7 @@ export class HandlerWriter {
         body.add('}');
       }
     }
-    if (isOpen) {
+    if (fallsThrough) {
       const rest = this.#reaction(next, 'event', body.uses).replace(/\bstate\b/, variable);
       body.add(`return ${rest};`, [variable]);
     }
@@ -143,7 +143,7 @@ export class HandlerWriter {
     return { name: scope.owner, locals, needsState: body.uses.has(variable) || body.uses.has('context') };
   }
 
-  /** The parameter is taken apart if only the context is needed. */
+  /** The parameter is destructured if only the context is needed. */
   #print(body: Body, locals: readonly Local[], scope: Scope): string {
     const { types } = this.#options;
     const variable = this.#variable;
@@ -161,7 +161,7 @@ export class HandlerWriter {
   }
 
   get #variable(): string {
-    return this.#options.given.parameter;
+    return this.#options.model.parameter;
   }
 }
 

@@ -1,28 +1,28 @@
-/** Writes a chart with parallel states as a table, which the steps in parallel.ts read. */
+/** Writes a chart with parallel states as a table, which parallel.ts interprets. */
 
 import type { AnyStateNode } from 'xstate';
 import { type Branch, type BranchList, type ChartState, listOf } from '../chart.ts';
 import { Body } from './body.ts';
-import { deepen } from './layout.ts';
+import { indentBy } from './layout.ts';
 import { nodesIn, type ProjectChart, propertyName, quoted, timerIn } from './model.ts';
 import type { StateFunctions } from './state-functions.ts';
 import type { CodeWriter, Scope, TypeNames } from './write-code.ts';
 import { eventTypeOf, nameOf } from './write-handlers.ts';
 
 export interface ParallelOptions {
-  readonly given: ProjectChart;
+  readonly model: ProjectChart;
   readonly writer: CodeWriter;
   readonly functions: StateFunctions;
   readonly types: TypeNames;
 }
 
-/** What generated functions take from their argument, in this order. */
-const given = ['context', 'event', 'effects', 'raised', 'isActive'];
+/** The fields that generated functions destructure from their argument, in this order. */
+const FIELDS = ['context', 'event', 'effects', 'raised', 'isActive'];
 const WIDTH = 100;
 
 /** The statement that declares the chart. `delays` is the code of its delays. */
 export function writeParallel(options: ParallelOptions, delays: string): string {
-  const { variable, type, machine } = options.given;
+  const { variable, type, machine } = options.model;
   const { context, event, received, input, state } = options.types;
   const bundle = `{ context: ${context}; event: ${event}; emitted: ${type}Emitted; received: ${received} }`;
   const writer = new ParallelWriter(options);
@@ -49,18 +49,18 @@ class ParallelWriter {
 
   constructor(options: ParallelOptions) {
     this.#options = options;
-    this.#states = new Map([...options.given.nodes].map(([state, node]) => [node, state]));
+    this.#states = new Map([...options.model.nodes].map(([state, node]) => [node, state]));
   }
 
   context(): readonly string[] {
-    const written = this.#options.given.syntax.find(['context'])?.value;
+    const written = this.#options.model.syntax.find(['context'])?.value;
     if (written === undefined) return ['context: () => ({})'];
     const { text, uses } = this.#options.writer.initial(written);
     return `context: (${[...uses].includes('input') ? 'input' : ''}) => ${bracketed(text)}`.split('\n');
   }
 
   output(): readonly (readonly string[])[] {
-    const written = this.#options.given.syntax.find(['output'])?.value;
+    const written = this.#options.model.syntax.find(['output'])?.value;
     if (written === undefined) return [];
     const { text } = this.#options.writer.output(written);
     return [`output: (${text.includes('context') ? 'context' : ''}) => ${bracketed(text)}`.split('\n')];
@@ -78,7 +78,7 @@ class ParallelWriter {
     functions.one('exit', state, exit);
     const initial = node.type === 'compound' ? node.initial.target[0] : undefined;
     const ids = node.invoke.map(({ id }) => quoted(id));
-    const scope = { owner: nameOf({ source: state }, this.#options.given), eventType: types.event };
+    const scope = { owner: nameOf({ source: state }, this.#options.model), eventType: types.event };
     const parts = [
       ...names,
       ...(state.kind === 'parallel' || state.kind === 'final' ? [[`type: '${state.kind}'`]] : []),
@@ -93,8 +93,8 @@ class ParallelWriter {
   }
 
   #lists(state: ChartState, node: AnyStateNode): readonly (readonly string[])[] {
-    const { events } = this.#options.given.chart;
-    const known = [...events.map(({ name }) => name), ...this.#options.given.results];
+    const { events } = this.#options.model.chart;
+    const known = [...events.map(({ name }) => name), ...this.#options.model.results];
     const on = state.lists.flatMap(({ trigger, ...list }) =>
       trigger.kind === 'on' ? [{ name: trigger.event, list: { ...list, trigger } }] : [],
     );
@@ -119,8 +119,8 @@ class ParallelWriter {
   }
 
   #list(list: BranchList): readonly string[] {
-    const { given: chart, types } = this.#options;
-    const scope = { owner: nameOf(list, chart), eventType: eventTypeOf(list.trigger, chart, types) };
+    const { model, types } = this.#options;
+    const scope = { owner: nameOf(list, model), eventType: eventTypeOf(list.trigger, model, types) };
     return group(
       '[',
       list.branches.map((branch) => this.#transition(branch, scope)),
@@ -147,11 +147,11 @@ class ParallelWriter {
     return group('{', parts, '}');
   }
 
-  /** Of a final state. */
+  /** The output of a final state. */
   #result(node: AnyStateNode, scope: Scope): readonly (readonly string[])[] {
     const path = node.path.flatMap((key) => ['states', key]);
     const written =
-      node.type === 'final' ? this.#options.given.syntax.find([...path, 'output'])?.value : undefined;
+      node.type === 'final' ? this.#options.model.syntax.find([...path, 'output'])?.value : undefined;
     if (written === undefined) return [];
     const body = new Body();
     const { text, uses } = this.#options.writer.value(written, scope, { kind: 'Output' });
@@ -174,9 +174,9 @@ function functionParts(name: string, body: Body): readonly (readonly string[])[]
   if (body.statements.length === 0) return [];
   if (body.changesContext) body.returnContext();
   const [only, ...others] = body.statements;
-  const uses = given.filter((each) => body.uses.has(each) || (each === 'context' && body.changesContext));
+  const uses = FIELDS.filter((each) => body.uses.has(each) || (each === 'context' && body.changesContext));
   const parameter = uses.length === 0 ? '' : `{ ${uses.join(', ')} }`;
-  // Other calls may give a value, which would become the context.
+  // Other calls may return a value, which would become the context.
   const result =
     others.length === 0 ? /^(?:return (?=.)|(?=effects\.))([^\n]*);$/.exec(only?.text ?? '')?.[1] : undefined;
   const arrow = `${name}: (${parameter}) => ${bracketed(result ?? '')}`;
@@ -184,7 +184,7 @@ function functionParts(name: string, body: Body): readonly (readonly string[])[]
   return [[`${name}: (${parameter}) => {`, ...body.lines(1), '}']];
 }
 
-/** An object as the result of an arrow function needs brackets around it. */
+/** An object as the result of an arrow function needs parentheses. */
 const bracketed = (text: string) => (text.startsWith('{') ? `(${text})` : text);
 
 function named(name: string, [first = '', ...others]: readonly string[]): readonly string[] {
@@ -202,5 +202,5 @@ function group(
   const line = `${start}${space}${parts.flat().join(', ')}${space}${end}`;
   if (!isOpen && parts.every(({ length }) => length === 1) && line.length < WIDTH - 10) return [line];
   const inner = parts.flatMap((lines) => [...lines.slice(0, -1), `${lines.at(-1)},`]);
-  return [start, ...inner.flatMap((each) => deepen(each, 1)), end];
+  return [start, ...inner.flatMap((each) => indentBy(each, 1)), end];
 }

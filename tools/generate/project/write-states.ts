@@ -1,4 +1,4 @@
-/** Writes what happens when states are entered and left, and when a transition is taken. */
+/** Writes transitions: the exit actions, the transition's actions, the entry actions and the new state. */
 
 import { type Branch, type ChartState, endsChart, leavesOf, lineage } from '../chart.ts';
 import { activeLeaves, initialPlan, type Plan, planOf } from '../plan.ts';
@@ -23,19 +23,19 @@ interface Next {
 }
 
 export class StateWriter {
-  readonly #given: ProjectChart;
+  readonly #model: ProjectChart;
   readonly #writer: CodeWriter;
   readonly #functions: StateFunctions;
 
-  constructor({ given, writer }: StateOptions, functions: StateFunctions) {
-    this.#given = given;
+  constructor({ model, writer }: StateOptions, functions: StateFunctions) {
+    this.#model = model;
     this.#writer = writer;
     this.#functions = functions;
   }
 
-  /** Adds the statements that enter the initial states. Gives the code of the first value. */
+  /** Adds the statements that enter the initial states. Returns the code of the initial state value. */
   start(body: Body): string {
-    const { chart } = this.#given;
+    const { chart } = this.#model;
     const plan = initialPlan(chart.root);
     this.#functions.enter(plan, body);
     return quoted(plan.leaf.path);
@@ -44,17 +44,17 @@ export class StateWriter {
   /** Adds a transition, and returns the new state from the function. */
   transition(branch: Branch, body: Body, scope: Scope, depth: number): void {
     const { remembered, target } = branch;
-    const places = remembered?.isDeep ? leavesOf(remembered.state) : (remembered?.state.children ?? []);
-    // A transition that leaves the state first remembers where it was.
+    const candidates = remembered?.isDeep ? leavesOf(remembered.state) : (remembered?.state.children ?? []);
+    // If the transition leaves the history state's parent, the history is recorded before it is read.
     const isLeft = activeLeaves(branch).some(
       (leaf) => remembered !== undefined && planOf(branch, leaf).left.includes(remembered.state),
     );
     const memory = isLeft ? `lastOf(${this.#variable})` : `${this.#variable}.last`;
-    for (const place of places.filter((each) => each !== target)) {
+    for (const candidate of candidates.filter((each) => each !== target)) {
       const last = `${memory}${member(remembered?.state.path ?? '')}`;
-      const tests = leavesOf(place).map(({ path }) => `${last} === ${quoted(path)}`);
+      const tests = leavesOf(candidate).map(({ path }) => `${last} === ${quoted(path)}`);
       body.add(`if (${tests.join(' || ')}) {`, [this.#variable], depth);
-      this.#move({ ...branch, target: place }, body, scope, depth + 1);
+      this.#move({ ...branch, target: candidate }, body, scope, depth + 1);
       body.add('}', [], depth);
     }
     this.#move(branch, body, scope, depth);
@@ -82,16 +82,18 @@ export class StateWriter {
     for (const action of branch.actions) this.#writer.action(action, phases.act, scope);
     if (plan !== undefined) this.#functions.enter(this.#withRemembered(branch, plan), phases.enter);
     if (scope.eventType.startsWith("On<'xstate."))
-      for (const phase of [phases.leave, phases.enter]) phase.castEvent(`${this.#given.type}Event`);
+      for (const phase of [phases.leave, phases.enter]) phase.castEvent(`${this.#model.type}Event`);
     return phases;
   }
 
-  /** XState enters all states on the way from a history state, also those that were not left. */
+  /**
+   * XState enters all states between a history state's parent and the target, even those that were not left.
+   */
   #withRemembered({ remembered, target }: Branch, plan: Plan): Plan {
     if (remembered === undefined || target === undefined) return plan;
     const states = lineage(target);
-    const way = states.slice(0, states.indexOf(remembered.state));
-    const entered = [...new Set([...way, ...plan.entered])].sort((one, other) => one.order - other.order);
+    const between = states.slice(0, states.indexOf(remembered.state));
+    const entered = [...new Set([...between, ...plan.entered])].sort((one, other) => one.order - other.order);
     return { ...plan, entered };
   }
 
@@ -101,22 +103,22 @@ export class StateWriter {
       inner.add(`return ${variable};`, [variable]);
       return;
     }
-    const output = endsChart(leaf ?? this.#given.chart.root) ? this.#output() : [];
-    const remembers = plans.some(({ left }) => left.some((state) => this.#given.remembered.includes(state)));
-    const isWhole = branch.target === undefined || this.#given.remembered.length > 0;
+    const output = endsChart(leaf ?? this.#model.chart.root) ? this.#output() : [];
+    const remembers = plans.some(({ left }) => left.some((state) => this.#model.remembered.includes(state)));
+    const isWhole = branch.target === undefined || this.#model.remembered.length > 0;
     const value = branch.target === undefined ? [] : [`value: ${quoted(leaf?.path ?? '')}`];
     const last = remembers ? [`last: lastOf(${variable})`] : [];
     if (isWhole) inner.uses.add(variable);
     const rest = isWhole ? [`...${variable}`] : [];
     const fields = (context: string) => [...rest, ...value, field(context), ...last, ...output];
-    // The result is computed from the new context, so that cannot move into the object.
+    // The output reads the new context, so the assignment cannot be inlined into the returned object.
     if (output.length > 0) inner.add(`return { ${fields('context').join(', ')} };`, ['context']);
     else inner.returnContext((context) => `{ ${fields(context).join(', ')} }`);
   }
 
-  /** The result of the whole chart. */
+  /** The output of the whole chart. */
   #output(): readonly string[] {
-    const written = this.#given.syntax.find(['output'])?.value;
+    const written = this.#model.syntax.find(['output'])?.value;
     if (written === undefined) return [];
     const { text } = this.#writer.output(written);
     return [`output: ${text}`];
@@ -124,7 +126,7 @@ export class StateWriter {
 
   /** 'server': the parameter with the whole state. */
   get #variable(): string {
-    return this.#given.parameter;
+    return this.#model.parameter;
   }
 }
 

@@ -1,15 +1,15 @@
-/** Writes `start` and `step`, and the functions that continue until no transition is open. */
+/** Writes `start` and `step`, and the functions that continue until no transition is enabled. */
 
 import { type Trigger, timersOf } from '../chart.ts';
 import { Body, LOCALS, type Local } from './body.ts';
-import { deepen, layOut } from './layout.ts';
+import { indentBy, layOut } from './layout.ts';
 import { type ProjectChart, quoted, timerName } from './model.ts';
 import type { CodeWriter, TypeNames } from './write-code.ts';
 import type { HandlerWriter } from './write-handlers.ts';
 import type { StateWriter } from './write-states.ts';
 
 export interface StepOptions {
-  readonly given: ProjectChart;
+  readonly model: ProjectChart;
   readonly types: TypeNames;
   readonly writer: CodeWriter;
   readonly states: StateWriter;
@@ -53,12 +53,12 @@ class StepWriter {
     const raises = [uses, alwaysUses, start.uses].some((each) => each.has('raised'));
     if (!this.#hasAlways && !raises) {
       const parameters = uses.has('effects') ? 'state, event, effects' : 'state, event';
-      const step = [`  step(${parameters}) {`, ...react.flatMap((line) => deepen(line, 2)), '  },'];
+      const step = [`  step(${parameters}) {`, ...react.flatMap((line) => indentBy(line, 2)), '  },'];
       return { functions: [], methods: [...this.#plainStart(start, value), ...step] };
     }
     const reacting = this.#function('react', 'Takes one transition.', new Set([...uses, 'event']), react);
-    const asking = 'Takes the eventless transition that is open, if there is one.';
-    const eventless = this.#hasAlways ? this.#function('always', asking, alwaysUses, always) : undefined;
+    const comment = 'Takes the enabled eventless transition, if there is one.';
+    const eventless = this.#hasAlways ? this.#function('always', comment, alwaysUses, always) : undefined;
     return {
       functions: [
         reacting.text,
@@ -77,7 +77,7 @@ class StepWriter {
   }
 
   get #hasAlways(): boolean {
-    return this.#options.given.chart.branches.some(({ trigger }) => trigger.kind === 'always');
+    return this.#options.model.chart.branches.some(({ trigger }) => trigger.kind === 'always');
   }
 
   #eventless(uses: Set<string>): readonly string[] {
@@ -90,9 +90,9 @@ class StepWriter {
 
   /** The statements that react to timers and events. */
   #reaction(uses: Set<string>): readonly string[] {
-    const { given } = this.#options;
+    const { model } = this.#options;
     const nothing = 'return state;';
-    const timers = timersOf(given.chart);
+    const timers = timersOf(model.chart);
     const lines = timers.flatMap((timer) => {
       const test =
         timers.length === 1 ? "typeof event === 'string'" : `event === ${quoted(timerName(timer))}`;
@@ -102,7 +102,7 @@ class StepWriter {
       return only === nothing && timers.length > 1 ? [] : [`if (${test}) ${only}`];
     });
     if (timers.length !== 1) lines.push(`if (typeof event === 'string') ${nothing}`);
-    const events = [...given.chart.events.map(({ name }) => name), ...given.results];
+    const events = [...model.chart.events.map(({ name }) => name), ...model.results];
     const choices = events.map((event) => ({
       event,
       choice: this.#choice({ kind: 'on', event }, uses),
@@ -110,7 +110,7 @@ class StepWriter {
     // An event of another version, or one that only a wildcard handles.
     const other = this.#choice({ kind: 'on', event: '' }, uses);
     const handled = choices.filter(({ choice }) => choice.join() !== other.join());
-    lines.push(`switch (event.type${given.hasTextEvents ? '' : ' as string'}) {`);
+    lines.push(`switch (event.type${model.hasStringEvents ? '' : ' as string'}) {`);
     for (const { event, choice } of handled)
       lines.push(`  case ${quoted(event)}:`, ...choice.map((line) => `    ${line}`));
     lines.push('  default:', ...other.map((line) => `    ${line}`));
@@ -121,20 +121,20 @@ class StepWriter {
     return this.#options.handlers.choice(trigger, (id) => this.#eventText(trigger, id), uses);
   }
 
-  /** XState gives an event to the actions of a timer, too. */
+  /** XState also passes an event to the actions of a timer. */
   #eventText(trigger: Trigger, id: string): string {
-    const { hasTextEvents, undeclared } = this.#options.given;
+    const { hasStringEvents, undeclared } = this.#options.model;
     const isTyped = trigger.kind === 'on' && trigger.event !== '' && !undeclared.includes(trigger.event);
-    if (isTyped && !hasTextEvents) return `event as On<${quoted(trigger.event)}>`;
+    if (isTyped && !hasStringEvents) return `event as On<${quoted(trigger.event)}>`;
     if (trigger.kind !== 'after') return 'event';
     const type = quoted(`xstate.after.${trigger.timer}.${id}`);
     return `{ type: ${type} } as unknown as ${this.#options.types.event}`;
   }
 
-  /** Adds the statements that create the first state, and gives its value. */
+  /** Adds the statements that create the initial state, and returns its value. */
   #start(body: Body): string {
-    const { given, writer, states, types } = this.#options;
-    const written = given.syntax.find(['context'])?.value;
+    const { model, writer, states, types } = this.#options;
+    const written = model.syntax.find(['context'])?.value;
     const initial = written === undefined ? { text: '{}', uses: [] } : writer.initial(written);
     body.add(`context = ${initial.text};`, initial.uses);
     const entries = new Body();
@@ -158,7 +158,7 @@ class StepWriter {
   }
 
   #state(value: string, context: string): string {
-    const last = this.#options.given.remembered.length > 0 ? ', last: {}' : '';
+    const last = this.#options.model.remembered.length > 0 ? ', last: {}' : '';
     return `{ value: ${value}, ${context === 'context' ? context : `context: ${context}`}${last} }`;
   }
 
@@ -181,13 +181,15 @@ class StepWriter {
     const others = writer.parameters(locals, { eventType: `${types.received} | string` });
     const parameters = [`state: ${types.state}`, others].filter((each) => each !== '').join(', ');
     const head = layOut(`function ${name}(${parameters}): ${types.state} {`, 0);
-    const text = [`/** ${comment} */`, ...head, ...lines.flatMap((line) => deepen(line, 1)), '}'].join('\n');
+    const text = [`/** ${comment} */`, ...head, ...lines.flatMap((line) => indentBy(line, 1)), '}'].join(
+      '\n',
+    );
     return { text, call: (state) => `${name}(${[state, ...locals].join(', ')})` };
   }
 
   #settle({ reacting, eventless, raises }: Settling): string {
-    const { given, writer, types } = this.#options;
-    const name = given.parameter;
+    const { model, writer, types } = this.#options;
+    const name = model.parameter;
     const parameters = `${name}: ${types.state}, ${writer.parameters(settled(raises), { eventType: '' })}`;
     const next = raises
       ? [
@@ -203,7 +205,7 @@ class StepWriter {
       raises ? 'if (hasChanged) continue;' : 'if (!hasChanged) return state;',
     ];
     return [
-      '/** Goes on until no transition is open that needs no event from outside. */',
+      '/** Takes eventless transitions and processes raised events until the state is stable. */',
       ...layOut(`function settle(${parameters}): ${types.state} {`, 0),
       `  let state = ${name};`,
       '  for (;;) {',
@@ -215,9 +217,9 @@ class StepWriter {
 
   #settlingMethods(start: Body, value: string, { reacting, raises }: Settling): readonly string[] {
     const { types } = this.#options;
-    const given = settled(raises).join(', ');
+    const args = settled(raises).join(', ');
     const input = start.uses.has('input') ? 'input' : '_input';
-    start.returnContext((context) => `settle(${this.#state(value, context)}, ${given})`);
+    start.returnContext((context) => `settle(${this.#state(value, context)}, ${args})`);
     const queue = raises ? [`    const raised: ${types.received}[] = [];`] : [];
     return [
       `  start(${input}, effects) {`,
@@ -226,7 +228,7 @@ class StepWriter {
       '  },',
       '  step(state, event, effects) {',
       ...queue,
-      `    return settle(${reacting.call('state')}, ${given});`,
+      `    return settle(${reacting.call('state')}, ${args});`,
       '  },',
     ];
   }

@@ -8,17 +8,17 @@ import { type ProjectChart, propertyName, quoted, timerIn } from './model.ts';
 import type { TypeNames } from './write-code.ts';
 
 export class TableWriter {
-  readonly #given: ProjectChart;
+  readonly #model: ProjectChart;
   readonly #types: TypeNames;
 
-  constructor(given: ProjectChart, types: TypeNames) {
-    this.#given = given;
+  constructor(model: ProjectChart, types: TypeNames) {
+    this.#model = model;
     this.#types = types;
   }
 
   /** The function for branches that only give a reason. */
   ignored(): string {
-    const { type, parameter: name } = this.#given;
+    const { type, parameter: name } = this.#model;
     const { state } = this.#types;
     return [
       '/** The reason is in the chart. */',
@@ -29,12 +29,12 @@ export class TableWriter {
     ].join('\n');
   }
 
-  /** The function that remembers states for history states. */
+  /** The function that records the history for history states. */
   lastOf(): string {
-    const { remembered } = this.#given;
+    const { remembered } = this.#model;
     const { state } = this.#types;
     // A state can be inside several states with a history.
-    const leaves = leavesOf(this.#given.chart.root).map((leaf) => {
+    const leaves = leavesOf(this.#model.chart.root).map((leaf) => {
       const keys = remembered
         .filter((outer) => lineage(leaf).includes(outer))
         .map(({ path }) => propertyName(path));
@@ -55,7 +55,7 @@ export class TableWriter {
 
   /** A table of tags, if the chart has any. */
   tags(): readonly string[] {
-    const { chart, nodes, variable, isTable } = this.#given;
+    const { chart, nodes, variable, isTable } = this.#model;
     const ownTags = (state: ChartState) => nodes.get(state)?.tags ?? [];
     if (chart.states.every((state) => ownTags(state).length === 0)) return [];
     // Several leaves can be active in a table, so each state has only its own tags there.
@@ -70,7 +70,7 @@ export class TableWriter {
   }
 
   delays(): string {
-    const { chart, syntax, nodes } = this.#given;
+    const { chart, syntax, nodes } = this.#model;
     const timers = chart.states.flatMap((state) => {
       const node = nodes.get(state);
       return node === undefined ? [] : state.timers.map((timer) => ({ timer, name: timerIn(node, timer) }));

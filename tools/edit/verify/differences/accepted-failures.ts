@@ -6,7 +6,7 @@ import type { Change, Difference } from './difference.ts';
 
 export const ACCEPTED_FAILURES = 'test/paper/accepted-differences.txt';
 
-const header = `# Tests that are expected to fail with this protocol, and the values that differ: expected → actual.
+const header = `# Tests that are expected to fail, and the values that differ: expected → actual.
 # Each must fail in exactly this way. \`npm run verify -- --accept\` writes this file.
 `;
 

@@ -1,6 +1,6 @@
 /**
- * Reads untrusted bytes. The first error is kept in `refusal`, and later reads give empty values. So a
- * decoder checks for errors once, and not after each field.
+ * Reads untrusted bytes. The first error is kept in `refusal`, and later reads return empty values, so a
+ * decoder checks for errors once rather than after each field.
  */
 
 import { type MessageRefusal, type RefusalReason, refusedWithin } from './message-refusal.ts';
@@ -8,7 +8,7 @@ import { readUtf8 } from './utf8.ts';
 
 const NOTHING = new Uint8Array(0);
 
-/** Bytes [start, end) as a number of 32 bits. */
+/** A 32-bit checksum of the bytes [start, end). */
 export type Checksum = (bytes: Uint8Array, start: number, end: number) => number;
 
 export class ByteReader {
@@ -26,8 +26,8 @@ export class ByteReader {
   }
 
   /**
-   * Gives the result of `read` for the bytes [offset, end), or the refusal. `read` may give null only after a
-   * refusal. Releases the bytes.
+   * Returns the result of `read` for the bytes [offset, end), or the refusal. `read` may return null only
+   * after a refusal. Afterwards the reader no longer references the bytes.
    */
   whole<T>(source: Uint8Array, offset: number, end: number, read: () => T | null): T | MessageRefusal {
     this.open(source, offset, end);
@@ -118,7 +118,7 @@ export class ByteReader {
     return value;
   }
 
-  /** Passes over bytes, and gives their number. */
+  /** Skips a length-prefixed byte string, and returns its length. */
   skipBlob(field: string, maxBytes: number): number {
     const byteLength = this.byteLength(field, maxBytes);
     this.at += byteLength;
@@ -136,7 +136,7 @@ export class ByteReader {
   }
 
   /**
-   * Starts a sealed record: checks its length and checksum, and limits reading to it. Gives the previous
+   * Starts a sealed record: checks its length and checksum, and limits reading to it. Returns the previous
    * limit.
    */
   openSeal(checksum: Checksum): number {
@@ -165,14 +165,17 @@ export class ByteReader {
     if (this.at < this.end) this.refuse('trailingBytes', '', this.at, `${this.remaining} bytes too many.`);
   }
 
-  /** Keeps the first refusal and stops reading. Gives 0. */
+  /** Keeps the first refusal and stops reading. Returns 0. */
   refuse(reason: RefusalReason, field: string, offset: number, detail: string): 0 {
     this.refused ??= { type: 'MessageRefusal', reason, field, offset, detail };
     this.end = this.at;
     return 0;
   }
 
-  /** Adds the refusal of a rule of the specification for the record that began at `start`. */
+  /**
+   * Records that a rule of the specification rejects the record that began at `start`, unless `detail` is
+   * null.
+   */
   refuseImpossible(start: number, detail: string | null): void {
     if (detail !== null) this.refuse('impossible', '', start, detail);
   }

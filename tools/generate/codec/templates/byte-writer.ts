@@ -69,8 +69,8 @@ export class ByteWriter {
   }
 
   /**
-   * A safe integer >= 0 in 1 to 8 bytes. Each byte has 7 bits, the lowest first, and all but the last have
-   * the high bit set.
+   * A safe integer >= 0 as a varint of 1 to 8 bytes: 7 bits per byte, the lowest first. All bytes but the
+   * last have the high bit set.
    */
   integer(value: number): void {
     this.reserve(8);
@@ -90,7 +90,7 @@ export class ByteWriter {
     this.u8(value ? 1 : 0);
   }
 
-  /** UTF-8 after its length in bytes. A lone surrogate is written as U+FFFD. */
+  /** Length-prefixed UTF-8. A lone surrogate is written as U+FFFD. */
   text(value: string): void {
     const byteLength = utf8Length(value);
     this.integer(byteLength);
@@ -98,7 +98,7 @@ export class ByteWriter {
     this.used = writeUtf8(value, this.arena, this.used);
   }
 
-  /** Bytes after their length. */
+  /** Length-prefixed bytes. */
   blob(value: Uint8Array): void {
     this.integer(value.length);
     this.raw(value);

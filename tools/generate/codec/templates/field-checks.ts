@@ -1,6 +1,6 @@
 /**
- * Checks single fields of untrusted objects. Each function gives the refusal, or null if the value is
- * correct.
+ * Validates single fields of untrusted objects. Each function returns the refusal, or null if the value is
+ * valid.
  */
 
 import { type MessageRefusal, type RefusalReason, refusedWithin } from './message-refusal.ts';

@@ -9,7 +9,7 @@ import { ByteWriter } from './byte-writer.ts';
 /** The size of length and checksum. */
 export const SEAL_BYTES = 8;
 
-/** The seals of one chunk have about the same age, so its memory is released soon after the first of them. */
+/** The records in one chunk have about the same age, so they become garbage at about the same time. */
 const CHUNK_BYTES = 1 << 16;
 
 /** Sealed records that are not in memory. They are read from the storage at each use. */
@@ -109,14 +109,14 @@ export function writeSealed(record: object, writer: ByteWriter): void {
 export type CopyBytes = (source: Uint8Array, start: number, end: number) => void;
 
 /**
- * Copies the bytes of sealed records, in order. Most of them lie side by side, and one call copies them all.
+ * Copies the bytes of sealed records, in order. Most are adjacent in memory, and one call copies them all.
  */
 export function copySealed(records: readonly object[], copy: CopyBytes): void {
   let next = 0;
   while (next < records.length) next = copyRun(records, next, copy);
 }
 
-/** Copies the records from `first` on that lie side by side, and returns the position of the next one. */
+/** Copies the adjacent records that start at `first`, and returns the index of the next record. */
 function copyRun(records: readonly object[], first: number, copy: CopyBytes): number {
   const source = Seal.sourceOf(records[first] as object);
   const bytes = bytesAround(records[first] as object);
@@ -169,8 +169,7 @@ export class Sealer {
   }
 
   /**
-   * Gives a writer with space for a seal of at most this size. Its length and checksum are written at the
-   * end.
+   * Returns a writer with space for a seal of at most this size. `finish` fills in the length and checksum.
    */
   begin(byteCount: number): ByteWriter {
     const isLarge = byteCount > CHUNK_BYTES / 8;

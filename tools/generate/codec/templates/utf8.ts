@@ -24,7 +24,7 @@ export function isWellFormedText(text: string): boolean {
   return true;
 }
 
-/** Writes a string at `offset`, where there must be enough space. Gives the position after it. */
+/** Writes a string at `offset`, where there must be enough space. Returns the position after it. */
 export function writeUtf8(text: string, target: Uint8Array, offset: number): number {
   let at = offset;
   for (let position = 0; position < text.length; position++) {

@@ -9,7 +9,7 @@ interface Parts {
   readonly output: ((context: never) => unknown) | undefined;
 }
 
-/** A state with its neighbours. */
+/** A state with links to its parent and children. */
 interface Node extends Omit<State<Types>, 'on'> {
   readonly order: number;
   readonly parent: Node | undefined;
@@ -19,12 +19,12 @@ interface Node extends Omit<State<Types>, 'on'> {
   readonly lists: ReadonlyMap<string, readonly AnyTransition[]>;
 }
 
-interface Open {
+interface Enabled {
   readonly source: Node;
   readonly transition: AnyTransition;
 }
 
-/** Finds the neighbours of all states. */
+/** Builds the tree of states. */
 export function connect(states: readonly State<Types>[]): ReadonlyMap<string, Node> {
   const nodes = new Map<string, Node>();
   for (const [order, { on = {}, ...state }] of states.entries()) {
@@ -44,8 +44,8 @@ const isHistory = ({ type }: Node) => type === 'shallow' || type === 'deep';
 const isLeaf = ({ children }: Node) => children.length === 0;
 const byOrder = (one: Node, other: Node) => one.order - other.order;
 
-/** The states around a state, up to another one. */
-function around(node: Node, end?: Node): readonly Node[] {
+/** The ancestors of a state, up to but excluding `end`. */
+function ancestorsOf(node: Node, end?: Node): readonly Node[] {
   const found: Node[] = [];
   if (node === end) return found;
   for (let at = node.parent; at !== undefined && at !== end; at = at.parent) found.push(at);
@@ -53,13 +53,14 @@ function around(node: Node, end?: Node): readonly Node[] {
 }
 
 /** Every state is inside `undefined`. */
-const isInside = (node: Node, outer: Node | undefined) => outer === undefined || around(node).includes(outer);
+const isInside = (node: Node, outer: Node | undefined) =>
+  outer === undefined || ancestorsOf(node).includes(outer);
 
 function isWildcardFor(wildcard: string, name: string): boolean {
   return wildcard === '*' || (wildcard.endsWith('.*') && `${name}.`.startsWith(wildcard.slice(0, -1)));
 }
 
-/** All transitions after one event from outside, with the algorithm of XState. */
+/** One macrostep: all transitions that follow from one external event, with XState's algorithm. */
 export class Step {
   readonly #chart: Parts;
   readonly #before: AnyState;
@@ -88,7 +89,7 @@ export class Step {
     return this.#chart.nodes.get(path) as Node;
   }
 
-  /** XState reports the end of a timer as an event. */
+  /** XState reports a timeout as an event. */
   #timeout(timer: string): Event {
     const [found] = [...this.#active].flatMap(({ after }) => after?.[timer] ?? []);
     return { type: found?.event ?? '' };
@@ -108,20 +109,20 @@ export class Step {
     return this.#settle();
   }
 
-  /** Goes on until no transition is open that needs no event from outside. */
+  /** Takes eventless transitions and processes raised events until the state is stable. */
   #settle(): AnyState {
-    let mayBeOpen = true;
+    let mayBeEnabled = true;
     while (!this.#isDone) {
-      const eventless = mayBeOpen ? this.#eventless() : [];
+      const eventless = mayBeEnabled ? this.#eventless() : [];
       if (eventless.length > 0) {
-        mayBeOpen = this.#move(eventless);
+        mayBeEnabled = this.#move(eventless);
         continue;
       }
       const next = this.#raised.shift();
       if (next === undefined) break;
       this.#event = next;
       this.#move(this.#select());
-      mayBeOpen = true;
+      mayBeEnabled = true;
     }
     return this.#result();
   }
@@ -141,7 +142,7 @@ export class Step {
     return Object.fromEntries(inner.map((child) => [keyOf(child), this.#valueOf(child, whole)]));
   }
 
-  /** After some transitions of the root, XState lists only a part of the active states. Adds the others. */
+  /** After some transitions of the root, XState lists only some of the active states. Adds the others. */
   get #whole(): ReadonlySet<Node> {
     const whole = new Set(this.#active);
     const addFirst = (node: Node): void => {
@@ -154,7 +155,7 @@ export class Step {
       if (node.type === 'parallel') missing.forEach(addFirst);
       else if (!isLeaf(node) && missing.length === node.children.length) addFirst(node);
     }
-    for (const node of whole) for (const outer of around(node)) whole.add(outer);
+    for (const node of whole) for (const outer of ancestorsOf(node)) whole.add(outer);
     return whole;
   }
 
@@ -168,11 +169,11 @@ export class Step {
     this.#context = action?.(this.#given) ?? this.#context;
   }
 
-  /** The transitions for the event. A state reacts only if no state inside it does. */
-  #select(node = this.#node(''), whole = this.#whole): readonly Open[] {
+  /** The enabled transitions for the event. A state handles it only if none of its descendants does. */
+  #select(node = this.#node(''), whole = this.#whole): readonly Enabled[] {
     const inner = [...whole].filter(({ parent }) => parent === node);
-    const open = inner.flatMap((child) => this.#select(child, whole));
-    if (open.length > 0) return open;
+    const enabled = inner.flatMap((child) => this.#select(child, whole));
+    if (enabled.length > 0) return enabled;
     const { type } = this.#event;
     const wildcards = [...node.lists.keys()].filter((name) => name !== type && isWildcardFor(name, type));
     const names = [type, ...wildcards.sort((one, other) => other.length - one.length)];
@@ -182,34 +183,34 @@ export class Step {
     );
   }
 
-  #first(source: Node, list: readonly AnyTransition[]): readonly Open[] {
+  #first(source: Node, list: readonly AnyTransition[]): readonly Enabled[] {
     const transition = list.find(({ guard }) => guard === undefined || guard(this.#given));
     return transition === undefined ? [] : [{ source, transition }];
   }
 
-  #eventless(): readonly Open[] {
-    const found = new Map<AnyTransition, Open>();
+  #eventless(): readonly Enabled[] {
+    const found = new Map<AnyTransition, Enabled>();
     for (const leaf of [...this.#active].filter(isLeaf)) {
-      for (const node of [leaf, ...around(leaf)]) {
-        const [open] = this.#first(node, node.always ?? []);
-        if (open === undefined) continue;
-        found.set(open.transition, open);
+      for (const node of [leaf, ...ancestorsOf(leaf)]) {
+        const [enabled] = this.#first(node, node.always ?? []);
+        if (enabled === undefined) continue;
+        found.set(enabled.transition, enabled);
         break;
       }
     }
     return [...found.values()];
   }
 
-  /** Takes transitions together. Gives true if anything has changed. */
-  #move(selected: readonly Open[]): boolean {
-    const open = this.#withoutConflicts(selected);
+  /** One microstep: takes the transitions together. Returns true if anything has changed. */
+  #move(selected: readonly Enabled[]): boolean {
+    const enabled = this.#withoutConflicts(selected);
     const before = { active: this.#active, context: this.#context, last: this.#last };
     this.#settled = this.#active;
     this.#active = new Set(this.#active);
-    for (const { transition } of open) this.#effects.took(transition.took);
-    this.#exit(open);
-    for (const { transition } of open) this.#run(transition.actions);
-    this.#enter(this.#entered(open));
+    for (const { transition } of enabled) this.#effects.took(transition.took);
+    this.#exit(enabled);
+    for (const { transition } of enabled) this.#run(transition.actions);
+    this.#enter(this.#entered(enabled));
     const isSame =
       this.#last === before.last &&
       this.#active.size === before.active.size &&
@@ -220,34 +221,36 @@ export class Step {
     return !isSame || this.#context !== before.context;
   }
 
-  /** A transition inside a state comes before one of the state itself, and otherwise the first one. */
-  #withoutConflicts(selected: readonly Open[]): readonly Open[] {
-    let kept: readonly Open[] = [];
-    for (const open of selected) {
-      const own = this.#exited([open]);
-      const rivals = kept.filter((other) => this.#exited([other]).some((node) => own.includes(node)));
-      if (rivals.every((other) => isInside(open.source, other.source)))
-        kept = [...kept.filter((other) => !rivals.includes(other)), open];
+  /**
+   * Of conflicting transitions, that of a descendant wins over that of its ancestor, and otherwise the first.
+   */
+  #withoutConflicts(selected: readonly Enabled[]): readonly Enabled[] {
+    let kept: readonly Enabled[] = [];
+    for (const enabled of selected) {
+      const own = this.#exited([enabled]);
+      const conflicting = kept.filter((other) => this.#exited([other]).some((node) => own.includes(node)));
+      if (conflicting.every((other) => isInside(enabled.source, other.source)))
+        kept = [...kept.filter((other) => !conflicting.includes(other)), enabled];
     }
     return kept;
   }
-  #exited(selected: readonly Open[]): readonly Node[] {
+  #exited(selected: readonly Enabled[]): readonly Node[] {
     const exited = new Set<Node>();
-    for (const open of selected.filter(({ transition }) => transition.target !== undefined)) {
-      const domain = this.#domainOf(open);
-      if (open.transition.reenter && open.source === domain) exited.add(domain);
+    for (const enabled of selected.filter(({ transition }) => transition.target !== undefined)) {
+      const domain = this.#domainOf(enabled);
+      if (enabled.transition.reenter && enabled.source === domain) exited.add(domain);
       for (const node of this.#settled) if (isInside(node, domain)) exited.add(node);
     }
     return [...exited].sort(byOrder).reverse();
   }
 
-  #exit(open: readonly Open[]): void {
-    const exited = this.#exited(open);
+  #exit(enabled: readonly Enabled[]): void {
+    const exited = this.#exited(enabled);
     for (const node of exited) {
       for (const history of node.histories) {
-        const isMeant = (each: Node) =>
+        const isRecorded = (each: Node) =>
           history.type === 'deep' ? isLeaf(each) && isInside(each, node) : each.parent === node;
-        const paths = [...this.#active].filter(isMeant).map(({ path }) => path);
+        const paths = [...this.#active].filter(isRecorded).map(({ path }) => path);
         this.#last = { ...this.#last, [history.path]: paths };
       }
     }
@@ -259,35 +262,36 @@ export class Step {
   }
 
   /** The innermost state that stays active; undefined if the root itself is left. */
-  #domainOf({ source, transition }: Open): Node | undefined {
-    const targets = (transition.target ?? []).flatMap((path) => this.#meant(this.#node(path)));
+  #domainOf({ source, transition }: Enabled): Node | undefined {
+    const targets = (transition.target ?? []).flatMap((path) => this.#effectiveTargets(this.#node(path)));
     const { reenter = false } = transition;
     if (!reenter && targets.every((target) => target === source || isInside(target, source))) return source;
     const [first = source, ...others] = [...targets, source];
-    const common = around(first).find((outer) => others.every((node) => isInside(node, outer)));
+    const common = ancestorsOf(first).find((outer) => others.every((node) => isInside(node, outer)));
     return common ?? (reenter ? undefined : this.#node(''));
   }
 
-  /** The states that a target stands for: a history state for those that were active last. */
-  #meant(target: Node): readonly Node[] {
+  /** The effective targets: a history state resolves to its recorded states. */
+  #effectiveTargets(target: Node): readonly Node[] {
     if (!isHistory(target)) return [target];
     const last = this.#last[target.path];
     return (
-      last?.map((path) => this.#node(path)) ?? this.#firstOf(target).flatMap((node) => this.#meant(node))
+      last?.map((path) => this.#node(path)) ??
+      this.#defaultTargets(target).flatMap((node) => this.#effectiveTargets(node))
     );
   }
 
-  /** The states that a history state enters if there is nothing to remember. */
-  #firstOf({ initial, parent }: Node): readonly Node[] {
+  /** The default targets of a history state, entered if there is no history yet. */
+  #defaultTargets({ initial, parent }: Node): readonly Node[] {
     const path = initial ?? parent?.initial;
     return path === undefined ? [parent as Node] : [this.#node(path)];
   }
 
-  #entered(selected: readonly Open[]): ReadonlySet<Node> {
+  #entered(selected: readonly Enabled[]): ReadonlySet<Node> {
     const entered = new Set<Node>();
-    for (const open of selected) {
-      const { source, transition } = open;
-      const domain = this.#domainOf(open);
+    for (const enabled of selected) {
+      const { source, transition } = enabled;
+      const domain = this.#domainOf(enabled);
       const targets = (transition.target ?? []).map((path) => this.#node(path));
       for (const target of targets) {
         const stays = target === source && source === domain && !transition.reenter;
@@ -295,8 +299,8 @@ export class Step {
         this.#addInside(target, entered);
       }
       const isWhole = source.parent === undefined && transition.reenter;
-      for (const target of targets.flatMap((each) => this.#meant(each))) {
-        const outer = [...around(target, domain), ...(domain?.type === 'parallel' ? [domain] : [])];
+      for (const target of targets.flatMap((each) => this.#effectiveTargets(each))) {
+        const outer = [...ancestorsOf(target, domain), ...(domain?.type === 'parallel' ? [domain] : [])];
         this.#addAround(outer, entered, isWhole ? undefined : domain);
       }
     }
@@ -306,12 +310,12 @@ export class Step {
   /** Adds the states that are entered with a state. */
   #addInside(node: Node, entered: Set<Node>): void {
     if (isHistory(node)) {
-      const remembered = this.#last[node.path]?.map((path) => this.#node(path)) ?? this.#firstOf(node);
+      const remembered = this.#last[node.path]?.map((path) => this.#node(path)) ?? this.#defaultTargets(node);
       for (const each of remembered) {
         entered.add(each);
         this.#addInside(each, entered);
       }
-      for (const each of remembered) this.#addAround(around(each, node.parent), entered);
+      for (const each of remembered) this.#addAround(ancestorsOf(each, node.parent), entered);
     } else if (node.type === 'parallel') this.#addRegions(node, entered);
     else if (node.initial !== undefined) {
       const initial = this.#node(node.initial);
@@ -348,7 +352,7 @@ export class Step {
     for (const id of active.flatMap(({ invoke = [] }) => invoke)) this.#effects.stop(id);
   }
 
-  /** Reports that the states around a final state are done. */
+  /** Raises the done events for the ancestors of a final state. */
   #complete({ parent, output }: Node, completed: Set<Node>): void {
     const report = (id: string, result: object) =>
       this.#raised.push({ type: `xstate.done.state.${id}`, ...result });

@@ -10,7 +10,7 @@ export interface Types {
   readonly received: { readonly type: string };
 }
 
-/** What the functions of a chart get. */
+/** The argument of a chart's guards and actions. */
 export interface Given<Of extends Types, Event = Of['event']> {
   readonly context: Of['context'];
   readonly event: Event;
@@ -21,7 +21,7 @@ export interface Given<Of extends Types, Event = Of['event']> {
   readonly isActive: (path: string) => boolean;
 }
 
-/** Gives the new context, or nothing if it stays the same. */
+/** Returns the new context, or nothing if it is unchanged. */
 type Action<Of extends Types, Event = Of['event']> = (given: Given<Of, Event>) => Of['context'] | void;
 
 export interface Transition<Of extends Types, Event = Of['event']> {
@@ -48,11 +48,11 @@ export interface State<Of extends Types> {
   readonly path: string;
   readonly id: string;
   readonly type?: 'parallel' | 'final' | 'shallow' | 'deep';
-  /** The path of the state inside that is entered first. */
+  /** The path of the initial substate. */
   readonly initial?: string;
   readonly entry?: Action<Of>;
   readonly exit?: Action<Of>;
-  /** The ids of the work that runs while the state is active. */
+  /** The ids of the actors that run while the state is active. */
   readonly invoke?: readonly string[];
   readonly on?: {
     readonly [Name in `${Of['received']['type']}`]?: readonly Transition<Of, Named<Of['received'], Name>>[];
@@ -64,7 +64,7 @@ export interface State<Of extends Types> {
     Record<string, { readonly event: string; readonly list: readonly Transition<Of>[] }>
   >;
   readonly always?: readonly Transition<Of>[];
-  /** Of a final state. */
+  /** The output of a final state. */
   readonly output?: (given: Given<Of>) => unknown;
 }
 
@@ -74,7 +74,7 @@ export interface AnyState {
   /** The paths of all active states, in the order in which they became active. */
   readonly active: readonly string[];
   readonly context: object;
-  /** The states that were active last, by the path of the history state that enters them again. */
+  /** The recorded history, by the path of the history state. */
   readonly last: Readonly<Record<string, readonly string[]>>;
   readonly output?: unknown;
 }

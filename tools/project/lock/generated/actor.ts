@@ -8,30 +8,36 @@ interface AnyState {
 
 /** A compiled chart. */
 export interface Chart<State extends AnyState, Event, Emitted, Input> {
-  /** In milliseconds, by the name of the timer. Lengths that depend on the context are missing. */
+  /** In milliseconds, by the name of the timer. Delays that depend on the context are not listed. */
   readonly delays: Readonly<Record<string, number>>;
   /** True if several states can be active. */
   readonly isParallel?: boolean;
   start(input: Input, effects: Effects<Emitted>): State;
-  /** `event` is the name of a timer that has run out, or an event. */
+  /** `event` is the name of a timer that has fired, or an event. */
   step(state: State, event: Event | string, effects: Effects<Emitted>): State;
 }
 
-/** What a chart orders while it takes a step. */
+/** The effects that a chart requests during a step. */
 export interface Effects<Emitted> {
   emit(event: Emitted): void;
-  /** `delayMs` is given if the length is not in `delays`. */
+  /** `delayMs` is passed if the delay is not in `delays`. */
   startTimer(timer: string, delayMs?: number): void;
   cancelTimer(timer: string): void;
-  /** Starts the work `source`. Its result arrives as an event `xstate.done.actor.ID` or `xstate.error.actor.ID`. */
+  /**
+   * Starts the actor `source`. Its result arrives as an event `xstate.done.actor.ID` or
+   * `xstate.error.actor.ID`.
+   */
   invoke(id: string, source: string, input: unknown): void;
-  /** The result of this work does not matter any more. */
+  /** Stops an invoked actor, and discards its result. */
   stop(id: string): void;
-  /** Sends an event to another actor, or to work by its id. `cancelTimer(id)` cancels a later one. */
+  /**
+   * Sends an event to another actor, or to an invoked one by its id. `cancelTimer(id)` cancels a delayed
+   * event.
+   */
   send(to: Receiver | string | undefined, event: object, delayMs?: number, id?: string): void;
   /** The actor that runs the chart. */
   readonly self: Receiver;
-  /** The actors that the program has named. */
+  /** The actors that the application has registered. */
   readonly system: { get(id: string): Receiver | undefined };
   /** The number of the transition that is taken, for coverage and traces. */
   took(transition: number): void;
@@ -42,19 +48,19 @@ export interface Receiver {
   send(event: object): void;
 }
 
-/** How work reaches the actor that has started it. */
+/** The connection from an invoked actor to the actor that started it. */
 export interface Port extends Receiver {
-  /** Calls `listen` for each event that the chart sends to the work. */
+  /** Calls `listen` for each event that the chart sends to the invoked actor. */
   receive(listen: (event: never) => void): void;
 }
 
-/** Gives a promise of its result, or a function that ends it. */
+/** Implements an invoked actor. Returns a promise of its result, or a function that stops it. */
 type Work = (input: never, actor: Port) => Promise<unknown> | (() => void) | void;
 
 export interface Settings<State extends AnyState> {
-  /** Writes what must survive a crash. Emitted events leave when this is done, and never if it fails. */
+  /** Persists the context. Emitted events are delivered only after it succeeds, and never if it fails. */
   readonly save?: (context: State['context']) => Promise<void>;
-  /** The work that the chart invokes, by its name in the chart. */
+  /** The actors that the chart invokes, by their names in the chart. */
   readonly actors?: Readonly<Record<string, Work>>;
   /** The actors to which the chart sends events, by their names in `system.get()`, and the `parent`. */
   readonly system?: Readonly<Record<string, Receiver>>;
@@ -74,14 +80,14 @@ export function createActor<State extends AnyState, Event, Emitted extends { typ
   return new Actor(chart, options?.input as Input, options ?? {});
 }
 
-interface Order {
+interface Delivery {
   readonly to: Receiver | string | undefined;
   readonly event: object;
   readonly delayMs: number | undefined;
   readonly id: string | undefined;
 }
 
-/** Work that has not reported its result yet. */
+/** An invoked actor that has not reported its result yet. */
 class Running implements Receiver {
   end?: () => void;
   readonly #listeners = new Set<(event: never) => void>();
@@ -101,8 +107,8 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
   readonly #running = new Map<string, Running>();
   readonly #listeners = new Set<(event: Emitted) => void>();
   readonly #queue: (Event | string)[] = [];
-  /** What a step has ordered for others. */
-  #leaving: (() => void)[] = [];
+  /** The outgoing effects of the current step, which are held back until the context is saved. */
+  #outbox: (() => void)[] = [];
   #hasReacted = false;
   #saved = Promise.resolve();
   #state: State | undefined;
@@ -112,7 +118,7 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
 
   readonly #effects: Effects<Emitted> = {
     emit: (event) => {
-      this.#leaving.push(() => {
+      this.#outbox.push(() => {
         for (const listen of this.#listeners) listen(event);
       });
     },
@@ -185,17 +191,20 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     this.#isWaiting = false;
   }
 
-  /** What a step has emitted leaves in order, after the context was saved. */
+  /**
+   * Runs the outgoing effects of a step in order, after the context is saved. Otherwise another actor could
+   * see a state that a crash then loses.
+   */
   #finish(state: State): void {
     const { save } = this.#options;
-    const orders = this.#leaving;
+    const outbox = this.#outbox;
     this.#state = state;
-    this.#leaving = [];
-    const leave = () => {
-      for (const order of orders) order();
+    this.#outbox = [];
+    const flush = () => {
+      for (const effect of outbox) effect();
     };
-    if (save === undefined) leave();
-    else this.#saved = this.#saved.then(() => save(state.context)).then(leave);
+    if (save === undefined) flush();
+    else this.#saved = this.#saved.then(() => save(state.context)).then(flush);
   }
 
   #invoke(id: string, source: string, input: unknown): void {
@@ -207,7 +216,7 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     };
     const port: Port = { send: report, receive: running.receive };
     this.#running.set(id, running);
-    this.#leaving.push(async () => {
+    this.#outbox.push(async () => {
       try {
         const result = this.#running.get(id) === running && work(input as never, port);
         if (typeof result === 'function') running.end = result;
@@ -218,11 +227,11 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
     });
   }
 
-  #send({ to, event, delayMs, id = `send ${this.#timers.size}` }: Order): void {
+  #send({ to, event, delayMs, id = `send ${this.#timers.size}` }: Delivery): void {
     const receiver = typeof to === 'string' ? this.#running.get(to) : to;
     if (receiver === undefined)
       throw new Error(`The chart sends ${JSON.stringify(event)} to ${to ?? 'an actor'}, which does not run.`);
-    if (delayMs === undefined) this.#leaving.push(() => receiver.send(event));
+    if (delayMs === undefined) this.#outbox.push(() => receiver.send(event));
     else
       this.#timers.set(
         id,
@@ -230,7 +239,7 @@ class Actor<State extends AnyState, Event, Emitted, Input> implements Receiver {
       );
   }
 
-  /** As in XState, an actor ends if no transition handles the failure of its work. */
+  /** As in XState, an actor ends if no transition handles the failure of an invoked actor. */
   #failWith(event: Event | string): void {
     const { type, error } = event as { readonly type?: string; readonly error?: unknown };
     if (!type?.startsWith('xstate.error.actor.')) return;

@@ -3,15 +3,15 @@
 import type { Refusals } from '../refusal.ts';
 import { syntaxErrors } from '../source.ts';
 import type { TypeProblem } from '../type-check.ts';
-import { refuseOutsideName } from './impure-code.ts';
+import { refuseGlobal } from './impure-code.ts';
 import { positionAt } from './spec-sources.ts';
 
 /** Reports only the first syntax error of the file, because the later ones usually follow from it. */
 export function refuseSyntaxError(path: string, text: string, refusals: Refusals): void {
   const [first] = syntaxErrors(text);
   if (first === undefined) return;
-  const { place, column } = positionAt(path, text, first.at);
-  refusals.add(place, `Syntax error: ${first.text}`, '', { column, rank: 'cause' });
+  const { location, column } = positionAt(path, text, first.at);
+  refusals.add(location, `Syntax error: ${first.text}`, '', { column, rank: 'cause' });
 }
 
 /** The compiler's codes for a name, member or module that is missing, declared twice, or only a type. */
@@ -25,14 +25,14 @@ export const isNameError = ({ code }: TypeProblem) => NAME_ERRORS.has(code);
 /** Reports at most one error per line, and identical messages only once, with a list of their locations. */
 export function refuseTypeErrors(errors: readonly TypeProblem[], refusals: Refusals): void {
   for (const { path, line, column, lines } of errors) {
-    const place = `${path}:${line}`;
-    if (refusals.all.some((other) => other.place === place)) continue;
+    const location = `${path}:${line}`;
+    if (refusals.all.some((other) => other.location === location)) continue;
     // The first line of a message is the summary, and the last one the root cause.
     const message = abbreviated(lines.length > 1 ? `${lines[0]} ${lines.at(-1)}` : lines.join());
     // For `console`, the compiler would suggest another `lib`, but spec/ must not use it at all.
     const [, name = ''] = /^Cannot find name '(\w+)'/.exec(message) ?? [];
-    const { problem, fix } = refuseOutsideName(name) ?? { problem: message, fix: '' };
-    refusals.add(place, problem, fix, { column, topic: problem });
+    const { problem, fix } = refuseGlobal(name) ?? { problem: message, fix: '' };
+    refusals.add(location, problem, fix, { column, topic: problem });
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Finds changes of released messages, which released servers could not read. `spec/released-layouts.txt` has
- * the encoding in each released version.
+ * Finds changes to released messages that would break wire compatibility with released servers.
+ * `spec/released-layouts.txt` has the encoding of each released version.
  */
 
 import { readFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import type { Sources } from './spec-sources.ts';
 
 const RELEASED_FILE = 'spec/released-layouts.txt';
 
-/** The fields of each message, by version: texts such as 'term:integer'. */
+/** The fields of each message, by version: strings such as 'term:integer'. */
 type Layouts = ReadonlyMap<number, ReadonlyMap<string, readonly string[]>>;
 
 /** `root` is the folder that contains spec/. Without the file nothing is released. */
@@ -31,10 +31,13 @@ export function changedLayouts(
     const own = Math.max(...[...present.keys()].filter((other) => other <= version));
     return differences(layout, present.get(own) ?? new Map(), next);
   });
-  return changes.map(({ type, field, ...refusal }) => ({ place: placeOf(sources, type, field), ...refusal }));
+  return changes.map(({ type, field, ...refusal }) => ({
+    location: locationOf(sources, type, field),
+    ...refusal,
+  }));
 }
 
-interface Change extends Omit<Refusal, 'place'> {
+interface Change extends Omit<Refusal, 'location'> {
   readonly type: string;
   /** Empty for a whole message. */
   readonly field: string;
@@ -57,13 +60,13 @@ function differences(
       const after = present.get(type);
       if (after !== undefined) return changedFields(type, before, after, next);
       const problem = `Released servers send '${type}', which is missing.`;
-      return [{ type, field: '', problem, fix: 'Keep the message, at its old place in PeerMessage.' }];
+      return [{ type, field: '', problem, fix: 'Keep the message, at its old position in PeerMessage.' }];
     }),
   ];
   const order = [...released.keys()];
-  const moved = [...present.keys()].find((type, place) => type !== order[place]);
+  const moved = [...present.keys()].find((type, index) => type !== order[index]);
   if (changes.length > 0 || moved === undefined) return changes;
-  const problem = `Released servers have another number for '${moved}', which is its place among the messages.`;
+  const problem = `Released servers use a different type number for '${moved}': the number is its position in the union.`;
   return [{ type: moved, field: '', problem, fix: 'Restore the order of PeerMessage.' }];
 }
 
@@ -82,21 +85,21 @@ function changedFields(
       .map((text) => ({
         field: nameOf(text),
         problem: `Released servers do not know the field '${nameOf(text)}' of ${type}.`,
-        fix: `Add @since ${next} and @default VALUE to its comment. Earlier servers neither get nor send it.`,
+        fix: `Add @since ${next} and @default VALUE to its comment. Earlier servers neither receive nor send it.`,
       })),
     ...before
       .filter((text) => !kept.has(nameOf(text)))
       .map((text) => ({
         field: '',
         problem: `Released servers send the field '${nameOf(text)}' of ${type}, which is missing.`,
-        fix: `Keep it at its place, and add @until ${next} and @default VALUE to its comment.`,
+        fix: `Keep it at its position, and add @until ${next} and @default VALUE to its comment.`,
       })),
   ];
   if (changes.length > 0 || before.join() === after.join()) return changes.map((each) => ({ type, ...each }));
-  const place = after.findIndex((text, at) => text !== before[at]);
-  const field = nameOf(after[place] ?? '');
-  const problem = `Released servers encode the field '${field}' of ${type} in another way, or at another place.`;
-  const fix = `Restore its type and its place. Add another field with @since ${next} if it needs a new type.`;
+  const index = after.findIndex((text, at) => text !== before[at]);
+  const field = nameOf(after[index] ?? '');
+  const problem = `Released servers encode the field '${field}' of ${type} differently, or at a different position.`;
+  const fix = `Restore its type and its position. Add another field with @since ${next} if it needs a new type.`;
   return [{ type, field, problem, fix }];
 }
 
@@ -125,7 +128,7 @@ function layoutsIn(text: string): Layouts {
 }
 
 /** The declaration of the field, or else of its type. */
-function placeOf(sources: Sources, type: string, field: string): string {
+function locationOf(sources: Sources, type: string, field: string): string {
   for (const [path, text] of sources) {
     const start = text.search(new RegExp(`export interface ${type}\\b`));
     if (start === -1) continue;

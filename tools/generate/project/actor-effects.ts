@@ -1,4 +1,7 @@
-/** Writes what a chart orders from other actors: events, also later ones, and work. */
+/**
+ * Writes the effects that address other actors: sending events, with or without a delay, spawning and
+ * stopping.
+ */
 
 import { literalIn } from '../chart-syntax.ts';
 import { Node } from '../source.ts';
@@ -12,9 +15,9 @@ interface Writer {
   readonly delay: (name: string) => Node | undefined;
 }
 
-/** `called` is the function of XState that makes the action. */
-export function orderFor(called: string, given: readonly Node[], writer: Writer): Copied {
-  const [first, second, third] = given;
+/** `called` is the name of XState's action creator. */
+export function effectFor(called: string, args: readonly Node[], writer: Writer): Copied {
+  const [first, second, third] = args;
   const options = called === 'sendTo' ? third : second;
   const part = (node: Node | undefined, kind: string) =>
     node === undefined ? nothing : writer.value(node, kind);
@@ -47,15 +50,15 @@ const none: ReadonlySet<string> = new Set();
 const nothing: Copied = { text: 'undefined', uses: none };
 const self: Copied = { text: 'effects.self', uses: none };
 
-function call(name: string, given: readonly Copied[]): Copied {
-  const end = given.findLastIndex((each) => each !== nothing) + 1;
-  const least = name === 'invoke' ? given.length : end;
+function call(name: string, args: readonly Copied[]): Copied {
+  const end = args.findLastIndex((each) => each !== nothing) + 1;
+  const least = name === 'invoke' ? args.length : end;
   return {
-    text: `effects.${name}(${given
+    text: `effects.${name}(${args
       .slice(0, least)
       .map(({ text }) => text)
       .join(', ')})`,
-    uses: new Set(given.flatMap(({ uses }) => [...uses])),
+    uses: new Set(args.flatMap(({ uses }) => [...uses])),
   };
 }
 

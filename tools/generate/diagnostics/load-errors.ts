@@ -15,7 +15,7 @@ interface Failure {
   readonly from: string | undefined;
 }
 
-/** `first` and `second` are the names in the message. */
+/** `first` and `second` are the names that the pattern captures from XState's message. */
 type Explain = (failure: Failure, first: string, second: string) => Refusal | null;
 
 /** The messages of XState. */
@@ -23,7 +23,7 @@ const explanations: readonly (readonly [pattern: RegExp, explain: Explain])[] = 
   [/No initial state specified for compound state node "#([^"]+)".*initial: "([^"]+)"/, explainInitial],
   [/Child state node '#([^']+)' does not exist on machine '([^']+)'/, explainId],
   [/Invalid target: "([^"]+)" is not a valid target from the root node/, explainTargetOfRoot],
-  // Only XState's version for development, which tests use, throws this error.
+  // Only XState's development build, which the tests use, throws this error.
   [/State "([^"]+)" has declared `(cond)`/, explainOldName],
   [/Child state '([^']+)' does not exist on '([^']+)'/, explainMissing],
   [/Initial state node "([^"]+)" not found on parent state node #?([\w.]+)/, explainMissing],
@@ -44,10 +44,10 @@ function explainMissing({ source, syntax, from }: Failure, name: string, parent:
   const fix = fixFor(syntax, name, { from: from ?? parent, parent });
   const also = sameAt(
     '',
-    others.map((place) => ({ place })),
+    others.map((location) => ({ location })),
   );
   return {
-    place: first ?? syntax.place(pathOf(parent)),
+    location: first ?? syntax.location(pathOf(parent)),
     problem: `There is no state '${name}' in '${parent}'.`,
     fix: `${fix}${also}`,
   };
@@ -64,23 +64,28 @@ function fixFor(
   if (name === parent.split('.')[0]) return `Write '#${name}': this is the id of the machine.`;
   const known = statesIn(parent);
   if (known.length === 0) return `'${parent}' has no substates. Write '${name}' for a sibling state.`;
-  const meant = closestName(name, known);
-  const instead = meant === null ? `Use one of: ${known.join(', ')}` : `Did you mean '${meant}'? Write that`;
+  const suggestion = closestName(name, known);
+  const instead =
+    suggestion === null ? `Use one of: ${known.join(', ')}` : `Did you mean '${suggestion}'? Write that`;
   return `${instead}, or add the state to '${parent}'.`;
 }
 
 function explainTargetOfRoot({ source, syntax }: Failure, name: string): Refusal {
-  const [place = syntax.place([])] = mentions(source, name, ownLines(source, syntax, ''));
+  const [location = syntax.location([])] = mentions(source, name, ownLines(source, syntax, ''));
   const problem = `The target '${name}' of the root is not one of its states.`;
-  return { place, problem, fix: `Write '.${name}': all states are inside the root.` };
+  return { location, problem, fix: `Write '.${name}': the root has no siblings.` };
 }
 
 function explainId({ source, syntax, from = '' }: Failure, id: string, machine: string): Refusal {
-  const [place = syntax.place(pathOf(from))] = mentions(source, `#${id}`, ownLines(source, syntax, from));
+  const [location = syntax.location(pathOf(from))] = mentions(
+    source,
+    `#${id}`,
+    ownLines(source, syntax, from),
+  );
   return {
-    place,
+    location,
     problem: `No state has the id '#${id}'.`,
-    fix: `Write the path from the root, such as '#${machine}.…', or the name of a state next to this one.`,
+    fix: `Write the path from the root, such as '#${machine}.…', or the name of a sibling state.`,
   };
 }
 
@@ -90,22 +95,22 @@ function explainInitial({ syntax }: Failure, id: string, first: string): Refusal
   const misspelt = syntax
     .keys(path)
     .find((key) => key !== 'initial' && isTypo(key, closestName(key, ['initial'])));
-  if (misspelt !== undefined) return misnamed(syntax.place([...path, misspelt]), misspelt, 'initial');
-  const problem = `'${id}' does not say which of its states is entered first.`;
-  return { place: syntax.place([...path, 'states']), problem, fix: `Add \`initial: '${first}'\`.` };
+  if (misspelt !== undefined) return misnamed(syntax.location([...path, misspelt]), misspelt, 'initial');
+  const problem = `'${id}' has no initial state.`;
+  return { location: syntax.location([...path, 'states']), problem, fix: `Add \`initial: '${first}'\`.` };
 }
 
 function explainOldName({ source, syntax }: Failure, state: string, name: string): Refusal | null {
   const line = ownLines(source, syntax, state).find(({ text }) => text.includes(`${name}:`));
-  return line === undefined ? null : misnamed(line.place, name, 'guard');
+  return line === undefined ? null : misnamed(line.location, name, 'guard');
 }
 
-function misnamed(place: string, name: string, meant: string): Refusal {
-  return { place, problem: `'${name}' has no meaning here.`, fix: `Did you mean '${meant}'?` };
+function misnamed(location: string, name: string, suggestion: string): Refusal {
+  return { location, problem: `'${name}' has no meaning here.`, fix: `Did you mean '${suggestion}'?` };
 }
 
 /** The innermost line of the specification in the stack of an error. */
-export function placeInStack(source: ChartSource, error: unknown): string | null {
+export function locationInStack(source: ChartSource, error: unknown): string | null {
   if (!(error instanceof Error)) return null;
   const roots = [source.root, realpathSync(source.root)];
   for (const [, path = '', line] of (error.stack ?? '').matchAll(
@@ -119,7 +124,7 @@ export function placeInStack(source: ChartSource, error: unknown): string | null
 
 interface Line {
   readonly text: string;
-  readonly place: string;
+  readonly location: string;
 }
 
 /** 'server.leader' is the state `leader` of the machine. */
@@ -130,7 +135,7 @@ export function pathOf(id: string): readonly string[] {
     .flatMap((key) => ['states', key]);
 }
 
-/** The lines with the transitions of a state, without those of the states inside it. */
+/** The lines with the transitions of a state, excluding those of its substates. */
 function ownLines(source: ChartSource, syntax: ChartSyntax, id: string): readonly Line[] {
   const found = ['initial', 'always', 'after', 'on'].map((key) => syntax.find([...pathOf(id), key])?.value);
   return found.flatMap((node) => (node === undefined ? [] : linesAt(source, node)));
@@ -143,7 +148,9 @@ function mentions(source: ChartSource, name: string, own: readonly Line[]): read
   const quoted = new RegExp(`['"\`](?:[#\\w.]*\\.)?${last.replace(/[^\w]/g, '\\$&')}(?:\\.[\\w.]*)?['"\`]`);
   const near = own.filter(({ text }) => exact.test(text));
   const all = source.chartFiles.flatMap((file) => linesOf(source, file));
-  return (near.length > 0 ? near : all.filter(({ text }) => quoted.test(text))).map(({ place }) => place);
+  return (near.length > 0 ? near : all.filter(({ text }) => quoted.test(text))).map(
+    ({ location }) => location,
+  );
 }
 
 function linesAt(source: ChartSource, node: Node): readonly Line[] {
@@ -152,5 +159,5 @@ function linesAt(source: ChartSource, node: Node): readonly Line[] {
 
 function linesOf(source: ChartSource, file: SourceFile): readonly Line[] {
   const lines = file.getFullText().split('\n');
-  return lines.map((text, position) => ({ text, place: `${source.pathOf(file)}:${position + 1}` }));
+  return lines.map((text, position) => ({ text, location: `${source.pathOf(file)}:${position + 1}` }));
 }

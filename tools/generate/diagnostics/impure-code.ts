@@ -1,6 +1,6 @@
 /**
  * Finds code that makes the protocol depend on anything but its state and its events: packages, other
- * folders, clocks and chance.
+ * folders, clocks and randomness.
  */
 
 import { posix } from 'node:path';
@@ -12,10 +12,10 @@ const reason = 'A rule depends only on the state and the event, so that equal in
 const forValue = 'Let the runtime choose the value, and take it from a field of an event.';
 const forTime = 'Take the time from a field of an event, or use a timer of the chart (`after`).';
 const forTimer = 'Use a timer of the chart (`after`).';
-const forWork = 'Order an effect, and let the runtime do it.';
+const forWork = 'Request an effect, and let the runtime do it.';
 const forOutput = 'Delete it. `npm run inspect -- --watch` shows the changes and effects of each step.';
 
-/** Names and words that TypeScript accepts. */
+/** Impure constructs that TypeScript accepts. */
 const refused: readonly { readonly pattern: RegExp; readonly problem: string; readonly fix: string }[] = [
   {
     pattern: /(?<![\w$.])Math\s*\.\s*random\b/g,
@@ -29,8 +29,8 @@ const refused: readonly { readonly pattern: RegExp; readonly problem: string; re
   },
   {
     pattern: /(?<![\w$.])(?:async|await)\b/g,
-    problem: 'A rule cannot wait: a server handles one event after the other.',
-    fix: 'Order an effect, and handle its result as an event.',
+    problem: 'A rule must be synchronous: a server handles one event at a time.',
+    fix: 'Request an effect, and handle its result as an event.',
   },
   {
     pattern: /(?<![\w$.])throw\b/g,
@@ -40,7 +40,7 @@ const refused: readonly { readonly pattern: RegExp; readonly problem: string; re
 ];
 
 /** TypeScript finds no declaration of these names, because the specification is compiled without them. */
-const unknown: Readonly<Record<string, string>> = {
+const globals: Readonly<Record<string, string>> = {
   console: forOutput,
   performance: forTime,
   setTimeout: forTimer,
@@ -53,13 +53,13 @@ const unknown: Readonly<Record<string, string>> = {
   require: forWork,
 };
 
-/** The refusal of a name that exists only outside the specification; null for other names. */
-export function refuseOutsideName(name: string): Pick<Refusal, 'problem' | 'fix'> | null {
-  const fix = Object.hasOwn(unknown, name) ? unknown[name] : undefined;
+/** The refusal for a platform global such as `console`; null for other names. */
+export function refuseGlobal(name: string): Pick<Refusal, 'problem' | 'fix'> | null {
+  const fix = Object.hasOwn(globals, name) ? globals[name] : undefined;
   return fix === undefined ? null : { problem: `${name} is not available in spec/. ${reason}`, fix };
 }
 
-/** Code of which the result is not the same each time, or which waits or throws. */
+/** Finds code that is nondeterministic, asynchronous, or throws. */
 export function impureWords(
   code: string,
 ): readonly (Pick<Refusal, 'problem' | 'fix'> & { readonly at: number })[] {
@@ -111,7 +111,7 @@ function refuseImport(path: string, target: string): Pick<Refusal, 'problem' | '
 
 const blank = (found: string) => found.replace(/[^\n]/g, ' ');
 
-/** The positions in the text stay the same. */
+/** Replaces comments with spaces, so that offsets stay the same. */
 function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*$/gm, blank);
 }

@@ -69,8 +69,8 @@ function syntaxRefusals(sources: Sources, errors: readonly TypeProblem[]): reado
 /** The errors that must be fixed before the machines are loaded: impure code, and unresolved names. */
 function sourceRefusals(sources: Sources, errors: readonly TypeProblem[]): readonly Refusal[] {
   const refusals = new Refusals();
-  for (const { place, column, problem, fix } of impureCode(sources))
-    refusals.add(place, problem, fix, { column });
+  for (const { location, column, problem, fix } of impureCode(sources))
+    refusals.add(location, problem, fix, { column });
   checkEventTypes(sources, refusals);
   refuseTypeErrors(errors.filter(isNameError), refusals);
   return refusals.refused?.refusals ?? [];
@@ -84,7 +84,7 @@ function typeRefusals(errors: readonly TypeProblem[]): readonly Refusal[] {
 
 /** Combines the errors of the charts and of the compiler. An unknown name is reported only by the chart. */
 function merged(charts: ChartRefused, types: readonly Refusal[]): readonly Refusal[] {
-  if (charts.isLeftover && types.length > 0) return types;
+  if (charts.isSecondary && types.length > 0) return types;
   const names = charts.refusals.flatMap(({ problem }) => /^The \w+ '(\w+)' is not/.exec(problem)?.[1] ?? []);
   const isRepeated = ({ problem }: Refusal) =>
     names.some((name) => new RegExp(`['"]${name}['"]`).test(problem));

@@ -18,11 +18,11 @@ export function readSources(root: string): Sources {
   );
 }
 
-type Position = Required<Pick<Refusal, 'place' | 'column'>>;
+type Position = Required<Pick<Refusal, 'location' | 'column'>>;
 
 export function positionAt(path: string, text: string, at: number): Position {
   const lines = text.slice(0, at).split('\n');
-  return { place: `${path}:${lines.length}`, column: (lines.at(-1)?.length ?? 0) + 1 };
+  return { location: `${path}:${lines.length}`, column: (lines.at(-1)?.length ?? 0) + 1 };
 }
 
 /**
@@ -31,7 +31,7 @@ export function positionAt(path: string, text: string, at: number): Position {
  */
 export function withColumn(refusal: Refusal, sources: Sources): Refusal {
   if (refusal.column !== undefined) return refusal;
-  const [path = '', number] = refusal.place.split(':');
+  const [path = '', number] = refusal.location.split(':');
   const text = sources.get(path) ?? '';
   const lines = text.split('\n');
   const start = lines.slice(0, Number(number) - 1).join('\n').length + (number === '1' ? 0 : 1);

@@ -1,11 +1,11 @@
-/** Finds mistakes that may wait while the specification is edited, but not until a commit. */
+/** Finds warnings: problems that may wait during editing, but must be fixed before a commit. */
 
 import type { GeneratedFile } from '../printer.ts';
 import type { Refusal } from '../refusal.ts';
 import type { TypeProblem } from '../type-check.ts';
 import type { Sources } from './spec-sources.ts';
 
-/** Unused names. Many other mistakes cause them. */
+/** The compiler's codes for unused names. Many other errors cause them as a side effect. */
 const UNUSED = new Set([6133, 6138, 6192, 6196, 6198, 6199]);
 export const isUnusedName = ({ code }: TypeProblem) => UNUSED.has(code);
 
@@ -21,7 +21,7 @@ export function unfinished(
 
 function unusedNames(problems: readonly TypeProblem[]): readonly Refusal[] {
   return problems.filter(isUnusedName).map(({ path, line, column, lines: [first = ''] }) => ({
-    place: `${path}:${line}`,
+    location: `${path}:${line}`,
     column,
     problem: first,
     fix: 'Use it, or delete it.',
@@ -30,7 +30,7 @@ function unusedNames(problems: readonly TypeProblem[]): readonly Refusal[] {
 
 interface ExportedRule {
   readonly name: string;
-  readonly place: string;
+  readonly location: string;
   readonly comment: string;
 }
 
@@ -41,7 +41,7 @@ function exportedRules(sources: Sources): readonly ExportedRule[] {
     .flatMap(([path, text]) =>
       [...text.matchAll(declaration)].map(({ 1: comment = '', 2: name = '', index }) => {
         const line = text.slice(0, index + comment.length).split('\n').length;
-        return { name, comment, place: `${path}:${line}` };
+        return { name, comment, location: `${path}:${line}` };
       }),
     );
 }
@@ -54,19 +54,19 @@ function unusedRules(
   const all = [...sources.values(), ...files.map(({ text }) => text)].join('\n');
   return rules
     .filter(({ name }) => all.split(new RegExp(`\\b${name}\\b`)).length === 2)
-    .map(({ name, place }) => ({
-      place,
+    .map(({ name, location }) => ({
+      location,
       problem: `The rule '${name}' is not used.`,
       fix: 'Declare it in setup() and name it in a chart, or delete it.',
     }));
 }
 
-/** Only a specification that cites a source must do so in every rule. */
+/** Citations are required only if at least half of the rules have one. */
 function uncitedRules(rules: readonly ExportedRule[]): readonly Refusal[] {
   const uncited = rules.filter(({ comment }) => !/@(?:paper|thesis) /.test(comment));
   if (uncited.length > rules.length / 2) return [];
-  return uncited.map(({ name, place }) => ({
-    place,
+  return uncited.map(({ name, location }) => ({
+    location,
     problem: `The comment of '${name}' cites neither the paper nor the thesis.`,
     fix: 'Add `@paper §…` or `@thesis §…` to the comment above it.',
   }));

@@ -1,14 +1,18 @@
 /** Reads the tags `@since`, `@until` and `@default`: which versions of the cluster send a field. */
 
 import { docOf, Node } from '../source.ts';
-import type { FieldLife, FieldShape } from './message-shapes.ts';
+import type { FieldShape, FieldVersions } from './message-shapes.ts';
 import type { MessageTypes } from './read-message-shapes.ts';
 
 /** The first version of the cluster. Everything without a tag belongs to it. */
 export const FIRST_VERSION = 1;
 
 /** Undefined if all versions send the field. */
-export function readFieldLife(types: MessageTypes, property: Node, shape: FieldShape): FieldLife | undefined {
+export function readFieldVersions(
+  types: MessageTypes,
+  property: Node,
+  shape: FieldShape,
+): FieldVersions | undefined {
   const { tags } = docOf(property);
   const given = tags.find(({ name }) => name === 'default');
   const since = readVersion(types, property, 'since') ?? FIRST_VERSION;
@@ -23,7 +27,7 @@ export function readFieldLife(types: MessageTypes, property: Node, shape: FieldS
       given === undefined ? `${name} has no @default.` : `@default ${given.text} is not a value of ${name}.`,
       example === undefined
         ? 'Let its type allow null, and write @default null.'
-        : `Write @default ${example}: servers read this value if the other one does not send the field.`,
+        : `Write @default ${example}: servers use this value if a peer does not send the field.`,
     );
   }
   return { since, until, missing };

@@ -18,8 +18,8 @@ async function page(path: string): Promise<[number, unknown]> {
   return [response.status, await response.json()];
 }
 
-describe('the pages', () => {
-  it('/version gives the etcd version that the API follows, as three numbers', async () => {
+describe('the HTTP endpoints', () => {
+  it('/version reports the emulated etcd version as major.minor.patch', async () => {
     expect(await page('/version')).toEqual([200, { etcdserver: '3.5.13', etcdcluster: '3.5.0' }]);
   });
 
@@ -43,7 +43,7 @@ describe('the pages', () => {
     expect(await page('/health?serializable=true')).toEqual([200, { health: 'true', reason: '' }]);
   });
 
-  it('any other page is not found', async () => {
+  it('any other path is not found', async () => {
     expect(await page('/nope')).toEqual([404, { error: 'Not Found', code: 5, message: 'Not Found' }]);
   });
 });
@@ -94,7 +94,7 @@ describe('the port', () => {
   });
 
   it.each(['/etcdserverpb.KV/Put', '/v3/kv/put'])(
-    'a client that disconnects before %s is answered does no harm',
+    'a client that disconnects before the response to %s does not affect the server',
     async (path) => {
       const { open, isOpen } = gate();
       served.node.gate = isOpen;
@@ -113,7 +113,7 @@ describe('the port', () => {
     },
   );
 
-  it('closes connections beyond maxConnections at once, and accepts a new one when another has closed', async () => {
+  it('closes connections beyond maxConnections, and accepts a new one after another closes', async () => {
     const { server, url } = await serve({ maxConnections: 2 });
     const idle = connectHttp2(url);
     await once(idle, 'remoteSettings');
@@ -133,7 +133,7 @@ describe('the port', () => {
     await server.close(0);
   });
 
-  it('announces and allows a thousand open calls per HTTP/2 connection', async () => {
+  it('advertises and allows 1,000 concurrent streams per HTTP/2 connection', async () => {
     const session = connectHttp2(served.url);
     onTestFinished(() => session.destroy());
 
@@ -169,7 +169,7 @@ describe('the port', () => {
     expect(await timed).toEqual(untimed);
   });
 
-  it('rejects the start when the address is taken', async () => {
+  it('fails to start if the address is in use', async () => {
     const port = Number(new URL(served.url).port);
 
     const second = ApiServer.start({ node: served.node, host: '127.0.0.1', port });
@@ -178,7 +178,7 @@ describe('the port', () => {
   });
 });
 
-describe('closing', () => {
+describe('shutdown', () => {
   it('lets an open call finish and accepts no new one', async () => {
     const { open, isOpen } = gate();
     served.node.gate = isOpen;
@@ -193,7 +193,7 @@ describe('closing', () => {
     await closed;
   });
 
-  it('cuts off calls that have not finished in time', async () => {
+  it('aborts calls that have not finished in time', async () => {
     served.node.gate = gate().isOpen;
     const call = post(`${served.url}/v3/kv/put`, { key: base64('a') });
     call.catch(() => undefined);
@@ -204,7 +204,7 @@ describe('closing', () => {
     await expect(call).rejects.toThrow();
   });
 
-  it('ends idle connections of both protocols at once', async () => {
+  it('closes idle connections of both protocols immediately', async () => {
     const session = connectHttp2(served.url);
     await once(session, 'connect');
     await page('/version');

@@ -1,4 +1,4 @@
-/** Go's client of etcd 3.4 sends a URL as its authority, for example with `etcdctl --cluster`. */
+/** The Go client of etcd 3.4 sends a URL as its :authority, for example with `etcdctl --cluster`. */
 import { expect, it } from 'vitest';
 import { Flag, FrameType, frame } from '../../runtime/server/http2/frames.ts';
 import { encodeHeaders } from '../../runtime/server/http2/hpack/header-encoder.ts';
@@ -12,7 +12,7 @@ it.each([
   ['a URL in Huffman’s code', Buffer.from('909d29aee30c044eae05c0b86e09a75f07', 'hex')],
   ['a URL of IPv6 in that code', Buffer.from('909d29aee30c7feee5c0fff2e09a75f07f', 'hex')],
   ['an address', plain('127.0.0.1:24790')],
-])('a client whose authority is %s is answered', async (_, authority) => {
+])('a client whose :authority is %s is served', async (_, authority) => {
   const { url } = await serve();
   const client = await RawClient.connect(Number(new URL(url).port));
   const fields = { ':method': 'POST', ':scheme': 'http', ':path': '/etcdserverpb.KV/Range' };

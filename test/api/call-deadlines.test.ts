@@ -57,7 +57,7 @@ it('calls that end before their deadlines need few timers', () => {
   expect(startedTimers).toBeLessThan(5);
 });
 
-it('a client with a hundred thousand open calls does not keep the server busy', () => {
+it('100,000 open calls from one client do not keep the server busy', () => {
   for (let call = 0; call < 100_000; call += 1) begin(1000 + call / 100);
 
   clock.advance(2100);

@@ -1,4 +1,4 @@
-/** Proposals whose answers are passed to callbacks. */
+/** Proposals whose responses are passed to callbacks. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { proposeFor } from '../../runtime/server/api/etcd/callback-proposals.ts';
 import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';
@@ -10,7 +10,7 @@ import { NodeCluster } from '../runtime/node-cluster.ts';
 
 let cluster: NodeCluster;
 let backend: EtcdBackend;
-/** The commands that were passed to a replaced method. */
+/** The commands that were passed to an overridden method. */
 let seen: Uint8Array[];
 beforeEach(async () => {
   const machine = new KeyValueMachine();
@@ -38,7 +38,7 @@ async function answerTo(bytes: Uint8Array): Promise<unknown> {
   return settled;
 }
 
-it('they have the same answers as with a promise', async () => {
+it('callbacks get the same responses as promises', async () => {
   const promised = backend.propose(command);
   await cluster.settle();
 
@@ -64,7 +64,7 @@ it.each([
       node.propose = recording(node.propose.bind(node));
     },
   ],
-])('%s sees each of them', async (_, wrap) => {
+])('%s sees every proposal', async (_, wrap) => {
   wrap();
 
   expect(await answerTo(command)).toEqual(expect.any(Uint8Array));
@@ -72,7 +72,7 @@ it.each([
   expect(seen).toEqual([command]);
 });
 
-it('an error that `propose` throws is passed on', async () => {
+it('an error thrown by `propose` is propagated', async () => {
   const error = new Error('not today');
   backend = {
     ...backend,

@@ -9,8 +9,8 @@ import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts'
 import { CallPacer, type PacedConnection } from '../../runtime/server/http2/call-pacer.ts';
 import { type Served, serve } from './served.ts';
 
-/** Only a call that hangs takes longer. */
-/** With a limit, so that the server does not answer several calls with one read. */
+/** A deadline that only a hung call exceeds. */
+/** Sets a limit, so that the server does not serve several calls from one read. */
 const rangeOfA = Buffer.from([0, 0, 0, 0, 5, 10, 1, 97, 24, 1]);
 
 let served: Served;
@@ -75,7 +75,7 @@ it('a cancelled call ends on the server too, so closing does not wait for it', a
   await served.server.close(1_000_000);
 });
 
-it('the node learns that a query was cancelled, so that it can drop its slices', async () => {
+it('cancellation reaches the node, so that it can drop the remaining slices of a query', async () => {
   const signals: (Cancellation | undefined)[] = [];
   const read: EtcdBackend['read'] = (_, signal) => new Promise(() => signals.push(signal));
   Object.assign(served.node, { read });
@@ -114,7 +114,7 @@ describe('a client that sends many calls at once', () => {
   it.each([
     ['a thousand short steps', 0.001, 1024],
     ['a few long steps', 2, 4],
-  ])('waits behind other clients after %s', async (_, stepMs, most) => {
+  ])('yields to other clients after %s', async (_, stepMs, most) => {
     const pacer = new CallPacer(() => nowMs);
 
     pacer.offer(connection('flood', 2000, stepMs));
@@ -127,7 +127,7 @@ describe('a client that sends many calls at once', () => {
   });
 });
 
-it('a client that ends its connection during a call does not disturb the server or its shutdown', async () => {
+it('a client that disconnects during a call does not disturb the server or its shutdown', async () => {
   for (let round = 0; round < 50; round++) {
     let answer = () => {};
     served.node.gate = new Promise((resolve) => {

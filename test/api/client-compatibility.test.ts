@@ -1,4 +1,4 @@
-/** Clients of etcd authenticate, require a leader, or check the health before their first request. */
+/** etcd clients authenticate, require a leader, or check health before their first request. */
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 
 describe('a client with a user name', () => {
-  it('gets the error of etcd for disabled authentication, so that it continues without it', async () => {
+  it('gets etcd’s "not enabled" error, so that it continues without authentication', async () => {
     const rawMessage = 'etcdserver: authentication is not enabled';
     const call = createClient(Auth, transport).authenticate({ name: 'root', password: 'x' });
 
@@ -35,7 +35,7 @@ describe('a client with a user name', () => {
     ['user/list', 200],
     ['role/list', 200],
     ['enable', 400],
-  ])('may call auth/%s at the gateway, and gets %i', async (path, status) => {
+  ])('can call auth/%s through the gateway, and gets %i', async (path, status) => {
     expect((await post(`${served.url}/v3/auth/${path}`, {}))[0]).toBe(status);
   });
 });
@@ -44,7 +44,7 @@ describe('a client that requires a leader', () => {
   const request = { key: Buffer.from('a'), serializable: true };
   const headers = { hasleader: 'true' };
 
-  it('is refused without one, even for a serializable read', async () => {
+  it('is rejected without one, even for a serializable read', async () => {
     const kv = createClient(KV, transport);
     await kv.range(request, { headers });
     served.node.leaderId = null;
@@ -54,7 +54,7 @@ describe('a client that requires a leader', () => {
     await expect(kv.range(request, { headers })).rejects.toMatchObject({ code: 14, rawMessage });
   });
 
-  it('can also require it at the gateway, by a header', async () => {
+  it('can also require it through the gateway, with a header', async () => {
     const ask = () =>
       fetch(`${served.url}/v3/kv/range`, {
         method: 'POST',
@@ -68,7 +68,7 @@ describe('a client that requires a leader', () => {
   });
 });
 
-it('the health service of gRPC answers for the whole server', async () => {
+it('the gRPC health service reports on the whole server', async () => {
   const health = createClient(Health, transport);
 
   expect((await health.check({})).status).toBe(HealthCheckResponse_ServingStatus.SERVING);

@@ -1,4 +1,4 @@
-/** Clients leave enough files for the log, and a new client replaces an idle one. */
+/** The client limit reserves file descriptors for the log, and a new client evicts an idle one. */
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { beforeEach, expect, it, vi } from 'vitest';
@@ -39,7 +39,7 @@ function limitOf(files_: { limit?: number; maxConnections?: number }): ClientLim
   return new ClientLimit({ maxConnections, idle, onFull, files: new OpenFiles(counter) });
 }
 
-/** Returns the clients that may stay, which are idle from then on. */
+/** Returns the clients that were admitted, which stay idle from then on. */
 function connectedOf(limit: ClientLimit, count: number): Socket[] {
   const stay: Socket[] = [];
   for (let at = 0; at < count; at++) {
@@ -54,7 +54,7 @@ it.each([
   [1024, 1024 - 100 - 30],
   [256, 256 - 64 - 30],
   [64, 64 - 16 - 30],
-])('if a process may open %i files, %i clients can connect', (limit, clients) => {
+])('with a limit of %i open files, %i clients can connect', (limit, clients) => {
   expect(connectedOf(limitOf({ limit }), 1100)).toHaveLength(clients);
   expect(files).toBe(30 + clients);
 });
@@ -68,12 +68,12 @@ it('other open files leave less room for clients', () => {
   expect(connectedOf(limit, 100)).toHaveLength(1024 - 100 - 30 - 800 - 50);
 });
 
-it('without a file limit of the system, only maxConnections counts', () => {
+it('without an open-file limit, only maxConnections applies', () => {
   expect(connectedOf(limitOf({ maxConnections: 700 }), 1100)).toHaveLength(700);
   expect(warnings[0]).toMatch(/^700 clients are connected.* The server accepts 700\./);
 });
 
-it('a new client replaces the longest idle connection, but not one that was just used', () => {
+it('a new client evicts the longest-idle connection, but not one that was just used', () => {
   const limit = limitOf({ maxConnections: 3 });
   const [first, second, third] = connectedOf(limit, 3) as [Socket, Socket, Socket];
   const closed: string[] = [];
@@ -90,7 +90,7 @@ it('a new client replaces the longest idle connection, but not one that was just
   expect(closed).toEqual(['second', 'third']);
 });
 
-it('an operator gets one warning per hour, with the next step', () => {
+it('the operator gets one warning per hour, which says what to do', () => {
   const limit = limitOf({ limit: 256 });
   connectedOf(limit, 500);
   now += SOME_TIME_MS;

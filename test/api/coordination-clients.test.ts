@@ -1,4 +1,4 @@
-/** Popular clients of etcd coordinate processes: they use leases, locks, elections and watches. */
+/** Coordination through popular etcd clients: leases, locks, elections and watches. */
 import { once } from 'node:events';
 import { type Campaign, Etcd3, EtcdLeaseInvalidError, EtcdLockFailedError } from 'etcd3';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -10,7 +10,7 @@ beforeEach(async () => {
   served = await serve();
 });
 
-describe('the client library etcd3', () => {
+describe('the etcd3 client library', () => {
   const connect = () => {
     const client = new Etcd3({ hosts: served.url });
     onTestFinished(() => client.close());
@@ -41,7 +41,7 @@ describe('the client library etcd3', () => {
     await connect().lock('job').acquire();
   });
 
-  it('elects the next candidate when the leader resigns, and shows each leader', async () => {
+  it('elects the next candidate when the leader resigns, and observes each leader', async () => {
     const election = client.election('boss');
     const first = await election.campaign('one').wait();
     const observer = await election.observe();

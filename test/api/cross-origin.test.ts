@@ -1,4 +1,4 @@
-/** The server decides which web pages may read its answers. */
+/** CORS: which origins may read the server's responses. */
 import { expect, it } from 'vitest';
 import { serve } from './served.ts';
 
@@ -11,7 +11,7 @@ async function allowedOrigin(url: string, init: RequestInit = {}): Promise<[numb
 }
 
 it.each(['/v3/kv/range', '/health', '/nope'])(
-  'any page may send a preflight request for %s, and read the answer, as in etcd',
+  'any origin may send a preflight request for %s and read the response, as in etcd',
   async (path) => {
     const { url } = await serve();
 
@@ -20,7 +20,7 @@ it.each(['/v3/kv/range', '/health', '/nope'])(
   },
 );
 
-it('only pages of listed origins may read answers', async () => {
+it('only the listed origins may read responses', async () => {
   const listed = await serve({ corsOrigins: ['http://other:1', page] });
   const others = await serve({ corsOrigins: ['http://other:1'] });
 
@@ -28,7 +28,7 @@ it('only pages of listed origins may read answers', async () => {
   expect(await allowedOrigin(`${others.url}/version`)).toEqual([200, null]);
 });
 
-it.each(['/faults', '/trace'])('no page may read %s, which etcd does not have', async (path) => {
+it.each(['/faults', '/trace'])('no origin may read %s, which etcd does not have', async (path) => {
   const { url } = await serve();
 
   expect((await allowedOrigin(url + path))[1]).toBeNull();

@@ -1,4 +1,4 @@
-/** Calls that the Connect library does not see have the same answers as calls that it handles. */
+/** Calls that bypass the Connect library get the same responses as calls that go through it. */
 import { once } from 'node:events';
 import { type ClientHttp2Session, connect, constants } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
@@ -34,10 +34,10 @@ function enveloped(message: Uint8Array, flags = 0): Buffer {
   return Buffer.concat([head, message]);
 }
 
-/** The library handles each call that requires a leader. */
+/** A call that requires a leader always goes through the library. */
 const throughLibrary = { hasleader: 'true' };
 
-/** Returns all that a client can see of the response, except for the time. */
+/** Returns everything that a client can observe of the response, except its time. */
 async function answerTo(method: string, parts: readonly Buffer[], headers: Record<string, string> = {}) {
   const stream = session.request({
     ':method': 'POST',
@@ -61,7 +61,7 @@ const key = bytes('a');
 const all = { key, rangeEnd: bytes('d') };
 const putA = messageOf(PutRequestSchema, { key, value: bytes('new'), prevKv: true });
 
-describe('a call of KV has the same answer as through the library:', () => {
+describe('a direct KV call gets the same response as one through the library:', () => {
   it.each([
     ['a range', 'Range', [messageOf(RangeRequestSchema, { ...all, limit: 2n })]],
     ['a serializable range', 'Range', [messageOf(RangeRequestSchema, { ...all, serializable: true })]],
@@ -115,7 +115,7 @@ describe('a call of KV has the same answer as through the library:', () => {
     );
   });
 
-  it('a deadline that passes', async () => {
+  it('an exceeded deadline', async () => {
     served.node.gate = new Promise(() => {});
     const late = { 'grpc-timeout': '30m' };
 
@@ -125,7 +125,7 @@ describe('a call of KV has the same answer as through the library:', () => {
     expect(answer.trailers).toMatchObject({ 'grpc-status': '4' });
   });
 
-  it('a range of many bytes', async () => {
+  it('a large range', async () => {
     await served.node.propose(encodeRequest(put('b', 'long '.repeat(100_000))));
     const range = [messageOf(RangeRequestSchema, all)];
 
@@ -136,7 +136,7 @@ describe('a call of KV has the same answer as through the library:', () => {
   });
 });
 
-it('each change takes effect once', async () => {
+it('each write is applied exactly once', async () => {
   const value = Buffer.alloc(100_000, 'x');
   await answerTo('Put', [putA]);
   await answerTo('Put', [messageOf(PutRequestSchema, { key, value })]);
@@ -144,7 +144,7 @@ it('each change takes effect once', async () => {
   expect(served.node.asked.filter((kind) => kind === 'propose')).toHaveLength(5);
 });
 
-it('calls are counted once by their status, also cancelled ones', async () => {
+it('each call is counted once by status, including cancelled calls', async () => {
   await answerTo('Put', [putA]);
   await answerTo('Put', [messageOf(PutRequestSchema, {})]);
   await answerTo('Put', [putA], throughLibrary);

@@ -1,4 +1,4 @@
-/** etcd's service Election over gRPC and JSON. */
+/** etcd's Election service over gRPC and JSON. */
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -56,7 +56,7 @@ describe('an election', () => {
     expect([before, shown(await election.leader({ name }))]).toEqual(['boss/7=one @2', 'boss/8=two @3']);
   });
 
-  it('lets the leader change its value, in a campaign with the same lease as well', async () => {
+  it('lets the leader change its value, including by a campaign with the same lease', async () => {
     const leader = await campaign(7n, 'one');
 
     await election.proclaim({ leader, value: bytes('two') });
@@ -73,7 +73,7 @@ describe('an election', () => {
     expect((await election.leader({ name })).kv?.lease).toBe(7n);
   });
 
-  it('shows its observers each leader and each value', async () => {
+  it('reports each leader and each value to its observers', async () => {
     const early = observe();
     const first = await campaign(7n, 'one');
     const seen = [await early.next()];
@@ -104,12 +104,12 @@ describe('an election', () => {
     ['proclaim without a leader', () => election.proclaim({}), '"leader" field must be provided'],
     ['resign without a leader', () => election.resign({}), '"leader" field must be provided'],
     ['campaign with an unknown lease', () => campaign(99n, 'one'), 'etcdserver: requested lease not found'],
-  ])('refuses %s with the error of etcd', async (_, call, rawMessage) => {
+  ])('rejects %s with etcd’s error', async (_, call, rawMessage) => {
     await expect(call()).rejects.toMatchObject({ code: 2, rawMessage });
   });
 });
 
-it.each(['v3', 'v3beta', 'v3alpha'])('the gateway has the calls at /%s/election', async (version) => {
+it.each(['v3', 'v3beta', 'v3alpha'])('the gateway serves the calls under /%s/election', async (version) => {
   const header = expect.anything();
   const call = async (method: string, body: unknown) => {
     const [status, text] = await post(`${served.url}/${version}/election/${method}`, body);

@@ -13,7 +13,7 @@ beforeEach(async (context) => {
 });
 
 describe('etcdctl', () => {
-  /** Starts a command that ends with the test. */
+  /** Starts a command that is killed when the test ends. */
   const started = (...words: string[]) => {
     const environment = { env: { ...process.env, ETCDCTL_API: '3' } };
     const child: ChildProcess = spawn(
@@ -21,7 +21,7 @@ describe('etcdctl', () => {
       ['etcdctl', `--endpoints=${served.url}`, ...words],
       environment,
     );
-    // Told to end, etcdctl first asks the server, which may have stopped.
+    // On SIGTERM, etcdctl would first contact the server, which may already have stopped.
     onTestFinished(() => void child.kill('SIGKILL'));
     const output = { text: '', child };
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {

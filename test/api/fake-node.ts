@@ -1,4 +1,4 @@
-/** A node without a cluster, which applies proposals at once. For tests of the API server. */
+/** A node without a cluster, which applies proposals immediately. For API server tests. */
 
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { NoLeaderError } from '../../runtime/raft/errors.ts';
@@ -20,7 +20,7 @@ export function memberOf(id: bigint, name: string, other: Partial<ServedMember> 
   return { id, nodeId: name, name, peerUrls: [], ...standing, ...other };
 }
 
-/** Member 2 in the status of its leader, with a message in flight. */
+/** The leader's progress for member 2, with a message in flight. */
 export const busyFollower: ServedFollower = {
   memberId: 2n,
   progress: 'replicate.free',
@@ -40,26 +40,26 @@ export class FakeNode implements EtcdBackend {
   #readsLocalLeft = 0;
   #awaited: { count: number; readonly resolve: () => void } | undefined;
   #meanwhile = () => {};
-  /** If true, local reads see the store as it was at the beginning. */
+  /** If true, local reads see the initial state of the store. */
   isLagging = false;
   leaderId: bigint | null = n1;
-  /** If false, the server has restarted and applied nothing yet. Without a leader it refuses local reads. */
+  /** If false, the server has restarted and applied nothing yet. Without a leader it rejects local reads. */
   hasRecovered = true;
   diskIsFull = false;
   announcesItself = false;
   members: ServedMember[] = [memberOf(n1, 'n1', { peerUrls: ['http://127.0.0.1:2380'] }), memberOf(2n, 'n2')];
   followers: ServedFollower[] = [];
-  /** The recorded changes of members and leadership. */
+  /** The recorded membership changes and leadership transfers. */
   readonly changes: ServedMemberChange[] = [];
   readonly transfers: bigint[] = [];
   readonly questions: Uint8Array[] = [];
-  /** The outcomes of the next changes, transfers and queries. Without one they succeed. */
+  /** The outcomes of the next membership changes, transfers and queries. They succeed by default. */
   readonly outcomes: (Error | Uint8Array | undefined)[] = [];
   /** If true, single keys cannot be read directly. */
   isMidCommand = false;
-  /** If set, every request fails with it. */
+  /** If set, every request fails with this error. */
   failure: Error | undefined;
-  /** Every request waits for it first. */
+  /** Every request first waits for this promise. */
   gate: Promise<void> = Promise.resolve();
   /** The recorded requests, in order. */
   readonly asked: ('propose' | 'read' | 'readLocal')[] = [];
@@ -175,7 +175,7 @@ export class FakeNode implements EtcdBackend {
     writeAll(this.#machine.restore(), [wholeOf(this.#machine.snapshot())]);
   }
 
-  /** Resolves when so many more proposals and linearizable reads have arrived. */
+  /** Resolves after `count` more proposals and linearizable reads have arrived. */
   nextRequests(count: number): Promise<void> {
     return new Promise((resolve) => {
       this.#awaited = { count, resolve };

@@ -1,4 +1,4 @@
-/** Calls with short messages are answered without objects for them, with the same bytes. */
+/** The fast path serves small calls without creating message objects, and sends the same bytes. */
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
@@ -62,7 +62,7 @@ const pair = fc.record({
   value: fc.uint8Array({ maxLength: 300 }),
 });
 
-it('the written messages are those of the protobuf library', () => {
+it('the encoded messages match those of the protobuf library', () => {
   const property = fc.property(
     header,
     fc.option(pair, { nil: undefined }),
@@ -91,25 +91,28 @@ it('the written messages are those of the protobuf library', () => {
   fc.assert(property);
 });
 
-it.each(['', 'x', 'x'.repeat(200), 'x'.repeat(20_000)])('a value that was put is read', async (text) => {
-  const value = Buffer.from(text);
-  const message = toBinary(PutRequestSchema, create(PutRequestSchema, { key: Buffer.from('a'), value }));
+it.each(['', 'x', 'x'.repeat(200), 'x'.repeat(20_000)])(
+  'a read returns the value that was put',
+  async (text) => {
+    const value = Buffer.from(text);
+    const message = toBinary(PutRequestSchema, create(PutRequestSchema, { key: Buffer.from('a'), value }));
 
-  const answer = fromBinary(PutResponseSchema, await call('Put', message));
+    const answer = fromBinary(PutResponseSchema, await call('Put', message));
 
-  expect(answer.header?.revision).toBe(2n);
-  const { kvs } = await rangeOf('a');
-  expect(kvs.map((pair) => Buffer.from(pair.value).toString())).toEqual([text]);
-});
+    expect(answer.header?.revision).toBe(2n);
+    const { kvs } = await rangeOf('a');
+    expect(kvs.map((pair) => Buffer.from(pair.value).toString())).toEqual([text]);
+  },
+);
 
-it('a pair with a lease is read with its lease', async () => {
+it('a read returns the lease of a key', async () => {
   await served.node.propose(encodeRequest(grant(7n)));
   await served.node.propose(encodeRequest(put('a', 'value', { lease: 7n })));
 
   expect((await rangeOf('a')).kvs).toMatchObject([{ lease: 7n }]);
 });
 
-it('reads that arrive together ask the cluster once', async () => {
+it('reads that arrive together share one ReadIndex request', async () => {
   await served.node.propose(encodeRequest(put('a', 'value')));
 
   const answers = await Promise.all(Array.from({ length: 20 }, () => rangeOf('a')));
@@ -120,7 +123,7 @@ it('reads that arrive together ask the cluster once', async () => {
   expect(reads).toBeLessThan(10);
 });
 
-it('a read whose answer is confirmed while a command is half done sees the state before it', async () => {
+it('a read that is confirmed while a command is half applied sees the preceding state', async () => {
   await served.node.propose(encodeRequest(put('a', 'value')));
   let confirm = () => {};
   served.node.gate = new Promise((resolve) => {

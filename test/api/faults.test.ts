@@ -6,7 +6,7 @@ import type { FaultOrder } from '../../runtime/node/faults.ts';
 import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
 import { post, serve } from './served.ts';
 
-/** A server that allows faults, and the requests that it got. */
+/** A server that allows fault injection, and the requests that it received. */
 async function disturbed() {
   const orders: FaultOrder[] = [];
   const obey = async (order: FaultOrder) => {
@@ -28,7 +28,7 @@ function statusFrom(url: string, headers: Readonly<Record<string, string>>): Pro
 }
 
 describe('/faults', () => {
-  it('refuses every request if the server was started without --allow-faults, and names the flag', async () => {
+  it('rejects every request unless --allow-faults is set, and names the flag', async () => {
     const { url } = await serve();
 
     const [status, text] = await post(`${url}/faults`, { order: 'elect' });
@@ -54,7 +54,7 @@ describe('/faults', () => {
     [{ order: 'explode' }, 'cannot inject a fault: '],
     ['no JSON', 'cannot inject a fault: '],
     [{ order: 'snapshot' }, 'Cannot make the log shorter.'],
-  ])('gives the reason for refusing %j', async (order, words) => {
+  ])('gives the reason for rejecting %j', async (order, words) => {
     const { url } = await disturbed();
 
     const [status, text] = await post(`${url}/faults`, order);
@@ -71,7 +71,7 @@ describe('/faults', () => {
     [{ origin: 'null' }, 403],
     [{ origin: 'http://localhost:2390' }, 200],
     [{}, 200],
-  ] as const)('answers a request with %j with status %i', async (headers, status) => {
+  ] as const)('responds to a request with %j with status %i', async (headers, status) => {
     const { url, orders } = await disturbed();
 
     expect(await statusFrom(url, headers)).toBe(status);

@@ -1,4 +1,4 @@
-/** The responses of KV as messages for the general encoders. */
+/** KV responses as protobuf messages, for the generic encoders. */
 
 import { create } from '@bufbuild/protobuf';
 import { keyValueMessage } from '../../runtime/server/api/etcd/watch/watch-translation.ts';
@@ -46,8 +46,8 @@ function responseOp(answer: OperationAnswer): rpc.ResponseOp {
 }
 
 /**
- * As in etcd, headers within a transaction contain only the revision, and headers of nested transactions
- * nothing.
+ * As in etcd, headers inside a transaction contain only the revision, and those of nested transactions are
+ * empty.
  */
 function responseWithin(answer: OperationAnswer): rpc.ResponseOp['response'] {
   const header = create(rpc.ResponseHeaderSchema, { revision: BigInt(answer.revision) });

@@ -1,4 +1,4 @@
-/** Calls that no library sends, compared with the answers of etcd 3.4.23. */
+/** Unusual calls that no client library sends, compared with the responses of etcd 3.4.23. */
 import { expect, it } from 'vitest';
 import { Flag, FrameType } from '../../runtime/server/http2/frames.ts';
 import { HeaderDecoder } from '../../runtime/server/http2/hpack/header-decoder.ts';
@@ -8,7 +8,7 @@ import { serve } from './served.ts';
 const PUT = '/etcdserverpb.KV/Put';
 const STATUS = '/etcdserverpb.Maintenance/Status';
 const WATCH = '/etcdserverpb.Watch/Watch';
-/** Messages whose only fields are a key, and a watch of it. */
+/** Messages that contain only a key, and a watch request for that key. */
 const key = Buffer.from('0a016b', 'hex');
 const watch = Buffer.from('0a030a016b', 'hex');
 
@@ -26,7 +26,7 @@ interface Call {
   readonly messages: readonly Buffer[];
 }
 
-/** Returns the last header of the answer: the status of HTTP, or that of gRPC with its message. */
+/** Returns the final status of the response: the HTTP status, or the gRPC status and its message. */
 async function answerTo({
   path = PUT,
   type = 'application/grpc',
@@ -82,7 +82,7 @@ it.each([
   ['a large message', PUT, cut(message(Buffer.alloc(300_000), 255), 16_000), 255],
   ['a stream', WATCH, [message(watch), message(watch, 128)], 128],
   ['a stream whose messages come in pieces', WATCH, [...cut(message(watch)), ...cut(message(watch, 2))], 2],
-])('an unknown format is refused in %s', async (_, path, messages, format) => {
+])('an unknown format is rejected in %s', async (_, path, messages, format) => {
   expect(await answerTo({ path, messages })).toBe(`13 grpc: received unexpected payload format ${format}`);
 });
 

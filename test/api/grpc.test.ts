@@ -21,7 +21,7 @@ beforeEach(async () => {
   served = await serve();
 });
 
-describe('the client library etcd3', () => {
+describe('the etcd3 client library', () => {
   let client: Etcd3;
   beforeEach(() => {
     client = new Etcd3({ hosts: served.url });
@@ -45,7 +45,7 @@ describe('the client library etcd3', () => {
     expect(found).toMatchObject({ count: '3', more: true });
   });
 
-  it('gets the previous pair of a put', async () => {
+  it('gets the previous key-value pair from a put', async () => {
     await client.put('key').value('old');
 
     const previous = await client.put('key').value('new').getPrevious();
@@ -54,7 +54,7 @@ describe('the client library etcd3', () => {
     expect(previous?.value.toString()).toBe('old');
   });
 
-  it('carries keys and values of any bytes', async () => {
+  it('supports arbitrary binary keys and values', async () => {
     const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
 
     await client.put(bytes).value(bytes);
@@ -73,7 +73,7 @@ describe('the client library etcd3', () => {
     expect([found, await client.get('key').string()]).toEqual(['leased', null]);
   });
 
-  it('recognizes etcd’s errors by their texts', async () => {
+  it('recognizes etcd’s errors by their messages', async () => {
     await expect(client.put('key').lease('77')).rejects.toBeInstanceOf(EtcdLeaseInvalidError);
     await expect(client.put('').value('x')).rejects.toThrow('etcdserver: key is not provided');
   });
@@ -101,7 +101,7 @@ describe('over gRPC', () => {
     expect(header).toMatchObject(expected);
   });
 
-  it('a serializable range is answered without asking the cluster', async () => {
+  it('a serializable range is served locally', async () => {
     await kv.range({ key, serializable: true });
     await kv.range({ key });
 
@@ -150,7 +150,7 @@ describe('over gRPC', () => {
     ],
     ['etcdserver: mvcc: required revision is a future revision', 11, () => kv.compact({ revision: 2n })],
     ['etcdserver: mvcc: required revision has been compacted', 11, () => kv.compact({ revision: -1n })],
-  ])('an invalid request is answered with "%s" and code %i', async (rawMessage, code, call) => {
+  ])('an invalid request fails with "%s" and code %i', async (rawMessage, code, call) => {
     await expect(call()).rejects.toMatchObject({ rawMessage, code });
   });
 
@@ -173,7 +173,7 @@ describe('over gRPC', () => {
     ['etcdserver: server stopped', 14, new NodeStoppedError('…')],
     ['raftchart: a lasting refusal', 9, new InvalidOptionsError('a lasting refusal')],
     ['internal error', 13, new TypeError('a defect')],
-  ])('a failure of the node is answered with "%s" and code %i', async (rawMessage, code, failure) => {
+  ])('a node failure is reported as "%s" with code %i', async (rawMessage, code, failure) => {
     served.node.failure = failure;
 
     for (const call of [() => kv.put({ key }), () => kv.range({ key }), () => kv.deleteRange({ key })]) {
@@ -182,13 +182,13 @@ describe('over gRPC', () => {
     expect(served.failures).toEqual(code === 13 ? [failure, failure, failure] : []);
   });
 
-  it('a message over the limit of the transport is refused', async () => {
+  it('a message that exceeds the transport’s size limit is rejected', async () => {
     const call = kv.put({ key, value: new Uint8Array(3 * 1024 * 1024) });
 
     await expect(call).rejects.toMatchObject({ code: 8 });
   });
 
-  it('a call ends at its deadline although the node has not answered', async () => {
+  it('a call ends at its deadline even if the node has not responded', async () => {
     served.node.gate = new Promise(() => undefined);
 
     await expect(kv.put({ key }, { timeoutMs: 20 })).rejects.toMatchObject({ code: 4 });

@@ -15,7 +15,7 @@ const failure = (code: number, text: string) => JSON.stringify({ error: text, co
 describe.each(['/v3', '/v3beta'])('the gateway at %s', (prefix) => {
   const call = (path: string, body: unknown) => post(`${served.url}${prefix}/kv/${path}`, body);
 
-  it('answers put, range and deletion with exactly the bytes of grpc-gateway', async () => {
+  it('responds to put, range and delete with exactly the same bytes as grpc-gateway', async () => {
     const put = await call('put', { key: base64('foo'), value: base64('bar') });
     const range = await call('range', { key: base64('foo') });
     const deletion = await call('deleterange', { key: base64('foo'), prev_kv: true });
@@ -28,7 +28,7 @@ describe.each(['/v3', '/v3beta'])('the gateway at %s', (prefix) => {
     expect(nothing).toEqual([200, `{${header(3)}}`]);
   });
 
-  it('accepts names in snake case and camel case, integers as strings and numbers, enumerations by name and number', async () => {
+  it('accepts snake_case and camelCase, integers quoted or not, and enums by name or number', async () => {
     for (const key of ['a', 'b', 'c']) await call('put', { key: base64(key) });
     const all = { key: base64('a'), keysOnly: true };
 
@@ -41,7 +41,7 @@ describe.each(['/v3', '/v3beta'])('the gateway at %s', (prefix) => {
   });
 });
 
-describe('errors of the gateway', () => {
+describe('gateway errors', () => {
   const range = (body: unknown) => post(`${served.url}/v3/kv/range`, body);
 
   it.each(['', '  ', '{}'])('an empty body "%s" is a request without fields', async (body) => {
@@ -67,7 +67,7 @@ describe('errors of the gateway', () => {
       '{"key":"YQ==","sort_order":"descend"}',
       'field etcdserverpb.RangeRequest.sort_order from JSON: "descend" is none of NONE, ASCEND, DESCEND',
     ],
-  ])('the body %s is refused with a reason', async (body, reason) => {
+  ])('the body %s is rejected with a reason', async (body, reason) => {
     const [status, text] = await range(body);
 
     expect([status, JSON.parse(text)]).toEqual([
@@ -95,11 +95,11 @@ describe('errors of the gateway', () => {
     expect(status).toBe(200);
   });
 
-  it.each(['/v3/nonsense', '/v3/kv/nonsense', '/v3/'])('there is nothing at %s', async (path) => {
+  it.each(['/v3/nonsense', '/v3/kv/nonsense', '/v3/'])('%s is not found', async (path) => {
     expect(await post(served.url + path, {})).toEqual([404, failure(5, 'Not Found')]);
   });
 
-  it('a call ends at the timeout of its header Grpc-Timeout', async () => {
+  it('a call times out as its Grpc-Timeout header specifies', async () => {
     served.node.gate = new Promise(() => undefined);
     const ask = async (timeout: string) => {
       const headers = { 'grpc-timeout': timeout };
@@ -134,13 +134,13 @@ describe('errors of the gateway', () => {
     expect([status, JSON.parse(text).code]).toEqual([501, 12]);
   });
 
-  it('other methods than POST are not allowed', async () => {
+  it('methods other than POST are not allowed', async () => {
     const response = await fetch(`${served.url}/v3/kv/range`);
 
     expect([response.status, response.headers.get('allow')]).toEqual([405, 'POST']);
   });
 
-  it('a command of more than 1.5 MiB is refused, and the connection stays open', async () => {
+  it('a command of more than 1.5 MiB is rejected, and the connection stays open', async () => {
     const value = Buffer.alloc(1.5 * 1024 * 1024).toString('base64');
 
     const refused = await post(`${served.url}/v3/kv/put`, { key: base64('a'), value });
@@ -152,7 +152,7 @@ describe('errors of the gateway', () => {
   it.each([
     ['announced', Buffer.alloc(4 * 1024 * 1024)],
     ['streamed', new Blob([new Uint8Array(4 * 1024 * 1024)]).stream()],
-  ])('a body that is too long, %s, is refused before it is read', async (_, body) => {
+  ])('a body that is too long, %s, is rejected before it is read', async (_, body) => {
     const response = await fetch(`${served.url}/v3/kv/put`, {
       method: 'POST',
       body,

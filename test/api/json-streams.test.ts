@@ -1,4 +1,4 @@
-/** Streams of requests at the JSON gateway. */
+/** Streaming requests to the JSON gateway. */
 import { once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request } from 'node:http';
 import { createInterface } from 'node:readline';
@@ -18,7 +18,7 @@ function begin(path: string): ClientRequest {
   return call;
 }
 
-/** Returns the next results of an answer, one at a time. */
+/** Returns the results of a streamed response, one at a time. */
 async function resultsOf(call: ClientRequest): Promise<() => Promise<unknown>> {
   const [answer] = (await once(call, 'response')) as [IncomingMessage];
   const lines = createInterface(answer)[Symbol.asyncIterator]();
@@ -29,7 +29,7 @@ async function resultsOf(call: ClientRequest): Promise<() => Promise<unknown>> {
 }
 
 describe('a stream of JSON objects', () => {
-  it('is answered object by object, before it is complete', async () => {
+  it('gets a response to each object before the stream ends', async () => {
     const call = begin('/v3/lease/keepalive');
     call.write('{"ID":7}');
     const next = await resultsOf(call);
@@ -42,7 +42,7 @@ describe('a stream of JSON objects', () => {
     expect(await next()).toBe('end');
   });
 
-  it('can add a watcher to those that have events already', async () => {
+  it('can add a watcher while others are already receiving events', async () => {
     const call = begin('/v3/watch');
     const create = (key: string) =>
       call.write(JSON.stringify({ create_request: { key: base64(key), start_revision: 1 } }));
@@ -61,7 +61,7 @@ describe('a stream of JSON objects', () => {
     ['brackets and quotation marks in strings', '{"x":"}\\"}{"}'],
     ['objects in objects', '{"x":{"y":{}}}'],
     ['characters of several bytes', '{"é€":"😀"}'],
-  ])('may have %s, wherever it is cut', async (_, object) => {
+  ])('may contain %s, wherever it is split', async (_, object) => {
     const bytes = Buffer.from(object.replace('{', '{"ID":7,'));
     const call = begin('/v3/lease/keepalive');
     call.setNoDelay(true);
@@ -73,13 +73,13 @@ describe('a stream of JSON objects', () => {
     expect([await next(), await next(), await next()]).toMatchObject([{ ID: '7' }, { ID: '8' }, 'end']);
   });
 
-  it('is refused with the reason if it is not JSON', async () => {
+  it('is rejected with the reason if it is not JSON', async () => {
     const [status, text] = await post(`${served.url}/v3/lease/keepalive`, '{"ID":7x}');
 
     expect([status, JSON.parse(text).code]).toEqual([400, 3]);
   });
 
-  it('is refused as soon as an object is too large', async () => {
+  it('is rejected as soon as an object is too large', async () => {
     const call = begin('/v3/watch');
     call.on('error', () => undefined);
     call.write(`{"create_request":{"key":"${'a'.repeat(3 * 1024 * 1024)}`);

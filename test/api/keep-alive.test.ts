@@ -1,4 +1,4 @@
-/** Vanished clients are disconnected, and idle ones stay connected. */
+/** Dead clients are disconnected, and idle ones stay connected. */
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
@@ -32,7 +32,7 @@ it('an HTTP/2 client that does not answer a PING is disconnected, and its calls 
   await disconnectionOf(socket);
 });
 
-it('an idle HTTP/2 client gets PINGs again and again, and stays connected', async () => {
+it('an idle HTTP/2 client gets PINGs repeatedly, and stays connected', async () => {
   const { url } = await serve({ keepAlive: { intervalMs: 10, timeoutMs: HOUR_MS } });
   const session = connectHttp2(url);
   onTestFinished(() => session.destroy());
@@ -77,7 +77,7 @@ it('an idle HTTP/1.1 client stays connected for its next request', async () => {
   expect(String(await once(client, 'data'))).toMatch(/^HTTP\/1.1 200/);
 });
 
-it('an HTTP/1.1 client may pause in the middle of a request that is being answered', async () => {
+it('an HTTP/1.1 client may pause in the middle of a request once the response has begun', async () => {
   const { client, accepted } = await http1Connection();
   client.write('POST /stream HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\nabc');
   await once(client, 'data');
@@ -90,8 +90,8 @@ it('an HTTP/1.1 client may pause in the middle of a request that is being answer
 });
 
 /**
- * Both ends of a connection to a server that answers `/stream` before the request is complete. By default the
- * server has no timeout, because on a busy machine it could expire before the first request is read.
+ * Both ends of a connection to a server that responds to `/stream` before the request is complete. By default
+ * the server has no timeout, because on a busy machine it could expire before the first request is read.
  */
 async function http1Connection(silenceMs = 0): Promise<{ client: Socket; accepted: Promise<Socket> }> {
   const handle: Parameters<typeof createHttp1Server>[0] = (request, response) => {

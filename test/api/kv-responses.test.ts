@@ -1,6 +1,6 @@
 /**
- * Responses of KV have the same bytes as those of the general encoders, at once and in pieces, over every
- * protocol. Large ones are sent only as fast as they are read.
+ * KV responses are byte-identical to those of the generic encoders, whole or in chunks, over every protocol.
+ * Large responses respect backpressure.
  */
 import { request as httpRequest } from 'node:http';
 import { connect as http2Connect } from 'node:http2';
@@ -58,7 +58,7 @@ const { answer: anyAnswer } = fc.letrec<{ answer: OperationAnswer }>((tie) => ({
 
 const header = create(ResponseHeaderSchema, { clusterId: 2n ** 64n - 1n, memberId: 7n, raftTerm: 2n });
 
-/** The output of the general encoders. */
+/** The output of the generic encoders. */
 function written(answer: OperationAnswer): { binary: Uint8Array; gateway: unknown; connect: unknown } {
   const both = (schema: Parameters<typeof toJson>[0], message: Parameters<typeof toJson>[1]) => ({
     binary: toBinary(schema, message),
@@ -78,7 +78,7 @@ async function joined(pieces: AsyncIterable<Uint8Array>): Promise<Buffer> {
   return Buffer.concat(all);
 }
 
-it('a response has the same bytes as one written by the general encoders, at once and in pieces', async () => {
+it('a response is byte-identical to that of the generic encoders, whole or in chunks', async () => {
   await fc.assert(
     fc.asyncProperty(anyAnswer, async (answer) => {
       const expected = written(answer);
@@ -102,7 +102,7 @@ it('a response has the same bytes as one written by the general encoders, at onc
   );
 });
 
-it('an answer that the store has not written is refused', () => {
+it('a response that the store did not encode is rejected', () => {
   const answer = encodeAnswer({ kind: 'range', revision: 3, kvs: [], more: false, count: 0 });
   const nested = Buffer.from(encodeAnswer({ kind: 'txn', revision: 3, succeeded: true, answers: [] }));
   nested.writeUInt32LE(1, nested.length - 4);
@@ -120,7 +120,7 @@ it('an answer that the store has not written is refused', () => {
   }
 });
 
-it('a piece has about 64 KiB, whatever the answer contains', async () => {
+it('a chunk is about 64 KiB, whatever the response contains', async () => {
   const pair = { createRevision: 2, modRevision: 3, version: 2, lease: 0n, value: new Uint8Array(1000) };
   const kvs = Array.from({ length: 5000 }, (_, at) => ({ key: key(`k${at}`), ...pair }));
   const answer = encodeAnswer({ kind: 'range', revision: 3, kvs, more: false, count: 5000 });
@@ -145,7 +145,7 @@ async function serveMany(): Promise<Served> {
   return served;
 }
 
-describe('a range of many keys is answered', () => {
+describe('a range of many keys is served', () => {
   const all = { key: Buffer.from('k'), rangeEnd: Buffer.from('l') };
 
   it.each([
@@ -182,8 +182,8 @@ describe('a range of many keys is answered', () => {
   });
 });
 
-describe('a client that does not read its answer', () => {
-  /** Resolves when the server has given up the call. */
+describe('a client that does not read its response', () => {
+  /** Resolves when the server has abandoned the call. */
   function callAndWait(url: string, headers: Record<string, string>): Promise<string> {
     const session = http2Connect(url, { settings: { initialWindowSize: 1000 } });
     onTestFinished(() => session.destroy());

@@ -1,4 +1,4 @@
-/** Requests that would take long to parse are read in slices, or refused before they are parsed. */
+/** Requests that would be slow to parse are parsed in slices, or rejected before parsing. */
 import { gzipSync } from 'node:zlib';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { createClient, type Transport } from '@connectrpc/connect';
@@ -77,7 +77,7 @@ describe('a large value in JSON', () => {
     ['{"value":"?"}', 'put', 'PutRequest.value'],
     ['{"compare":[{"target":"VALUE","value":"?"}]}', 'txn', 'Compare.value'],
     ['{"success":[{"request_range":{"range_end":"?"}}]}', 'txn', 'RangeRequest.range_end'],
-  ])('that is not base64 in %s is refused, and the error names its field', async (body, path, field) => {
+  ])('that is not base64 in %s is rejected, and the error names its field', async (body, path, field) => {
     for (const wrong of ['!', '=', 'Ä']) {
       const text = `${encoded.slice(0, mebibyte)}${wrong}${encoded.slice(mebibyte)}`;
 
@@ -108,7 +108,7 @@ describe.each([
       createConnectTransport({ baseUrl, httpVersion: '1.1', sendCompression: compressionGzip }),
   ],
 ] as [string, (baseUrl: string) => Transport][])('over %s', (_, transport) => {
-  it('a large value is stored, and invalid requests are still refused', async () => {
+  it('a large value is stored, and invalid requests are still rejected', async () => {
     const kv = createClient(KV, transport((await serve()).url));
 
     await kv.put({ key, value });
@@ -119,7 +119,7 @@ describe.each([
   });
 });
 
-describe('a request with too many parts is refused before it is parsed', () => {
+describe('a request with too many elements is rejected before it is parsed', () => {
   const empties = (count: number) => Buffer.from('1200'.repeat(count), 'hex');
   const tooMany = 'etcdserver: too many operations in txn request';
 
@@ -146,7 +146,7 @@ describe('a request with too many parts is refused before it is parsed', () => {
     expect(await response.text()).toContain('too%20many%20operations%20in%20txn%20request');
   });
 
-  it('a transaction with the largest number of operations is accepted', () => {
+  it('a transaction with the maximum number of operations is accepted', () => {
     const operation = { request: { case: 'requestPut', value: { key, value: key, prevKv: true } } } as const;
     const inner = {
       request: { case: 'requestTxn', value: { success: Array(127).fill(operation) } },

@@ -1,4 +1,4 @@
-/** MoveLeader and Snapshot of etcd's service Maintenance. */
+/** MoveLeader and Snapshot of etcd's Maintenance service. */
 import { createHash } from 'node:crypto';
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
@@ -76,7 +76,7 @@ describe('leadership', () => {
 describe('a snapshot', () => {
   const value = Buffer.alloc(200_000, 'x');
 
-  /** Restores the file, which ends with a checksum of everything before. */
+  /** Restores the file, which ends with a checksum of all preceding bytes. */
   function restored(file: Buffer): KeyValueMachine {
     const [content, checksum] = [file.subarray(0, -32), file.subarray(-32)];
     expect(createHash('sha256').update(content).digest().equals(checksum)).toBe(true);
@@ -88,7 +88,7 @@ describe('a snapshot', () => {
     return machine;
   }
 
-  it('contains the applied state in the form that etcdctl expects: whole sectors and their SHA-256', async () => {
+  it('contains the applied state as etcdctl expects it: whole sectors and their SHA-256', async () => {
     for (let name = 0; name < 60; name++) await kv.put({ key: Buffer.from(`k${name}`), value });
 
     const blobs: Uint8Array[] = [];
@@ -122,7 +122,7 @@ describe('a snapshot', () => {
   });
 });
 
-it('the status of a learner says that it is one', async () => {
+it('the status of a learner reports that it is a learner', async () => {
   expect(await maintenance.status({})).toMatchObject({ isLearner: false, leader: n1 });
   served.node.members = [memberOf(n1, 'n1', { isLearner: true })];
   expect((await maintenance.status({})).isLearner).toBe(true);

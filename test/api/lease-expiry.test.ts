@@ -1,4 +1,4 @@
-/** The time of leases in a cluster of real nodes, on a clock that the test controls. */
+/** Lease expiry in a cluster of real nodes, on a virtual clock. */
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { LeaseExpiry } from '../../runtime/server/api/etcd/leases/lease-expiry.ts';
@@ -14,17 +14,17 @@ const names = ['n1', 'n2', 'n3'] as const;
 type Name = (typeof names)[number];
 /** The TTL of lease 7. */
 const TTL_MS = 10_000;
-/** The longest time from the end of the TTL to the revocation. It includes 5 % of the TTL for clocks. */
+/** The maximum delay from the end of the TTL to the revocation, including 5 % of the TTL for clock drift. */
 const LATE_MS = 600 + 0.05 * TTL_MS;
 
 class LeasedCluster extends NodeCluster {
   readonly machines = new Map<Name, KeyValueMachine>();
   readonly expiries = new Map<Name, LeaseExpiry>();
-  /** How much later it is on the clocks that measure the leases. */
+  /** How far ahead the lease clocks are. */
   aheadMs = 0;
-  /** How fast these clocks run. */
+  /** The rate of the lease clocks. */
   speed = 1;
-  /** The time before the grant of lease 7. */
+  /** The time just before lease 7 was granted. */
   grantedMs = 0;
 
   constructor() {
@@ -64,12 +64,12 @@ class LeasedCluster extends NodeCluster {
     return this.until((this.expiries.get(id) as LeaseExpiry).renew(leases));
   }
 
-  /** Moves the time forward in steps as short as a heartbeat. */
+  /** Advances time in steps of one heartbeat interval. */
   async pass(ms: number): Promise<void> {
     for (let left = ms; left > 0; left -= 50) await this.advance(Math.min(50, left));
   }
 
-  /** Moves the time forward until the promise settles. */
+  /** Advances time until the promise settles. */
   async until<Value>(promise: Promise<Value>): Promise<Value> {
     let isSettled = false;
     const settle = () => {
@@ -91,7 +91,7 @@ afterEach(async () => {
   for (const cluster of clusters.splice(0)) await cluster.stop();
 });
 
-/** n1 leads, and lease 7 with a TTL of 10 seconds has the key `a`. */
+/** n1 is the leader, and key `a` is attached to lease 7, which has a TTL of 10 seconds. */
 async function leasedCluster(): Promise<LeasedCluster> {
   const cluster = new LeasedCluster();
   clusters.push(cluster);
@@ -116,7 +116,7 @@ describe('a lease', () => {
     expect(await cluster.renew('n1', 7n)).toEqual([0]);
   });
 
-  it('does not end early if the clock of the leader is fast', async () => {
+  it('does not expire early if the leader’s clock is fast', async () => {
     const cluster = await leasedCluster();
     cluster.speed = 1.05;
     await cluster.propose('n1', grant(8n, 60));
@@ -155,7 +155,7 @@ describe('a lease', () => {
     expect(cluster.keys('n1')).toEqual([]);
   });
 
-  it('is not revoked by an earlier leader, after the present one has renewed it', async () => {
+  it('is not revoked by a former leader after the current one has renewed it', async () => {
     const cluster = await leasedCluster();
     await cluster.pass(1000);
     await cluster.elect('n2');
@@ -167,7 +167,7 @@ describe('a lease', () => {
     expect(cluster.keys('n2')).toEqual(['a']);
   });
 
-  it('ends although an earlier leader has taken a token after the present one', async () => {
+  it('expires even if a former leader takes the expiry token after the current one', async () => {
     const cluster = await leasedCluster();
     await cluster.pass(1000);
     await cluster.propose('n2', { kind: 'takeExpiryToken' });
@@ -188,7 +188,7 @@ describe('a lease', () => {
     expect([undefined, 'failed']).toContain(await renewal);
   });
 
-  it('gets its full TTL again after a pause of the process, because renewals may wait to be read', async () => {
+  it('gets its full TTL again after a process pause, because renewals may still be unread', async () => {
     const cluster = await leasedCluster();
     await cluster.pass(5000);
     cluster.aheadMs = 60_000;
@@ -202,7 +202,7 @@ describe('a lease', () => {
   });
 });
 
-it('the time is no longer measured after the node was stopped, however soon', () => {
+it('the expiry timer stops with the node, however early the node is stopped', () => {
   const ticks: (() => void)[] = [];
   const clock = { nowMs: () => 0, startTimer: startTick, defer: () => undefined };
   function startTick(_: number, fire: () => void) {
@@ -258,7 +258,7 @@ const anyEvent = fc.record({
   on: fc.constantFrom(...names),
 });
 
-it('no lease expires early, whenever leaders are replaced or cut off; all expire in the end', async () => {
+it('no lease expires early during leader changes and partitions, and all expire eventually', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(anyEvent, { maxLength: 25, size: 'max' }), async (events) => {
       const cluster = await leasedCluster();

@@ -1,4 +1,4 @@
-/** etcd's service Lease over gRPC and JSON, with the texts, codes and numbers of etcd. */
+/** etcd's Lease service over gRPC and JSON, with etcd's messages, codes and limits. */
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -20,7 +20,7 @@ beforeEach(async () => {
 
 const bytes = (text: string) => Buffer.from(text);
 
-/** The answers to one keepalive for each id, in one stream. */
+/** Sends one keepalive for each id on a single stream, and returns the responses. */
 async function keepAlive(...ids: bigint[]): Promise<[bigint, bigint][]> {
   const requests = (async function* () {
     for (const ID of ids) yield { ID };
@@ -41,18 +41,18 @@ describe('a lease over gRPC', () => {
     expect(new Set(leases.map(({ ID }) => ID))).toEqual(new Set([7n, chosen.ID]));
   });
 
-  it('is listed in the order of the grants', async () => {
+  it('is listed in the order in which it was granted', async () => {
     const ids: bigint[] = [];
     for (let count = 0; count < 10; count += 1) ids.push((await lease.leaseGrant({ TTL: 60n })).ID);
 
     expect((await lease.leaseLeases({})).leases.map(({ ID }) => ID)).toEqual(ids);
   });
 
-  it.each([0n, 1n, -5n])('with the TTL %s gets the shortest one that survives an election', async (TTL) => {
+  it.each([0n, 1n, -5n])('with TTL %s gets the minimum TTL that survives an election', async (TTL) => {
     expect((await lease.leaseGrant({ TTL })).TTL).toBe(2n);
   });
 
-  it('shows its remaining and its granted time, and on request its keys', async () => {
+  it('reports its remaining and granted TTL, and its keys on request', async () => {
     await lease.leaseGrant({ ID: 7n, TTL: 60n });
     await kv.put({ key: bytes('a'), lease: 7n });
     await keepAlive(7n);
@@ -78,7 +78,7 @@ describe('a lease over gRPC', () => {
     await expect(stream.next()).rejects.toMatchObject({ code: 14, rawMessage: 'etcdserver: no leader' });
   });
 
-  it('is renewed by a stream; an unknown lease has the TTL 0', async () => {
+  it('is renewed over a stream; an unknown lease has TTL 0', async () => {
     await lease.leaseGrant({ ID: 7n, TTL: 60n });
     served.node.clock.advance(10_500);
 
@@ -90,7 +90,7 @@ describe('a lease over gRPC', () => {
     expect(await lease.leaseTimeToLive({ ID: 7n })).toMatchObject({ TTL: 60n });
   });
 
-  it('is still known to a keepalive that came before the revocation', async () => {
+  it('is still found by a keepalive that arrived before the revocation', async () => {
     await lease.leaseGrant({ ID: 7n, TTL: 60n });
     let open = () => {};
     served.node.gate = new Promise((resolve) => {
@@ -101,7 +101,7 @@ describe('a lease over gRPC', () => {
     const renewed = keepAlive(7n);
     await isAsked;
     const revoked = lease.leaseRevoke({ ID: 7n });
-    // This answer shows that the revocation has arrived.
+    // This response shows that the revocation has arrived.
     await kv.range({ key: bytes('') }).catch(() => undefined);
     open();
 
@@ -110,7 +110,7 @@ describe('a lease over gRPC', () => {
     expect(await keepAlive(7n)).toEqual([[7n, 0n]]);
   });
 
-  it('deletes its keys when it is revoked; then it is unknown, with the TTL -1', async () => {
+  it('deletes its keys when it is revoked, and is then reported with TTL -1', async () => {
     await lease.leaseGrant({ ID: 7n, TTL: 60n });
     await kv.put({ key: bytes('a'), lease: 7n });
 
@@ -125,14 +125,14 @@ describe('a lease over gRPC', () => {
     ['a put', () => kv.put({ key: bytes('a'), lease: 8n }), 5, 'etcdserver: requested lease not found'],
     ['a second grant', () => lease.leaseGrant({ ID: 7n, TTL: 9n }), 9, 'etcdserver: lease already exists'],
     ['a long grant', () => lease.leaseGrant({ TTL: 9_000_000_001n }), 11, 'etcdserver: too large lease TTL'],
-  ])('%s fails with the error of etcd', async (_, call, code, rawMessage) => {
+  ])('%s fails with etcd’s error', async (_, call, code, rawMessage) => {
     await lease.leaseGrant({ ID: 7n, TTL: 60n });
 
     await expect(call()).rejects.toMatchObject({ code, rawMessage });
   });
 });
 
-describe('a lease at the gateway', () => {
+describe('a lease through the gateway', () => {
   it('is found by an id that is written as a number', async () => {
     const id = '7587875620452364810';
     await post(`${served.url}/v3/lease/grant`, `{"ID":${id},"TTL":60}`);
@@ -145,7 +145,7 @@ describe('a lease at the gateway', () => {
   });
 
   it.each(['v3/lease', 'v3/kv/lease', 'v3beta/lease', 'v3alpha/lease', 'v3alpha/kv/lease'])(
-    'has all calls at /%s',
+    'supports all calls under /%s',
     async (prefix) => {
       const call = async (name: string, body: unknown) => {
         const [status, text] = await post(`${served.url}/${prefix}/${name}`, body);
@@ -167,7 +167,7 @@ describe('a lease at the gateway', () => {
   );
 });
 
-it('renewals at the gateway end when there is no leader, if the client requires one', async () => {
+it('gateway keepalives end when there is no leader, if the client requires one', async () => {
   await lease.leaseGrant({ ID: 7n, TTL: 60n });
   const headers = { 'grpc-metadata-hasleader': 'true' };
   const call = request(`${served.url}/v3/lease/keepalive`, { method: 'POST', headers });
@@ -181,7 +181,7 @@ it('renewals at the gateway end when there is no leader, if the client requires 
   expect(lines).toMatch(/"TTL":"60".*\n.*etcdserver: no leader/);
 });
 
-it('a follower asks the leader at its peer port', async () => {
+it('a follower queries the leader on its peer port', async () => {
   await lease.leaseGrant({ ID: 7n, TTL: 60n });
   const { node } = served;
   node.leaderId = 2n;

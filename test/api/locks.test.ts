@@ -1,4 +1,4 @@
-/** etcd's service Lock over gRPC and JSON. */
+/** etcd's Lock service over gRPC and JSON. */
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -13,7 +13,7 @@ let served: Served;
 let lock: Client<typeof Lock>;
 let lease: Client<typeof Lease>;
 let kv: Client<typeof KV>;
-/** Shows the keys that the server puts and deletes. */
+/** Watches the keys that the server puts and deletes. */
 let keys: WatchClient;
 beforeEach(async () => {
   served = await serve();
@@ -65,7 +65,7 @@ describe('a lock', () => {
     expect(await lease.leaseTimeToLive({ ID })).toMatchObject({ grantedTTL: 60n });
   });
 
-  it('that was unlocked already can be unlocked again', async () => {
+  it('can be unlocked twice', async () => {
     const { key } = await lock.lock({ name, lease: 7n });
 
     await lock.unlock({ key });
@@ -95,10 +95,10 @@ describe('a call that waits for a lock', () => {
     expect(await keys.events(1)).toEqual(['delete job/8 @4']);
   });
 
-  /** Only the server counts this time. A timer of the client could end the call before it has arrived. */
+  /** Only the server enforces this deadline. A client-side timer could end the call before it arrives. */
   const deadline = { headers: { 'grpc-timeout': '100m' } };
 
-  it('leaves no key if it has passed its deadline', async () => {
+  it('leaves no key if its deadline is exceeded', async () => {
     const waiting = lock.lock({ name, lease: 8n }, deadline);
 
     await expect(waiting).rejects.toMatchObject({ code: 4 });
@@ -106,7 +106,7 @@ describe('a call that waits for a lock', () => {
     expect(await keys.events(2)).toEqual(['put job/8= @3', 'delete job/8 @4']);
   });
 
-  it('leaves no lease either if the server has granted it', async () => {
+  it('leaves no lease behind either, if the server granted one for it', async () => {
     const waiting = lock.lock({ name }, deadline);
 
     await expect(waiting).rejects.toMatchObject({ code: 4 });
@@ -130,7 +130,7 @@ describe('a call that waits for a lock', () => {
     expect(await keys.events(1)).toEqual(['delete job/8 @4']);
   });
 
-  it('ends with the error of etcd when its lease is lost', async () => {
+  it('fails with etcd’s error when its lease is lost', async () => {
     const waiting = lock.lock({ name, lease: 8n });
     await keys.events(1);
 
@@ -153,7 +153,7 @@ describe('a call that waits for a lock', () => {
     expect((await second).header?.revision).toBe(8n);
   });
 
-  it('ends when the server stops, so that the client can ask another one', async () => {
+  it('ends when the server stops, so that the client can try another one', async () => {
     const waiting = lock.lock({ name, lease: 8n });
     await keys.events(1);
 
@@ -164,12 +164,12 @@ describe('a call that waits for a lock', () => {
     await closed;
   });
 
-  it('fails at once if its lease does not exist', async () => {
+  it('fails immediately if its lease does not exist', async () => {
     await expect(lock.lock({ name, lease: 99n })).rejects.toMatchObject(error);
   });
 });
 
-it.each(['v3', 'v3beta', 'v3alpha'])('the gateway has the calls at /%s/lock', async (version) => {
+it.each(['v3', 'v3beta', 'v3alpha'])('the gateway serves the calls under /%s/lock', async (version) => {
   const url = `${served.url}/${version}/lock`;
 
   const [status, text] = await post(`${url}/lock`, { name: base64('job'), lease: 7 });

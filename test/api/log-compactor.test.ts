@@ -1,4 +1,4 @@
-/** When a served node takes a snapshot, beside the limits of the node itself. */
+/** When the server takes a snapshot, in addition to the node's own thresholds. */
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import type { NodeStatus } from '../../runtime/raft/node-status.ts';
@@ -41,15 +41,15 @@ function compactedAt(
   return compacted;
 }
 
-it('a log that is longer than a small store is replaced by a snapshot', () => {
+it('a log that outgrows a small store is compacted by a snapshot', () => {
   expect(compactedAt(80 * MEBIBYTE)).toEqual([24, 48, 72]);
 });
 
-it('a log that is shorter than the store is kept', () => {
+it('a log that is smaller than the store is kept', () => {
   expect(compactedAt(80 * MEBIBYTE, { storeBytes: 50 * MEBIBYTE })).toEqual([50]);
 });
 
-it('servers with a large store take their snapshots at different times, before the limit of the node', () => {
+it('servers with a large store stagger their snapshots, below the node’s own threshold', () => {
   const large = { storeBytes: 1000 * MEBIBYTE };
 
   const first = ['n1', 'n2', 'n3'].map((id) => compactedAt(256 * MEBIBYTE, { ...large, id })[0]);
@@ -57,10 +57,10 @@ it('servers with a large store take their snapshots at different times, before t
   expect(first).toEqual([154, 192, 231]);
 });
 
-it('the limit for the number of entries is shared in the same way', () => {
+it('the entry-count threshold is staggered in the same way', () => {
   expect(compactedAt(20 * MEBIBYTE, { maxEntries: 10_000 })).toEqual([6, 12, 18]);
 });
 
-it('a snapshot waits while a follower receives one', () => {
+it('a snapshot is deferred while a follower is receiving one', () => {
   expect(compactedAt(80 * MEBIBYTE, { progress: 'snapshot.sending' })).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Calls about the state of a server and its cluster. */
+/** Maintenance and cluster status calls. */
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -29,7 +29,7 @@ beforeEach(async () => {
 const key = Buffer.from('key');
 const neverAborted = new AbortController().signal;
 
-describe('the list of members', () => {
+describe('the member list', () => {
   it('is sorted by id, with the names and addresses that are known', async () => {
     const announcement = { member: 'n2', name: 'second', clientUrls: ['http://ü:1', 'http://b:2'] };
     await announce(served.node, announcement, neverAborted);
@@ -43,7 +43,7 @@ describe('the list of members', () => {
     ]);
   });
 
-  it('is confirmed by the cluster first if it has to be linearizable', async () => {
+  it('is first confirmed by ReadIndex if it must be linearizable', async () => {
     await cluster.memberList({});
     await cluster.memberList({ linearizable: true });
 
@@ -52,7 +52,7 @@ describe('the list of members', () => {
     await expect(cluster.memberList({ linearizable: true })).rejects.toThrow('etcdserver: no leader');
   });
 
-  it('is JSON in ASCII at the gateway', async () => {
+  it('is ASCII-only JSON through the gateway', async () => {
     await announce(served.node, { member: 'n2', name: 'n2', clientUrls: ['http://ü:1'] }, neverAborted);
 
     const [status, text] = await post(`${served.url}/v3/cluster/member/list`, {});
@@ -62,7 +62,7 @@ describe('the list of members', () => {
   });
 });
 
-describe('an announcement', () => {
+describe('a member’s announcement of its name and URLs', () => {
   it('is written once, and again only when it changes', async () => {
     for (const url of ['http://a:1', 'http://a:1', 'http://a:2']) {
       await announce(served.node, { member: '1', name: 'n1', clientUrls: [url] }, neverAborted);
@@ -115,7 +115,7 @@ describe('the status', () => {
     expect(await maintenance.status({})).toMatchObject({ leader: 0n, errors: ['etcdserver: no leader'] });
   });
 
-  it('is JSON with 64-bit integers as strings at the gateway', async () => {
+  it('is JSON with 64-bit integers as strings through the gateway', async () => {
     const [status, text] = await post(`${served.url}/v3/maintenance/status`, {});
 
     expect([status, JSON.parse(text)]).toEqual([
@@ -125,7 +125,7 @@ describe('the status', () => {
   });
 });
 
-describe('the checksum', () => {
+describe('the KV hash', () => {
   it('is the same for the same revision, and names that revision', async () => {
     await kv.put({ key });
     const then = await maintenance.hashKV({});
@@ -140,7 +140,7 @@ describe('the checksum', () => {
     expect(JSON.parse(text)).toMatchObject({ hash: then.hash, compact_revision: '-1', hash_revision: '2' });
   });
 
-  it('starts again when a compaction comes between its parts', async () => {
+  it('restarts if a compaction is applied between its slices', async () => {
     for (let name = 0; name < 6000; name++) await served.node.propose(putOf(`k${name}`));
     await served.node.propose(putOf('k0'));
     const compacting = served.node.afterReadsLocal(1, encodeRequest({ kind: 'compact', revision: 6002 }));
@@ -151,7 +151,7 @@ describe('the checksum', () => {
     expect(disturbed).toMatchObject({ compactRevision: 6002n, hash: (await maintenance.hashKV({})).hash });
   });
 
-  it('is refused for a compacted or future revision', async () => {
+  it('is rejected for a compacted or future revision', async () => {
     await kv.put({ key });
     await kv.compact({ revision: 2n });
 
@@ -164,7 +164,7 @@ describe('the checksum', () => {
   });
 });
 
-it('no alarm is raised, one without a kind is refused, and disarming none is no error', async () => {
+it('no alarm is active, an alarm without a type is rejected, and disarming nothing succeeds', async () => {
   const { GET, ACTIVATE, DEACTIVATE } = AlarmRequest_AlarmAction;
 
   expect((await maintenance.alarm({ action: GET })).alarms).toEqual([]);
@@ -176,7 +176,7 @@ it('defragmentation succeeds', async () => {
   expect(await maintenance.defragment({})).toBeDefined();
 });
 
-it('calls that are not implemented are answered with a reason', async () => {
+it('unimplemented calls fail with a reason', async () => {
   const [status, text] = await post(`${served.url}/v3/maintenance/downgrade`, {});
 
   expect(status).toBe(501);

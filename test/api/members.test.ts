@@ -1,4 +1,4 @@
-/** Listing and changing members, with etcd's rules, texts and codes. */
+/** Listing and changing members, with etcd's rules, messages and codes. */
 import { type Client, Code, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -43,7 +43,7 @@ it('a linearizable list waits until this server has announced its client URLs', 
 });
 
 describe('a member that is added', () => {
-  it('is a learner with an id of 16 digits at first, and becomes a voter unless it is to stay a learner (§4.2.1)', async () => {
+  it('is a learner with a 16-digit id, then a voter unless added as a learner (§4.2.1)', async () => {
     const added = await cluster.memberAdd({ peerURLs: [url] });
     const learner = await cluster.memberAdd({ peerURLs: ['http://10.0.0.4:2380'], isLearner: true });
 
@@ -101,7 +101,7 @@ const refusals: readonly (readonly [string, Partial<FakeNode>, Code, string])[] 
   ],
 ];
 
-describe('an addition is refused', () => {
+describe('adding a member is rejected', () => {
   it.each(refusals)('%s', async (_, state, code, rawMessage) => {
     Object.assign(served.node, state);
 
@@ -182,12 +182,12 @@ describe('a learner that is promoted', () => {
   });
 });
 
-describe('a change that is not possible yet', () => {
+describe('a membership change that is not possible yet', () => {
   it.each([
     ['another one is under way', new ReconfigurationRefusedError('changeUnderWay')],
     ['the leader is new', new ReconfigurationRefusedError('termNotCommitted')],
     ['there is no leader for a moment', new NotLeaderError('…')],
-  ])('because %s is tried again', async (_, refusal) => {
+  ])('because %s is retried', async (_, refusal) => {
     served.node.outcomes.push(refusal, refusal);
 
     await cluster.memberRemove({ ID: 2n });
@@ -207,14 +207,14 @@ describe('a change that is not possible yet', () => {
     await expect(cluster.memberRemove({ ID: 2n })).rejects.toMatchObject({ code: 14, rawMessage });
   });
 
-  it('is refused if the disk is too full', async () => {
+  it('is rejected if the disk is too full', async () => {
     served.node.outcomes.push(new ReconfigurationRefusedError('diskFull'));
     const rawMessage = 'etcdserver: mvcc: database space exceeded';
     await expect(cluster.memberRemove({ ID: 2n })).rejects.toMatchObject({ code: 8, rawMessage });
   });
 });
 
-describe('a server that does not lead', () => {
+describe('a server that is not the leader', () => {
   let leader: FakeNode;
   beforeEach(() => {
     leader = new FakeNode();
@@ -228,7 +228,7 @@ describe('a server that does not lead', () => {
     };
   });
 
-  it('forwards changes to the leader, and answers when it has applied them', async () => {
+  it('forwards changes to the leader, and responds once it has applied them', async () => {
     const { member, members } = await cluster.memberAdd({ peerURLs: [url] });
     await cluster.memberUpdate({ ID: member?.ID ?? 0n, peerURLs: ['http://b:2'] });
     await cluster.memberPromote({ ID: member?.ID ?? 0n });
@@ -239,12 +239,12 @@ describe('a server that does not lead', () => {
     expect(served.node.changes).toEqual([]);
   });
 
-  it('forwards the errors of the leader', async () => {
+  it('relays the leader’s errors', async () => {
     const none = { code: Code.NotFound, rawMessage: 'etcdserver: member not found' };
     await expect(cluster.memberRemove({ ID: 9n })).rejects.toMatchObject(none);
   });
 
-  it('asks again if the other server no longer leads or cannot be reached', async () => {
+  it('retries if the other server is no longer the leader or is unreachable', async () => {
     const ask = served.node.askLeader;
     let count = 0;
     served.node.askLeader = async (question) => {
@@ -259,7 +259,7 @@ describe('a server that does not lead', () => {
   });
 });
 
-it('a server that wants to join gets the list of members, and which of them have been running', async () => {
+it('a joining server gets the member list, and learns which members have already started', async () => {
   const node = new FakeNode();
   const queries = new PeerQueryHandler();
   const question = encodePeerQuery({ ask: 'members' });

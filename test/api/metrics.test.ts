@@ -1,4 +1,4 @@
-/** The page for Prometheus. */
+/** The Prometheus metrics endpoint. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -69,7 +69,7 @@ test('the metrics of a leader describe its log and each follower', async () => {
   ]);
 });
 
-test('the metrics have the text format of Prometheus, with help and type first', async () => {
+test('the metrics use the Prometheus text format, with HELP and TYPE first', async () => {
   const { url } = await serve();
 
   const { lines } = await metricsAt(url);
@@ -100,7 +100,7 @@ test('the metrics of a learner without a leader show both', async () => {
 });
 
 describe('the metrics for etcd’s alerts:', () => {
-  it('leader changes are counted, also if the same leader returns', async () => {
+  it('leader changes are counted, even if the same leader returns', async () => {
     const { node, url } = await serve();
     const changes = async () =>
       numberIn((await metricsAt(url)).lines, 'etcd_server_leader_changes_seen_total');
@@ -127,7 +127,7 @@ describe('the metrics for etcd’s alerts:', () => {
     expect(numberIn(lines, 'process_open_fds')).toBeLessThan(numberIn(lines, 'process_max_fds'));
   });
 
-  it('clients that find no room', async () => {
+  it('clients rejected at the connection limit', async () => {
     const { node, url } = await serve({ maxConnections: 0 });
     const client = connect(Number(new URL(url).port), '127.0.0.1');
     client.on('error', () => undefined).resume();
@@ -167,7 +167,7 @@ describe('the metrics for etcd’s alerts:', () => {
     expect(lines).toContain(`grpc_server_handling_seconds_bucket{${labels},le="+Inf"} 3`);
   });
 
-  it('calls of the JSON gateway, like those of gRPC', async () => {
+  it('JSON gateway calls, like gRPC calls', async () => {
     const { url } = await serve();
     const range = (body: object) =>
       fetch(`${url}/v3/kv/range`, { method: 'POST', body: JSON.stringify(body) }).then(
@@ -183,7 +183,7 @@ describe('the metrics for etcd’s alerts:', () => {
     expect(lines).toContain(`grpc_server_started_total{${labels}} 2`);
   });
 
-  it('sync durations of the disk', async () => {
+  it('disk sync latency', async () => {
     const { url } = await serve();
     const path = join(mkdtempSync(join(tmpdir(), 'raftchart-syncs-')), 'file');
     onTestFinished(() => rmSync(dirname(path), { recursive: true }));

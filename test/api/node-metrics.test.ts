@@ -1,4 +1,4 @@
-/** The metrics that a program gets of its node. */
+/** The metrics that an application gets from its node. */
 
 import { expect, it, onTestFinished } from 'vitest';
 import {
@@ -40,7 +40,7 @@ it('the metrics of a leader describe its log and each follower, by name', async 
   expect(follower.filter((line) => line.startsWith('raftchart_follower'))).toEqual([]);
 });
 
-it('the metrics are valid for every name of a server', async () => {
+it('the metrics are valid for any server name', async () => {
   const clock = new VirtualClock();
   const network = new MemoryNetwork({ defer: (task) => clock.defer(task) });
   const memory = { storage: new MemoryStorage(), transport: network.join('n1'), clock, random: () => 0 };

@@ -1,4 +1,4 @@
-/** The pages for load balancers and Kubernetes answer as in etcd. */
+/** The health endpoints for load balancers and Kubernetes behave as in etcd. */
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { NodeStoppedError, NoLeaderError } from '../../runtime/raft/errors.ts';
 import { healthRead } from '../../runtime/server/api/etcd/health-read.ts';
@@ -16,7 +16,7 @@ async function page(path: string): Promise<[number, string]> {
 }
 
 it.each(['/livez', '/readyz', '/livez/serializable_read', '/readyz/linearizable_read'])(
-  '%s of a healthy server answers ok',
+  '%s of a healthy server returns ok',
   async (path) => {
     expect(await page(path)).toEqual([200, 'ok\n']);
   },
@@ -30,7 +30,7 @@ it('lists the checks on request, without the excluded ones', async () => {
   ]);
 });
 
-it('a server that gets no answer from the cluster is live and not ready, and gives the reason', async () => {
+it('a server that gets no response from the cluster is live but not ready, and says why', async () => {
   served.node.failure = new NoLeaderError('No leader is known.');
 
   expect(await page('/livez')).toEqual([200, 'ok\n']);
@@ -57,7 +57,7 @@ it('a server that has stopped itself is not live', async () => {
   expect((await page('/health?serializable=true'))[0]).toBe(503);
 });
 
-it('a server with a full disk is live and not ready, and shows it in its status and its metrics', async () => {
+it('a server with a full disk is live but not ready, and reports it in its status and metrics', async () => {
   served.node.diskIsFull = true;
 
   const reason = 'the disk of this server is full, so it rejects puts. Free some space';
@@ -83,7 +83,7 @@ it('a learner is not ready', async () => {
 });
 
 it.each(['/livez/linearizable_read', '/livez/', '/readyz/constructor', '/constructor'])(
-  'there is no page %s',
+  'there is no endpoint %s',
   async (path) => {
     expect((await page(path))[0]).toBe(404);
   },
@@ -95,7 +95,7 @@ it.each(['/health', '/version', '/livez', '/readyz'])('%s accepts only GET', asy
   expect([response.status, response.headers.get('allow')]).toEqual([405, 'GET']);
 });
 
-it('the health check waits up to 7 seconds for an answer, as in etcd, because an election may be in progress', async () => {
+it('the health check waits up to 7 seconds, as in etcd, because an election may be in progress', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
   let outcome = 'waits';

@@ -1,4 +1,4 @@
-/** A server that has restarted without a leader: its applied state may lack what it has acknowledged. */
+/** A server that has restarted without a leader: its applied state may lack acknowledged writes. */
 
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
@@ -17,17 +17,17 @@ const clientOf = <Service extends typeof KV | typeof Maintenance>(service: Servi
   createClient(service, createGrpcTransport({ baseUrl: served.url }));
 
 describe('a server that has restarted without a leader', () => {
-  it('refuses a snapshot, and names the command that saves everything it has', async () => {
+  it('rejects a snapshot request, and names the command that saves all of its data', async () => {
     const pieces = clientOf(Maintenance).snapshot({});
 
-    // After the code Unavailable, Go's client would try again for ever.
+    // The Go client would retry forever on the code Unavailable.
     await expect(pieces[Symbol.asyncIterator]().next()).rejects.toMatchObject({
       code: 9,
       rawMessage: expect.stringMatching(/raftchart snapshot save FILE --data-dir.*--force-new-cluster/),
     });
   });
 
-  it('refuses serializable reads and hashes, which could have less than before', async () => {
+  it('rejects serializable reads and hashes, which could go back in time', async () => {
     const refused = { code: 14, rawMessage: 'etcdserver: no leader' };
 
     await expect(clientOf(KV).range({ key: Uint8Array.of(1), serializable: true })).rejects.toMatchObject(
@@ -37,14 +37,14 @@ describe('a server that has restarted without a leader', () => {
     await expect(clientOf(Maintenance).hash({})).rejects.toMatchObject(refused);
   });
 
-  it('answers with its status, which says that the revision is unknown', async () => {
+  it('reports its status, with the revision marked as unknown', async () => {
     const { header, errors } = await clientOf(Maintenance).status({});
 
     expect(header?.revision).toBe(0n);
     expect(errors).toEqual(['etcdserver: no leader', expect.stringContaining('its revision is unknown')]);
   });
 
-  it('answers probes and /metrics at once, without the size of its store', async () => {
+  it('serves probes and /metrics immediately, without the size of its store', async () => {
     const text = async (page: string) => await (await fetch(`${served.url}/${page}`)).text();
 
     expect(JSON.parse(await text('health'))).toEqual({ health: 'false', reason: 'RAFT NO LEADER' });

@@ -1,4 +1,4 @@
-/** `raftchart snapshot save --data-dir`: the snapshot of a server that does not run. */
+/** `raftchart snapshot save --data-dir`: a snapshot of a stopped server. */
 
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -59,7 +59,7 @@ describe('the snapshot of a stopped server', () => {
     expect(readdirSync(directory).sort()).toEqual(['n1', 'saved.db']);
   });
 
-  it('is refused while the server runs, and leaves no file', async () => {
+  it('is rejected while the server runs, and leaves no file', async () => {
     const node = await open(new KeyValueMachine());
     await node.propose(putOf('a'));
 
@@ -67,7 +67,7 @@ describe('the snapshot of a stopped server', () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  it('is refused if the server has never received data, because the file would be empty', async () => {
+  it('is rejected if the server has never received data, because the file would be empty', async () => {
     await (await open(new KeyValueMachine(), ['n1', 'n2', 'n3'])).stop();
 
     await expect(saveDirectory(dataDir, file)).rejects.toThrow('n1 has never received any');
@@ -75,7 +75,7 @@ describe('the snapshot of a stopped server', () => {
     expect(readdirSync(directory)).toEqual(['n1']);
   });
 
-  it('is refused if the directory belongs to a program with another state machine', async () => {
+  it('is rejected if the directory belongs to an application with a different state machine', async () => {
     const node = await open({ apply: () => new Uint8Array(0), query: () => new Uint8Array(0) });
     await node.propose(Uint8Array.of(255, 1));
     await node.stop();

@@ -22,7 +22,7 @@ export async function serve(options: Partial<ApiServerOptions> = {}): Promise<Se
 
 export const base64 = (text: string) => Buffer.from(text).toString('base64');
 
-/** Sends JSON by POST. Returns the status and the text of the answer. */
+/** POSTs JSON. Returns the status and the body of the response. */
 export async function post(url: string, body: unknown): Promise<[number, string]> {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
   const response = await fetch(url, { method: 'POST', body: text });

@@ -1,4 +1,4 @@
-/** What a server remembers of its last hour. */
+/** The server's record of its last hour. */
 
 import { expect, it, test } from 'vitest';
 import { CallCounters } from '../../runtime/server/api/pages/metrics/call-counters.ts';
@@ -8,7 +8,7 @@ import { serve } from './served.ts';
 
 const HOUR_MS = 3_600_000;
 
-it('keeps a role until it, the term, the leader or a connection changes', () => {
+it('keeps one record until the role, the term, the leader or a connection changes', () => {
   const node = new FakeNode();
   const history = new ServerHistory(new CallCounters());
 
@@ -25,7 +25,7 @@ it('keeps a role until it, the term, the leader or a connection changes', () => 
   ]);
 });
 
-it('counts writes by the second, and forgets them after an hour', () => {
+it('counts writes per second, and drops the counts after an hour', () => {
   const calls = new CallCounters();
   const history = new ServerHistory(calls);
   history.noteValues(false, 0);
@@ -42,7 +42,7 @@ it('counts writes by the second, and forgets them after an hour', () => {
   expect(history.values[0]?.timeMs).toBe(10_000);
 });
 
-it('begins again if the clock of the machine is set back', () => {
+it('starts over if the wall clock is set back', () => {
   const node = new FakeNode();
   const history = new ServerHistory(new CallCounters());
   history.noteRole(node.status(), 2 * HOUR_MS);
@@ -54,7 +54,7 @@ it('begins again if the clock of the machine is set back', () => {
   expect(history.isDue(HOUR_MS)).toBe(true);
 });
 
-test('/metrics?history returns what the server remembers, as JSON', async () => {
+test('/metrics?history returns the recorded history as JSON', async () => {
   const { url } = await serve();
   const ask = async () => (await fetch(`${url}/metrics?history`)).json();
 

@@ -1,4 +1,4 @@
-/** A request with several mistakes is answered with the error that etcd 3.4.23 gives. */
+/** A request that is invalid in several ways gets the same error as from etcd 3.4.23. */
 import type { MessageInitShape, UnknownEnum } from '@bufbuild/protobuf';
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
@@ -82,7 +82,7 @@ it.each([
   await expect(kv.txn(request)).rejects.toMatchObject({ rawMessage: `etcdserver: ${text}` });
 });
 
-it('without space, a put and a lease are refused for this reason first', async () => {
+it('when the quota is exceeded, a put and a lease grant fail with that error first', async () => {
   const transport = createGrpcTransport({ baseUrl: served.url });
   const lease = createClient(Lease, transport);
   const tooLong = { TTL: 2n ** 40n };

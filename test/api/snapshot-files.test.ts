@@ -35,7 +35,7 @@ beforeEach(async () => {
     printed += text;
     return true;
   });
-  // Run by root, `restore` prints a hint about the owner of the files.
+  // When run as root, `restore` prints a hint about file ownership.
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const { node, url } = await serve();
   for (const key of ['a', 'b', 'a']) await post(`${url}/v3/kv/put`, { key: base64(key), value: base64('x') });
@@ -55,7 +55,7 @@ async function run(...words: string[]): Promise<string> {
 }
 
 describe('snapshot status', () => {
-  it('describes the file in the formats of etcdctl', async () => {
+  it('describes the file in etcdctl’s output formats', async () => {
     const json = JSON.parse(await run('status', file, '-w', 'json'));
 
     expect(json).toEqual({ hash: expect.any(Number), revision: 5, totalKey: 1, totalSize: 544 });
@@ -73,7 +73,7 @@ describe('snapshot status', () => {
     ['of etcd', () => Buffer.alloc(4096).fill('edda0ced', 16, 20, 'hex'), /bbolt.*\n.*make-mirror/],
     ['something else', () => Buffer.from('a text'), /not a snapshot of raftchart/],
     ['empty', () => Buffer.alloc(0), /not a snapshot of raftchart/],
-  ])('refuses a file that is %s', async (_, change, message) => {
+  ])('rejects a file that is %s', async (_, change, message) => {
     writeFileSync(file, change(readFileSync(file)));
 
     await expect(run('status', file)).rejects.toThrow(message);
@@ -103,7 +103,7 @@ describe('snapshot restore', () => {
     }
   });
 
-  it('continues above all earlier revisions if requested, and tells watchers of those to read again', async () => {
+  it('can bump the revision past all earlier ones, and tells their watchers to read again', async () => {
     const port = await freePortRun(1);
     const skipping = ['--bump-revision', '1000000', '--mark-compacted'];
     const flags = [
@@ -131,7 +131,7 @@ describe('snapshot restore', () => {
     expect(await firstWatched(url, 1000006)).toMatchObject({ events: [{ kv: { version: '3' } }] });
   });
 
-  it('keeps servers apart that were restored to different revisions', async () => {
+  it('prevents servers restored to different revisions from forming a cluster', async () => {
     const votersAfter = async (dataDir: string, ...flags: string[]) => {
       await run('restore', file, '--data-dir', join(directory, dataDir), ...flags);
       return readIdentity(join(directory, dataDir))?.initialVoters;
@@ -143,7 +143,7 @@ describe('snapshot restore', () => {
     expect(one).toEqual(await votersAfter('three', '--bump-revision=1', '--mark-compacted'));
   });
 
-  it('keeps servers of the old cluster, or of another file, out of the new one', async () => {
+  it('keeps servers of the old cluster, or restored from another file, out of the new cluster', async () => {
     await run('restore', file, '--data-dir', join(directory, 'default'));
 
     const { id, initialVoters } = readIdentity(join(directory, 'default')) ?? {};
@@ -154,13 +154,13 @@ describe('snapshot restore', () => {
     ]);
   });
 
-  it('refuses an existing directory, and does not change it', async () => {
+  it('rejects an existing directory, and does not change it', async () => {
     await expect(run('restore', file, '--data-dir', directory)).rejects.toThrow(/it exists and is not empty/);
 
     expect(readdirSync(directory)).toEqual(['saved.db']);
   });
 
-  it('accepts an empty directory, and prints a command for the shell that starts the server', async () => {
+  it('accepts an empty directory, and prints a shell command that starts the server', async () => {
     const dataDir = join(directory, "the server's data");
     mkdirSync(dataDir);
 
@@ -179,7 +179,7 @@ describe('snapshot restore', () => {
     await expect(run('restore', file, '--data-dir', join(directory, path))).rejects.toThrow(message);
   });
 
-  it('accepts a file without a checksum if requested, and removes the leftovers of an interrupted run', async () => {
+  it('accepts a file without a checksum on request, and cleans up after an interrupted run', async () => {
     writeFileSync(file, readFileSync(file).subarray(0, -32));
     const dataDir = join(directory, 'new');
     writeFileSync(`${dataDir}.unfinished`, 'half of something');
@@ -202,7 +202,7 @@ describe('snapshot restore', () => {
     [['--bump-revision=-1', '--mark-compacted'], /"-1" is not a whole number/],
     [['--bump-revision', '1e9', '--mark-compacted'], /"1e9" is not a whole number/],
     [['--bump-revision', '', '--mark-compacted'], /"" is not a whole number/],
-  ])('refuses %j', async (flags, message) => {
+  ])('rejects %j', async (flags, message) => {
     const dataDir = join(directory, 'new');
 
     await expect(run('restore', file, '--data-dir', dataDir, ...flags)).rejects.toThrow(message);
@@ -210,7 +210,7 @@ describe('snapshot restore', () => {
   });
 });
 
-/** The first answer that has events, or ends the watcher, to a watcher of the key `a`. */
+/** Watches key `a`, and returns the first response that has events or cancels the watcher. */
 async function firstWatched(url: string, startRevision: number): Promise<unknown> {
   const body = JSON.stringify({
     create_request: { key: base64('a'), start_revision: String(startRevision) },
@@ -226,7 +226,7 @@ async function firstWatched(url: string, startRevision: number): Promise<unknown
   return undefined;
 }
 
-/** Starts a server with the restored directory, and returns its URL for clients. */
+/** Starts a server on the restored directory, and returns its client URL. */
 async function started(name: string, peers: Record<string, string>): Promise<string> {
   const machine = new KeyValueMachine();
   const dataDir = join(directory, name);

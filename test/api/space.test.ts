@@ -1,4 +1,4 @@
-/** The quota of the store, as etcd's clients see it. */
+/** The storage quota, as etcd clients see it. */
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -29,7 +29,7 @@ const noSpace = { rawMessage: 'etcdserver: mvcc: database space exceeded', code:
 const key = Buffer.from('key');
 const value = new Uint8Array(100_000);
 
-/** A cluster of one, which applies proposals at once. */
+/** A single-node cluster, which applies proposals immediately. */
 function nodeOn(machine: KeyValueMachine): EtcdBackend & { readonly proposed: Uint8Array[] } {
   const other = new FakeNode();
   const proposed: Uint8Array[] = [];
@@ -78,7 +78,7 @@ describe('a store with a quota', () => {
     }
   };
 
-  it('refuses a put that does not fit before proposing it, and raises the alarm', async () => {
+  it('rejects a put that does not fit before proposing it, and raises the alarm', async () => {
     const { count, refusal } = await fill();
 
     expect(refusal).toMatchObject(noSpace);
@@ -140,7 +140,7 @@ describe('a store with a quota', () => {
   });
 });
 
-describe('the space limits fit the memory of the process', () => {
+describe('the space limits are derived from the memory of the process', () => {
   const gibibyte = 1024 ** 3;
   const large = { bytes: 64 * gibibyte, heapBytes: 4 * gibibyte };
 
@@ -185,7 +185,7 @@ describe('history is compacted automatically', () => {
 
   const settle = () => new Promise((resolve) => setImmediate(resolve));
 
-  it('by time: after the period, and then after each period or hour, up to the revision of a period ago', async () => {
+  it('periodic: after one period, then each period or hour, retaining one period', async () => {
     const halfHour = await compactions({ mode: 'periodic', retentionMs: hourMs / 2 }, 95);
     const twoHours = await compactions({ mode: 'periodic', retentionMs: 2 * hourMs }, 245);
 
@@ -202,7 +202,7 @@ describe('history is compacted automatically', () => {
     expect([halfHour, twoHours]).toEqual([first, second]);
   });
 
-  it('by revisions: every five minutes, except for the last ones', async () => {
+  it('by revision: every five minutes, retaining the latest revisions', async () => {
     const done = await compactions({ mode: 'revision', retainedRevisions: 10 }, 21);
 
     expect(done).toEqual([

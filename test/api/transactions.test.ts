@@ -1,4 +1,4 @@
-/** Transactions and compactions of etcd's clients. */
+/** Transactions and compactions from etcd clients. */
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { Etcd3 } from 'etcd3';
@@ -19,7 +19,7 @@ beforeEach(async () => {
 
 const bytes = (text: string) => Buffer.from(text);
 
-describe('the client library etcd3', () => {
+describe('the etcd3 client library', () => {
   let client: Etcd3;
   beforeEach(() => {
     client = new Etcd3({ hosts: served.url });
@@ -84,7 +84,7 @@ describe('the client library etcd3', () => {
 });
 
 describe('over gRPC', () => {
-  it('answers a nested transaction in place, with an empty header; other headers have only a revision', async () => {
+  it('nests a transaction’s response with an empty header; other headers have only a revision', async () => {
     const put = { request: { case: 'requestPut', value: { key: bytes('a'), value: bytes('1') } } } as const;
     const read = { request: { case: 'requestRange', value: { key: bytes('a') } } } as const;
 
@@ -107,7 +107,7 @@ describe('over gRPC', () => {
     });
   });
 
-  it('a comparison without a value, or with the value of another target, compares with an empty one', async () => {
+  it('a comparison with no value, or one for another target, compares with an empty value', async () => {
     await kv.put({ key: bytes('a') });
     const compare = { key: bytes('a'), target: Compare_CompareTarget.VERSION } as const;
     const greater = { ...compare, result: Compare_CompareResult.GREATER };
@@ -132,7 +132,7 @@ describe('over gRPC', () => {
     expect(served.node.asked).toEqual(['readLocal', 'read', 'propose', 'propose']);
   });
 
-  it('a transaction that only compares is linearizable: nothing in it allows an outdated answer', async () => {
+  it('a transaction with only comparisons is linearizable: nothing in it permits a stale read', async () => {
     await kv.put({ key: bytes('a') });
     served.node.isLagging = true;
 
@@ -158,7 +158,7 @@ describe('over gRPC', () => {
     expect(asked).toEqual(['propose', 'propose', 'propose', 'propose', 'readLocal']);
   });
 
-  it('a physical compaction that this server cannot confirm ends at the deadline of the client', async () => {
+  it('a physical compaction that this server cannot confirm ends at the client’s deadline', async () => {
     await kv.put({ key: bytes('a') });
     served.node.isLagging = true;
 
@@ -167,7 +167,7 @@ describe('over gRPC', () => {
     await expect(call).rejects.toMatchObject({ code: 4 });
   });
 
-  it('a transaction with too deep nesting is refused, and the server keeps running', async () => {
+  it('a transaction that is nested too deeply is rejected, and the server keeps running', async () => {
     type Nested = { success: { request: { case: 'requestTxn'; value: Nested } }[] };
     let message: Nested = { success: [] };
     for (let depth = 0; depth < 200; depth++)
@@ -182,7 +182,7 @@ describe('over gRPC', () => {
   });
 });
 
-it('the gateway accepts and answers transactions with exactly the bytes of grpc-gateway', async () => {
+it('the gateway handles transactions with exactly the same bytes as grpc-gateway', async () => {
   const header = (revision: number) =>
     `"header":{"cluster_id":"14841639068965178418","member_id":"10276657743932975437","revision":"${revision}","raft_term":"2"}`;
   const key = base64('a');

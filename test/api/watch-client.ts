@@ -1,4 +1,4 @@
-/** A client of the service Watch, for tests. */
+/** A test client for the Watch service. */
 import { type CallOptions, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { onTestFinished } from 'vitest';
@@ -7,7 +7,7 @@ import { Watch, type WatchRequest, type WatchResponse } from '../../runtime/serv
 
 type RequestUnion = WatchRequest['requestUnion'];
 
-/** A watcher to create; keys are texts. */
+/** A watcher to create; keys are strings. */
 export interface Create {
   readonly key: string;
   readonly rangeEnd?: string;
@@ -51,7 +51,7 @@ export class WatchClient {
     return value;
   }
 
-  /** The next events, as texts. Rejects if a watcher is canceled instead. */
+  /** The next events, as strings. Rejects if a watcher is canceled instead. */
   async events(count: number): Promise<string[]> {
     const events: Event[] = [];
     while (events.length < count) {
@@ -91,7 +91,7 @@ export function openWatch(
 
 const textOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
 
-/** `put a=1 @2`, `delete a @3 after 1`: with the revision, and the value before. */
+/** Formats an event with its revision and previous value: `put a=1 @2`, `delete a @3 after 1`. */
 export function shownEvent({ type, kv, prevKv }: Event): string {
   const change = type === 0 ? `put ${textOf(kv?.key)}=${textOf(kv?.value)}` : `delete ${textOf(kv?.key)}`;
   return `${change} @${kv?.modRevision}${prevKv === undefined ? '' : ` after ${textOf(prevKv.value)}`}`;

@@ -1,6 +1,6 @@
 /**
- * What a client may conclude from a report about progress. Clients resume from it, and Kubernetes answers
- * reads from a cache by it.
+ * What a client may conclude from a progress notification. Clients resume from it, and Kubernetes relies on
+ * it to serve reads from its cache.
  */
 import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
@@ -20,7 +20,7 @@ interface KnownWatch {
   next: number | undefined;
 }
 
-/** Puts one key at each revision, and checks each answer against what its watchers have received. */
+/** Puts one key at each revision, and checks each response against what its watchers have received. */
 class Client {
   readonly #machine = new KeyValueMachine();
   readonly stream = new WatchStream({
@@ -49,7 +49,7 @@ class Client {
     this.stream.watch({ range, startRevision, watchId, allowsFragments: false, wantsProgress: true });
   }
 
-  /** Gives the stream one turn. */
+  /** Lets the stream run for one turn. */
   async take(): Promise<void> {
     if (!this.#isTaking) void this.stream.next().then((answer) => this.#arrived.push(answer));
     await turn();
@@ -80,7 +80,7 @@ class Client {
   }
 }
 
-it('a client that resumes after any answer neither skips nor repeats events, nor gets any before its start', async () => {
+it('a client that resumes after any response gets no gap, duplicate or event before its start', async () => {
   const name = fc.constantFrom('a', 'b');
   const offset = fc.option(fc.integer({ min: -5, max: 3 }), { nil: undefined, freq: 3 });
   const step = fc.oneof(
@@ -104,7 +104,7 @@ it('a client that resumes after any answer neither skips nor repeats events, nor
   );
 });
 
-it('a request for progress is answered while all watches keep getting events', async () => {
+it('a progress request gets a response while all watches keep receiving events', async () => {
   const client = new Client();
   for (const name of ['a', 'b']) client.watch(name, undefined);
 
@@ -117,7 +117,7 @@ it('a request for progress is answered while all watches keep getting events', a
   expect(client.answers.map(({ watchId }) => watchId)).toContain(NO_WATCHER);
 });
 
-it('the watches of a stream are limited in bytes, and a canceled one makes room', async () => {
+it('the watches of a stream have a size limit in bytes, and canceling one frees its share', async () => {
   const { stream } = new Client();
   const range = { key: key('a'.repeat(40 * 1024 * 1024)), rangeEnd: key(''), ...everything };
   const create = async () => {

@@ -1,4 +1,4 @@
-/** The service Watch over gRPC, gRPC-web and the JSON gateway. */
+/** The Watch service over gRPC, gRPC-web and the JSON gateway. */
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { createClient } from '@connectrpc/connect';
@@ -24,7 +24,7 @@ beforeEach(async () => {
 });
 const watch = (...creates: Create[]) => openWatch(served.url, creates);
 
-/** The first results of a stream at the gateway. */
+/** The first results of a gateway stream. */
 async function gatewayLines(path: string, request: unknown, count: number) {
   const abort = new AbortController();
   const { signal } = abort;
@@ -44,7 +44,7 @@ async function gatewayLines(path: string, request: unknown, count: number) {
 }
 
 describe('a watcher', () => {
-  it('is created with the present revision, and then gets every change of its key', async () => {
+  it('is created with the current revision, and then gets every change of its key', async () => {
     await apply(put('a', '1'));
     const stream = watch({ key: 'a' });
     const created = await stream.next();
@@ -63,7 +63,7 @@ describe('a watcher', () => {
     expect(await stream.events(3)).toEqual(['put b=2 @3', 'put c=3 @3', 'delete b @4']);
   });
 
-  it('can ask for the pairs before, and leave out puts or deletions', async () => {
+  it('can request previous key-value pairs, and filter out puts or deletes', async () => {
     await apply(put('a', '1'), put('a', '2'), del('a'));
     const before = watch({ key: 'a', startRevision: 1n, prevKv: true });
     const deletions = watch({ key: 'a', startRevision: 1n, filters: [0] });
@@ -75,7 +75,7 @@ describe('a watcher', () => {
     expect(await puts.events(2)).toEqual(['put a=1 @2', 'put a=2 @3']);
   });
 
-  it('that starts in compacted history is canceled, with the first revision that can be watched', async () => {
+  it('that starts in compacted history is canceled, with the first available revision', async () => {
     await apply(put('a', '1'), put('a', '2'), put('a', '3'), compact(4));
     const stream = watch({ key: 'a', startRevision: 2n });
 
@@ -126,7 +126,7 @@ describe('a watcher', () => {
     expect(shown(await stream.next())).toMatchObject({ canceled: true, compactRevision: 4 });
   });
 
-  it('with an empty range, or an id that is taken, is refused with the texts of etcd', async () => {
+  it('with an empty range or a duplicate id is rejected with etcd’s messages', async () => {
     const stream = watch({ key: 'b', rangeEnd: 'a' }, { key: 'a', watchId: 7n }, { key: 'a', watchId: 7n });
 
     expect([await stream.next(), await stream.next(), await stream.next()].map(shown)).toMatchObject([
@@ -192,7 +192,7 @@ describe('before a server has its first leader', () => {
     expect(await stream.events(1)).toEqual(['put a=1 @2']);
   });
 
-  it('a watcher at the gateway waits, too', async () => {
+  it('a gateway watcher waits, too', async () => {
     await start();
     const lines = gatewayLines('/v3/watch', { create_request: { key: base64('a') } }, 1);
     await hasAsked();
@@ -231,7 +231,7 @@ describe('before a server has its first leader', () => {
     expect((await answer).count).toBe(0n);
   });
 
-  it('a watcher that requires one ends at last, with an error after which clients try another server', async () => {
+  it('a watcher that requires one eventually fails with an error on which clients fail over', async () => {
     await start(5);
     const stream = openWatch(served.url, [{ key: 'a' }], { hasleader: 'true' });
 
@@ -277,7 +277,7 @@ it('a watcher that requires a leader can begin during an election', async () => 
   expect(await stream.events(1)).toEqual(['put a=1 @2']);
 });
 
-describe('progress', () => {
+describe('watch progress', () => {
   it('is reported on request, after every event up to its revision', async () => {
     await apply(put('a', '1'), put('a', '2'));
     const stream = watch({ key: 'a', startRevision: 1n });
@@ -302,7 +302,7 @@ describe('progress', () => {
   });
 });
 
-it('large revisions are split if the client asks for that', async () => {
+it('large revisions are fragmented if the client requests it', async () => {
   served = await serve({ maxRequestBytes: 1000 });
   await apply(txn([], [put('a', 'x'.repeat(400)), put('b', 'x'.repeat(400)), put('c', 'x'.repeat(400))]));
   const stream = watch({ key: 'a', rangeEnd: 'd', startRevision: 2n, fragment: true });
@@ -363,8 +363,8 @@ describe('a stream', () => {
   });
 });
 
-describe('at the JSON gateway', () => {
-  it('each response arrives in one piece, which some clients parse as it is', async () => {
+describe('through the JSON gateway', () => {
+  it('each response arrives in a single HTTP chunk, because some clients parse chunk by chunk', async () => {
     await apply(put('a', '1'));
     const call = request(`${served.url}/v3/watch`, { method: 'POST' });
     call.end(JSON.stringify({ create_request: { key: base64('a'), start_revision: '2' } }));

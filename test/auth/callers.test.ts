@@ -1,4 +1,4 @@
-/** In whose name a call runs, for each protocol and way of a call. */
+/** Which user a call runs as, for each protocol and call path. */
 import { writeFileSync } from 'node:fs';
 import { createClient, type Transport } from '@connectrpc/connect';
 import {
@@ -22,12 +22,12 @@ import { by, bytes, serveUsers } from './served-users.ts';
 const [permitted, forbidden] = [{ key: bytes('a') }, { key: bytes('x') }];
 const httpVersion = '2';
 
-describe('a token', () => {
+describe('an auth token', () => {
   it.each<[string, (baseUrl: string) => Transport]>([
     ['gRPC', (baseUrl) => createGrpcTransport({ baseUrl })],
     ['gRPC-web', (baseUrl) => createGrpcWebTransport({ baseUrl, httpVersion })],
     ['Connect', (baseUrl) => createConnectTransport({ baseUrl, httpVersion })],
-  ])('counts over %s, in each header that etcd reads', async (_protocol, transportTo) => {
+  ])('is accepted over %s, in each header that etcd reads', async (_protocol, transportTo) => {
     const { url, tokens } = await serveUsers();
     const kv = createClient(KV, transportTo(url));
 
@@ -45,7 +45,7 @@ describe('a token', () => {
     await expect(kv.range(permitted)).rejects.toMatchObject({ code: 3 });
   });
 
-  it('counts at the gateway', async () => {
+  it('is accepted by the gateway', async () => {
     const { url, tokens } = await serveUsers();
     const statusFor = async (headers: Record<string, string>, key = 'YQ==') =>
       (await fetch(`${url}/v3/kv/range`, { method: 'POST', headers, body: JSON.stringify({ key }) })).status;
@@ -58,7 +58,7 @@ describe('a token', () => {
     expect(await statusFor({})).toBe(400);
   });
 
-  it('ends when the password is changed', async () => {
+  it('is invalidated by a password change', async () => {
     const { auth, kv, tokens } = await serveUsers();
 
     await auth.userChangePassword({ name: 'ann', password: 'new' }, by(tokens.root));
@@ -69,7 +69,7 @@ describe('a token', () => {
     });
   });
 
-  it('is valid for an open stream until its end, so that a lease is not lost', async () => {
+  it('stays valid for the lifetime of an open stream, so that a lease is not lost', async () => {
     const { node, tokens } = await serveUsers();
     const at = { ms: Date.now() };
     const identities = {
@@ -87,7 +87,7 @@ describe('a token', () => {
   });
 });
 
-describe('the name in a certificate', () => {
+describe('the common name of a client certificate', () => {
   const authority = makeAuthority();
 
   async function serveWithCertificates(trustsCommonNames: boolean) {
@@ -105,7 +105,7 @@ describe('the name in a certificate', () => {
     return { node, auth, clientOf, baseUrl };
   }
 
-  it('is the user of a client without a token', async () => {
+  it('identifies a client that has no token', async () => {
     const { auth, clientOf } = await serveWithCertificates(true);
 
     expect((await auth.userList({})).users).toEqual(['ann', 'bob', 'root']);
@@ -117,7 +117,7 @@ describe('the name in a certificate', () => {
     await expect(auth.userList({}, by(token))).rejects.toMatchObject({ code: 7 });
   });
 
-  it('is the user of our commands, but not of other clients of the gateway and the pages', async () => {
+  it('identifies raftchart’s commands, but not other clients of the gateway and HTTP endpoints', async () => {
     const { auth, baseUrl } = await serveWithCertificates(true);
     const { trustedCaFile, certFile, keyFile } = certificateDirectory(authority);
     const { cert, key } = certificateFrom(authority, 'root');
@@ -126,7 +126,7 @@ describe('the name in a certificate', () => {
     const files = { cacert: trustedCaFile, cert: certFile, key: keyFile };
     const call = { body: {}, signal: new AbortController().signal };
     const command = new ClusterClient(clientSettings(files, {}));
-    // With a user, `send` has the certificate and no further header, like a browser.
+    // With a user, `send` presents the certificate and adds no extra header, like a browser.
     const browser = new ClusterClient(clientSettings({ ...files, user: 'bob:bob' }, {}));
 
     const { users } = await auth.userList({});
@@ -136,20 +136,20 @@ describe('the name in a certificate', () => {
       expect(await (await browser.send(baseUrl + path, call)).text()).toContain('user name is empty');
   });
 
-  it('has no meaning without --client-cert-auth', async () => {
+  it('is ignored without --client-cert-auth', async () => {
     const { auth } = await serveWithCertificates(false);
 
     await expect(auth.userList({})).rejects.toMatchObject({ code: 3 });
   });
 });
 
-describe('a call that has begun before authentication was enabled', () => {
+describe('a call that began before authentication was enabled', () => {
   it.each([
     ['a put', (kv: Kv, options?: object) => kv.put(permitted, options)],
     ['a put with options', (kv: Kv, options?: object) => kv.put({ ...permitted, prevKv: true }, options)],
     ['a range of one key', (kv: Kv, options?: object) => kv.range(permitted, options)],
     ['a range', (kv: Kv, options?: object) => kv.range({ ...permitted, rangeEnd: bytes('c') }, options)],
-  ])('is refused without a user, and succeeds with one: %s', async (_what, callOf) => {
+  ])('is rejected without a user, and succeeds with one: %s', async (_what, callOf) => {
     const { node, auth, kv, tokens } = await serveUsers();
     const outcomeOf = async (options?: object): Promise<unknown> => {
       await auth.authDisable({}, by(tokens.root));
@@ -194,7 +194,7 @@ it('a watch is opened only if its client may read the range', async () => {
   await answers.return?.();
 });
 
-describe('/trace, /faults and changes by /upgrade', () => {
+describe('/trace, /faults and changes through /upgrade', () => {
   const statusesFor = async (url: string, headers: Record<string, string> = {}) => [
     (await fetch(`${url}/trace`, { headers })).status,
     (await fetch(`${url}/faults`, { method: 'POST', headers, body: '{"order":"elect"}' })).status,
@@ -206,7 +206,7 @@ describe('/trace, /faults and changes by /upgrade', () => {
   };
   const versions = { report: async () => ({}), hold: () => undefined };
 
-  it('need the role root', async () => {
+  it('require the root role', async () => {
     const { node, url, tokens } = await serveUsers(pages);
     Object.assign(node, { versions });
 
@@ -215,7 +215,7 @@ describe('/trace, /faults and changes by /upgrade', () => {
     expect(await statusesFor(url, { authorization: tokens.root })).toEqual([200, 200, 200]);
   });
 
-  it('are refused after a restart, as long as the users are not known', async () => {
+  it('are rejected after a restart until the users are known', async () => {
     const { node, url } = await serve(pages);
     Object.assign(node, { versions, hasRecovered: false, leaderId: null });
 

@@ -41,7 +41,7 @@ export async function openServer(cluster: OpenedNodes, id = 'n1', options: Parti
     call,
     must,
     login,
-    /** Adds root, enables authentication, and resolves with a token. */
+    /** Adds root, enables authentication, and returns an auth token. */
     async enable() {
       await must('auth/user/add', { name: 'root', password: 'root' });
       await must('auth/user/grant', { user: 'root', role: 'root' });

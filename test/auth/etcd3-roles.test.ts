@@ -1,4 +1,4 @@
-/** Users and roles as npm's etcd3 uses them. Its own tests of roles have the same cases. */
+/** Users and roles through the etcd3 npm package. Its own role tests cover the same cases. */
 import {
   Etcd3,
   EtcdAuthenticationFailedError,
@@ -39,13 +39,13 @@ describe('a role', () => {
     expect(await etcd.getRoles()).toEqual([]);
   });
 
-  it('exists only once', async () => {
+  it('cannot be created twice', async () => {
     await etcd.role('reader').create();
 
     await expect(etcd.role('reader').create()).rejects.toThrow(EtcdRoleExistsError);
   });
 
-  it('that is unknown cannot be deleted, nor get a permission', async () => {
+  it('that does not exist cannot be deleted or granted a permission', async () => {
     const grant = { permission: 'Read', range: etcd.range({ prefix: 'a' }) } as const;
 
     await expect(etcd.role('reader').delete()).rejects.toThrow(EtcdRoleNotFoundError);
@@ -65,18 +65,18 @@ describe('a role', () => {
 });
 
 describe('a user', () => {
-  it('is listed, and exists only once', async () => {
+  it('is listed, and cannot be created twice', async () => {
     await etcd.user('ann').create('password');
 
     expect(namesOf(await etcd.getUsers())).toEqual(['ann']);
     await expect(etcd.user('ann').create('password')).rejects.toThrow(EtcdUserExistsError);
   });
 
-  it('that is unknown cannot be deleted', async () => {
+  it('that does not exist cannot be deleted', async () => {
     await expect(etcd.user('ann').delete()).rejects.toThrow(EtcdUserNotFoundError);
   });
 
-  it('has a role from its grant to its revocation', async () => {
+  it('has a role from when it is granted until it is revoked', async () => {
     const [user, role] = [await etcd.user('ann').create('password'), await etcd.role('reader').create()];
     await expect(user.removeRole('reader')).rejects.toThrow(EtcdRoleNotGrantedError);
     await expect(user.addRole('writer')).rejects.toThrow(EtcdRoleNotFoundError);
@@ -109,7 +109,7 @@ describe('a client with a password', () => {
     await expect(ann.put('bob/a').value('1')).rejects.toThrow(EtcdPermissionDeniedError);
   });
 
-  it('gets the errors for a late deadline and a wrong password', async () => {
+  it('gets the errors for an exceeded deadline and a wrong password', async () => {
     const callOptions = { deadline: Date.now() - 1000 };
     const late = clientOf({ auth: { ...auth, callOptions } });
     const wrong = clientOf({ auth: { ...auth, password: 'wrong' } });
@@ -118,7 +118,7 @@ describe('a client with a password', () => {
     await expect(wrong.put('ann/a').value('1')).rejects.toThrow(EtcdAuthenticationFailedError);
   });
 
-  it('logs in again when its token is no longer valid', async () => {
+  it('authenticates again when its token is no longer valid', async () => {
     const [ann, root] = [clientOf({ auth }), clientOf({ auth: { ...auth, username: 'root' } })];
     await ann.put('ann/a').value('1');
 

@@ -1,6 +1,6 @@
 /**
- * Commands of etcdctl. The file in fixtures/ has what version 3.4.16 printed and sent (→), and the answers of
- * etcd 3.4.16 (←), without the fields that differ between clusters.
+ * etcdctl commands. The file in fixtures/ records what version 3.4.16 printed and sent (→), and the responses
+ * of etcd 3.4.16 (←), without the fields that differ between clusters.
  */
 
 import { readFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ const commands = recording
 
 const methods = [Auth, KV].flatMap((service) => service.methods) as readonly DescMethodUnary[];
 
-/** Makes a recorded call, with the token of the last login if the recording has one. */
+/** Replays a recorded call, with the latest auth token if the recording has one. */
 class Caller {
   readonly #transport: ReturnType<typeof createGrpcTransport>;
   #token = '';
@@ -39,7 +39,7 @@ class Caller {
     this.#transport = createGrpcTransport({ baseUrl });
   }
 
-  /** Returns the answer as the recording writes it. */
+  /** Returns the response in the format of the recording. */
   async answerTo(call: string): Promise<string> {
     const [, path, withToken, request = ''] = /^→ (\S+)( with token)? (.*)$/.exec(call) ?? [];
     const method = methods.find(({ parent, name }) => `${parent.name}/${name}` === path);
@@ -67,7 +67,7 @@ interface Answer {
   readonly token?: string;
 }
 
-it('the calls of etcdctl for users, roles and logins have the answers of etcd', async () => {
+it('etcdctl’s calls for users, roles and authentication get the same responses as from etcd', async () => {
   const caller = new Caller((await serve()).url);
   const calls: string[] = [];
 
@@ -77,7 +77,7 @@ it('the calls of etcdctl for users, roles and logins have the answers of etcd', 
   expect(calls).toEqual(commands.flatMap((command) => command.calls));
 });
 
-it('etcdctl prints for each command what it prints with etcd', async (context) => {
+it('etcdctl prints the same output for each command as it does against etcd', async (context) => {
   requireProgram(context, 'etcdctl');
   const { url } = await serve();
 

@@ -1,4 +1,4 @@
-/** Every method and page is checked against the current users, whatever this server has applied. */
+/** Every method and HTTP endpoint is checked against the current users, even on a lagging server. */
 import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
@@ -25,10 +25,10 @@ const name = bytes('a');
 const leader = { name, key: bytes('a/1'), rev: 3n };
 const peerURLs = ['http://127.0.0.1:1'];
 
-/** `keys`: permissions on the keys. `data` is the same, and the answer has keys or values. */
+/** `keys`: requires permissions on the keys. `data`: the same, and the response contains keys or values. */
 type Need = 'nothing' | 'user' | 'keys' | 'data' | 'root';
 
-/** A call of each method. Further calls of the same method follow a comma. */
+/** One call per method. The name of an additional call has a suffix after a comma. */
 const CALLS: Readonly<Record<string, readonly [Need, object?]>> = {
   'KV/Range': ['data', a],
   'KV/Range, not on the fast path': ['data', { ...a, limit: 1n }],
@@ -94,7 +94,7 @@ const methods = new Map<string, DescMethod>(
 
 const REFUSALS = /user name is empty|permission denied|invalid auth token|alarm CORRUPT|no leader/;
 
-/** Resolves with the text of the refusal, or with 'admitted', also after an error of the method itself. */
+/** Returns the rejection message, or 'admitted', even if the method itself then fails. */
 async function outcomeOf(transport: Transport, title: string, token?: string): Promise<string> {
   const { parent, localName, methodKind } = methods.get(title.split(',')[0] as string) as DescMethod;
   const message = CALLS[title]?.[1] ?? {};
@@ -132,7 +132,7 @@ const newPassword = (who: string): AuthChange => ({
 });
 const REVOCATION: AuthChange = { action: 'revokeRole', user: key('ann'), role: key('app') };
 
-it('the table has each method of each service', () => {
+it('the table covers every method of every service', () => {
   const protocols = readdirSync('runtime/server/api/protocol').filter((file) => file.endsWith('.proto'));
 
   expect(protocols).toEqual(
@@ -142,7 +142,7 @@ it('the table has each method of each service', () => {
 });
 
 describe.each(Object.entries(CALLS).filter(([, [need]]) => need !== 'nothing'))('%s', (title, [need]) => {
-  it('refuses by changes that this server has not applied', async () => {
+  it('enforces changes that this server has not applied yet', async () => {
     const cluster = clusterWith(...USERS);
     const { transport } = await cluster.serve();
     const outcomeAfter = (change: AuthChange, token?: string) => {
@@ -174,7 +174,7 @@ describe.each(Object.entries(CALLS).filter(([, [need]]) => need !== 'nothing'))(
     expect(await outcomeOf(transport, title, cluster.tokenOf('new'))).toBe('admitted');
   });
 
-  it('refuses on a server with an empty disk, which knows no users yet', async () => {
+  it('rejects calls on a server with an empty disk, which knows no users yet', async () => {
     const cluster = clusterWith();
     cluster.commit(...USERS, ENABLE);
     cluster.hasCaughtUp = false;
@@ -182,7 +182,7 @@ describe.each(Object.entries(CALLS).filter(([, [need]]) => need !== 'nothing'))(
     expect(await outcomeOf((await cluster.serve()).transport, title)).toBe('user name is empty');
   });
 
-  it('returns no data while the alarm CORRUPT names this server, and works otherwise', async () => {
+  it('returns no data while the CORRUPT alarm names this server, and works otherwise', async () => {
     const cluster = clusterWith();
     cluster.commit(corruptAlarm(n1, true));
     cluster.hasCaughtUp = false;
@@ -211,7 +211,7 @@ describe('without a quorum', () => {
   });
 
   it.each([...local, ...diagnostic])(
-    '%s works with authentication only if it shows no data',
+    '%s works with authentication only if it returns no data',
     async (title) => {
       const cluster = clusterWith(...USERS, ENABLE);
       const { transport } = await cluster.serve();
@@ -249,8 +249,8 @@ describe('a server that knows no leader', () => {
   });
 });
 
-describe('a stream that is open', () => {
-  it('loses the watches whose permission is revoked, before any later event, and keeps the others', async () => {
+describe('an open stream', () => {
+  it('loses the watches whose permission is revoked before any later event, and no others', async () => {
     const permission = { type: 'read', key: key('x'), rangeEnd: key('') } as const;
     const cluster = clusterWith(
       ...USERS,
@@ -294,7 +294,7 @@ describe('a stream that is open', () => {
     ...kinds.map((kind) => [kind, 'a new password', newPassword('admin'), 'invalid auth token'] as const),
     ...kinds.map((kind) => [kind, 'a new signing key', rotation, 'invalid auth token'] as const),
     ...kinds.slice(0, 3).map((kind) => [kind, 'an alarm', corruptAlarm(n1, true), 'alarm CORRUPT'] as const),
-  ])('ends, also while it is idle: %s, after %s', async (kind, _, change, text) => {
+  ])('ends even while it is idle: %s, after %s', async (kind, _, change, text) => {
     const cluster = clusterWith(...USERS, ENABLE);
     const { transport } = await cluster.serve({ electionTimeoutMs: 10 });
     const answers = streamsOf(transport, cluster.tokenOf('admin'))[kind]()[Symbol.asyncIterator]();
@@ -325,7 +325,7 @@ describe('a stream that is open', () => {
     await expect(stream.next()).rejects.toMatchObject({ code });
   });
 
-  it('lets a watcher try again that resumes with a token of the previous key', async () => {
+  it('lets a watcher retry if it resumes with a token signed by the previous key', async () => {
     const cluster = clusterWith(...USERS, ENABLE);
     const { url } = await cluster.serve();
     const token = cluster.tokenOf('ann');
@@ -344,7 +344,7 @@ it.each([
   ['a range that another server can answer', 'range', true, Code.Unavailable],
   ['a range on the only server', 'range', false, Code.DataLoss],
   ['a backup', 'snapshot', true, Code.DataLoss],
-])('with the alarm CORRUPT, clients retry only if that can help: %s', async (_, kind, hasOthers, code) => {
+])('during a CORRUPT alarm, clients retry only if that can help: %s', async (_, kind, hasOthers, code) => {
   const cluster = clusterWith();
   const { transport } = await cluster.serve();
   if (!hasOthers) cluster.fake.members.length = 1;
@@ -384,7 +384,7 @@ it.each([
   await expect.poll(() => cluster.leader.leases.count).toBe(2);
 });
 
-describe('pages', () => {
+describe('HTTP endpoints', () => {
   const faults = { obey: async () => undefined };
   const body = '{"order":"elect"}';
 
@@ -395,7 +395,7 @@ describe('pages', () => {
     ['POST', '/upgrade', true],
     ['POST', '/v3/maintenance/hash', true],
     ['POST', '/v3/maintenance/snapshot', true],
-  ])('%s %s needs the current role root: %s', async (method, page, needsRoot) => {
+  ])('%s %s requires that the user currently has the root role: %s', async (method, page, needsRoot) => {
     const cluster = clusterWith(...USERS, ENABLE);
     const { url } = await cluster.serve({ faults, trace: { watch: (sink) => sink.end() } });
     const headers = { authorization: cluster.tokenOf('admin') };
@@ -407,7 +407,7 @@ describe('pages', () => {
     expect(status).toBe(needsRoot ? 403 : 200);
   });
 
-  it('/faults takes the order of root that restores the links of a server without a quorum', async () => {
+  it('/faults accepts a request from root to restore the links of a server without a quorum', async () => {
     const cluster = clusterWith(...USERS, ENABLE);
     const { url } = await cluster.serve({ faults });
     cluster.loseQuorum();
@@ -417,7 +417,7 @@ describe('pages', () => {
     expect((await fetch(`${url}/faults`, { method: 'POST', headers, body })).status).toBe(200);
   });
 
-  it('/trace ends before it shows a command that followed unapplied changes of the users', async () => {
+  it('/trace ends before it reveals a command that follows unapplied changes to the users', async () => {
     const cluster = clusterWith();
     let lines: StreamSink = new PassThrough();
     const watch = (sink: StreamSink) => {

@@ -24,7 +24,7 @@ export const addUser = (name: string): AuthChange => ({
 export const ENABLE = { action: 'enable', secret: randomBytes(32) } as const;
 const permission = { type: 'readwrite', key: key('a'), rangeEnd: key('b') } as const;
 
-/** `root` and `admin` have the role root, `ann` may use the keys that begin with a, and `eve` nothing. */
+/** `root` and `admin` have the root role, `ann` may access keys with the prefix a, and `eve` nothing. */
 export const USERS: readonly AuthChange[] = [
   ...['root', 'admin', 'ann', 'eve'].map(addUser),
   { action: 'addRole', role: key('app') },
@@ -37,7 +37,7 @@ export const USERS: readonly AuthChange[] = [
 export class LaggingFollower {
   readonly leader = new KeyValueMachine();
   readonly follower = new KeyValueMachine();
-  /** Has the status, and records changes of members and leadership. */
+  /** Provides the status, and records membership changes and leadership transfers. */
   readonly fake = new FakeNode();
   readonly #unapplied: Uint8Array[] = [];
   hasQuorum = true;
@@ -48,7 +48,7 @@ export class LaggingFollower {
     for (const machine of [this.leader, this.follower]) machine.onVersion(STORE_VERSION);
   }
 
-  /** Commits commands of root on the leader only. */
+  /** Commits commands as root, on the leader only. */
   commit(...commands: readonly (KvCommand | AuthChange)[]): void {
     for (const each of commands) {
       const caller = this.leader.auth.isEnabled ? { name: ROOT, since: 0 } : undefined;
@@ -67,7 +67,7 @@ export class LaggingFollower {
     this.fake.leaderId = null;
   }
 
-  /** As if the user logged in at the leader now. */
+  /** The token that the user would get by authenticating with the leader now. */
   tokenOf(name: string): string {
     const { users, secret } = this.leader.auth;
     const caller = { name: key(name), since: users.get(key(name))?.since ?? 1 };

@@ -1,4 +1,4 @@
-/** The fields with which a user gets a password, and the state against which a password is checked. */
+/** The request fields that set a user's password, and the state against which a password is checked. */
 import { describe, expect, it } from 'vitest';
 import { WITH_KEY_ROTATION, WITH_USERS } from '../../runtime/store/command-version.ts';
 import { eventually } from '../process/eventually.ts';
@@ -7,12 +7,12 @@ import { openServer } from './durable-servers.ts';
 import { by, serveUsers } from './served-users.ts';
 
 const FAILED = 'authentication failed';
-/** As etcd 3.4 has stored the password "pässword". */
+/** The password "pässword", as stored by etcd 3.4. */
 const HASH = '$2a$04$/n1UG7.YMzt9eP2KYVycb..mgtr5IRUYn81Bdr0aX8ZPJSUtHJOMG';
 const hashedPassword = btoa(HASH);
 
 describe('without a password in the request', () => {
-  it('a change is refused, and the password stays', async () => {
+  it('a change is rejected, and the password is unchanged', async () => {
     const { auth, tokens } = await serveUsers();
 
     for (const password of ['', '\0'])
@@ -23,7 +23,7 @@ describe('without a password in the request', () => {
     await auth.authenticate({ name: 'ann', password: 'ann' });
   });
 
-  it('a new user cannot log in until it gets one', async () => {
+  it('a new user cannot authenticate until it gets one', async () => {
     const { auth, tokens } = await serveUsers();
 
     await auth.userAdd({ name: 'bob' }, by(tokens.root));
@@ -52,7 +52,7 @@ describe('hashedPassword', () => {
       await expect(auth.authenticate({ name: 'ann', password })).rejects.toThrow(FAILED);
   });
 
-  it('yields to a password and to no_password, as in etcd', async () => {
+  it('is overridden by password and by no_password, as in etcd', async () => {
     const { auth, tokens } = await serveUsers();
 
     await auth.userAdd({ name: 'bob', password: 'bob', hashedPassword }, by(tokens.root));
@@ -62,7 +62,7 @@ describe('hashedPassword', () => {
     await expect(auth.authenticate({ name: 'cid', password: 'pässword' })).rejects.toThrow(FAILED);
   });
 
-  it('is refused, and not quoted, unless it is the base64 of a bcrypt hash of bounded cost', async () => {
+  it('is rejected, without being echoed, unless it is a base64 bcrypt hash of bounded cost', async () => {
     const { auth, tokens } = await serveUsers();
     const wrong = [
       HASH.replace('04', '15'),
@@ -78,7 +78,7 @@ describe('hashedPassword', () => {
       );
   });
 
-  it('is refused while a member has a program that could not verify it', async () => {
+  it('is rejected while a member runs a version that could not verify it', async () => {
     const server = await openServer(await OpenedNodes.prepare(['n1']), 'n1', { machineVersion: WITH_USERS });
 
     const { error } = await server.call('auth/user/add', { name: 'bob', hashedPassword });
@@ -86,7 +86,7 @@ describe('hashedPassword', () => {
     expect(error).toContain('replace the program of n1');
   });
 
-  it('does not raise the version if the call is refused, or the version is held back', async () => {
+  it('does not raise the version if the call is rejected or the upgrade is on hold', async () => {
     const server = await openServer(await OpenedNodes.prepare(['n1']));
     const token = await server.enable();
     const add = async (name: string) =>

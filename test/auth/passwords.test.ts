@@ -21,11 +21,11 @@ it('two hashes of a password differ', async () => {
 it.each([
   ['an unknown user', undefined],
   ['a user without a password', new Uint8Array(0)],
-])('no password matches that of %s', async (_who, hash) => {
+])('no password matches the hash of %s', async (_who, hash) => {
   expect(await new Passwords().matches('', hash)).toBe(false);
 });
 
-it('passwords are refused while too many wait, and accepted afterwards', async () => {
+it('password checks are rejected while too many are queued, and accepted afterwards', async () => {
   const passwords = new Passwords(1);
   const first = passwords.hash('first');
 
@@ -37,7 +37,7 @@ it('passwords are refused while too many wait, and accepted afterwards', async (
   expect(await passwords.hash('third')).toHaveLength((await first).length);
 });
 
-it('passwords are refused while too many bytes wait', async () => {
+it('password checks are rejected while too many bytes are queued', async () => {
   const passwords = new Passwords();
   const first = passwords.hash('x'.repeat(8 * 1024 * 1024));
 
@@ -45,7 +45,7 @@ it('passwords are refused while too many bytes wait', async () => {
   await first;
 });
 
-it('a password whose client has given up leaves the queue at once, and the others keep their order', async () => {
+it('a cancelled password check leaves the queue immediately, and the others keep their order', async () => {
   const passwords = new Passwords(3);
   const client = new AbortController();
   const ended: string[] = [];
@@ -61,7 +61,7 @@ it('a password whose client has given up leaves the queue at once, and the other
   expect(ended).toEqual(['abandoned', 'first', 'third', 'fourth']);
 });
 
-it('the verification of a bcrypt hash leaves the event loop free, and ends when its client gives up', async () => {
+it('verifying a bcrypt hash does not block the event loop, and stops when the client cancels', async () => {
   const client = new AbortController();
   const hash = Buffer.from(`$2a$14$${'a'.repeat(53)}`);
   const verified = new Passwords().matches('password', hash, client.signal);
@@ -71,7 +71,7 @@ it('the verification of a bcrypt hash leaves the event loop free, and ends when 
   await expect(verified).rejects.toThrow('[canceled] gone');
 });
 
-it('as in etcd, bcrypt reads the first 72 bytes of a password, also in the middle of a character', async () => {
+it('as in etcd, bcrypt reads the first 72 bytes of a password, even if that splits a character', async () => {
   const passwords = new Passwords();
   const hash = Buffer.from('$2a$04$NxUdBG3cZ.Nkk7TL77T4EOoSIZRpOO443tuikcDNdsd7ykodPUxMK');
 

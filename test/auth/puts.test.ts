@@ -1,4 +1,4 @@
-/** Plain puts have a way of their own through the API and the state machine. */
+/** Plain puts take a fast path through the API and the state machine. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Caller, callerPrefix } from '../../runtime/store/auth/caller.ts';
@@ -11,7 +11,7 @@ import { key } from '../kv/kv-driver.ts';
 
 const value = Uint8Array.of(1, 2);
 
-it('a plain put has the same bytes, whichever way has encoded its caller', () => {
+it('a plain put has the same bytes, whichever path encoded its caller', () => {
   const caller = { name: key('Änn'), since: 7 };
   const source = Uint8Array.of(...Buffer.from('key'), ...value);
   const fields = { source, keyStart: 0, keyEnd: 3, valueStart: 3, valueEnd: 5 };
@@ -21,7 +21,7 @@ it('a plain put has the same bytes, whichever way has encoded its caller', () =>
   expect(Buffer.from(command)).toEqual(Buffer.from(encodeRequest(put(key('key'), value), caller)));
 });
 
-it('a plain put needs the same rights as one in a transaction', () => {
+it('a plain put requires the same permissions as one in a transaction', () => {
   const machine = machineWithUsers();
   const sinceOf = (name: string) => machine.auth.users.get(key(name))?.since ?? 0;
   const callers = fc

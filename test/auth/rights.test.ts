@@ -1,4 +1,4 @@
-/** The rights that each method of etcd's API needs. */
+/** The permissions that each method of etcd's API requires. */
 import type { DescMethod, DescService, Message } from '@bufbuild/protobuf';
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
@@ -23,7 +23,7 @@ const election = bytes('y');
 const leader = { name: election, key: bytes('y/1'), rev: 1n, lease: 1n };
 const peerURLs = ['http://127.0.0.1:1'];
 
-/** Who may call a method with this message. Others get the error for a lack of rights. */
+/** Who may call a method with this message. Everyone else gets "permission denied". */
 const methods: readonly (readonly [DescService, Readonly<Record<string, readonly [string, object?]>>])[] = [
   [
     Lease,
@@ -106,12 +106,12 @@ const methods: readonly (readonly [DescService, Readonly<Record<string, readonly
 
 const [NO_USER, DENIED] = ['etcdserver: user name is empty', 'etcdserver: permission denied'];
 
-it('the right for each method is known', () => {
+it('the required permission is known for every method', () => {
   for (const [service, rights] of methods)
     expect(Object.keys(service.method).sort()).toEqual(Object.keys(rights).sort());
 });
 
-it('each method serves only clients who have the right', async () => {
+it('each method serves only clients that have the permission', async () => {
   const { url, kv, tokens } = await serveUsers();
   const transport = createGrpcTransport({ baseUrl: url });
   await createClient(Lease, transport).leaseGrant({ ID: 7n, TTL: 100n }, by(tokens.root));
@@ -125,7 +125,7 @@ it('each method serves only clients who have the right', async () => {
         refusalOf(service.method[name] as DescMethod, client, message, options);
       const expected = [right === OPEN ? '' : NO_USER, right === ROOT ? DENIED : ''];
       expect([name, await refusalFor(), await refusalFor(by(tokens.eve))]).toEqual([name, ...expected]);
-      // A rotation would end the tokens that the next methods need.
+      // A rotation would invalidate the tokens that the remaining methods need.
       if (name === 'rotateSigningKey') continue;
       expect([NO_USER, DENIED]).not.toContain(await refusalFor(by(tokens.root)));
     }
@@ -143,7 +143,7 @@ it('users may get themselves and their roles, and no others', async () => {
 
 type Callable = Readonly<Record<string, (message: unknown, options?: object) => unknown>>;
 
-/** The text of the error, or the reason for which a watch was canceled. Empty if the call has succeeded. */
+/** The error message, or the cancel reason of a watch. Empty if the call succeeded. */
 async function refusalOf(
   { localName, methodKind }: DescMethod,
   client: Callable,

@@ -1,4 +1,4 @@
-/** An API server whose users need a login, for one test. */
+/** An API server with authentication enabled, for one test. */
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import type { ApiServerOptions } from '../../runtime/server/api/api-server.ts';
@@ -8,7 +8,7 @@ import { type Served, serve } from '../api/served.ts';
 export interface ServedUsers extends Served {
   readonly auth: Client<typeof Auth>;
   readonly kv: Client<typeof KV>;
-  /** By the name of the user, which is also its password. */
+  /** Auth tokens by user name. Each user's password is its name. */
   readonly tokens: { readonly root: string; readonly ann: string; readonly eve: string };
 }
 
@@ -18,8 +18,8 @@ export const bytes = (text: string) => Buffer.from(text);
 export const by = (token: string) => ({ headers: { token } });
 
 /**
- * Before it returns, authentication is enabled. `root` may do everything, `ann` may read and write the keys
- * from a to c, and `eve` has no rights.
+ * Enables authentication before it returns. `root` may do everything, `ann` may read and write the keys from
+ * a to c, and `eve` has no permissions.
  */
 export async function serveUsers(options: Partial<ApiServerOptions> = {}): Promise<ServedUsers> {
   const served = await serve(options);

@@ -15,13 +15,13 @@ it.each([
     { lifeMs: 600_000, isRenewedByUse: false },
   ],
   [{ 'auth-token': 'jwt,pub-key=a.pem' }, { lifeMs: 300_000, isRenewedByUse: false }],
-])('the life of a token follows from etcd’s flags %j', (flags, tokenLife) => {
+])('the token TTL follows from etcd’s flags %j', (flags, tokenLife) => {
   expect(settingsFrom(flags).tokenLife).toEqual(tokenLife);
 });
 
 it.each([
   ['jvt', '"jvt" is neither simple nor jwt.'],
   ['jwt,ttl=long', '"long" is not a duration like 5m.'],
-])('--auth-token %s is refused', (text, reason) => {
+])('--auth-token %s is rejected', (text, reason) => {
   expect(() => settingsFrom({ 'auth-token': text })).toThrow(`Cannot use --auth-token: ${reason}`);
 });

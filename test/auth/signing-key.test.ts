@@ -1,4 +1,4 @@
-/** A token is valid in one cluster only, and only until the key that has signed it is replaced. */
+/** An auth token is valid in one cluster only, and only until its signing key is rotated. */
 import { appendFileSync, cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -19,10 +19,10 @@ import { OpenedNodes } from '../process/opened-nodes.ts';
 import { type DurableServer, openServer } from './durable-servers.ts';
 
 const INVALID = 'etcdserver: invalid auth token';
-/** A busy machine does not cost the leader its leadership. */
+/** Long enough that the leader keeps its leadership on a busy machine. */
 const timers = { electionTimeoutMs: 1500, heartbeatIntervalMs: 100 };
 
-/** A token for the present password of root, as the holder of `secret` would make it. */
+/** A token for root's current password, as anyone who holds `secret` could forge it. */
 function forged({ machine }: DurableServer, secret: Uint8Array): string {
   const since = machine.auth.users.get(ROOT)?.since ?? 0;
   return new Tokens(DEFAULT_TOKEN_LIFE).issue({ name: ROOT, since }, secret);
@@ -61,7 +61,7 @@ describe('a restored cluster', () => {
         expect(await each.refusalOf(token)).toBe(at === from ? undefined : INVALID);
   });
 
-  it('agrees on one key if the first logins reach two servers at once', async () => {
+  it('agrees on one key if the first authentications reach two servers concurrently', async () => {
     const { server } = await production();
     const servers = await restored(server.machine.snapshot(), ['n1', 'n2']);
 
@@ -73,7 +73,7 @@ describe('a restored cluster', () => {
   });
 });
 
-it('a backup has the users, and not the key', async () => {
+it('a backup contains the users, but not the signing key', async () => {
   const { server } = await production();
 
   const backup = Buffer.from(wholeOf(server.backend.snapshot()));
@@ -82,12 +82,12 @@ it('a backup has the users, and not the key', async () => {
   expect(backup.includes(Buffer.from(server.machine.auth.secret))).toBe(false);
 });
 
-it('a forced cluster replaces the key once', async () => {
+it('a forced new cluster rotates the key once', async () => {
   const { cluster, server, token } = await production();
   await server.stop();
   const copy = await OpenedNodes.prepare(['n1']);
   cpSync(cluster.directoryOf('n1'), copy.directoryOf('n1'), { recursive: true });
-  // The start that forces the cluster ends before it has replaced the key.
+  // The server that forces the new cluster stops before it has rotated the key.
   await (
     await copy.open('n1', { stateMachine: new KeyValueMachine(), machineVersion: 3, forceNewCluster: true })
   ).stop();
@@ -102,7 +102,7 @@ it('a forced cluster replaces the key once', async () => {
   expect(await (await openServer(copy)).refusalOf(own)).toBeUndefined();
 });
 
-describe('an operator replaces the key', () => {
+describe('an operator rotates the key', () => {
   it.each([
     ['with the call for that', ['auth/rotate-key']],
     ['by disabling and enabling authentication', ['auth/disable', 'auth/enable']],
@@ -119,7 +119,7 @@ describe('an operator replaces the key', () => {
     expect(await server.refusalOf(await server.login())).toBeUndefined();
   });
 
-  it('not without a login, and not by enabling authentication that is enabled', async () => {
+  it('but not without authenticating, and not by enabling authentication again', async () => {
     const { server, token } = await production();
 
     expect((await server.call('auth/rotate-key')).error).toBe('etcdserver: user name is empty');
@@ -128,7 +128,7 @@ describe('an operator replaces the key', () => {
     expect(await server.refusalOf(token)).toBeUndefined();
   });
 
-  it('not while a member has an earlier program, which does not prevent enabling authentication', async () => {
+  it('but not while a member runs an older version, which still allows enabling authentication', async () => {
     const cluster = await OpenedNodes.prepare(['n1', 'n2']);
     await openServer(cluster, 'n2', { timers, machineVersion: WITH_USERS });
     const server = await openServer(cluster, 'n1', { timers });
@@ -142,7 +142,7 @@ describe('an operator replaces the key', () => {
   });
 });
 
-describe('the command that replaces the key', () => {
+describe('the key rotation command', () => {
   const first = newSecret();
 
   function machineWith(version: number, ...names: readonly string[]): KeyValueMachine {
@@ -157,7 +157,7 @@ describe('the command that replaces the key', () => {
     return machine;
   }
 
-  it('is refused before its version, as earlier programs refuse it', () => {
+  it('is rejected below its store version, as older binaries reject it', () => {
     const machine = machineWith(WITH_USERS, 'root');
 
     const answer = ask(machine, { kind: 'auth', change: replacementOf(first) });
@@ -165,7 +165,7 @@ describe('the command that replaces the key', () => {
     expect(answer).toBe('malformed');
   });
 
-  it('refuses commands whose tokens a follower has verified with the previous key', () => {
+  it('rejects commands whose tokens a follower has verified with the previous key', () => {
     const machine = machineWith(WITH_KEY_ROTATION, 'root');
     const command = encodeRequest(put('a', '1'), { name: ROOT, since: 2 });
     expect(decodeAnswer(machine.apply(command))).toMatchObject({ kind: 'put' });

@@ -1,4 +1,4 @@
-/** The token of an open stream, when the server restarts. */
+/** The auth token of an open stream across a server restart. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { openWatch } from '../api/watch-client.ts';
 import { eventually } from '../process/eventually.ts';
 import { by, serveUsers } from './served-users.ts';
 
-it('is noted while the stream is open', async () => {
+it('is recorded while the stream is open', async () => {
   const keep = vi.spyOn(Tokens.prototype, 'keepForRestart');
   const { url, tokens } = await serveUsers({ electionTimeoutMs: 10 });
 

@@ -11,13 +11,13 @@ const secret = Buffer.from('the secret of the cluster');
 const ann = { name: byteString(Buffer.from('Änn.1')), since: 7 };
 const FIVE_MINUTES = 300_000;
 
-/** A server whose time of day is `at.ms`. */
+/** A server whose wall clock reads `at.ms`. */
 function tokensAt(at: { ms: number }, isRenewedByUse = true): Tokens {
   return new Tokens({ ...DEFAULT_TOKEN_LIFE, isRenewedByUse }, () => at.ms);
 }
 
-describe('a token', () => {
-  it('names its user on every server of the cluster, and after a restart', () => {
+describe('an auth token', () => {
+  it('identifies its user on every server of the cluster, and after a restart', () => {
     const at = { ms: 1000 };
 
     const token = tokensAt(at).issue(ann, secret);
@@ -26,7 +26,7 @@ describe('a token', () => {
     expect(token).toMatch(/^[\w.-]+$/);
   });
 
-  it('ends when it was unused for five minutes', () => {
+  it('expires after five minutes without use', () => {
     const at = { ms: 1000 };
     const tokens = tokensAt(at);
     const token = tokens.issue(ann, secret);
@@ -41,7 +41,7 @@ describe('a token', () => {
     expect(tokensAt(at).callerOf(token, secret)).toBeUndefined();
   });
 
-  it('with a fixed life ends then, however often it was used', () => {
+  it('with a fixed lifetime expires on time, however often it was used', () => {
     const at = { ms: 1000 };
     const tokens = tokensAt(at, false);
     const token = tokens.issue(ann, secret);
@@ -53,7 +53,7 @@ describe('a token', () => {
     expect(tokens.callerOf(token, secret)).toBeUndefined();
   });
 
-  it('is refused if a part of it was changed, or another cluster has signed it', () => {
+  it('is rejected if it was tampered with, or signed by another cluster', () => {
     const tokens = tokensAt({ ms: 1000 });
     const token = tokens.issue(ann, secret);
     const [name = '', since, time, signature = ''] = token.split('.');
@@ -74,7 +74,7 @@ describe('a token', () => {
   });
 });
 
-it('a token that was verified is refused when the key has changed, and none is valid without a key', () => {
+it('a token that was verified is rejected when the key has changed, and none is valid without a key', () => {
   const tokens = tokensAt({ ms: 1000 });
   const [token, none] = [tokens.issue(ann, secret), new Uint8Array(0)];
   expect(tokens.callerOf(token, secret)).toEqual(ann);
@@ -97,7 +97,7 @@ describe('with a data directory', () => {
     return { tokens, saved: () => Promise.all(saves.mock.results.map(({ value }) => value)) };
   }
 
-  it('a restart does not end a token early, and prolongs it by at most a tenth of its life', async () => {
+  it('a restart does not expire a token early, and extends it by at most a tenth of its TTL', async () => {
     const pause = fc.integer({ min: 1, max: 299 }).map((seconds) => 1000 * seconds);
     const property = fc.asyncProperty(fc.array(pause, { maxLength: 5 }), pause, async (pauses, downMs) => {
       const [dataDir, at] = [directory(), { ms: 1_000_000 }];

@@ -1,4 +1,4 @@
-/** How a connection of our server ends (RFC 9113 §6.8). */
+/** How our server closes a connection (RFC 9113 §6.8). */
 import { beforeEach, expect, it } from 'vitest';
 import { CallPacer } from '../../runtime/server/http2/call-pacer.ts';
 import {
@@ -39,7 +39,7 @@ beforeEach(async () => {
   return () => socket.destroy();
 });
 
-/** The frames since the last call, as types with a stream, and the last number in them. */
+/** The frames sent since the last call, as type and stream id, with the error code if there is one. */
 function sent(): string[] {
   const bytes = Buffer.concat(socket.writes.splice(0));
   const frames: string[] = [];
@@ -52,7 +52,7 @@ function sent(): string[] {
   return frames;
 }
 
-it('open calls are answered and new ones refused, then the connection ends', async () => {
+it('open calls complete and new ones are refused, and then the connection closes', async () => {
   let isClosed = false;
   const closed = connection.close().then(() => {
     isClosed = true;
@@ -70,7 +70,7 @@ it('open calls are answered and new ones refused, then the connection ends', asy
   expect([socket.writableEnded, sent(), ended]).toEqual([true, ['data 3'], [1, 3]]);
 });
 
-it('a response that comes before the end of its request makes the rest unnecessary (§8.1)', async () => {
+it('a response that precedes the end of its request cancels the rest of the request (§8.1)', async () => {
   streams[1]?.end();
   await socket.receive(data(3, 'late'));
 
@@ -78,7 +78,7 @@ it('a response that comes before the end of its request makes the rest unnecessa
   expect(connection.closed).toBe(false);
 });
 
-it('a client that announces its end, for an unknown reason, still gets its answers (§7)', async () => {
+it('a client that sends GOAWAY with an unknown error code still gets its responses (§7)', async () => {
   await socket.receive(frame({ type: FrameType.goAway }, Buffer.alloc(8, 0x7f)));
 
   streams[0]?.end();
@@ -98,7 +98,7 @@ it.each([
   expect([ended, connection.closed]).toEqual([[1, 3], true]);
 });
 
-it('a client is heard when it answers a PING', async () => {
+it('a client’s PING acknowledgement is noticed', async () => {
   let pongs = 0;
   connection.ping(() => {
     pongs += 1;

@@ -60,7 +60,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect(answer.trailers).toMatchObject([{ 'x-trailer': 'last' }]);
   });
 
-  it('receives and sends bodies that are larger than the windows', async () => {
+  it('receives and sends bodies that are larger than the flow-control windows', async () => {
     const session = await connected(await serve(echo), { maxSessionMemory: 100 });
 
     const answers = await Promise.all(Array.from({ length: 8 }, () => call(session, post, large)));
@@ -68,7 +68,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect(answers.every(({ body }) => body.equals(large))).toBe(true);
   });
 
-  it('handles hundreds of requests at the same time, and thousands one after the other', async () => {
+  it('handles hundreds of concurrent requests, and thousands of sequential ones', async () => {
     const session = await connected(await serve(echo));
 
     for (let round = 0; round < 10; round++) {
@@ -99,7 +99,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect(received[3]).toMatchObject({ cookie: 'a=1; b=2', 'x-twice': '1, 2' });
   });
 
-  it('confirms that the client has reduced the table for headers (§4.3.1)', async () => {
+  it('acknowledges that the client has reduced the header table size (§4.3.1)', async () => {
     const session = await connected(await serve(echo), { settings: { headerTableSize: 100 } });
     const resize = (headerTableSize: number) =>
       new Promise<void>((resolve) => session.settings({ headerTableSize }, () => resolve()));
@@ -121,7 +121,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect([response[':status'], body.length]).toEqual([200, 0]);
   });
 
-  it('asks for the body of a client that waits for this', async () => {
+  it('sends 100 Continue to a client that expects it', async () => {
     const session = await connected(await serve(echo));
     const stream = session.request({ ...post, expect: '100-continue' });
 
@@ -151,7 +151,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect(session.destroyed).toBe(false);
   });
 
-  it('ends a call without a response if the handler gives up', async () => {
+  it('ends a call without a response if the handler aborts it', async () => {
     const session = await connected(await serve((_, response) => void response.destroy()));
     const stream = session.request(post);
     stream.on('error', () => {});
@@ -163,7 +163,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect([responses.length, session.destroyed]).toEqual([0, false]);
   });
 
-  it('lets the handler wait while the client does not read', async () => {
+  it('applies backpressure to the handler while the client does not read', async () => {
     let drained = 0;
     const handle: TestHandler = (_, response) => {
       const write = () => {

@@ -76,7 +76,7 @@ describe.each(servers)('$name', ({ serve }) => {
       'after unknown settings (§6.5.2)',
       [frame({ type: FrameType.settings }, Buffer.from([0xff, 0xff, 1, 2, 3, 4])), request(1)],
     ],
-  ])('answers a request %s', async (_, frames) => {
+  ])('serves a request %s', async (_, frames) => {
     const client = await RawClient.connect(await serve(echo));
 
     client.send(...frames);
@@ -84,7 +84,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect(dataOf(await client.until(endsStream(1)))).toBe('hello');
   });
 
-  it('answers a request whose bytes come one by one', async () => {
+  it('serves a request that arrives byte by byte', async () => {
     const client = await RawClient.connect(await serve(echo), Buffer.alloc(0));
     const answer = client.until(endsStream(1));
 
@@ -113,7 +113,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect([answer?.flags, answer?.payload.toString()]).toEqual([1, 'question']);
   });
 
-  it('sends only as much data as the windows allow, also if they become smaller (§6.9)', async () => {
+  it('sends only as much data as the windows allow, even if they shrink (§6.9)', async () => {
     const client = await RawClient.connect(await serve(echo));
     const received: string[] = [];
     const sendAndRead = async (...frames: Buffer[]) => {
@@ -131,7 +131,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect(received).toEqual(['', 'abc', '', '', 'd', 'efgh']);
   });
 
-  it('sends only as much data as the window of the connection allows (§6.9.1)', async () => {
+  it('sends only as much data as the connection window allows (§6.9.1)', async () => {
     const client = await RawClient.connect(await serve((_, response) => response.end(Buffer.alloc(50_000))));
 
     client.send(
@@ -147,7 +147,7 @@ describe.each(servers)('$name', ({ serve }) => {
     expect(dataOf(second, 1).length + dataOf(second, 3).length).toBe(100_000 - 65_535);
   });
 
-  it('ignores frames that were sent before the client knew that its call is over (§5.4.2)', async () => {
+  it('ignores frames that were sent before the client knew that its stream was closed (§5.4.2)', async () => {
     const handle: TestHandler = (received, response) => {
       if (received.url === '/echo') echo(received, response);
       else response.destroy();

@@ -1,4 +1,4 @@
-/** The compression of headers, by the examples of RFC 7541. */
+/** HPACK header compression, tested with the examples of RFC 7541. */
 import { describe, expect, it } from 'vitest';
 import { HeaderDecoder } from '../../runtime/server/http2/hpack/header-decoder.ts';
 import { encodeHeaders } from '../../runtime/server/http2/hpack/header-encoder.ts';
@@ -89,7 +89,7 @@ describe('the examples of RFC 7541 are decoded:', () => {
   });
 });
 
-it('Huffman’s code has rare bytes, too (RFC 7541 Appendix B)', () => {
+it('the Huffman code also covers rare bytes (RFC 7541 Appendix B)', () => {
   const codes = { ffc7: 0, fffe1f: 92, fffffbbf: 255, ffffffef: 249 };
 
   expect(Object.keys(codes).map((hex) => huffmanText(bytes(hex))?.charCodeAt(0))).toEqual(
@@ -101,7 +101,7 @@ it.each([
   ['padding of eight bits', '1fff'],
   ['padding with a zero', '18'],
   ['the end of the string', 'fffffffc'],
-])('Huffman’s code must not have %s (§5.2)', (_, hex) => {
+])('a Huffman-coded string must not have %s (§5.2)', (_, hex) => {
   expect(huffmanText(bytes(hex))).toBeUndefined();
 });
 
@@ -114,11 +114,11 @@ it.each([
   ['a name and no value', '4001'],
   ['a table size after a field', '8220'],
   ['a table size over the limit', '3fe21f'],
-])('a header with %s is refused', (_, block) => {
+])('a header with %s is rejected', (_, block) => {
   expect(() => decoded([block])).toThrow(/^cannot decode a header block: /);
 });
 
-it('a header over the limit is not returned, but its fields are in the table for the next one', () => {
+it('a header block over the limit is not returned, but its fields still enter the dynamic table', () => {
   const [first, second] = decoded([`400161 0a78787878787878787878${'82'.repeat(20)}`, 'be'], 500);
 
   expect([first, second]).toEqual([undefined, ['a: xxxxxxxxxx']]);
@@ -153,14 +153,14 @@ describe('the encoder', () => {
     ]);
   });
 
-  it.each(['a\nb', 'a\0', '中'])('refuses a value that would make the response malformed', (value) => {
+  it.each(['a\nb', 'a\0', '中'])('rejects a value that would make the response malformed', (value) => {
     expect(() => encodeHeaders({ name: value })).toThrow(
       'Cannot send the header name: it has control characters.',
     );
   });
 });
 
-it('a repeated block has its meaning until the dynamic table changes', () => {
+it('a repeated block decodes to the same fields until the dynamic table changes', () => {
   const decoder = new HeaderDecoder(65_536);
   const repeated = new RepeatedBlock<string>(decoder);
   const meaningOf = (hex: string) => {

@@ -1,4 +1,4 @@
-/** What a client cannot do to our server: each attack is known from other servers. */
+/** The limits that protect our server from clients. Each attack is known from other HTTP/2 servers. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { type CallRequest, hold } from '../../runtime/server/api/http/call.ts';
 import { CallPacer, type PacedConnection } from '../../runtime/server/http2/call-pacer.ts';
@@ -60,8 +60,8 @@ it('a call is refused while the other calls of its connection hold too many byte
   expect(dataOf(await client.until(endsStream(5)), 5)).toBe('hello');
 });
 
-describe('a header', () => {
-  it('that is too large is refused, and the next request is answered', async () => {
+describe('a header block', () => {
+  it('that is too large is rejected, and the next request is served', async () => {
     const client = await clientOf(echo, { headerListBytes: 1000 });
 
     client.send(headers(1, { ...requestFields, name: 'x'.repeat(1000) }), request(3));
@@ -70,7 +70,7 @@ describe('a header', () => {
     expect(dataOf(await client.until(endsStream(3)), 3)).toBe('hello');
   });
 
-  it('that needs a few bytes for each of many large fields is refused', async () => {
+  it('that expands from a few bytes to many large fields is rejected', async () => {
     const client = await clientOf(echo, {});
     const field = Buffer.concat([encodeHeaders(requestFields), Buffer.from([0x40, 1, 97, 0x7f, 0x81, 0x1d])]);
     const bomb = Buffer.concat([field, Buffer.alloc(3840, 'x'), Buffer.alloc(12_000, 0xbe)]);
@@ -94,7 +94,7 @@ describe('a header', () => {
   });
 });
 
-it('a client cannot open more streams than it was told, and the open ones continue', async () => {
+it('a client cannot exceed the advertised stream limit, and its open streams continue', async () => {
   const client = await clientOf(echo, { openStreams: 2 });
 
   client.send(headers(1), headers(3), headers(5));
@@ -106,7 +106,7 @@ it('a client cannot open more streams than it was told, and the open ones contin
   expect(dataOf(await client.until(endsStream(7)), 7)).toBe('hello');
 });
 
-it('a call is cancelled if too many bytes wait because the client does not read them', async () => {
+it('a call is cancelled if too many bytes are buffered because the client does not read', async () => {
   const answer = Buffer.alloc(100_000);
   const client = await clientOf((_, response) => response.end(answer), { waitingResponseBytes: 200_000 });
 
@@ -148,7 +148,7 @@ describe('on a connection', () => {
     ['unknown frames', frame({ type: 99 }, Buffer.alloc(0))],
     ['WINDOW_UPDATE', numberFrame({ type: FrameType.windowUpdate }, 1)],
     ['empty DATA', data(1, '')],
-  ])('a client that floods the server with %s must wait', async (_, each) => {
+  ])('a client that floods the server with %s is throttled', async (_, each) => {
     connect({ otherFrames: { perSecond: 10, atOnce: 100 } });
     await socket.receive(PREFACE, settings, headers(1, { ...requestFields, 'content-length': '1' }));
 
@@ -160,7 +160,7 @@ describe('on a connection', () => {
     expect([atOnce, requests]).toEqual([1, 2]);
   });
 
-  it('calls that begin early and are complete at the same time are handled in small groups', async () => {
+  it('calls that were opened earlier and complete together are handled in small batches', async () => {
     const offered: PacedConnection[] = [];
     let completed = 0;
     const receiver = { onData: () => {}, onEnd: () => (completed += 1), onClose: () => {} };
@@ -182,7 +182,7 @@ describe('on a connection', () => {
     ]);
   });
 
-  it('a client that changes its settings again and again must wait earlier', async () => {
+  it('a client that keeps changing its settings is throttled sooner', async () => {
     connect({ otherFrames: { perSecond: 10, atOnce: 1000 } });
     await socket.receive(PREFACE, ...flood(30, settings), request(1));
     const atOnce = requests;
@@ -196,7 +196,7 @@ describe('on a connection', () => {
   it.each([
     ['cancels', (id: number) => [headers(id), numberFrame({ type: FrameType.resetStream, streamId: id }, 8)]],
     ['lets the server cancel', (id: number) => [headers(id), numberFrame({ type: 8, streamId: id }, 0)]],
-  ])('a client that %s each of its calls must wait', async (_, callOf) => {
+  ])('a client that %s each of its calls is throttled', async (_, callOf) => {
     connect({ resets: { perSecond: 10, atOnce: 20 } });
     const calls = Array.from({ length: 30 }, (__, at) => callOf(2 * at + 1)).flat();
 
@@ -208,7 +208,7 @@ describe('on a connection', () => {
     expect([atOnce, requests]).toEqual([20, 30]);
   });
 
-  it('nothing more is read from a client that does not read what it asks for', async () => {
+  it('the server stops reading from a client that does not read its responses', async () => {
     connect({ otherFrames: { perSecond: 1, atOnce: 1e9 } });
     await socket.receive(PREFACE, settings);
     socket.isRead = false;
@@ -220,7 +220,7 @@ describe('on a connection', () => {
     expect(socket.writableLength).toBeLessThan(600_000);
   });
 
-  it('a client that reads a large response slowly is still heard', async () => {
+  it('the server keeps reading from a client that reads a large response slowly', async () => {
     const answer = Buffer.alloc(1_000_000);
     new ServerConnection(socket, {
       pacer: new CallPacer(),
@@ -237,7 +237,7 @@ describe('on a connection', () => {
     expect(socket.isPaused()).toBe(false);
   });
 
-  it('the answers of one turn of the event loop are written at once', async () => {
+  it('the responses of one event loop turn are written together', async () => {
     connect();
     await socket.receive(PREFACE, settings);
     const before = socket.writes.length;
@@ -247,7 +247,7 @@ describe('on a connection', () => {
     expect([requests, socket.writes.length - before]).toEqual([8, 1]);
   });
 
-  it('a normal client never waits', async () => {
+  it('a normal client is never throttled', async () => {
     connect();
     await socket.receive(PREFACE, settings);
     const { atOnce } = DEFAULT_LIMITS.otherFrames;
@@ -256,7 +256,7 @@ describe('on a connection', () => {
     for (let id = 1; id < 2 * atOnce; id += 2) socket.push(Buffer.concat([ping, request(id), update]));
     while (requests < atOnce) await socket.receive();
 
-    // Another test may have left a timer, but only this connection pauses its socket while it waits.
+    // Another test may have left a timer, but only this connection pauses its socket when throttled.
     expect(socket.isPaused()).toBe(false);
   });
 });

@@ -1,4 +1,4 @@
-/** A client that sends any bytes, and returns the frames that it gets. */
+/** A client that sends arbitrary bytes, and returns the frames that it receives. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
@@ -18,7 +18,7 @@ export const ping = frame({ type: FrameType.ping }, Buffer.from('12345678'));
 
 export const requestFields = { ':method': 'POST', ':scheme': 'http', ':path': '/echo', ':authority': 'a' };
 
-/** Returns a HEADERS frame with a whole header. */
+/** Returns a HEADERS frame with a complete header block. */
 export function headers(streamId: number, fields: Record<string, string> = requestFields, flags = 0): Buffer {
   return frame({ type: FrameType.headers, flags: flags | Flag.endHeaders, streamId }, encodeHeaders(fields));
 }
@@ -27,7 +27,7 @@ export function data(streamId: number, content: string | Buffer, flags = 0): Buf
   return frame({ type: FrameType.data, flags, streamId }, Buffer.from(content));
 }
 
-/** A complete request, whose body is sent back. */
+/** A complete request, whose body the server echoes. */
 export const request = (streamId: number) =>
   Buffer.concat([headers(streamId), data(streamId, 'hello', Flag.endStream)]);
 
@@ -40,7 +40,7 @@ export class RawClient {
     socket.on('error', () => {});
   }
 
-  /** Sends `start` first: by default what every client must send. */
+  /** Sends `start` first, which defaults to the connection preface. */
   static async connect(port: number, start = Buffer.concat([PREFACE, settings])): Promise<RawClient> {
     const socket = connect(port, '127.0.0.1').setNoDelay(true);
     onTestFinished(() => void socket.destroy());
@@ -53,7 +53,7 @@ export class RawClient {
     this.#socket.write(Buffer.concat(frames));
   }
 
-  /** Resolves when the system has taken all bytes. */
+  /** Resolves when the kernel has accepted all bytes. */
   async sendSlowly(bytes: Buffer): Promise<void> {
     for (const byte of bytes) await new Promise((resolve) => this.#socket.write(Buffer.of(byte), resolve));
   }

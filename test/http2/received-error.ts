@@ -1,10 +1,10 @@
-/** Tells how a server has refused the frames of a client. */
+/** Determines how a server rejected a client's frames. */
 import { ErrorCode, FrameType } from '../../runtime/server/http2/frames.ts';
 import { ping, type RawClient } from './raw-client.ts';
 
 const nameOf = (code: number) => Object.entries(ErrorCode).find(([, each]) => each === code)?.[0] ?? code;
 
-/** What a client gets first: an error for the connection or for a stream, or the end of the connection. */
+/** Whichever the client sees first: a connection error, a stream error, or the end of the connection. */
 export async function errorFrom(client: RawClient): Promise<string> {
   client.send(ping);
   let pongs = 0;

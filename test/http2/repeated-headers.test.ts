@@ -1,4 +1,4 @@
-/** Clients repeat their headers, and the server remembers the last ones. */
+/** Clients repeat their headers, and the server caches the latest ones. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { HeaderField } from '../../runtime/server/http2/hpack/header-field.ts';
@@ -19,7 +19,7 @@ const deadline = fc.tuple(fc.constant('grpc-timeout'), value);
 const fields = fc.array(fc.oneof(deadline, fc.tuple(name, value)), { maxLength: 3 });
 const headers = fc.array(fields, { minLength: 20, maxLength: 40 });
 
-it('a header means the same, whatever the client has sent before it (RFC 9113 §8.2.1, §8.3)', () => {
+it('a header block means the same, whatever the client sent before it (RFC 9113 §8.2.1, §8.3)', () => {
   const property = fc.property(headers, (lists) => {
     const reader = new HeadReader();
 

@@ -1,6 +1,4 @@
-/**
- * The servers that must keep the contract of HTTP/2: ours and Node's. Both handle requests with one function.
- */
+/** The servers that must conform to HTTP/2: ours and Node's. Both use the same request handler. */
 import { createServer as createHttp2Server } from 'node:http2';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import type { Readable, Writable } from 'node:stream';

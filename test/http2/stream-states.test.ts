@@ -18,7 +18,7 @@ import { ourServer, servers, type TestHandler } from './servers.ts';
 const { endStream, endHeaders } = Flag;
 const echo: TestHandler = (received, response) => void received.pipe(response);
 const silent: TestHandler = () => {};
-/** Answers before the body of the request is read. */
+/** Responds before the request body is read. */
 const hasty: TestHandler = (_, response) => void response.end('early');
 
 const priority = frame({ type: FrameType.priority, streamId: 1 }, Buffer.alloc(5));
@@ -39,7 +39,7 @@ const lateFrames: readonly (readonly [string, string, Buffer])[] = [
 ];
 
 describe.each(servers)('$name', ({ serve, vagueErrors }) => {
-  it.each(lateFrames)('refuses %s after the end of a request with %s', async (_, error, late) => {
+  it.each(lateFrames)('rejects %s after the end of a request with %s', async (_, error, late) => {
     const client = await RawClient.connect(await serve(silent));
 
     client.send(request(1), late);
@@ -81,9 +81,9 @@ describe.each(servers)('$name', ({ serve, vagueErrors }) => {
   });
 });
 
-/** Node ignores late frames, and ends the connection when a number is too low. */
+/** Node ignores late frames, and closes the connection if a stream id is too low. */
 describe('our server', () => {
-  it.each(lateFrames)('refuses %s for a closed stream with %s', async (_, error, late) => {
+  it.each(lateFrames)('rejects %s for a closed stream with %s', async (_, error, late) => {
     const port = await ourServer(echo);
     const [answered, cancelled] = [await RawClient.connect(port), await RawClient.connect(port)];
 
@@ -97,7 +97,7 @@ describe('our server', () => {
     );
   });
 
-  it('refuses a stream whose number was left out (§5.1.1)', async () => {
+  it('rejects a stream whose id was skipped (§5.1.1)', async () => {
     const client = await RawClient.connect(await ourServer(silent));
 
     client.send(request(5), request(3));
@@ -106,7 +106,7 @@ describe('our server', () => {
   });
 });
 
-describe('a response that is complete', () => {
+describe('a complete response', () => {
   const isReset = ({ type }: ReceivedFrame) => type === FrameType.resetStream;
   const whole: readonly (readonly [string, readonly Buffer[]])[] = [
     ['that has no body', [headers(1, requestFields, endStream)]],

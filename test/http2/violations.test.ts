@@ -1,4 +1,4 @@
-/** Clients that break the rules of HTTP/2 get the right error, from our server as from Node's. */
+/** Clients that violate HTTP/2 get the right error, from both our server and Node's. */
 import { describe, expect, it } from 'vitest';
 import { Flag, FrameType, frame, numberFrame, PREFACE } from '../../runtime/server/http2/frames.ts';
 import { encodeHeaders } from '../../runtime/server/http2/hpack/header-encoder.ts';
@@ -17,7 +17,7 @@ const { endStream, endHeaders, padded } = Flag;
 const block = (text: string) =>
   frame({ type: FrameType.headers, flags: endHeaders, streamId: 1 }, Buffer.from(text, 'hex'));
 
-/** The sections are those of RFC 9113. Where it allows several errors, they are separated. */
+/** The sections refer to RFC 9113. Where it allows several errors, all of them are listed. */
 const connectionErrors: readonly (readonly [string, string, readonly Buffer[]])[] = [
   ['a frame that is too large (§4.2)', 'frameSizeError', [data(1, bytes(16_385))]],
   ['an invalid index in a header (§4.3)', 'compressionError', [block('ff00')]],
@@ -135,7 +135,7 @@ describe.each(servers)('$name', ({ serve, vagueErrors, invalidRequest }) => {
     ],
     ['a field of HTTP/1.1 (§8.2.2)', { ...requestFields, connection: 'close' }],
     ['an encoding of HTTP/1.1 (§8.2.2)', { ...requestFields, te: 'gzip' }],
-  ])('refuses a request with %s', async (_, fields) => {
+  ])('rejects a request with %s', async (_, fields) => {
     const client = await RawClient.connect(await start());
 
     client.send(headers(1, fields, endStream));
@@ -158,7 +158,7 @@ describe.each(servers)('$name', ({ serve, vagueErrors, invalidRequest }) => {
       'has a pseudo-header field in its trailers (§8.1)',
       [headers(1), headers(1, { ':path': '/' }, endStream)],
     ],
-  ])('refuses a request that %s', async (_, frames) => {
+  ])('rejects a request that %s', async (_, frames) => {
     const client = await RawClient.connect(await start());
 
     client.send(...frames);
@@ -177,7 +177,7 @@ describe.each(servers)('$name', ({ serve, vagueErrors, invalidRequest }) => {
     expect([`stream: ${error}`, `connection: ${error}`, ...vagueErrors]).toContain(await errorFrom(client));
   });
 
-  it('refuses data after the end of a request (§5.1)', async () => {
+  it('rejects data after the end of a request (§5.1)', async () => {
     const client = await RawClient.connect(await serve(() => {}));
 
     client.send(request(1), data(1, 'more'));
@@ -185,7 +185,7 @@ describe.each(servers)('$name', ({ serve, vagueErrors, invalidRequest }) => {
     expect(await errorFrom(client)).toMatch(/^(stream|connection): streamClosed$/);
   });
 
-  it('ends the connection of a client that ignores the windows (§6.9.1)', async () => {
+  it('ends the connection of a client that ignores flow control (§6.9.1)', async () => {
     const client = await RawClient.connect(await serve(() => {}));
 
     client.send(headers(1), ...Array.from({ length: 65 }, () => data(1, bytes(16_384))));
@@ -212,7 +212,7 @@ describe('our server', () => {
     expect(await errorFrom(client)).toBe('connection: protocolError');
   });
 
-  it('refuses a stream number that is not higher than the last one (§5.1.1)', async () => {
+  it('rejects a stream id that is not higher than the previous one (§5.1.1)', async () => {
     const client = await RawClient.connect(await start());
 
     client.send(request(3), request(1));
@@ -220,7 +220,7 @@ describe('our server', () => {
     expect(await errorFrom(client)).toMatch(/^connection: (streamClosed|protocolError)$/);
   });
 
-  it('refuses a value with a zero byte (§8.2.1)', async () => {
+  it('rejects a value with a zero byte (§8.2.1)', async () => {
     const client = await RawClient.connect(await start());
     const block = Buffer.concat([encodeHeaders(requestFields), Buffer.from([0, 1, 0x61, 1, 0])]);
 

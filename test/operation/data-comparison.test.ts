@@ -1,4 +1,4 @@
-/** Servers compare their data, and name the one that differs. */
+/** The corruption check: servers compare their data, and identify the one that diverges. */
 
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
@@ -31,7 +31,7 @@ class Replicas {
   readonly comparisons = this.nodes.map((node) => new DataComparison({ node, clock: this.clock }));
   readonly #log: Uint8Array[] = [];
   readonly #applied = ids.map(() => 0);
-  /** Servers that apply no commands at present. */
+  /** Servers that currently apply no commands. */
   readonly behind = new Set<bigint>();
   leaderId = 1n;
 
@@ -46,7 +46,7 @@ class Replicas {
     this.apply();
   }
 
-  /** One server applies another command. */
+  /** One server applies a different command. */
   writeDifferently(at: number, own: KvCommand, command: KvCommand): void {
     this.machines[at]?.apply(encodeRequest(own));
     this.#applied[at] = (this.#applied[at] ?? 0) + 1;
@@ -118,7 +118,7 @@ async function serve(replicas: Replicas, at: number) {
 const alarmsOf = async ({ maintenance }: Awaited<ReturnType<typeof serve>>) =>
   (await maintenance.alarm({ action: Action.GET })).alarms.map(({ memberID, alarm }) => [memberID, alarm]);
 
-it('the server that differs is named, and no longer read; the others continue', async () => {
+it('the diverging server is identified and serves no more reads; the others continue', async () => {
   const replicas = new Replicas();
   replicas.writeDifferently(2, put('a', 'wrong'), put('a', 'right'));
 
@@ -143,7 +143,7 @@ it('the server that differs is named, and no longer read; the others continue', 
   expect(await alarmsOf(first)).toEqual([]);
 });
 
-it('a leader whose data differs gives up leadership', async () => {
+it('a leader whose data diverges gives up leadership', async () => {
   const replicas = new Replicas();
   replicas.writeDifferently(0, put('a', 'wrong'), put('a', 'right'));
 
@@ -153,7 +153,7 @@ it('a leader whose data differs gives up leadership', async () => {
   expect(replicas.leaderId).toBe(2n);
 });
 
-it('no server is named if no majority agrees', async () => {
+it('no server is blamed if no majority agrees', async () => {
   const replicas = new Replicas();
   for (const [at, machine] of replicas.machines.entries()) machine.apply(encodeRequest(put('a', `${at}`)));
 

@@ -112,7 +112,7 @@ describe('saving the directory of a stopped server', () => {
     expect(saved).toMatchObject({ revision: 3 });
   });
 
-  it('is refused if a server runs meanwhile', async () => {
+  it('is rejected if a server runs meanwhile', async () => {
     await runServer(dataDir);
 
     const reading = readDirectory(dataDir, sealedEntryCodec(createPeerCodec(zlibChecksum)), () =>
@@ -123,31 +123,34 @@ describe('saving the directory of a stopped server', () => {
   });
 });
 
-describe.runIf(isRoot)('what root writes among the data of a service belongs to the service', () => {
-  it.each([SERVICE, 0])('after a forced start in a directory of user %i', async (owner) => {
-    await runServer(dataDir);
-    giveToService(dataDir);
-    fs.chownSync(dataDir, owner, owner);
+describe.runIf(isRoot)(
+  'files that root writes into a service’s data directory are owned by the service',
+  () => {
+    it.each([SERVICE, 0])('after a forced start in a directory of user %i', async (owner) => {
+      await runServer(dataDir);
+      giveToService(dataDir);
+      fs.chownSync(dataDir, owner, owner);
 
-    await runServer(dataDir, true);
+      await runServer(dataDir, true);
 
-    expect(ownersIn(dataDir)).toEqual(new Set([`${SERVICE}:${SERVICE}`]));
-  });
+      expect(ownersIn(dataDir)).toEqual(new Set([`${SERVICE}:${SERVICE}`]));
+    });
 
-  it.each(['.', 'new/data'])('after a restore to %s in its empty directory', async (path) => {
-    await runServer(dataDir);
-    await saveDirectory(dataDir, backup);
-    const state = join(work, 'service/state');
-    fs.mkdirSync(state, { recursive: true });
-    giveToService(state);
+    it.each(['.', 'new/data'])('after a restore to %s in its empty directory', async (path) => {
+      await runServer(dataDir);
+      await saveDirectory(dataDir, backup);
+      const state = join(work, 'service/state');
+      fs.mkdirSync(state, { recursive: true });
+      giveToService(state);
 
-    await restore(join(state, path));
+      await restore(join(state, path));
 
-    expect(ownersIn(dirname(state))).toEqual(new Set([`${SERVICE}:${SERVICE}`]));
-  });
-});
+      expect(ownersIn(dirname(state))).toEqual(new Set([`${SERVICE}:${SERVICE}`]));
+    });
+  },
+);
 
-it('a volume with entries of its file system is restored into, served and saved', async () => {
+it('a volume that contains file system entries can be restored into, served and saved', async () => {
   await runServer(dataDir);
   await saveDirectory(dataDir, backup);
   const volume = join(work, 'volume');

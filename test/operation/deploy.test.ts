@@ -1,4 +1,4 @@
-/** The files in `runtime/server/deploy/` fit the program. */
+/** The files in `runtime/server/deploy/` are consistent with the server. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ const textOf = (name: string) => readFileSync(join(folder, name), 'utf8');
 
 const rules: readonly Rule[] = parse(textOf('alerts.yaml')).groups[0].rules;
 
-/** The page of a leader of two servers, which no client has called yet. */
+/** The metrics of the leader of two servers, before any client call. */
 async function firstPage(): Promise<string> {
   diskSyncs.observe(0.001);
   const node = Object.assign(new FakeNode(), {
@@ -34,7 +34,7 @@ async function firstPage(): Promise<string> {
   return (await fetch(`${url}/metrics`)).text();
 }
 
-it('the first page of metrics has every series of the alerts and the dashboard', async () => {
+it('the first scrape has every series that the alerts and the dashboard use', async () => {
   const page = await firstPage();
 
   const used = `${textOf('alerts.yaml')}${textOf('dashboard.json')}`.match(
@@ -43,7 +43,7 @@ it('the first page of metrics has every series of the alerts and the dashboard',
   expect([...new Set(used)].filter((name) => !page.includes(`\n${name}`))).toEqual([]);
 });
 
-it('the expressions and texts of the alerts use only labels and values that the metrics have', async () => {
+it('alert expressions and annotations use only labels and values that the metrics have', async () => {
   const series = seriesOn(await firstPage());
 
   const missing = rules.flatMap((rule) => missingFor(rule, series));
@@ -69,7 +69,7 @@ it('three new leaders, as in a rolling restart, cause no alert, and four do', ()
   expect([fires(3), fires(4)]).toEqual([false, true]);
 });
 
-it('all settings exist, and removal has the exit code of the unit', () => {
+it('all settings exist, and the systemd unit has the exit code of a removed member', () => {
   const texts = readdirSync(folder).map(textOf).join('\n');
 
   const variables = new Set(texts.match(/(?<=\bRAFTCHART_)[A-Z_]+/g));
@@ -79,7 +79,7 @@ it('all settings exist, and removal has the exit code of the unit', () => {
   expect(textOf('raftchart.service')).toContain(`\nRestartPreventExitStatus=${EXIT_REMOVED}\n`);
 });
 
-it('in Kubernetes three servers begin the cluster, and later ones add themselves once', () => {
+it('in Kubernetes, three servers bootstrap the cluster, and later ones add themselves once', () => {
   const work = mkdtempSync(join(tmpdir(), 'raftchart-deploy-'));
   onTestFinished(() => rmSync(work, { recursive: true, force: true }));
   for (const program of ['node', 'raftchart']) {

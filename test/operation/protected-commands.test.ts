@@ -1,4 +1,4 @@
-/** Commands reach a cluster with users and TLS, by the flags and variables of etcdctl. */
+/** Commands connect to a cluster with authentication and TLS, using etcdctl's flags and variables. */
 
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ import { certificateDirectory, makeAuthority } from '../tls/test-certificates.ts
 
 const signal = new AbortController().signal;
 
-/** A server that needs a client certificate. `enable` adds root, and eve who has no role. */
+/** A server that requires a client certificate. `enable` adds root, and eve, who has no role. */
 async function protectedServer() {
   const tls = certificateDirectory(makeAuthority());
   const { url, node } = await watchedNode(0, tls);
@@ -50,7 +50,7 @@ function run(words: readonly string[], env: Record<string, string>): Promise<str
   });
 }
 
-it('the client authenticates when users are enabled, and again when its token is invalid', async () => {
+it('the client authenticates once that is required, and again when its token is invalid', async () => {
   const { call, enable } = await protectedServer();
   const users = { users: ['eve', 'root'] };
 
@@ -61,7 +61,7 @@ it('the client authenticates when users are enabled, and again when its token is
   expect(await call('auth/user/list')).toMatchObject(users);
 });
 
-it('each refusal names the flag that helps', async () => {
+it('each error names the flag that fixes it', async () => {
   const { url, files, clientOf, enable } = await protectedServer();
   const { cacert, ...own } = files;
   const withoutTls = (await serve()).url.replace('http', 'https');
@@ -87,11 +87,11 @@ it.each([
   [{ user: 'a' }, { ETCDCTL_PASSWORD: 'y' }, { name: 'a', password: 'y' }],
   [{}, { ETCDCTL_USER: 'x:y', ETCDCTL_PASSWORD: '' }, { name: 'x', password: 'y' }],
   [{}, { ETCDCTL_USER: '' }, null],
-])('the flags %j and the variables %j name the user %j', (flags, variables, user) => {
+])('the flags %j and the variables %j select the user %j', (flags, variables, user) => {
   expect(userOf(flags, variables)).toEqual(user);
 });
 
-it('certificates are verified unless the variable says true', () => {
+it('certificates are verified unless the skip-verify variable is true', () => {
   const tlsWith = (text: string) => clientSettings({}, { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: text }).tls;
 
   expect(['', 'false', '0'].map(tlsWith)).toEqual([null, null, null]);
@@ -99,7 +99,7 @@ it('certificates are verified unless the variable says true', () => {
   expect(() => tlsWith('no')).toThrow('Write true or false');
 });
 
-it('the commands use the variables, and flags before them', async () => {
+it('the commands use the variables, and flags take precedence', async () => {
   const { enable, variables } = await protectedServer();
   await enable();
   const raftchart = (words: string) => run([COMMAND_LINE, ...words.split(' '), '--timeout=100'], variables);
@@ -111,7 +111,7 @@ it('the commands use the variables, and flags before them', async () => {
   );
 });
 
-it('`auth rotate-key` makes all tokens invalid', async () => {
+it('`auth rotate-key` invalidates all tokens', async () => {
   const { url, clientOf, files, call, enable, variables } = await protectedServer();
   await enable();
   const { token } = (await call('auth/authenticate', { name: 'root', password: 'se:cret' })) as {

@@ -31,14 +31,14 @@ async function save(change: (machine: KeyValueMachine) => unknown): Promise<void
   writeFileSync(path, Buffer.concat(blobs));
 }
 
-it('a backup is good if the servers of a new cluster have its data; nothing is left of them', async () => {
+it('a backup passes if the servers of a new cluster have its data; the cluster is then removed', async () => {
   const status = await rehearse({ path, directory, nodes: 1, entryPoint: COMMAND_LINE });
 
   expect(status).toMatchObject({ revision: 4, totalKey: 2 });
   expect(readdirSync(directory)).toEqual(['saved.db']);
 });
 
-it('a backup with users needs no password, and one that is given must be right', async () => {
+it('a backup with users needs no password, but a given password must be correct', async () => {
   await save(async (machine) => {
     const auth = machine.auth as AuthState;
     auth.change({ action: 'addUser', user: ROOT, password: await new Passwords().hash('secret') });

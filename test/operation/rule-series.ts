@@ -1,4 +1,4 @@
-/** Reads a rule of Prometheus far enough to say which metrics and labels it needs. */
+/** Parses just enough of a Prometheus rule to find the metrics and labels that it needs. */
 
 export interface Rule {
   readonly alert: string;
@@ -11,19 +11,19 @@ interface Series {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Prometheus adds these labels to every series that it reads. */
+/** Prometheus adds these labels to every series that it scrapes. */
 const ADDED_LABELS = ['job', 'instance'];
 const METRIC = /\b((?:etcd|grpc_server|process|raftchart)_\w+)(?:\{([^}]*)\})?/g;
 const MATCHER = /(\w+)\s*(?:=~|!~|!=|=)\s*"([^"]*)"/g;
 
-/** Reads a page in the text format of Prometheus. */
+/** Parses metrics in the Prometheus text format. */
 export const seriesOn = (page: string): readonly Series[] =>
   [...page.matchAll(/^(\w+)(?:\{(.*)\})? \S+$/gm)].map(([, name = '', labels = '']) => ({
     name,
     labels: Object.fromEntries([...labels.matchAll(MATCHER)].map(([, label, value]) => [label, value])),
   }));
 
-/** Returns a sentence for each name, label or value of a label that no series has. */
+/** Returns a message for each metric name, label or label value that no series has. */
 export function missingFor(rule: Rule, page: readonly Series[]): readonly string[] {
   const metrics = [...rule.expr.matchAll(METRIC)];
   const missing = metrics.flatMap(([, name = '', matchers = '']) => {

@@ -1,4 +1,4 @@
-/** A value in the configuration file is read as the written text, as on the command line. */
+/** A value in the configuration file is read literally, as on the command line. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,7 +39,7 @@ describe('a value in the file', () => {
     'off',
     'true',
     'False',
-  ])('%s is read as that text', (written) => {
+  ])('%s is read as that string', (written) => {
     expect(writtenValue(written)).toBe(written);
   });
 
@@ -62,7 +62,7 @@ describe('a value in the file', () => {
     expect(textsInFile('a.yaml', `key: ${written}\n`)).toEqual([]);
   });
 
-  it('can be an alias of an anchor, or merged from another part', () => {
+  it('can be an alias of an anchor, or merged from another mapping', () => {
     const text = 'name: &own 007\ninitial-cluster-token: *own\n';
 
     expect(textsInFile('a.yaml', text)).toEqual([
@@ -94,7 +94,7 @@ describe('the file', () => {
     ['an empty value', 'name: n1\n--- ~\n', 0],
     ['other settings', 'name: n1\n---\nname: n2\n', 1],
     ['something else', 'name: n1\n...\n---\n- [', 1],
-  ])('may have %s after its first document, which counts', (_, written, warnings) => {
+  ])('may have %s after its first document, which is the one used', (_, written, warnings) => {
     const settings = gathered(written);
 
     expect(serveSettings(settings).name).toBe('n1');
@@ -108,19 +108,19 @@ describe('the file', () => {
       expect(textsInFile('a.yaml', empty)).toEqual([]);
   });
 
-  it('is refused with the number of a line that was copied from a web page', () => {
+  it('is rejected with the number of a line that was copied from a web page', () => {
     expect(() => settingsIn('name: n1\ndata-dir:\u00a0data\n')).toThrow(
       'line 2 has a non-breaking space, as in a web page. Type a space instead.',
     );
   });
 
-  it('is refused for its mistake, and not for such spaces in a value or a comment', () => {
+  it('is rejected for its actual error, not for such spaces in a value or a comment', () => {
     expect(() => settingsIn('# by\u00a0me\nname: "n\u00a01"\ndata-dir: [\n')).toThrow(
       /flow sequence .* line/i,
     );
   });
 
-  it('is refused with the number of the line that is not UTF-8', () => {
+  it('is rejected with the number of the line that is not UTF-8', () => {
     expect(() => settingsIn(Buffer.from('name: n1\ndata-dir: Zürich\n', 'latin1'))).toThrow(
       /Cannot read the configuration file .*: not UTF-8: line 2 has the byte 0xFC/,
     );

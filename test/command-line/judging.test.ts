@@ -48,7 +48,7 @@ describe('raftchart judge', () => {
     expect([without.code, withInitial.code]).toEqual([1, 0]);
   });
 
-  it('refuses a flag with an invalid value', async () => {
+  it('rejects a flag with an invalid value', async () => {
     const { code, stderr } = await run('judge', '--seconds', 'soon', 'history');
 
     expect(stderr).toContain('"soon" is not a number above 0.');
@@ -81,7 +81,7 @@ describe('raftchart', () => {
     expect(code).toBe(0);
   });
 
-  it('serve --trace refuses a file that cannot be written', async () => {
+  it('serve --trace rejects a file that cannot be written', async () => {
     const path = join(newDirectory(), 'nowhere', 'n1.ndjson');
     const { words } = await aloneFlags();
 

@@ -1,4 +1,4 @@
-/** A log that is not read must never stop a server, and must report lost lines. */
+/** An unread log pipe must never block a server, and dropped lines must be reported. */
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync, readSync, writeSync } from 'node:fs';
@@ -25,7 +25,7 @@ function fill(fd: number): void {
     try {
       for (;;) writeSync(fd, Buffer.alloc(size, '\n'));
     } catch {
-      // The next, smaller piece may still fit.
+      // A smaller write may still fit.
     }
   }
 }
@@ -41,7 +41,7 @@ function readAll(fd: number): string {
 }
 
 describe('the log of a server', () => {
-  it('is written line by line, at once', () => {
+  it('is written line by line, without delay', () => {
     const { fd } = newPipe();
     const output = new LogOutput({ fd, reportOf });
 
@@ -51,7 +51,7 @@ describe('the log of a server', () => {
     expect(readAll(fd)).toBe('one\ntwo\n');
   });
 
-  it('keeps the newest line while the pipe is full, and then reports the number of lost lines', () => {
+  it('keeps the newest line while the pipe is full, and then reports the number of dropped lines', () => {
     const { fd } = newPipe();
     const output = new LogOutput({ fd, reportOf });
     fill(fd);
@@ -63,7 +63,7 @@ describe('the log of a server', () => {
     expect(readAll(fd)).toBe('2 dropped\nthree\n');
   });
 
-  it('reports lost lines as soon as the pipe is read, without waiting for another line', async () => {
+  it('reports dropped lines as soon as the pipe is read, without waiting for another line', async () => {
     const { fd } = newPipe();
     const output = new LogOutput({ fd, reportOf });
     fill(fd);
@@ -79,7 +79,7 @@ describe('the log of a server', () => {
     expect(text).toBe('1 dropped\ntwo\n');
   });
 
-  it('completes a line that was written in part', () => {
+  it('completes a partially written line', () => {
     const { fd } = newPipe();
     const output = new LogOutput({ fd, reportOf });
     const long = `${'x'.repeat(100_000)}\n`;
@@ -104,7 +104,7 @@ describe('the log of a server', () => {
 });
 
 describe('a server whose log', () => {
-  it('is not read keeps serving, and ends at SIGTERM', async () => {
+  it('is not read keeps serving, and exits on SIGTERM', async () => {
     const { words, clientPort } = await aloneFlags();
     const { path, fd } = newPipe();
     fill(fd);
@@ -124,7 +124,7 @@ describe('a server whose log', () => {
     expect(await ended).toEqual({ code: 0, signal: null });
   });
 
-  it('is not read, in a cluster, does not keep the cluster from ending', async () => {
+  it('is not read does not keep its cluster from shutting down', async () => {
     const { path, fd } = newPipe();
     fill(fd);
     const blocking = openSync(path, 'w');
@@ -147,7 +147,7 @@ describe('a server whose log', () => {
     expect(await ended).toEqual({ code: 0, signal: null });
   });
 
-  it('was closed keeps serving, and ends at SIGTERM', async () => {
+  it('was closed keeps serving, and exits on SIGTERM', async () => {
     const { words, clientPort } = await aloneFlags();
     const server = new RaftchartProcess(words);
     await server.until(() => server.reports.length >= 2);
@@ -165,7 +165,7 @@ describe('a server whose log', () => {
 });
 
 describe('SIGHUP', () => {
-  it('does not end a server that does not write to a terminal, as under nohup', async () => {
+  it('does not stop a server that does not write to a terminal, as under nohup', async () => {
     const { words } = await aloneFlags();
     const server = new RaftchartProcess(words);
     await server.until(() => server.reports.length >= 2);
@@ -203,8 +203,8 @@ describe('SIGHUP', () => {
 });
 
 /**
- * Starts a server with its log in a file and its stdout at the terminal, which closes when the returned
- * process ends.
+ * Starts a server that logs to a file and has a terminal as its stdout. The terminal closes when the returned
+ * process exits.
  */
 async function serverAtTerminal(before: string): Promise<{ terminal: ChildProcess; log: string }> {
   const { words, dataDir } = await aloneFlags();

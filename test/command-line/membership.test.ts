@@ -21,7 +21,7 @@ it('a server that joins with a wrong token learns that the others belong to anot
     cluster,
     ownAddress,
   };
-  // The deadline begins in 1970, so the first attempt is the last one.
+  // The deadline is computed from 1970, so the first attempt is also the last.
   vi.spyOn(Date, 'now').mockReturnValueOnce(0);
 
   const joining = membershipOf(settings as unknown as ServeSettings, log);

@@ -1,4 +1,4 @@
-/** Problems of a node in the log of its server. */
+/** How a server logs the problems that its node reports. */
 
 import { expect, it, vi } from 'vitest';
 import { logProblem } from '../../runtime/server/command-line/serve/problem-log.ts';

@@ -19,7 +19,7 @@ export interface ProcessExit {
 /** Servers start faster from the bundle. Other commands run from the separate files, which are shipped. */
 const programFor = (command = '') => (['serve', 'start'].includes(command) ? PROGRAM : COMMAND_LINE);
 
-/** Registers a function that cleans up at the end of a test or a file. */
+/** Registers a cleanup function for the end of a test or a file. */
 export type AtEnd = (end: () => void | Promise<void>) => void;
 
 export class RaftchartProcess {
@@ -55,14 +55,14 @@ export class RaftchartProcess {
       this.#onChange();
       return { code, signal };
     });
-    // The data directory is removed next. The servers of a killed `start` would still be writing to it.
+    // The data directory is removed next, and the servers of a killed `start` would still be writing to it.
     atEnd(async () => {
       this.child.kill(words[0] === 'start' ? 'SIGTERM' : 'SIGKILL');
       await exit;
     });
   }
 
-  /** Resolves as soon as `find` returns a value for the output so far. Rejects if the process ends before. */
+  /** Resolves as soon as `find` returns a value for the output so far. Rejects if the process exits first. */
   async until<Found>(find: () => Found | undefined | false): Promise<Found> {
     for (;;) {
       const found = find();
@@ -94,7 +94,7 @@ export function newDirectory(atEnd: AtEnd = onTestFinished): string {
   return directory;
 }
 
-/** The flags of a cluster of one server, with free ports and a new directory. */
+/** The flags for a single-server cluster, with free ports and a new directory. */
 export async function aloneFlags(): Promise<{ words: string[]; dataDir: string; clientPort: number }> {
   const clientPort = await freePortRun(2);
   const dataDir = join(newDirectory(), 'n1');

@@ -1,4 +1,4 @@
-/** `raftchart serve` accepts the command line, variables and configuration file of an etcd. */
+/** `raftchart serve` accepts the command line, variables and configuration file of etcd. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -34,7 +34,7 @@ function optionsIn(...words: readonly string[]): Record<string, unknown> {
   return command.opts();
 }
 
-describe('a variable for etcd', () => {
+describe('an etcd environment variable', () => {
   it('is used as `etcdctl member add` prints it', () => {
     const environment = {
       ETCD_NAME: 'n2',
@@ -62,7 +62,7 @@ describe('a variable for etcd', () => {
     });
   });
 
-  it('counts as unset if it is empty, like one for raftchart', () => {
+  it('counts as unset if it is empty, like a RAFTCHART_ variable', () => {
     const settings = settingsFrom({}, { ETCD_NAME: '', RAFTCHART_DATA_DIR: '', ETCD_CERT_FILE: '' });
 
     expect(settings).toMatchObject({ name: 'default', dataDir: 'default.raftchart', notes: [] });
@@ -79,7 +79,7 @@ describe('a variable that names no setting', () => {
     ]);
   });
 
-  it('is refused if the server would start a cluster of its own without it', () => {
+  it('is rejected if the server would start a cluster of its own without it', () => {
     expect(() => settingsFrom({}, { RAFTCHART_INITIAL_CLUSTR: 'n1=http://a:1,n2=http://b:1' })).toThrow(
       'Cannot use RAFTCHART_INITIAL_CLUSTR: no setting has this name. Did you mean RAFTCHART_INITIAL_CLUSTER?',
     );
@@ -117,7 +117,7 @@ describe('a flag', () => {
     for (const flag of Object.keys(flags)) expect(notes).toContain(`No effect here: --${flag}. Reason: `);
   });
 
-  it('of etcd that is misspelt is refused with the closest name, in the file as well', () => {
+  it('of etcd that is misspelt is rejected with the closest name, in the file as well', () => {
     const errors: string[] = [];
     const command = serveCommand().configureOutput({ writeErr: (text) => errors.push(text) });
 
@@ -144,7 +144,7 @@ describe('a flag', () => {
     ['discovery-srv', 'example.com', 'List the initial voters with --initial-cluster.'],
     ['proxy', 'on', 'raftchart is a server and not a proxy'],
     ['unsafe-no-fsync', 'true', 'acknowledged writes would be lost in a power failure'],
-  ])('--%s %s is refused, because ignoring it would be less safe', (flag, value, words) => {
+  ])('--%s %s is rejected, because ignoring it would be less safe', (flag, value, words) => {
     expect(() => settingsFrom({ [flag]: value })).toThrow(`Cannot use --${flag}: `);
     expect(() => settingsFrom({ [flag]: value })).toThrow(words);
   });
@@ -192,7 +192,7 @@ describe('a flag', () => {
   });
 });
 
-describe('the file of etcd', () => {
+describe('an etcd configuration file', () => {
   it('has keys without values, lists, and sections for TLS', () => {
     const settings = settingsInFile(`
 name: 'default'
@@ -220,7 +220,7 @@ auto-compaction-retention: "1"
     expect(settings.autoCompaction).toEqual({ mode: 'periodic', retentionMs: 3_600_000 });
   });
 
-  it('names certificates for clients and for other servers', () => {
+  it('names certificates for clients and for peers', () => {
     const settings = settingsInFile(`
 listen-client-urls: https://localhost:2379
 listen-peer-urls: https://localhost:2380
@@ -311,7 +311,7 @@ describe('timers', () => {
 });
 
 describe('addresses', () => {
-  it('are compared as hosts, not as texts', () => {
+  it('are compared as hosts, not as strings', () => {
     const same = (listed: string, advertised: string) =>
       settingsFrom({
         name: 'n1',
@@ -336,7 +336,7 @@ describe('addresses', () => {
     expect(own('http://0.0.0.0:2480')).toEqual({ host: '127.0.0.1', port: 2480 });
   });
 
-  it('that stand for every address are not advertised to other servers', () => {
+  it('that are wildcards are not advertised to peers', () => {
     const flags = { name: 'n1', 'initial-cluster': 'n1=http://0.0.0.0:2380' };
 
     expect(notesFrom(flags)).toEqual([
@@ -357,15 +357,15 @@ describe('addresses', () => {
   });
 });
 
-describe('data of etcd', () => {
-  it('is refused, with instructions for copying it', () => {
+describe('an etcd data directory', () => {
+  it('is rejected, with instructions for copying it', () => {
     const dataDir = newDirectory();
     mkdirSync(join(dataDir, 'member/wal'), { recursive: true });
 
     expect(() => refuseEtcdData(dataDir)).toThrow('etcdctl --endpoints=http://ETCD:2379 make-mirror http://');
   });
 
-  it('is not confused with data of raftchart or an empty directory', () => {
+  it('is not confused with a raftchart directory or an empty one', () => {
     const dataDir = newDirectory();
     expect(() => refuseEtcdData(dataDir)).not.toThrow();
     mkdirSync(join(dataDir, 'member'));
@@ -374,7 +374,7 @@ describe('data of etcd', () => {
     expect(() => refuseEtcdData(dataDir)).not.toThrow();
   });
 
-  it('in the default place is not replaced by an empty store beside it', () => {
+  it('at the default path is not replaced by an empty store beside it', () => {
     const name = join(newDirectory(), 'n1');
     mkdirSync(join(`${name}.etcd`, 'member'), { recursive: true });
 

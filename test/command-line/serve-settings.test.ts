@@ -46,8 +46,8 @@ describe('log compaction', () => {
   });
 });
 
-describe('origins for cross-origin requests', () => {
-  it('are all by default, as in etcd, or the listed ones', () => {
+describe('CORS origins', () => {
+  it('default to all, as in etcd, and can be restricted to a list', () => {
     expect(settingsFrom({ name: 'n1' }).corsOrigins).toEqual(['*']);
     const cors = 'http://a:8080, https://b.example';
     expect(settingsFrom({ name: 'n1', cors }).corsOrigins).toEqual(['http://a:8080', 'https://b.example']);
@@ -116,7 +116,7 @@ describe('a setting', () => {
     expect(settings).toMatchObject({ logLevel: 'warn', maxRequestBytes: 1_572_864, token: 'raftchart' });
   });
 
-  it('for the file can come from the environment', () => {
+  it('for the path of the file can come from the environment', () => {
     const path = fileWith('name: file');
 
     const settings = settingsFrom({}, { RAFTCHART_CONFIG_FILE: path });
@@ -146,7 +146,7 @@ describe('a setting', () => {
     expect([...settings.cluster]).toEqual([['default', { host: '127.0.0.1', port: 2380 }]]);
   });
 
-  it('lists a cluster; the server listens at its address in the list by default', () => {
+  it('lists the cluster’s members; by default the server listens on its own address in that list', () => {
     const flags = { name: 'n2', 'initial-cluster': 'n1=http://10.0.0.1:2380, n2=http://[::1]:2480/' };
 
     const settings = settingsFrom(flags);
@@ -164,7 +164,7 @@ describe('a setting', () => {
     expect(settingsFrom({}).priorities).toEqual({});
   });
 
-  it('lists URLs for clients, and those to advertise', () => {
+  it('lists the client URLs to listen on and to advertise', () => {
     const settings = settingsFrom({
       'listen-client-urls': 'http://127.0.0.1:0,http://[::1]:2379',
       'advertise-client-urls': 'http://kv.example:2379',
@@ -225,7 +225,7 @@ const refusedFlags: readonly (readonly [Flags, string])[] = [
 ];
 
 describe('an error message', () => {
-  it.each(refusedFlags)('of %j says why, and what to do', (flags, words) => {
+  it.each(refusedFlags)('for %j says why, and what to do', (flags, words) => {
     const attempt = () => settingsFrom(flags);
 
     expect(attempt).toThrow(CommandRefusedError);

@@ -1,4 +1,4 @@
-/** The start, the end and the error messages of a single server process. */
+/** Startup, shutdown and error messages of a single server process. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -39,7 +39,7 @@ async function takenPort(): Promise<number> {
   return (holder.address() as { port: number }).port;
 }
 
-/** Arguments for `sh`, which sets the limit and then becomes the server. */
+/** Arguments for `sh`, which sets the limit and then execs the server. */
 const withFileLimit = (limit: number, words: readonly string[]) => [
   '-c',
   `ulimit -n ${limit} && exec "$0" "$@"`,
@@ -49,7 +49,7 @@ const withFileLimit = (limit: number, words: readonly string[]) => [
 ];
 
 describe('a server', () => {
-  it('reports its addresses and the leader to its parent, logs JSON, and ends at SIGTERM with code 0', async () => {
+  it('reports its addresses and leader to its parent, logs JSON, and exits with 0 on SIGTERM', async () => {
     const { words, clientPort } = await aloneFlags();
 
     const server = await running(words);
@@ -82,7 +82,7 @@ describe('a server', () => {
     expect(server.stderr).toBe('');
   });
 
-  it('ends with code 70 and a stack trace after an uncaught exception', async () => {
+  it('exits with code 70 and a stack trace after an uncaught exception', async () => {
     const { words } = await aloneFlags();
     const injectedBug = "process.on('SIGUSR2',()=>{throw(new(TypeError)('injected'))})";
     const NODE_OPTIONS = `--import=data:text/javascript,${injectedBug}`;
@@ -123,7 +123,7 @@ describe('a server', () => {
 });
 
 describe('a server that replaces etcd', () => {
-  it('starts with variables for etcd and those of a Service, and warns of the latter', async () => {
+  it('starts with etcd’s variables and those of a Kubernetes Service, and warns of the latter', async () => {
     const { words } = await aloneFlags();
     const [, , name, ...others] = words;
     const environment = { ETCD_NAME: name, ETCD_LOGGER: 'zap', RAFTCHART_PORT: 'tcp://10.0.0.7:2379' };
@@ -136,7 +136,7 @@ describe('a server that replaces etcd', () => {
     expect(server.stderr).toContain('RAFTCHART_PORT: no effect.');
   });
 
-  it('refuses puts when its store is larger than the quota', async () => {
+  it('rejects puts when its store is larger than the quota', async () => {
     const { words, clientPort } = await aloneFlags();
     const server = await running([...words, '--quota-backend-bytes', '20000']);
     const put = async (key: string) => {
@@ -163,7 +163,7 @@ describe('a server that replaces etcd', () => {
     await server.until(() => server.stderr.includes('"event":"compacted","revision":3'));
   });
 
-  it('serves only metrics and health at a separate port', async () => {
+  it('serves only metrics and health on a separate port', async () => {
     const { words, clientPort } = await aloneFlags();
     const port = await freePortRun(1);
     const url = `http://127.0.0.1:${port}`;
@@ -264,7 +264,7 @@ describe('a server refuses', () => {
     expect(foreign).toContain('Set --initial-cluster-token to the value with which this data was written');
   });
 
-  it('a damaged log, with path, offset, expected, actual and the next step', async () => {
+  it('a corrupt log, and reports the path, offset, expected and actual values, and what to do', async () => {
     const { words, dataDir } = await aloneFlags();
     const server = await running(words);
     server.child.kill('SIGTERM');

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { aloneFlags, newDirectory, RaftchartProcess } from './raftchart-process.ts';
 
-/** Prints each datagram with the pid of its sender, which the system provides, as for systemd. */
+/** Prints each datagram with its sender's pid, which it gets from the kernel, as systemd does. */
 const receiver = `
 import socket, struct, sys
 inbox = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -18,27 +18,24 @@ while True:
     print(struct.unpack('3i', about[0][2])[0], data.decode(), flush=True)
 `;
 
-it.each(['file', 'abstract'])(
-  'a server reports to systemd at a socket with a name of the kind: %s',
-  async (kind) => {
-    const path = kind === 'file' ? join(newDirectory(), 'notify') : `@raftchart-test-${process.pid}`;
-    const systemd = spawn('/usr/bin/env', ['python3', '-c', receiver, path]);
-    onTestFinished(() => void systemd.kill('SIGKILL'));
-    let received = '';
-    systemd.stdout.on('data', (text) => {
-      received += text;
-    });
-    await once(systemd.stdout, 'data');
-    const { words } = await aloneFlags();
+it.each(['file', 'abstract'])('a server notifies systemd through a socket of this kind: %s', async (kind) => {
+  const path = kind === 'file' ? join(newDirectory(), 'notify') : `@raftchart-test-${process.pid}`;
+  const systemd = spawn('/usr/bin/env', ['python3', '-c', receiver, path]);
+  onTestFinished(() => void systemd.kill('SIGKILL'));
+  let received = '';
+  systemd.stdout.on('data', (text) => {
+    received += text;
+  });
+  await once(systemd.stdout, 'data');
+  const { words } = await aloneFlags();
 
-    const server = new RaftchartProcess(words, { NOTIFY_SOCKET: path });
-    while (!received.includes('READY=1')) await once(systemd.stdout, 'data');
-    server.child.kill('SIGTERM');
-    while (!received.includes('STOPPING=1')) await once(systemd.stdout, 'data');
+  const server = new RaftchartProcess(words, { NOTIFY_SOCKET: path });
+  while (!received.includes('READY=1')) await once(systemd.stdout, 'data');
+  server.child.kill('SIGTERM');
+  while (!received.includes('STOPPING=1')) await once(systemd.stdout, 'data');
 
-    await server.ended;
-    const { pid } = server.child;
-    expect(received).toBe(`bound\n${pid} READY=1\n${pid} STOPPING=1\n`);
-    expect(server.events.map(({ event }) => event)).not.toContain('notifyFailed');
-  },
-);
+  await server.ended;
+  const { pid } = server.child;
+  expect(received).toBe(`bound\n${pid} READY=1\n${pid} STOPPING=1\n`);
+  expect(server.events.map(({ event }) => event)).not.toContain('notifyFailed');
+});

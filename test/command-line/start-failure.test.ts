@@ -1,4 +1,4 @@
-/** Each reason why a server cannot start has a fitting next step. */
+/** Each startup failure comes with advice on what to do. */
 
 import { describe, expect, it } from 'vitest';
 import { ForeignStorageError, StorageFailedError } from '../../runtime/raft/storage/storage-errors.ts';
@@ -46,7 +46,7 @@ const settings: ServeSettings = {
   allowsFaults: false,
 };
 
-/** An error of the operating system. */
+/** An operating system error. */
 const failure = (code: string) => Object.assign(new Error(`${code}: reason`), { code });
 const textOf = (thrown: unknown) => (thrown instanceof CommandRefusedError ? thrown.message : '');
 
@@ -57,7 +57,7 @@ describe('a port that cannot be opened', () => {
     ['EADDRNOTAVAIL', 'this machine has no such address. Use an address of this machine, or 0.0.0.0'],
     ['ENOTFOUND', 'the host name cannot be resolved. Correct the name, or use an address of this'],
     ['EMFILE', 'EMFILE: reason. Correct that, or change'],
-  ])('because of %s gives a next step', (code, nextStep) => {
+  ])('because of %s comes with advice', (code, nextStep) => {
     const peers = new TransportFailedError('No port.', { cause: failure(code) });
 
     const texts = [textOf(clientPortRefusal(endpoint, failure(code))), textOf(startFailure(peers, settings))];
@@ -79,7 +79,7 @@ describe('a data directory that cannot be used', () => {
     ['EDQUOT', 'Raise the disk quota of this user, then start again.'],
     ['EIO', 'The disk is failing: check the system log. Do not start this server with an empty directory'],
     ['EBUSY', 'Correct that, then start again.'],
-  ])('because of %s gives a next step', (code, nextStep) => {
+  ])('because of %s comes with advice', (code, nextStep) => {
     const failed = new StorageFailedError('No directory.', { cause: failure(code) });
 
     const text = textOf(startFailure(failed, settings));
@@ -88,13 +88,13 @@ describe('a data directory that cannot be used', () => {
     expect(text.includes('Grant this user write')).toBe(code === 'EACCES' || code === 'EPERM');
   });
 
-  it('because it is full gives the message of the storage', () => {
+  it('because it is full is reported with the storage’s message', () => {
     const full = new StorageFailedError('The disk is full.', { cause: failure('ENOSPC') });
 
     expect(startFailure(full, settings)).toBe(full);
   });
 
-  it('because it belongs to another cluster names both clusters and the flag for the token', () => {
+  it('because it belongs to another cluster names both clusters and the cluster token flag', () => {
     const foreign = new ForeignStorageError({
       path: '/data/n1',
       expected: 'server n1 of cluster x',

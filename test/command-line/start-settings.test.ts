@@ -21,7 +21,7 @@ const defaults = {
 };
 const members = membersFrom(2379, serverNames(3));
 
-describe('the start of a cluster', () => {
+describe('starting a cluster', () => {
   it.each([
     [{ nodes: '0' }, 'Cannot use --nodes: "0" is not a whole number from 1 to 9.'],
     [{ basePort: 'http' }, 'Cannot use --base-port: "http" is not a whole number from 0 to 65535.'],
@@ -31,7 +31,7 @@ describe('the start of a cluster', () => {
     ],
     [{ electionTimeout: '100' }, 'Make --election-timeout at least 250'],
     [{ dataDir: '' }, 'Cannot use --data-dir: it is empty. Name a directory.'],
-  ])('with %j is refused', (texts, words) => {
+  ])('with %j is rejected', (texts, words) => {
     expect(() => startSettings({ ...defaults, ...texts })).toThrow(words);
   });
 
@@ -65,7 +65,7 @@ describe('the start of a cluster', () => {
     expect(startSettings({ ...others, heartbeatInterval: '100' }).electionTimeoutMs).toBe(800);
   });
 
-  it('keeps variables for other programs away from its servers', () => {
+  it('does not pass variables meant for other programs to its servers', () => {
     const environment = { ETCD_INITIAL_CLUSTER_STATE: 'existing', NOTIFY_SOCKET: '/run/x', HOME: '/root' };
 
     expect(serverEnvironment(environment)).toEqual({ HOME: '/root' });
@@ -83,7 +83,7 @@ describe('the start of a cluster', () => {
 });
 
 describe('the output', () => {
-  it('for people', () => {
+  it('for humans', () => {
     const exit = { event: 'exit', name: 'n2', pid: 7, code: null, signal: 'SIGKILL' } as const;
 
     expect(humanText({ event: 'node', name: 'n1', pid: 1234, endpoint: 'http://127.0.0.1:2379' })).toBe(
@@ -98,7 +98,7 @@ describe('the output', () => {
     );
   });
 
-  it('for people, with commands to try', () => {
+  it('for humans, with commands to try', () => {
     const lines = humanText({ event: 'ready', members, dataDir: 'data' }).split('\n');
 
     expect(lines).toContain('export ETCDCTL_ENDPOINTS=127.0.0.1:2379,127.0.0.1:2381,127.0.0.1:2383');
@@ -108,7 +108,7 @@ describe('the output', () => {
     expect(lines).toContain(`curl -s http://127.0.0.1:2381/v3/kv/range -d '{"key":"aGVsbG8="}'`);
   });
 
-  it('for programs has only the documented events', () => {
+  it('in JSON has only the documented events', () => {
     const exit = { event: 'exit', name: 'n2', pid: 7, code: null, signal: 'SIGKILL' } as const;
 
     expect(jsonLine(exit)).toBe('{"event":"exit","name":"n2","pid":7,"code":null,"signal":"SIGKILL"}');

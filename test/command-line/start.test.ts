@@ -1,4 +1,4 @@
-/** A local cluster, started by a person and by a program. */
+/** A local cluster, started interactively and by a program. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -44,7 +44,7 @@ describe('a cluster', () => {
     expect(range).toMatchObject({ kvs: [{ value: 'd29ybGQ=' }] });
   });
 
-  it('of one server prints text for people', async () => {
+  it('of one server prints human-readable output', async () => {
     const cluster = new RaftchartProcess(words(join(newDirectory(), 'data'), '--nodes', '1'));
 
     await cluster.until(() => cluster.stdout.includes('Ctrl-C'));
@@ -102,7 +102,7 @@ describe('a cluster is not started', () => {
     );
   });
 
-  it('on data of etcd', async () => {
+  it('on an etcd data directory', async () => {
     const dataDir = newDirectory();
     mkdirSync(join(dataDir, 'member'));
 

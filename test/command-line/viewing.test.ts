@@ -72,7 +72,7 @@ describe('raftchart top', () => {
     expect(code).toBe(0);
   });
 
-  it('--json prints each status, and shows that a paused server does not answer', async () => {
+  it('--json prints each status, and shows that a paused server does not respond', async () => {
     const endpoint = await startCluster();
     const words = ['top', '--json', '--interval', '0.05', '--timeout', '3', '--endpoints', endpoint];
     const live = new RaftchartProcess(words);
@@ -97,7 +97,7 @@ describe('raftchart top', () => {
     expect(code).toBe(0);
   });
 
-  it('reports that no server answers, the addresses, and the next step', async () => {
+  it('reports that no server responds, with the addresses and what to do', async () => {
     const { code, stdout, stderr } = await run('top', '--once', '--endpoints', '127.0.0.1:1', ...longTimeout);
 
     expect(stderr).toMatch(
@@ -106,7 +106,7 @@ describe('raftchart top', () => {
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
   });
 
-  it('refuses invalid endpoints and intervals', async () => {
+  it('rejects invalid endpoints and intervals', async () => {
     const [endpoint, interval] = await Promise.all([
       run('top', '--endpoints', 'localhost'),
       run('top', '--interval', 'often'),
@@ -133,7 +133,7 @@ describe('raftchart trace', () => {
       sent: [],
     });
 
-  it('draws a file within the given bounds, and refuses one that is not a trace', async () => {
+  it('draws a file within the given bounds, and rejects one that is not a trace', async () => {
     const directory = newDirectory();
     const [good, bad] = [join(directory, 'good'), join(directory, 'bad')] as const;
     writeFileSync(good, `${step(7)}\n`);

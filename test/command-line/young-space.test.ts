@@ -7,7 +7,7 @@ import { COMMAND_LINE } from '../../tools/build/built-program.ts';
 
 const MODULE = pathToFileURL(join(COMMAND_LINE, '../../../runtime/server/command-line/young-space.js')).href;
 
-/** Creates many objects, of which a part survives, and prints the size of the space for new ones in MiB. */
+/** Allocates many objects, some of which survive, and prints the size of V8's young generation in MiB. */
 const load = `
   import { getHeapSpaceStatistics } from 'node:v8';
   const kept = [];
@@ -24,7 +24,7 @@ async function youngSpaceAfterLoad(start: string): Promise<number> {
   return Number((await promisify(execFile)(process.execPath, words)).stdout);
 }
 
-it('the space for new objects stays small on a server', async () => {
+it('V8’s young generation stays small on a server', async () => {
   const limited = `import { limitYoungSpace } from '${MODULE}';\nlimitYoungSpace();`;
 
   expect(await youngSpaceAfterLoad(limited)).toBe(16);

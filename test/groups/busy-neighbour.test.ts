@@ -1,4 +1,4 @@
-/** A group with much work does not disturb the others of its hosts. Time passes only in the test. */
+/** A busy group does not disturb the other groups on its hosts. Time is virtual. */
 
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../generated/vocabulary.ts';
@@ -16,7 +16,7 @@ const BYTES_PER_MS = 125_000;
 const MIB = 2 ** 20;
 const SLOW_MS = 20;
 
-/** The event loop of a host, which does nothing else while a command blocks it. */
+/** A host's event loop, which runs nothing else while a command blocks it. */
 class Loop implements Clock {
   readonly #world: VirtualClock;
   #blockedUntilMs = 0;
@@ -115,7 +115,7 @@ class World {
   }
 }
 
-it('causes no election in other groups by slow commands and writes of 8 MiB', async () => {
+it('slow commands and 8 MiB writes cause no election in other groups', async () => {
   const world = new World();
   const answer = new Uint8Array(1);
   const quick = { apply: () => answer, query: () => answer };

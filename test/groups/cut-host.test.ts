@@ -1,4 +1,4 @@
-/** The leader of resting groups is cut off, and no client uses them. */
+/** The leader of quiesced groups is partitioned away while no client uses them. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -57,7 +57,7 @@ async function openHosts() {
   return { hosts, network };
 }
 
-it('all groups get a leader that the others can reach, in whichever direction the connection is cut', async () => {
+it('all groups elect a reachable leader, in whichever direction the connection is cut', async () => {
   const { hosts, network } = await openHosts();
   const look = () => Promise.all(hosts.map((host) => host.idle()));
 

@@ -68,49 +68,46 @@ async function openParts(): Promise<readonly [SharedStore, SharedStore]> {
 it.each([
   ['all places', places],
   ['the last places', { start: 'row 3' as ByteString, end: null }],
-])(
-  'continues after every change of a leader that has ended, with %s, there and back again',
-  async (_, moved) => {
-    const parts = await openParts();
-    const written = ['a row', 'row 3'];
-    for (const row of written) expect(await write(parts, row)).toBe(1);
-    const kept = moved.start === places.start ? null : { start: places.start, end: moved.start };
-    let wasEnded = true;
+])('resumes after a leader crash at any command, with %s, in both directions', async (_, moved) => {
+  const parts = await openParts();
+  const written = ['a row', 'row 3'];
+  for (const row of written) expect(await write(parts, row)).toBe(1);
+  const kept = moved.start === places.start ? null : { start: places.start, end: moved.start };
+  let wasEnded = true;
 
-    for (let changes = 1; wasEnded; changes += 1) {
-      const isBack = changes % 2 === 0;
-      const [from, to] = isBack ? [parts[1], parts[0]] : parts;
-      const migration = { ...migrationOf(changes), places: moved };
-      const ending = new EndingLeader(changes);
-      const first = {
-        migration,
-        source: ending.store(from),
-        target: ending.store(to),
-        hasLostLeadership,
-        pause,
-      };
-      wasEnded = await migrate(first).then(
-        () => false,
-        () => true,
-      );
-      const place = `row ${changes}`;
-      const answering = await write(parts, place);
-      if (answering === 1 && !written.includes(place)) written.push(place);
+  for (let changes = 1; wasEnded; changes += 1) {
+    const isBack = changes % 2 === 0;
+    const [from, to] = isBack ? [parts[1], parts[0]] : parts;
+    const migration = { ...migrationOf(changes), places: moved };
+    const ending = new EndingLeader(changes);
+    const first = {
+      migration,
+      source: ending.store(from),
+      target: ending.store(to),
+      hasLostLeadership,
+      pause,
+    };
+    wasEnded = await migrate(first).then(
+      () => false,
+      () => true,
+    );
+    const place = `row ${changes}`;
+    const answering = await write(parts, place);
+    if (answering === 1 && !written.includes(place)) written.push(place);
 
-      expect(answering).toBeLessThanOrEqual(1);
-      expect(await migrate({ migration, source: from, target: to, hasLostLeadership, pause })).toBe(true);
-      const after = isBack ? [places, null] : [kept, moved];
-      expect([(await stateOf(parts[0])).places, (await stateOf(parts[1])).places]).toEqual(after);
-      const isIn = (part: number) => (row: string) => includes(after[part] ?? null, row);
-      const rows = written.toSorted();
-      expect([await rowsIn(parts[0]), await rowsIn(parts[1])]).toEqual([
-        rows.filter(isIn(0)),
-        rows.filter(isIn(1)),
-      ]);
-      expect(changes).toBeLessThan(20);
-    }
-  },
-);
+    expect(answering).toBeLessThanOrEqual(1);
+    expect(await migrate({ migration, source: from, target: to, hasLostLeadership, pause })).toBe(true);
+    const after = isBack ? [places, null] : [kept, moved];
+    expect([(await stateOf(parts[0])).places, (await stateOf(parts[1])).places]).toEqual(after);
+    const isIn = (part: number) => (row: string) => includes(after[part] ?? null, row);
+    const rows = written.toSorted();
+    expect([await rowsIn(parts[0]), await rowsIn(parts[1])]).toEqual([
+      rows.filter(isIn(0)),
+      rows.filter(isIn(1)),
+    ]);
+    expect(changes).toBeLessThan(20);
+  }
+});
 
 it('succeeds if two leaders run it at the same time, while clients write', async () => {
   const parts = await openParts();
@@ -142,7 +139,7 @@ it('succeeds if two leaders run it at the same time, while clients write', async
   }
 });
 
-it('cannot be disturbed by an earlier leader that was paused while it copied', async () => {
+it('is not disturbed by a former leader that was paused while copying', async () => {
   const parts = await openParts();
   const [source, target] = parts;
   const rows = Array.from({ length: 300 }, (_, at) => `row ${String(at).padStart(3, '0')}`);
@@ -187,7 +184,7 @@ async function writeRows(store: SharedStore, rows: readonly (readonly [place: st
 const manyRows = (name: string, count: number) =>
   Array.from({ length: count }, (_, at) => [`${name} ${String(at).padStart(4, '0')}`, 1] as const);
 
-it('lets writers wait for one command on each shard', async () => {
+it('blocks writers for only one command on each shard', async () => {
   const [source, target] = await openParts();
   await writeRows(source, manyRows('row', 1100));
   const sealed = JSON.stringify({ places: null, handover: 1 });
@@ -222,32 +219,35 @@ it.each([
   { changed: 30, rounds: 'stay small', most: 1 },
   { changed: 300, rounds: 'grow', most: 3 },
   { changed: 1800, rounds: 'cannot keep up', most: 16 },
-])('ends if clients change $changed rows in each round: the rounds $rounds', async ({ changed, most }) => {
-  const [source, target] = await openParts();
-  const rows = manyRows('row', Math.max(900, changed));
-  await writeRows(source, rows);
-  const writes = { open: 0, most: 0, count: 0 };
-  let changing: Promise<unknown> = Promise.resolve();
-  const busy = replacingChange(target, async (command) => {
-    if (writes.count++ > 200) throw new Error('The old part never stops answering.');
-    const isFirst = writes.open++ === 0;
-    writes.most = Math.max(writes.most, writes.open);
-    const changeRows = async () =>
-      (await stateOf(source)).places && writeRows(source, rows.slice(0, changed));
-    if (isFirst) changing = changeRows();
-    await changing;
-    return await target.change(command).finally(() => writes.open--);
-  });
+])(
+  'terminates if clients change $changed rows per round, with the rounds $rounds',
+  async ({ changed, most }) => {
+    const [source, target] = await openParts();
+    const rows = manyRows('row', Math.max(900, changed));
+    await writeRows(source, rows);
+    const writes = { open: 0, most: 0, count: 0 };
+    let changing: Promise<unknown> = Promise.resolve();
+    const busy = replacingChange(target, async (command) => {
+      if (writes.count++ > 200) throw new Error('The old part never stops answering.');
+      const isFirst = writes.open++ === 0;
+      writes.most = Math.max(writes.most, writes.open);
+      const changeRows = async () =>
+        (await stateOf(source)).places && writeRows(source, rows.slice(0, changed));
+      if (isFirst) changing = changeRows();
+      await changing;
+      return await target.change(command).finally(() => writes.open--);
+    });
 
-  expect(await migrate({ migration: migrationOf(1), hasLostLeadership, pause, source, target: busy })).toBe(
-    true,
-  );
+    expect(await migrate({ migration: migrationOf(1), hasLostLeadership, pause, source, target: busy })).toBe(
+      true,
+    );
 
-  expect(writes.most).toBe(most);
-  expect(await rowsIn(target)).toHaveLength(rows.length);
-});
+    expect(writes.most).toBe(most);
+    expect(await rowsIn(target)).toHaveLength(rows.length);
+  },
+);
 
-it('copies values that are too large for one command together', async () => {
+it('copies values that together exceed the size of one command', async () => {
   const [source, target] = await openParts();
   const rows = [
     ['a small one', 200_000],

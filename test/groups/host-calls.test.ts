@@ -1,4 +1,4 @@
-/** A host sends no call and no response that the other host's decoder would refuse. */
+/** A host sends no call and no response that the other host's decoder would reject. */
 
 import { expect, it } from 'vitest';
 import { ByteWriter } from '../../generated/messages/byte-writer.ts';

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { HostClock } from '../../runtime/groups/host-clock.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 
-describe('the clock of a host', () => {
-  it('runs the tasks of all groups in one turn, and then those that they share', () => {
+describe('a host’s clock', () => {
+  it('runs the tasks of all groups in one turn, and then their shared tasks', () => {
     const clock = new VirtualClock();
     const shared = new HostClock(clock);
     const done: string[] = [];
@@ -19,7 +19,7 @@ describe('the clock of a host', () => {
     expect(done).toEqual(['one', 'two', 'write', 'next turn']);
   });
 
-  it('lets others have their turn if tasks take long, and keeps the order', () => {
+  it('yields to the event loop if tasks take long, and preserves their order', () => {
     const clock = new VirtualClock();
     const slow = new SlowClock(clock);
     const shared = new HostClock(slow);
@@ -55,7 +55,7 @@ describe('the clock of a host', () => {
     expect(fired).toEqual(['12 at 15', '23 at 25']);
   });
 
-  it('runs the other groups if one throws', () => {
+  it('keeps running the other groups if one throws', () => {
     const clock = new VirtualClock();
     const shared = new HostClock(clock);
     const done: string[] = [];

@@ -9,7 +9,7 @@ import { OpenedHosts } from './opened-hosts.ts';
 const first = (nodes: readonly RaftNode[]) => nodes[0] as RaftNode;
 
 describe('three hosts', () => {
-  it('run many groups side by side, and continue all of them after a restart', async () => {
+  it('run many groups side by side, and resume all of them after a restart', async () => {
     const hosts = await OpenedHosts.open();
     const names = Array.from({ length: 20 }, (_, at) => `orders ${at}`);
     const groups = await Promise.all(names.map((name) => hosts.group(name)));
@@ -72,7 +72,7 @@ describe('three hosts', () => {
     expect(await proposeText(first(await hosts.group('closed')), 'two')).toBe('2');
   });
 
-  it('have one set of metrics, in which each group is named', async () => {
+  it('export one set of metrics, labelled by group', async () => {
     const hosts = await OpenedHosts.open();
     const groups = await Promise.all(['orders', 'a "new" one'].map((name) => hosts.group(name)));
     await Promise.all(groups.map((nodes) => proposeText(first(nodes), 'one')));
@@ -93,7 +93,7 @@ describe('three hosts', () => {
     expect(few.filter((line) => line.startsWith('raftchart_groups{'))).toHaveLength(4);
   });
 
-  it('refuse to open a group twice, an unknown option, and the name of a removed group', async () => {
+  it('reject opening a group twice, an unknown option, and the name of a removed group', async () => {
     const hosts = await OpenedHosts.open();
     const host = hosts.host('h1');
     const [node] = await hosts.group('old');
@@ -127,7 +127,7 @@ describe('three hosts', () => {
     );
   });
 
-  it('refuse a host that comes back with an older copy of its directory', async () => {
+  it('reject a host that comes back with an older copy of its directory', async () => {
     const hosts = await OpenedHosts.open();
     const [node] = await hosts.group('orders');
     await proposeText(node as RaftNode, 'one');

@@ -37,14 +37,14 @@ export class OpenedHosts {
     return opened;
   }
 
-  /** Opens a cluster of one host for one test. No connection comes or goes, which would wake its groups. */
+  /** Opens a single-host cluster for one test. It has no connection events, which would wake its groups. */
   static async alone(): Promise<RaftHost> {
     const opened = new OpenedHosts(await freePortRun(1));
     onTestFinished(() => opened.#remove());
     return await opened.start('h1', { h1: opened.#peers.h1 ?? '' });
   }
 
-  /** Opens three hosts for all tests of a file, which must not stop them. To be called at its beginning. */
+  /** Opens three hosts for all tests of a file, which must not stop them. Call it at the top of the file. */
   static forFile(): () => OpenedHosts {
     let opened: OpenedHosts;
     beforeAll(async () => {
@@ -59,7 +59,7 @@ export class OpenedHosts {
     return this.#hosts.get(name) as RaftHost;
   }
 
-  /** Opens the group on all hosts that run, with an empty journal, in the order of their names. */
+  /** Opens the group with an empty journal on all running hosts, in the order of their names. */
   group(name: string, options: OpenGroupOptions = {}): Promise<RaftNode[]> {
     const open = (host: RaftHost) => host.openGroup(name, { stateMachine: new Journal(), ...options });
     return Promise.all(NAMES.flatMap((each) => this.#hosts.get(each) ?? []).map(open));
@@ -111,7 +111,7 @@ export class OpenedHosts {
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
-  /** Saves the directory of a stopped host, and returns a function that brings this copy back. */
+  /** Backs up the directory of a stopped host, and returns a function that restores the backup. */
   copyOf(name: HostName): () => void {
     const [directory, copy] = [join(this.#directory, name), join(this.#directory, `copy of ${name}`)];
     cpSync(directory, copy, { recursive: true });

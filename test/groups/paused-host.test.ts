@@ -1,4 +1,4 @@
-/** Many groups in processes of their own. */
+/** Many groups, with each host in a separate process. */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -39,7 +39,7 @@ class HostProcess {
   }
 }
 
-it('a host that pauses for 300 ms wakes none of its 1000 resting groups', async () => {
+it('a host that pauses for 300 ms wakes none of its 1000 quiesced groups', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-pause-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true, maxRetries: 10 }));
   const first = await freePortRun(3);

@@ -66,7 +66,7 @@ describe('the leader of a group', () => {
     expect(clock.isQuiesced).toBe(rests);
   });
 
-  it('that is closed while quiesced wakes the followers, and repeats a call that is lost', async () => {
+  it('that is closed while quiesced wakes the followers, and retries a call that is lost', async () => {
     const { node, calls, pass } = restingLeader(async () => {
       if (calls.length === 3) throw new OutcomeUnknownError('No answer.');
       return Uint8Array.of(1);
@@ -80,7 +80,7 @@ describe('the leader of a group', () => {
   });
 });
 
-describe('a group that is not used', () => {
+describe('an idle group', () => {
   const sharedHosts = OpenedHosts.forFile();
 
   async function untilAllRest(hosts: OpenedHosts, groups: readonly string[]): Promise<void> {
@@ -101,7 +101,7 @@ describe('a group that is not used', () => {
     await untilAllRest(hosts, ['orders']);
   });
 
-  it('brings a host up to date that comes back, also without a request, as a voter and as a learner', async () => {
+  it('catches up a returning host even without a request, as a voter and as a learner', async () => {
     const hosts = await OpenedHosts.open();
     const [one] = (await hosts.group('orders')) as [RaftNode, RaftNode, RaftNode];
     await hosts.stop('h3');
@@ -109,7 +109,7 @@ describe('a group that is not used', () => {
     const two = await hosts.group('stock', { members });
     const leader = await eventually('a leader', () => two.find(({ id }) => two[0]?.status().leaderId === id));
     const address = hosts.host('h1').peers.h3 ?? '';
-    // A new leader refuses changes of members until it has committed an entry.
+    // A new leader rejects membership changes until it has committed an entry.
     await proposeText(leader, 'first');
     await leader.reconfigure([{ kind: 'addLearner', id: 'h3', address }]);
     for (const node of [one, leader]) await proposeText(node, 'without h3');

@@ -1,4 +1,4 @@
-/** A host that comes back gets the snapshots of its groups one after the other. */
+/** A returning host receives the snapshots of its groups one after the other. */
 
 import { expect, it, vi } from 'vitest';
 import { SnapshotThrottle } from '../../runtime/groups/snapshot-throttle.ts';
@@ -12,7 +12,7 @@ const piece = { offset: 0, done: false };
 const nextPiece = { offset: 4096, done: false };
 const lastPiece = { offset: 8192, done: true };
 
-it('lets two groups at a time send snapshots, until they have sent all or stop', () => {
+it('lets two groups at a time send snapshots, until they finish or stall', () => {
   let nowMs = 0;
   const throttle = new SnapshotThrottle({ nowMs: () => nowMs });
 
@@ -38,7 +38,7 @@ it('gives the slot of a group to another one if its receiver cannot store the sn
   expect(count).toBeGreaterThan(10);
 });
 
-it('brings a host up to date that needs snapshots of many groups', async () => {
+it('catches up a host that needs snapshots of many groups', async () => {
   const hosts = await OpenedHosts.open();
   const options = {
     stateMachine: absentMachine,

@@ -12,7 +12,7 @@ describe('a split between a key and the keys that extend it', () => {
   const both = (first: string, second: string, value: string) =>
     [first, second].map((key) => ({ key, value }));
 
-  it('lets changeAll refuse them in either order, until the shards are merged', async () => {
+  it('lets changeAll reject them in either order, until the shards are merged', async () => {
     const [one, two] = await sharedHosts().table<string>('separated', {
       splitBy: 'range',
       keepTogether: ':',
@@ -34,7 +34,7 @@ describe('a split between a key and the keys that extend it', () => {
     expect([await one.get('user1'), await one.get('user1:cart')]).toEqual(['new', 'new']);
   });
 
-  it('never separates keys that have the delimiter', async () => {
+  it('never separates keys that share a prefix before the delimiter', async () => {
     const [table] = await sharedHosts().table<string>('together', { splitBy: 'range', keepTogether: ':' });
 
     for (const key of ['user1:b', 'user10:b', 'user1;']) await table.split(key);
@@ -57,7 +57,7 @@ it('splits a large shard whose first prefix has most of the keys', async () => {
   await eventually('each large value has a shard', () => table.parts.includes('c'));
 });
 
-it('refuses arguments of the wrong kind', async () => {
+it('rejects arguments of the wrong type', async () => {
   const [table] = await sharedHosts().table('arguments', { splitBy: 'range' });
   const refusal = { name: 'InvalidOptionsError', outcome: 'refused' };
 
@@ -74,7 +74,7 @@ describe('a table with one replica', () => {
     message: expect.stringContaining(limit),
   });
 
-  it('refuses a value or a changeAll above the limit on every host, and keeps its connections', async () => {
+  it('rejects a value or a changeAll above the limit on every host, and keeps its connections', async () => {
     const hosts = sharedHosts();
     const tables = await hosts.table('too large', { splitBy: 'range', keepTogether: '/', copies: 1 });
     const changes = (count: number) =>
@@ -125,7 +125,7 @@ describe('a table with one replica', () => {
     expect(readPage).toHaveBeenCalledTimes(9);
   });
 
-  it('goes on with a scan whose revision is compacted, and shows no half of a changeAll', async () => {
+  it('continues a scan whose revision is compacted, and never shows a partial changeAll', async () => {
     const options = { splitBy: 'range', keepTogether: '/', copies: 1, partBytes: 4096 } as const;
     const [table] = await sharedHosts().table<string>('compacted', options);
     const readPage = vi.spyOn(SharedStore.prototype, 'readPage');

@@ -13,7 +13,7 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   return list;
 }
 
-/** These groups cannot be opened, as after damage in the log. */
+/** These groups fail to open, as if their log records were corrupt. */
 function damageOnOpening(names: readonly string[]): void {
   const { openGroup } = SharedLog.prototype;
   const opening = vi.spyOn(SharedLog.prototype, 'openGroup');
@@ -25,7 +25,7 @@ function damageOnOpening(names: readonly string[]): void {
   onTestFinished(() => opening.mockRestore());
 }
 
-/** The other hosts may have no connection to a new one yet. */
+/** The other hosts may not be connected to a new host yet. */
 function loseAnswersToJoins(): void {
   const { call } = HostCalls.prototype;
   const calling = vi.spyOn(HostCalls.prototype, 'call');
@@ -61,7 +61,7 @@ describe('a table', () => {
     },
   );
 
-  it('works on hosts without a copy of a part, and splits large parts by itself', async () => {
+  it('works on hosts without a replica of a shard, and splits large shards automatically', async () => {
     const hosts = sharedHosts();
     const options = { splitBy: 'range', copies: 1, partBytes: 100_000 } as const;
     const [one, two, three] = await hosts.table<string>('texts', options);
@@ -80,7 +80,7 @@ describe('a table', () => {
     await expect(two.move('order 001', ['h4'])).rejects.toThrow(/the hosts are h1, h2, h3/);
   });
 
-  it.each(['h1', 'h2'] as const)('uses a machine that is added later, and knows only %s', async (known) => {
+  it.each(['h1', 'h2'] as const)('uses a host that is added later and knows only %s', async (known) => {
     const hosts = await OpenedHosts.open();
     const [one, two] = await hosts.table<number>('orders', { splitBy: 'range', copies: 2 });
     await Promise.all(keys.map((key, at) => one.set(key, at)));
@@ -96,7 +96,7 @@ describe('a table', () => {
     expect((await all(one.entries())).map(({ key }) => key)).toEqual(keys);
   });
 
-  it('can be used on all hosts if one copy is damaged, and replaces it', async () => {
+  it('can be used on all hosts if one replica is damaged, and replaces it', async () => {
     const hosts = await OpenedHosts.open();
     const [, two] = await hosts.table<number>('orders', { splitBy: 'range' });
     await two.set('pear', 1);
@@ -132,7 +132,7 @@ describe('a table', () => {
     expect(await one.get('pear')).toBe(1);
   });
 
-  it('can be used on a host that has removed a part which its record names', async () => {
+  it('can be used on a host that has removed a shard that its record still lists', async () => {
     const hosts = await OpenedHosts.open();
     const [, two] = await hosts.table<number>('orders', { splitBy: 'range' });
     await two.set('pear', 1);
@@ -144,7 +144,7 @@ describe('a table', () => {
     expect(await three.get('pear')).toBe(1);
   });
 
-  it('is split while another part waits for a host that does not run', async () => {
+  it('is split while another shard waits for a host that is down', async () => {
     const hosts = await OpenedHosts.open();
     const [one, two] = await hosts.table<number>('orders', { splitBy: 'range' });
     await Promise.all(keys.map((key, at) => one.set(key, at)));
@@ -160,7 +160,7 @@ describe('a table', () => {
     expect((await all(two.entries())).map(({ key }) => key)).toEqual(keys);
   });
 
-  it('costs nothing after a split, if it is not used', async () => {
+  it('quiesces after a split if it is idle', async () => {
     const hosts = sharedHosts();
     const [one] = await hosts.table<number>('unused', { splitBy: 'range' });
     await one.set('order 007', 7);
@@ -174,7 +174,7 @@ describe('a table', () => {
     expect(await one.get('order 007')).toBe(7);
   });
 
-  it('changes keys together only if they are always in one part', async () => {
+  it('changes keys atomically only if they can never be in different shards', async () => {
     const hosts = sharedHosts();
     const options = { splitBy: 'hash', keepTogether: '/' } as const;
     const [carts, others] = await hosts.table<string>('carts', options);
@@ -196,7 +196,7 @@ describe('a table', () => {
     );
   });
 
-  it('loses no change, and no caller, while it is split and merged all the time', async () => {
+  it('loses no write and leaves no call hanging during continuous splits and merges', async () => {
     const hosts = sharedHosts();
     const tables = await hosts.table<number>('counters', { splitBy: 'range' });
     let isDone = false;

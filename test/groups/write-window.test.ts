@@ -6,7 +6,7 @@ import { WriteWindow } from '../../runtime/tables/write-window.ts';
 
 const MEBIBYTE = 2 ** 20;
 
-/** Changes of one size, which end when the test says so. */
+/** Changes of equal size, which complete when the test says so. */
 function burstOf(count: number, bytes: number) {
   const window = new WriteWindow();
   const sent: { number: number; succeed: (value: string) => void; fail: (error: Error) => void }[] = [];
@@ -31,13 +31,13 @@ it.each([
   expect(sent.slice(inFlight).map(({ number }) => number)).toEqual([inFlight]);
 });
 
-it('refuses a change beyond 64 MiB of open ones', async () => {
+it('rejects a change if more than 64 MiB would be outstanding', async () => {
   const { results } = burstOf(65, MEBIBYTE);
 
   expect(await results[64]).toBe('QueueFullError refused');
 });
 
-it('refuses the waiting changes when one in flight fails', async () => {
+it('rejects the waiting changes when one in flight fails', async () => {
   const { sent, results } = burstOf(3, 2 * MEBIBYTE);
 
   sent[0]?.fail(new OutcomeUnknownError('The leader has failed.'));

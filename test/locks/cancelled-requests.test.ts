@@ -1,4 +1,4 @@
-/** Requests for locks that are given up, or are too many. */
+/** Lock requests that are cancelled, or exceed the limit. */
 
 import { expect, it, onTestFinished } from 'vitest';
 import type { RaftNodeOptions } from '../../runtime/raft/raft-node-options.ts';
@@ -9,7 +9,7 @@ async function started(options: Partial<RaftNodeOptions> = {}) {
   onTestFinished(() => cluster.stop());
   await cluster.start();
   await cluster.elect('n1');
-  /** Much less time than the limit of a lock. */
+  /** Advances time by much less than the TTL of a lock. */
   const pass = async () => {
     for (let passed = 0; passed < 300; passed += 10) await cluster.advance(10);
   };
@@ -35,7 +35,7 @@ it('writes nothing for a request that is aborted before it is sent', async () =>
   expect(sharedStore.revision).toBe(before);
 });
 
-it('frees the lock at whichever step of a request its node is closed', async () => {
+it('releases the lock at whichever step of a request its node is closed', async () => {
   for (let steps = 0; steps < 40; steps += 1) {
     const { cluster, pass, isFree } = await started();
     const node = cluster.node('n2');
@@ -53,7 +53,7 @@ it('frees the lock at whichever step of a request its node is closed', async () 
   }
 });
 
-it('frees the lock although a full queue has refused the first removal', async () => {
+it('releases the lock even if a full queue rejected the first removal', async () => {
   const { cluster, pass, isFree } = await started({ requestLimits: { maxOpenRequests: 2 } });
   const node = cluster.node('n2');
   const request = node.locks.request('a', () => {
@@ -67,7 +67,7 @@ it('frees the lock although a full queue has refused the first removal', async (
   expect(await isFree()).toBe(true);
 });
 
-it('refuses a request beyond the limit of one process', async () => {
+it('rejects a request beyond the per-process limit', async () => {
   const { cluster } = await started();
   const { locks } = cluster.node('n1');
   for (let count = 0; count < 32_768; count += 1) locks.request('a', () => {}).catch(() => {});

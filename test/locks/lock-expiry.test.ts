@@ -7,7 +7,7 @@ import type { KvAnswer } from '../../runtime/store/answers.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
 
-/** Refuses all commands of one turn if there are several, as a leader does above its limits. */
+/** Rejects all commands of a turn if there are several, as an overloaded leader does. */
 class StrictStore {
   readonly entries = new Map<ByteString, LockQueueEntry>();
   #waiting = 0;
@@ -25,7 +25,7 @@ class StrictStore {
   }
 }
 
-it('removes expired requests one after the other if the leader refuses to remove them together', async () => {
+it('removes expired requests one by one if the leader rejects removing them together', async () => {
   const clock = new VirtualClock();
   const store = new StrictStore();
   for (let token = 10; token < 30; token += 1) {
@@ -49,7 +49,7 @@ it('removes expired requests one after the other if the leader refuses to remove
   expect([...entries.keys()]).toEqual([]);
 });
 
-it('does not remove a request that was renewed before a removal is repeated', async () => {
+it('does not remove a request that was renewed before the removal is retried', async () => {
   const clock = new VirtualClock();
   const key = 'lock/a/10' as ByteString;
   const entry: LockQueueEntry = { key, token: 10, renewal: 10, ttlMs: 100, renewalSeenMs: 0 };
@@ -73,6 +73,6 @@ it('does not remove a request that was renewed before a removal is repeated', as
   clock.advance(250);
   for (let turn = 0; turn < 10; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 
-  // Both are refused, because they name the renewal that has expired.
+  // Both are rejected, because they refer to the renewal that expired.
   expect(removals).toEqual([removals[0], removals[0]]);
 });

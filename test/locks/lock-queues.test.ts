@@ -11,10 +11,10 @@ function request(name: string, token: number): KeyValue {
   return { key, value, createRevision: token, modRevision: token, version: 1, lease: 0n };
 }
 
-it('a request does not have the lock while earlier ones may not have been read', () => {
+it('a request does not hold the lock while earlier requests may still be unread', () => {
   const queues = new LockQueues({ clock: { nowMs: () => 0 }, onChange: () => {} });
 
-  // Requests are read in the order of their keys, not of their tokens.
+  // Requests are read in key order, not in the order of their fencing tokens.
   queues.begin();
   queues.pairs([request('1.1', 9)]);
   const whileReading = queues.first(lock);

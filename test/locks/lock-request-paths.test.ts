@@ -1,4 +1,4 @@
-/** The chart of a request for a lock: every transition, and what must hold on every path. */
+/** The lock request chart: every transition, and the invariants of every path. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -54,12 +54,12 @@ const lockstep = new Lockstep<LockRequestState, LockRequestEvent, StepEffects, L
 
 const edges = () => explore(model, { isBeyond: () => false, statesIn: () => 1000 });
 
-describe('the generated code of a request for a lock', () => {
-  it('does the same as the chart in every state, for every event', () => {
+describe('the generated code of a lock request', () => {
+  it('behaves like the chart in every state, for every event', () => {
     expect(compareEdges(lockstep, edges())).toBeNull();
   });
 
-  it('does the same on the paths that @xstate/test derives, which take every transition', () => {
+  it('behaves like the chart on the @xstate/test paths, which cover every transition', () => {
     const shortest = new ShortestPaths<LockRequestState>();
     for (const edge of edges()) shortest.record(edge);
     const coverage = new BranchCoverage(transitionsOf(table));
@@ -95,7 +95,7 @@ describe('on every path, a request', () => {
     );
   }
 
-  it('gives the program one result, and never a second one', () => {
+  it('gives the application exactly one result', () => {
     onEveryPath((orders, walk) => {
       const results = orders.filter(({ type }) => type === 'settle');
       const last = walk.at(-1)?.after.role ?? '';
@@ -104,7 +104,7 @@ describe('on every path, a request', () => {
     });
   });
 
-  it('leaves the queue before it ends, if it may be in one', () => {
+  it('leaves the queue before it ends, if it may have been enqueued', () => {
     onEveryPath((orders, walk) => {
       const last = walk.at(-1)?.after;
       if (last?.role !== 'ended') return;
@@ -117,7 +117,7 @@ describe('on every path, a request', () => {
     });
   });
 
-  it('tells a job that has lost its lock, before it can report success', () => {
+  it('aborts a job that has lost its lock before the job can report success', () => {
     onEveryPath((orders) => {
       const types = orders.filter(({ type }) => ['startJob', 'abortJob', 'settle'].includes(type));
       const abort = types.findIndex(({ type }) => type === 'abortJob');

@@ -4,10 +4,10 @@ import type { LockOptions } from '../../runtime/shared/locks/locks.ts';
 import { NodeCluster } from '../runtime/node-cluster.ts';
 
 const TTL_MS = 2000;
-/** The time limit, less the error of two clocks that are off by 5 %. */
+/** The TTL, less the drift of two clocks that are each off by 5 %. */
 const CERTAIN_MS = (TTL_MS * 0.95) / 1.05;
 
-/** A run of a job that the test ends. */
+/** A run of a job, which lasts until the test ends it. */
 interface Run extends Lock {
   readonly id: string;
   readonly end: (result?: string) => void;
@@ -45,7 +45,7 @@ function ask(id: string, options: LockOptions = {}, name = 'invoice/42'): void {
     );
 }
 
-/** Time passes in small steps, between which promises are settled. */
+/** Advances time in small steps, and lets promises settle between them. */
 async function pass(milliseconds: number): Promise<void> {
   for (let passed = 0; passed < milliseconds; passed += 5) await cluster.advance(5);
 }
@@ -95,7 +95,7 @@ describe('a lock', () => {
     expect(runs[0]?.signal.aborted).toBe(false);
   });
 
-  it('does not keep others from another lock, whatever its name is', async () => {
+  it('does not block requests for another lock, whatever its name', async () => {
     ask('n1', {}, 'a');
     ask('n2', {}, 'a/1');
     ask('n3', {}, 'ä/\0');
@@ -104,7 +104,7 @@ describe('a lock', () => {
     expect(holders().sort()).toEqual(['n1', 'n2', 'n3']);
   });
 
-  it('moves when its process is cut off, which knows it before', async () => {
+  it('moves when its holder is partitioned away, and the holder finds out first', async () => {
     ask('n3');
     await pass(100);
     ask('n2');
@@ -124,7 +124,7 @@ describe('a lock', () => {
     expect(outcomes).toEqual({ n3: 'LockLostError' });
   });
 
-  it('outlives the leader', async () => {
+  it('survives the failure of the leader', async () => {
     ask('n3');
     await pass(100);
     isolate('n1');
@@ -134,7 +134,7 @@ describe('a lock', () => {
     expect(runs[0]?.signal.aborted).toBe(false);
   });
 
-  it('moves after its time when its process and the leader fail together', async () => {
+  it('moves after its TTL if its holder and the leader fail together', async () => {
     ask('n1');
     await pass(100);
     ask('n2');
@@ -159,7 +159,7 @@ describe('a lock', () => {
       await passWithDisk(100);
     }
 
-    // From now on, no write of n3 ends. Its renewals still reach the leader.
+    // From now on, no disk write on n3 completes. Its renewals still reach the leader.
     runs[0]?.end();
     await pass(5 * TTL_MS);
     const served = runners();
@@ -168,7 +168,7 @@ describe('a lock', () => {
     expect(served).toEqual(['n1', 'n2']);
   });
 
-  it('is known to be over from the clock alone', async () => {
+  it('is known to have expired from the clock alone', async () => {
     ask('n2');
     await pass(100);
     const [run] = runs;
@@ -188,7 +188,7 @@ describe('a lock', () => {
 });
 
 describe('after a restart of all servers from snapshots', () => {
-  it('a lock whose process is gone becomes free, also if no other process waits for it', async () => {
+  it('a lock whose process is gone becomes free, even if no other process waits for it', async () => {
     ask('n1');
     await pass(200);
     for (const id of ['n1', 'n2', 'n3']) cluster.node(id).trigger({ type: 'CompactionRequested' });
@@ -207,8 +207,8 @@ describe('after a restart of all servers from snapshots', () => {
   });
 });
 
-describe('a request for a lock', () => {
-  it('needs no time limit of its own if elections take long', async () => {
+describe('a lock request', () => {
+  it('needs no explicit TTL if elections are slow', async () => {
     await cluster.stop();
     cluster = new NodeCluster(1, { timers: { electionTimeoutMs: 5000, heartbeatIntervalMs: 500 } });
     await cluster.start();
@@ -220,7 +220,7 @@ describe('a request for a lock', () => {
     expect(await result).toBe('a');
   });
 
-  it('is rejected if its job has blocked the event loop for longer than the lock was certain', async () => {
+  it('is rejected if its job blocked the event loop for longer than the lock was guaranteed', async () => {
     const clock = cluster.clock as { nowMs: () => number };
     const nowMs = clock.nowMs;
     const job = () => {
@@ -235,7 +235,7 @@ describe('a request for a lock', () => {
     expect(await outcome).toBe('LockLostError');
   });
 
-  it('rejects with the error of the job, and frees the lock', async () => {
+  it('rejects with the job’s error, and releases the lock', async () => {
     ask('n1');
     await pass(100);
     runs[0]?.fail(new TypeError('no invoice'));
@@ -262,7 +262,7 @@ describe('a request for a lock', () => {
     expect(runners()).toEqual(['n1', 'n3']);
   });
 
-  it('leaves the queue if its signal is aborted before it is in it', async () => {
+  it('leaves the queue if its signal is aborted before it is enqueued', async () => {
     const controller = new AbortController();
     ask('n2', { signal: controller.signal });
     controller.abort(new RangeError('at once'));
@@ -274,7 +274,7 @@ describe('a request for a lock', () => {
     expect(runners()).toEqual(['n3']);
   });
 
-  it('gives the job null if the lock is not free and the program does not want to wait', async () => {
+  it('passes null to the job if the lock is taken and the caller does not want to wait', async () => {
     const once = (id: string) =>
       cluster.node(id).locks.request('a', { ifAvailable: true }, (lock) => lock?.name ?? 'not free');
     const free = once('n1');
@@ -304,7 +304,7 @@ describe('a request for a lock', () => {
     expect((await refused(locks.request('a', undefined as never))).message).toContain('the job is undefined');
   });
 
-  it('does not begin if its signal is none', async () => {
+  it('does not start if its signal is not an AbortSignal', async () => {
     let runCount = 0;
     const job = () => {
       runCount += 1;
@@ -317,11 +317,11 @@ describe('a request for a lock', () => {
   });
 });
 
-describe('a request that waits for a lock, when servers fail', () => {
+describe('a waiting lock request, when servers fail,', () => {
   /** More than `requestTimeoutMs` and an election. */
   const LONG_MS = 7000;
 
-  /** n1 has the lock, and this process waits for it. */
+  /** n1 holds the lock, and this process waits for it. */
   async function waitAt(id: string, options: LockOptions = {}): Promise<void> {
     ask('n1', options);
     await pass(100);
@@ -333,7 +333,7 @@ describe('a request that waits for a lock, when servers fail', () => {
   it.each([
     ['a follower', 'n2', 'n1'],
     ['the leader', 'n2', 'n2'],
-  ])('is rejected by %s if no majority is left, however long the lock lasts', async (_, id, leader) => {
+  ])('is rejected with %s if the majority is lost, however long the TTL is', async (_, id, leader) => {
     await cluster.elect(leader);
     await waitAt(id, { ttlMs: 60_000 });
 
@@ -354,7 +354,7 @@ describe('a request that waits for a lock, when servers fail', () => {
     expect(outcomes).toEqual({ n3: 'NoLeaderError' });
   });
 
-  it('keeps its place while leadership moves, as often as it does', async () => {
+  it('keeps its position in the queue through any number of leader changes', async () => {
     await waitAt('n2');
 
     for (const next of ['n3', 'n1', 'n2', 'n3', 'n1', 'n3']) {
@@ -370,7 +370,7 @@ describe('a request that waits for a lock, when servers fail', () => {
     expect(runners()).toEqual(['n1', 'n2']);
   });
 
-  it('leaves a queue in which the next one need not wait for it when the majority is back', async () => {
+  it('is removed when the majority returns, so that the next request does not wait for it', async () => {
     const ttlMs = 60_000;
     await waitAt('n2', { ttlMs });
     runs[0]?.end();
@@ -388,8 +388,8 @@ describe('a request that waits for a lock, when servers fail', () => {
   });
 });
 
-describe('a request for a lock whose answer is lost', () => {
-  it('is in no queue when the majority is back, although its command takes effect then', async () => {
+describe('a lock request whose response is lost', () => {
+  it('is not left in the queue when the majority returns, although its command commits then', async () => {
     const ttlMs = 60_000;
     // The first request of a process also opens its session.
     ask('n1', {}, 'other');
@@ -415,7 +415,7 @@ describe('a request for a lock whose answer is lost', () => {
 });
 
 describe('a node that is closed', () => {
-  it('keeps its locks until their jobs have ended, and then frees them at once', async () => {
+  it('keeps its locks until their jobs have ended, and then releases them immediately', async () => {
     ask('n2');
     await pass(100);
     ask('n3');
@@ -432,7 +432,7 @@ describe('a node that is closed', () => {
     expect(runners()).toEqual(['n2', 'n3']);
   });
 
-  it('rejects requests that wait, and later ones', async () => {
+  it('rejects waiting and later requests', async () => {
     ask('n1');
     await pass(100);
     ask('n2');
@@ -447,7 +447,7 @@ describe('a node that is closed', () => {
     await expect(cluster.node('n2').locks.request('a', () => 1)).rejects.toThrow('Server n2 was stopped');
   });
 
-  it('loses its locks if it stops at once', async () => {
+  it('loses its locks if it is stopped abruptly', async () => {
     ask('n2');
     await pass(100);
     await cluster.node('n2').stop();

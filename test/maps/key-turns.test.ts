@@ -1,4 +1,4 @@
-/** The order in which processes change a key for which they compete. */
+/** Fairness among processes that contend for one key. */
 
 import { beforeEach, expect, it } from 'vitest';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
@@ -37,7 +37,7 @@ async function mayChange(session: number, afterMs = 0): Promise<boolean> {
   return isReady;
 }
 
-it('lets a process go first that has failed twice, however often another one succeeds', async () => {
+it('gives priority to a process that has failed twice, however often another one succeeds', async () => {
   win(fast, slow);
   const afterOne = await mayChange(fast);
   win(fast, slow);
@@ -48,7 +48,7 @@ it('lets a process go first that has failed twice, however often another one suc
   expect([...allowed, await mayChange(fast)]).toEqual([true, false, true, true, true]);
 });
 
-it('lets the process go first that has waited for the longest time', async () => {
+it('gives priority to the process that has waited longest', async () => {
   win(fast, slow, other);
   win(fast, slow, other);
   win(slow, other);
@@ -80,7 +80,7 @@ it('does not wait for a process that expects a value which it has not read', asy
   expect(await mayChange(fast)).toBe(true);
 });
 
-it('does not wait for a process that tries now and then', async () => {
+it('does not wait for a process that tries only occasionally', async () => {
   for (let count = 0; count < 5; count += 1) {
     clock.advance(3000);
     win(fast, slow);
@@ -89,7 +89,7 @@ it('does not wait for a process that tries now and then', async () => {
   expect(await mayChange(fast)).toBe(true);
 });
 
-it('lets all processes go on when the node stops', async () => {
+it('unblocks all processes when the node stops', async () => {
   win(fast, slow);
   win(fast, slow);
   const waiting = turns.turn(key, fast);

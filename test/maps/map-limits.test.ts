@@ -1,4 +1,4 @@
-/** Maps with readers that stall or give up, and with a store that fails. */
+/** Maps with readers that stall or abort, and with a store that fails. */
 
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
@@ -19,7 +19,7 @@ const eventOf = (kind: 'put' | 'delete', key: string, modRevision: number, value
   previous: undefined,
 });
 
-it('keeps only a few values for a stalled reader, and nothing of keys that came and went', () => {
+it('buffers only a few values for a stalled reader, and none for keys created and then deleted', () => {
   let readCount = 0;
   const changes = new MapChanges(() => {
     readCount += 1;
@@ -46,7 +46,7 @@ it('gives a slow reader the latest state, and never an older value than before',
       const store = new Map<string, number>();
       const seen = new Map<string, number>();
       const pending: ReturnType<typeof eventOf>[] = [];
-      // The length of a value tells its revision.
+      // The length of a value identifies its revision.
       const valueAt = (revision: number) => padding.subarray(revision);
       const changes = new MapChanges((key, at) => (store.get(key) === at ? valueAt(at) : undefined));
       const take = () => {
@@ -91,7 +91,7 @@ it('watches a map that is larger than the queue of its reader', async () => {
   expect(await found).toEqual(keys);
 });
 
-it('asks the thread of its node for no more changes than the reader has room for', async () => {
+it('requests no more changes from the node’s thread than the reader can buffer', async () => {
   let count = 0;
   const nextChange = async () => (count++ < 100 ? { key: `${count}` as ByteString, value: large } : null);
   const store = new HostedStore(nextChange as never, nextChange as never);
@@ -104,7 +104,7 @@ it('asks the thread of its node for no more changes than the reader has room for
 
 const mapWith = (store: Partial<MapStore>) => openMap<number>({ sharedStore: store as MapStore }, 'any');
 
-it('stops following at an abort, also if the reader never asks again', async () => {
+it('stops watching on abort, even if the reader never reads again', async () => {
   let isClosed = false;
   const map = mapWith({
     follow({ key }, reader) {
@@ -123,13 +123,13 @@ it('stops following at an abort, also if the reader never asks again', async () 
   expect(isClosed).toBe(true);
 });
 
-it('does not take a refused deletion for a key that did not exist', async () => {
+it('does not report a rejected delete as a missing key', async () => {
   const map = mapWith({ change: async () => ({ kind: 'refused', refusal: 'malformed' }) });
 
   await expect(map.delete('a')).rejects.toThrow(/refused/);
 });
 
-it('does not give an update that has thrown the unknown outcome of the others', async () => {
+it('does not report the unknown outcome of other updates for an update that has thrown', async () => {
   const map = mapWith({
     read: async () => ({ kind: 'range', revision: 1, kvs: [], count: 0, more: false }),
     change: () => Promise.reject(new OutcomeUnknownError('Lost.')),

@@ -1,4 +1,4 @@
-/** Changes of one key by several processes at once. */
+/** Concurrent updates of one key by several processes. */
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type MapUpdate, openMap, type SharedMap } from '../../runtime/shared/maps/shared-map.ts';
@@ -23,7 +23,7 @@ afterEach(() => cluster.stop());
 
 const mapOf = <Value>(id: string): SharedMap<Value> => openMap<Value>(cluster.node(id), 'any');
 
-/** Lets time pass until the promise is settled. */
+/** Advances time until the promise settles. */
 async function resultOf<Result>(promise: Promise<Result>): Promise<Result> {
   let isSettled = false;
   const note = () => {
@@ -41,7 +41,7 @@ const revision = async () => {
 };
 
 describe('update()', () => {
-  it('loses no change when all processes change a key at once', async () => {
+  it('loses no update when all processes change a key concurrently', async () => {
     const updates = servers.flatMap((id) =>
       Array.from({ length: 20 }, () => mapOf<number>(id).update('n', (count = 0) => count + 1)),
     );
@@ -78,7 +78,7 @@ describe('update()', () => {
     expect(await resultOf(Promise.all([outer, nested]))).toHaveLength(2);
   });
 
-  it('gives a function that throws a value that the map has had', async () => {
+  it('lets a function throw only on a value that the map has really held', async () => {
     const takeOne = (left = 0) => {
       if (left === 0) throw new RangeError('sold out');
       return left - 1;
@@ -178,7 +178,7 @@ describe('processes that change one key with get() and compareAndSet()', () => {
   /** Returns how often each caller has succeeded. */
   async function compete(callers: readonly string[]): Promise<readonly number[]> {
     await resultOf(mapOf('n1').set('n', 0));
-    // Messages take time, so the process of the leader is the fastest.
+    // Messages have latency, so the leader's process is the fastest.
     cluster.bytesPerMs = 200;
     const counts = callers.map(() => 0);
     let hasEnded = false;

@@ -12,7 +12,7 @@ class Secret {
   }
 }
 
-it('a value is refused, or read back as it was', () => {
+it('a value is either rejected or read back unchanged', () => {
   const anyValue = fc.anything({
     withBigInt: true,
     withMap: true,
@@ -38,7 +38,7 @@ it('a value is refused, or read back as it was', () => {
   );
 });
 
-it('every value of JSON is stored with the bytes of JSON.stringify', () => {
+it('every JSON value is stored exactly as JSON.stringify encodes it', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       expect(new TextDecoder().decode(encode(value))).toBe(JSON.stringify(value));
@@ -62,7 +62,7 @@ it.each<readonly [string, unknown]>([
   ['an array with a named property', Object.assign([1], { total: 1 })],
   ['private fields', new Secret()],
   ['a Map from toJSON', { toJSON: () => new Map() }],
-])('%s is refused, with its path', (_, lost) => {
+])('%s is rejected, with its path', (_, lost) => {
   const value = { first: { fine: [{}] }, 'a b': [null, { lost }] };
 
   expect(() => encode(value)).toThrow('value["a b"][1].lost is ');

@@ -18,7 +18,7 @@ afterEach(() => cluster.stop());
 
 const carts = (id: string): SharedMap<Cart> => openMap<Cart>(cluster.node(id), 'carts');
 
-/** Lets time pass until the promise is settled. */
+/** Advances time until the promise settles. */
 async function resultOf<Result>(promise: Promise<Result>): Promise<Result> {
   let isSettled = false;
   const note = () => {
@@ -38,7 +38,7 @@ const pear: Cart = { items: ['pear'] };
 const plum: Cart = { items: ['plum', 'ü\0'] };
 
 describe('a map', () => {
-  it('keeps awkward keys apart, and refuses those that UTF-8 cannot encode', async () => {
+  it('keeps awkward keys apart, and rejects those that UTF-8 cannot encode', async () => {
     const keys = ['__proto__', 'constructor', 'a', 'a/', 'a\0', '\ufeffa', '\ufffd', '😀', 'x'.repeat(1024)];
     const map = openMap<string>(cluster.node('n1'), 'keys');
 
@@ -93,7 +93,7 @@ describe('a map', () => {
     expect(await resultOf(map.entries())).toEqual(new Map());
   });
 
-  it('refuses values and names that it cannot store', async () => {
+  it('rejects values and names that it cannot store', async () => {
     const map = openMap<unknown>(cluster.node('n1'), 'any');
     const circle: { self?: unknown } = {};
     circle.self = circle;
@@ -105,7 +105,7 @@ describe('a map', () => {
     expect(() => openMap(cluster.node('n1'), 7 as never)).toThrow('Cannot use 7 as the name of a map');
   });
 
-  it('is not visible to the state machine of the program', async () => {
+  it('is not visible to the application’s state machine', async () => {
     await resultOf(carts('n1').set('ann', pear));
     await resultOf(cluster.node('n2').propose(bytesOf('own')));
 
@@ -115,7 +115,7 @@ describe('a map', () => {
 });
 
 describe('a watcher of a map', () => {
-  it('refuses a signal that is none', async () => {
+  it('rejects a signal that is not an AbortSignal', async () => {
     const watcher = carts('n1').watch({ signal: 5 as never });
 
     await expect(watcher.next()).rejects.toThrow('its signal is Number');

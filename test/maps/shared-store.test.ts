@@ -56,7 +56,7 @@ describe('a watcher of a map', () => {
     await settle();
     seen.splice(0);
 
-    // The watcher has no time between these commands.
+    // The watcher does not run between these commands.
     const commands: KvCommand[] = [
       deletion(key('old')),
       put(key('new'), bytesOf('2')),
@@ -74,7 +74,7 @@ describe('a watcher of a map', () => {
 });
 
 describe('a change', () => {
-  it('takes effect although the session of the process has expired', async () => {
+  it('is applied even if the client session of the process has expired', async () => {
     const { propose, sharedStore } = open();
     const map = openMap<number>({ sharedStore }, 'm');
     await map.set('a', 1);
@@ -106,7 +106,7 @@ describe('a change', () => {
     ],
     ['versions of small values', () => new Array<KvCommand>(10).fill(manySmallPuts)],
     ['deleted keys', (turn: number) => [put(longKey(turn), bytesOf('1')), deletion(longKey(turn))]],
-  ])('leaves a bounded size of %s behind, also after a burst', async (_, commandsOf) => {
+  ])('leaves a bounded size of %s behind, even after a burst', async (_, commandsOf) => {
     const { clock, sharedStore, settle } = open();
     const write = async (first: number) => {
       for (let turn = first; turn < first + 100; turn += 1)
@@ -135,7 +135,7 @@ describe('a change', () => {
   });
 });
 
-it('refuses a change that it has never sent, because no session was confirmed', async () => {
+it('reports a change as refused if it was never sent, because no session was confirmed', async () => {
   const { clock, machine } = open();
   const lost = () => Promise.reject(new OutcomeUnknownError('The leader has failed.'));
   const sharedStore = new SharedStore({ clock, machine, propose: lost, read: lost });
@@ -143,7 +143,7 @@ it('refuses a change that it has never sent, because no session was confirmed', 
   await expect(openMap({ sharedStore }, 'm').set('a', 1)).rejects.toMatchObject({ outcome: 'refused' });
 });
 
-it('opens its session again if the leader fails before it has answered', async () => {
+it('reopens its session if the leader fails before responding', async () => {
   const { machine, propose: succeed } = open();
   let lostAnswers = 1;
   const propose = async (command: Uint8Array) => {

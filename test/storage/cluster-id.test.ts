@@ -1,10 +1,10 @@
-/** The id of a cluster is in the files and in the handshake. Both must return it unchanged. */
+/** The cluster id is stored in the files and sent in the handshake. Both must preserve it exactly. */
 
 import { expect, it } from 'vitest';
 import { clusterIdOf, initialVotersId } from '../../runtime/node/cluster-id.ts';
 import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
 
-it('the id of a cluster does not depend on its members', () => {
+it('the cluster id does not depend on the members', () => {
   expect(clusterIdOf('orchard 🌳')).toBe('orchard 🌳');
 });
 
@@ -14,6 +14,6 @@ it('the id of the initial voters depends on each name, but not on their order', 
   expect(initialVotersId(['n1', 'n2'])).not.toBe(initialVotersId(['n1,n2']));
 });
 
-it('a token with half of a surrogate pair is refused', () => {
+it('a cluster token with a lone surrogate is rejected', () => {
   expect(() => clusterIdOf('orchard\ud83c')).toThrow(InvalidOptionsError);
 });

@@ -1,4 +1,4 @@
-/** What a server remembers of the disks of others, and what it concludes. */
+/** What a server remembers about its peers' disks, and how it detects that one has lost data. */
 
 import { describe, expect, it } from 'vitest';
 import type { DiskDescription } from '../../generated/disk-vocabulary.ts';
@@ -32,7 +32,7 @@ const leading = (matchIndex: number, members = ['n1', 'n2'], next = members) => 
   followers: { n2: { matchIndex } as never },
 });
 
-describe('a disk that is remembered', () => {
+describe('a remembered disk', () => {
   it.each([
     ['another disk', { diskId: 'elm' }, 'everything'],
     ['a copy from before the latest start', { startCount: 1, starts: ['s1'] }, 'start'],
@@ -56,12 +56,12 @@ describe('a disk that is remembered', () => {
 
     expect(memory.lossOf('n2', disk({ lastLogIndex: 8 }), leading(8))).toBeNull();
     expect(memory.lossOf('n2', disk({ lastLogIndex: 8 }), leading(9))).toBe('entries');
-    // The leader forgets the acknowledgements with the connection; the memory keeps them.
+    // The leader forgets the acknowledgements when the connection is lost; the disk memory keeps them.
     memory.noticeLost('n2', leading(9));
     expect(memory.lossOf('n2', disk({ lastLogIndex: 8 }), null)).toBe('entries');
   });
 
-  it('is not replaced by the disk that was refused', () => {
+  it('is not replaced by the disk that was rejected', () => {
     const memory = memoryOf(disk());
     memory.judge('n2', disk({ diskId: 'elm' }), null);
 
@@ -83,8 +83,8 @@ describe('a disk that is remembered', () => {
   });
 });
 
-describe('the file with the identity of a directory', () => {
-  it('has a new start each time, and keeps its name', () => {
+describe('the identity file of a directory', () => {
+  it('records each start, and keeps its disk id', () => {
     const files = new MemoryDisk('/data');
     const first = new DiskFile(files, '/data').noteStart();
     const second = new DiskFile(files, '/data').noteStart();
@@ -110,7 +110,7 @@ describe('the file with the identity of a directory', () => {
     expect(new DiskFile(files, '/data').noteStart()).toEqual(before);
   });
 
-  it.each(['', '{}', 'null', '{"diskId":1}'])('is refused if it contains %j', (text) => {
+  it.each(['', '{}', 'null', '{"diskId":1}'])('is rejected if it contains %j', (text) => {
     const files = new MemoryDisk('/data', new Map([['disks.json', Buffer.from(text)]]));
 
     expect(() => new DiskFile(files, '/data').noteStart()).toThrow(/disks\.json.*delete the file/s);

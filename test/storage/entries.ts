@@ -1,4 +1,4 @@
-/** Log entries and images for tests of the storage. */
+/** Log entries and images for storage tests. */
 
 import type { DiskImage, SaveBatch, Storage } from '../../runtime/raft/storage/storage.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
@@ -40,7 +40,7 @@ export function voting(termAndVote: SaveBatch['termAndVote'], ...orders: (readon
   return { termAndVote, logStart: null, entries: orders };
 }
 
-/** A batch that makes the log begin after this position. */
+/** A batch that compacts the log up to this position. */
 export function starting(
   index: number,
   term: number,
@@ -62,7 +62,7 @@ export function snapshotData(byteLength: number, seed = 1): Uint8Array {
   return new Uint8Array(byteLength).map((_, at) => (at * 31 + (at >> 8) + seed) % 251);
 }
 
-/** Writes and commits a snapshot, in pieces of 10,000 bytes. */
+/** Writes and commits a snapshot, in chunks of 10,000 bytes. */
 export async function takeSnapshot(
   storage: Storage,
   place: Omit<SnapshotMetadata, 'bytes'>,
@@ -101,7 +101,7 @@ export function legibleEntry({ term, index, kind, command }: LogEntry): string {
   return `${index}@${term} ${kind} ${Buffer.from(command).toString('hex')}`;
 }
 
-/** Opens the storage, and writes so much that a shared log removes its older half. */
+/** Opens the storage, and writes enough that a shared log compacts its older half. */
 export async function writeUntilShortened(storage: Storage): Promise<void> {
   await storage.open();
   await storage.write(voting(vote(1, null)));

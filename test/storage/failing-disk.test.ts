@@ -1,4 +1,4 @@
-/** After an error of the disk, the storage reports it and refuses all further work. */
+/** After a disk error, the storage reports it and rejects all further operations. */
 
 import { describe, expect, it } from 'vitest';
 import type { SaveBatch } from '../../runtime/raft/storage/storage.ts';
@@ -15,7 +15,7 @@ async function written(synchronousBytes: number) {
   const storage = storageIn('/data', { files: memory, synchronousBytes });
   await storage.open();
   await storage.write(first);
-  // After this turn the next segment is prepared, so its preparation cannot fail in the test.
+  // After this turn the next segment is preallocated, so preallocation cannot fail during the test.
   await new Promise(setImmediate);
   const failOnce = (wanted: FallibleCall, code: string) => {
     memory.beforeCall = (call, path) => {
@@ -37,7 +37,7 @@ describe.each([
     ['flush', 'EIO', { termAndVote: vote(2, null), logStart: null, entries: [] }],
     ['write', 'ENOSPC', { termAndVote: vote(2, null), logStart: null, entries: [] }],
   ] as const)(
-    'refuses all writes after a failed %s (%s), although the next call would succeed',
+    'rejects all writes after a failed %s (%s), although the next call would succeed',
     async (call, code, batch) => {
       const { failOnce, storage, write, memory } = await written(synchronousBytes);
       failOnce(call, code);
@@ -66,7 +66,7 @@ describe.each([
     );
   });
 
-  it('reports a full disk when no segment could be prepared, and only when it needs one', async () => {
+  it('reports a full disk if no segment could be preallocated, but only when it needs one', async () => {
     const memory = new MemoryDisk('/data');
     const storage = storageIn('/data', { files: memory, synchronousBytes, segmentBytes: 16_384 });
     await storage.open();
@@ -109,7 +109,7 @@ describe.each([
     expect((await recovered(memory.files())).image?.log).toHaveLength(6);
   });
 
-  it('releases the segment that it prepared for a batch larger than a segment', async () => {
+  it('releases the segment that it preallocated for a batch larger than a segment', async () => {
     const { storage, memory, write } = await written(synchronousBytes);
     const { usedBytes } = memory;
     memory.capacityBytes = usedBytes + 9000;

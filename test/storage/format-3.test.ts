@@ -12,7 +12,7 @@ const segmentBytes = 8192;
 
 interface OldDirectory {
   readonly name: string;
-  /** The content as text, as a program with version 3 has read it. */
+  /** The content as text, as a release with format 3 read it. */
   readonly found: { readonly log: readonly string[]; readonly currentTerm: number };
   /** Compressed, in base64. */
   readonly files: Readonly<Record<string, string>>;
@@ -82,7 +82,7 @@ describe.each(directories)('a directory of version 3 with $name', (directory) =>
     for (const { place, files } of moments) {
       expect(await foundIn(files), place).toEqual(directory.found);
       const isOldLog = logOf(files).every(([name, bytes]) => old.get(name)?.equals(bytes));
-      // A program of version 3 refuses the directory only if both copies have the new version.
+      // A release with format 3 rejects the directory only if both copies have the new version.
       if (!isOldLog) expect(voteVersions(files), place).toEqual([4, 4]);
     }
     expect(moments.length).toBeGreaterThan(10);

@@ -1,4 +1,4 @@
-/** The directories of a release with users, machine versions, hosts and tables open with all their data. */
+/** Data directories of a release with users, state machine versions, hosts and tables open without loss. */
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -48,7 +48,7 @@ async function peersNamed(names: readonly string[]): Promise<Record<string, stri
   return Object.fromEntries(names.map((name, at) => [name, `127.0.0.1:${first + at}`]));
 }
 
-/** Answers each query with all commands, separated by commas. */
+/** Responds to each query with all commands, separated by commas. */
 function commandList() {
   const commands: string[] = [];
   return {
@@ -106,7 +106,7 @@ it('three servers have every key, and their users keep passwords and permissions
   }
 });
 
-it('the node of a program has its commands', async () => {
+it('an application’s node has its commands', async () => {
   const { id, machineVersion } = expected.library;
 
   const node = await openNode({

@@ -1,4 +1,4 @@
-/** On some file systems the disk can be full when the name of a new segment is synced. */
+/** On some file systems, syncing the directory entry of a new segment can fail because the disk is full. */
 
 import { expect, it } from 'vitest';
 import { DiskFullError } from '../../runtime/raft/storage/storage-errors.ts';
@@ -11,33 +11,36 @@ const segmentBytes = 16_384;
 it.each([
   { what: 'an ordinary segment', bytes: 300 },
   { what: 'a larger segment, which replaces the prepared one', bytes: 9000 },
-])('a disk without room for the name of $what refuses entries, and continues later', async ({ bytes }) => {
-  const disk = new MemoryFileSystem('/data');
-  const storage = storageIn('/data', { files: disk, segmentBytes });
-  await storage.open();
-  await storage.write(voting(vote(1, 'n1')));
-  let count = 0;
-  const append = async () => {
-    await storage.write(saving(entries(count + 1, 2, { bytes })));
-    count += 2;
-  };
-  for (const call of ['flushDirectory', 'rename'] as const) {
-    disk.beforeCall = (called, path) => {
-      if (called === call) throw failure('ENOSPC', path);
+])(
+  'a disk with no space for the directory entry of $what rejects entries, and resumes later',
+  async ({ bytes }) => {
+    const disk = new MemoryFileSystem('/data');
+    const storage = storageIn('/data', { files: disk, segmentBytes });
+    await storage.open();
+    await storage.write(voting(vote(1, 'n1')));
+    let count = 0;
+    const append = async () => {
+      await storage.write(saving(entries(count + 1, 2, { bytes })));
+      count += 2;
     };
-    const filling = async () => {
-      for (;;) await append();
-    };
-    await expect(filling()).rejects.toBeInstanceOf(DiskFullError);
+    for (const call of ['flushDirectory', 'rename'] as const) {
+      disk.beforeCall = (called, path) => {
+        if (called === call) throw failure('ENOSPC', path);
+      };
+      const filling = async () => {
+        for (;;) await append();
+      };
+      await expect(filling()).rejects.toBeInstanceOf(DiskFullError);
 
-    disk.beforeCall = () => undefined;
-    for (let more = 0; more < 5; more += 1) await append();
-  }
-  await storage.close();
+      disk.beforeCall = () => undefined;
+      for (let more = 0; more < 5; more += 1) await append();
+    }
+    await storage.close();
 
-  const { image, openCount } = await recovered(disk.files(), { segmentBytes });
-  expect(legible(image ?? { ...vote(0, null), log: [] })).toEqual(
-    legible({ ...vote(1, 'n1'), log: entries(1, count, { bytes }) }),
-  );
-  expect([openCount, disk.openCount]).toEqual([0, 0]);
-});
+    const { image, openCount } = await recovered(disk.files(), { segmentBytes });
+    expect(legible(image ?? { ...vote(0, null), log: [] })).toEqual(
+      legible({ ...vote(1, 'n1'), log: entries(1, count, { bytes }) }),
+    );
+    expect([openCount, disk.openCount]).toEqual([0, 0]);
+  },
+);

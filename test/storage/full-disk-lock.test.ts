@@ -1,4 +1,6 @@
-/** A full disk has no room for a new lock file. The directory still opens, and still only once. */
+/**
+ * A full disk has no space for a new lock file. The directory still opens, and is still locked exclusively.
+ */
 
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -59,7 +61,7 @@ describe.each([
 
 const deadHolder = { ...thisProcess(true), start: '1' };
 
-it('a holder without room for its record keeps others out, and writes the record later', async () => {
+it('a holder with no space for its record still excludes others, and writes the record later', async () => {
   const directory = await usedDirectory();
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -74,13 +76,13 @@ it('a holder without room for its record keeps others out, and writes the record
   await storage.close();
 });
 
-it('a process with room withdraws if one without room takes the old lock file at the same moment', async () => {
+it('a process with space backs off if one without space takes the old lock file concurrently', async () => {
   const directory = await usedDirectory();
   const quicker = storageIn(directory, { files: withoutInodes, segmentBytes: 65_536 });
   let winner: Promise<unknown> | null = null;
   let isFirst = true;
   const link = (from: string, to: string) => {
-    // The winner removes the claim. A real one may not have come so far.
+    // The winner removes the claim. A real winner may not have got that far yet.
     const claim = readFileSync(from);
     if (isFirst) winner = quicker.open();
     isFirst = false;

@@ -1,4 +1,4 @@
-/** At its start, a server writes the last batch again. The disk may have no space for this. */
+/** On startup, a server rewrites the last batch. The disk may have no space for this. */
 
 import { expect, it } from 'vitest';
 import type { FileStorageOptions } from '../../runtime/node/storage/file-storage.ts';
@@ -11,7 +11,7 @@ const segmentBytes = 16_384;
 const MEBIBYTE = 1024 * 1024;
 
 /**
- * The state after a server was killed when its only segment was full, on a disk without room for another one.
+ * The state after a server was killed when its only segment was full, on a disk with no space for another.
  */
 async function filledDisk(options: Partial<FileStorageOptions> = {}): Promise<MemoryDisk> {
   const memory = new MemoryDisk('/data');
@@ -40,7 +40,7 @@ it('a server with a full disk starts, and writes again when it has free space', 
   await storage.close();
 });
 
-it('a server with a full disk does not start after a failed sync, and gives the next step', async () => {
+it('a server with a full disk does not start after a failed sync, and says what to do', async () => {
   const disk = await filledDisk();
   disk.remove('/data/synced');
 

@@ -1,4 +1,4 @@
-/** Simulates a process that can end at any of its file operations. */
+/** Simulates a process that can crash at any file operation. */
 
 import type { FileSystem } from '../../runtime/node/storage/file-system.ts';
 import { failure, type MemoryFileSystem } from '../../tools/cluster/fuzz/memory-file-system.ts';

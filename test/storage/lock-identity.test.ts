@@ -7,7 +7,7 @@ import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts'
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { newDirectory } from './storage-directory.ts';
 
-it('a refused server does not change the identity file of the other one', async () => {
+it('a rejected server does not change the identity file of the other one', async () => {
   const dataDir = newDirectory();
   const optionsOf = (id: string): OpenNodeOptions => ({
     id,
@@ -20,7 +20,7 @@ it('a refused server does not change the identity file of the other one', async 
 
   const second = openNode({
     ...optionsOf('n2'),
-    // It has found the directory empty, and has not locked it yet.
+    // It has found the directory empty, but has not locked it yet.
     wrapTransport: (transport) => {
       first = openNode(optionsOf('n1'));
       return transport;

@@ -1,4 +1,4 @@
-/** Containers that share a volume have separate pids, and only the kernel knows all processes. */
+/** Containers that share a volume have separate pid namespaces, so only the kernel sees all processes. */
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -27,13 +27,13 @@ function lockIn(directory: string): string {
 }
 
 interface Holder {
-  /** False if it has ended. */
+  /** False if the process has exited. */
   readonly isHolding: boolean;
   readonly complaint: string;
   readonly signal: (signal: NodeJS.Signals) => Promise<void>;
 }
 
-/** Resolves when the process holds the directory, or has ended. */
+/** Resolves when the process has locked the directory, or has exited. */
 async function holderOf(command: readonly string[], directory: string): Promise<Holder> {
   const [name = '', ...words] = [...command, process.execPath, LOCK_HOLDER, directory];
   // A separate process group lets a signal reach the program in the namespace.
@@ -60,7 +60,7 @@ function firstOutput({ stdout }: ChildProcess): Promise<boolean> {
 
 describe('a locked directory', () => {
   it.for(places)(
-    '%s is held for all others, also while the holder is paused and its lock file deleted',
+    '%s excludes all others, even while the holder is paused and its lock file is deleted',
     async ([, command], { skip }) => {
       skip(!isPossible(command), `this machine does not allow \`${command.join(' ')}\``);
       const directory = newDirectory();
@@ -82,8 +82,8 @@ describe('a locked directory', () => {
   );
 });
 
-describe('a volume of several machines', () => {
-  it('is locked while a process on another machine answers, and free when that has ended', async () => {
+describe('a volume shared by several machines', () => {
+  it('is locked while a process on another machine answers probes, and free once it has exited', async () => {
     const path = join(newDirectory(), 'lock-1');
     const elsewhere = { ...thisProcess(true), boot: 'that of another machine' };
     const text = JSON.stringify(elsewhere);
@@ -105,8 +105,8 @@ describe('a volume of several machines', () => {
   });
 });
 
-describe('the file of a lock', () => {
-  it('names the process in the format of released builds, and is answered only while the process lives', async () => {
+describe('a lock file', () => {
+  it('names the process in the released format, and probes are answered only while it is alive', async () => {
     const directory = newDirectory();
     const holder = await holderOf([], directory);
     const path = lockIn(directory);

@@ -1,4 +1,4 @@
-/** A directory has at most one living process, and a dead one never blocks it. */
+/** At most one running process can lock a directory, and a dead one never blocks it. */
 
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { imageIn, newDirectory, storageIn } from './storage-directory.ts';
 
 const lockNames = (directory: string) => readdirSync(directory).filter((name) => /^(lock|claim)-/.test(name));
 
-describe('the lock of a directory', () => {
+describe('a directory lock', () => {
   it('keeps a second storage out, names the holder, and is free after close', async () => {
     const directory = newDirectory();
     const holder = storageIn(directory);
@@ -39,7 +39,7 @@ describe('the lock of a directory', () => {
     expect((await imageIn(directory)).currentTerm).toBe(0);
   });
 
-  it('admits exactly one of many processes, also after the death of a holder', async () => {
+  it('admits exactly one of many processes, even after the death of a holder', async () => {
     const directory = newDirectory();
     writeFileSync(join(directory, 'lock-7'), JSON.stringify({ pid: 2 ** 22 + 1, boot: null, start: null }));
     const storages = Array.from({ length: 8 }, () => storageIn(directory));
@@ -51,7 +51,7 @@ describe('the lock of a directory', () => {
     await Promise.all(storages.map((storage) => storage.close()));
   });
 
-  it('is named as the reason if another storage opens the directory at the same moment', async () => {
+  it('is reported as the cause if another storage opens the directory concurrently', async () => {
     const directory = newDirectory();
     let winner: Promise<unknown> | null = null;
     const quicker = storageIn(directory);
@@ -67,7 +67,7 @@ describe('the lock of a directory', () => {
     await quicker.close();
   });
 
-  it('is complete for a successor that opens the directory at the moment of the release', async () => {
+  it('is acquired intact by a successor that opens the directory during the release', async () => {
     const directory = newDirectory();
     const successor = storageIn(directory);
     let opening: Promise<unknown> | null = null;
@@ -104,7 +104,7 @@ describe('the lock of a directory', () => {
     }
   });
 
-  it('is taken over at once from a killed process, whose acknowledged data is there', async () => {
+  it('is taken over immediately from a killed process, whose acknowledged data is intact', async () => {
     const directory = newDirectory();
     const child = spawn(process.execPath, [STORAGE_WRITER, directory], {
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -26,7 +26,9 @@ interface SmallLog {
 
 const textOf = (image: Parameters<typeof legible>[0]) => JSON.stringify(legible(image));
 
-/** Three segments: two with batches, of which one is large and one replaces entries, and a prepared one. */
+/**
+ * Three segments: two with batches, of which one is large and one replaces entries, and a preallocated one.
+ */
 async function smallLog(): Promise<SmallLog> {
   const memory = new MemoryFileSystem('/data');
   const storage = storageIn('/data', { segmentBytes, files: memory });
@@ -86,7 +88,7 @@ describe('a damaged log', () => {
 
   const prefixOf = (image: DiskImage | null) => (image === null ? -1 : log.prefixes.indexOf(textOf(image)));
 
-  it('consists of two used segments and a prepared one, and can be opened', async () => {
+  it('consists of two used segments and a preallocated one, and can be opened', async () => {
     const { image, openCount } = await recover(log.files);
 
     expect(names).toHaveLength(3);
@@ -94,7 +96,7 @@ describe('a damaged log', () => {
     expect(openCount).toBe(0);
   });
 
-  it('with a shortened last segment starts with the complete batches', async () => {
+  it('with a truncated last segment starts with the complete batches', async () => {
     const [, name = ''] = names;
     const held = new Set([0]);
     for (const length of someLengths()) {
@@ -112,7 +114,7 @@ describe('a damaged log', () => {
     expect([...held]).toEqual([0, 3, 4, 5, 6]);
   });
 
-  it('with a shortened prepared segment opens normally', async () => {
+  it('with a truncated preallocated segment opens normally', async () => {
     const [, , name = ''] = names;
     for (const length of [0, 1, 700, segmentBytes - 1]) {
       const { image } = await recover(withFile(log.files, name, bytesOf(name).subarray(0, length)));
@@ -120,7 +122,7 @@ describe('a damaged log', () => {
     }
   });
 
-  it('with a shortened earlier segment is refused, unless only zeros are missing', async () => {
+  it('with a truncated earlier segment is rejected, unless only zeros are missing', async () => {
     const [name = ''] = names;
     const writtenBytes = bytesOf(name).findLastIndex((byte) => byte !== 0) + 1;
     expect(
@@ -136,7 +138,7 @@ describe('a damaged log', () => {
     }
   });
 
-  it('with a flipped bit in any byte is refused with its path, or opens unchanged', async () => {
+  it('with a flipped bit in any byte is rejected with its path, or opens unchanged', async () => {
     let refusals = 0;
     for (const { name, bit } of someBits(log.files, names)) {
       const { image, refusal } = await recover(withFile(log.files, name, flipped(bytesOf(name), bit)));
@@ -150,7 +152,7 @@ describe('a damaged log', () => {
   });
 
   it.each([512, BLOCK])(
-    'lost bytes, %i at a time, are refused wherever they had been acknowledged, but for the last batch',
+    'with %i lost bytes is rejected wherever they were acknowledged, except in the last batch',
     async (lostBytes) => {
       const outcomes = new Set<string>();
       for (const name of names.slice(0, 2)) {
@@ -170,7 +172,7 @@ describe('a damaged log', () => {
     },
   );
 
-  it('with a flipped bit in an unwritten place opens unchanged', async () => {
+  it('with a flipped bit in an unwritten region opens unchanged', async () => {
     const [, active = '', prepared = ''] = names;
     const blankFrom = bytesOf(active).findLastIndex((byte) => byte !== 0) + BLOCK;
     const places = [
@@ -185,7 +187,7 @@ describe('a damaged log', () => {
     }
   });
 
-  it('is refused if a segment is missing: the first, a middle one, all of them', async () => {
+  it('is rejected if a segment is missing: the first, a middle one, all of them', async () => {
     for (const missing of [names.slice(0, 1), names.slice(1, 2), names]) {
       const { refusal } = await recover(new Map([...log.files].filter(([name]) => !missing.includes(name))));
 
@@ -193,7 +195,7 @@ describe('a damaged log', () => {
     }
   });
 
-  it('is refused if an entry has a later term than the saved one', async () => {
+  it('is rejected if an entry has a later term than the saved one', async () => {
     const memory = new MemoryFileSystem('/data');
     const other = storageIn('/data', { segmentBytes, files: memory });
     await other.open();
@@ -208,7 +210,7 @@ describe('a damaged log', () => {
     expect(refusal?.message).toContain('of term 3');
   });
 
-  it('is refused if a header with a valid checksum has a wrong size, and no file is created for it', async () => {
+  it('is rejected, without creating a file, if a header with a valid checksum has a wrong size', async () => {
     const [, name = ''] = names;
     for (const size of [2 ** 49, 2 ** 53, 2 ** 32, 513, 0]) {
       const lying = Buffer.from(bytesOf(name));
@@ -222,7 +224,7 @@ describe('a damaged log', () => {
     }
   });
 
-  it('is refused if two segments are swapped', async () => {
+  it('is rejected if two segments are swapped', async () => {
     const [one = '', other = ''] = names;
 
     const { refusal } = await recover(
@@ -232,7 +234,7 @@ describe('a damaged log', () => {
     expect(refusal).toBeInstanceOf(DamagedStorageError);
   });
 
-  it('is not changed when it is refused', async () => {
+  it('is not changed when it is rejected', async () => {
     const [name = ''] = names;
     const damaged = withFile(log.files, name, flipped(bytesOf(name), 8 * (BLOCK + 88)));
 

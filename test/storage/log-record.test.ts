@@ -4,7 +4,7 @@ import { LogRecord } from '../../generated/vocabulary.ts';
 import { crc32 } from '../../runtime/raft/checksum.ts';
 import { entry } from './entries.ts';
 
-it('an entry of the log can be used like a plain object, also after it was sealed', () => {
+it('a log entry can be used like a plain object, even after it was sealed', () => {
   const plain = entry(7, 2, 'apple');
   const record = new LogRecord(plain, plain.command);
   const copies = () => [record, { ...record }, structuredClone(record)];

@@ -1,9 +1,9 @@
-/** Files in memory with the limits and the power failures of a disk. */
+/** An in-memory file system that simulates the capacity limit and the power failures of a disk. */
 
 import { DISK_BLOCK_BYTES, SECTOR_BYTES } from '../../runtime/node/storage/sectors.ts';
 import { failure, type MemoryFile, MemoryFileSystem } from '../../tools/cluster/fuzz/memory-file-system.ts';
 
-/** What the disk has saved of a file. */
+/** The persistence state of a file. */
 interface Saved {
   /** The durable content. */
   flushed: Buffer;
@@ -18,10 +18,10 @@ export class MemoryDisk extends MemoryFileSystem {
   capacityBytes = Number.POSITIVE_INFINITY;
   /** True if `flushedFiles()` is needed. Each flush then copies the file. */
   remembersFlushes = false;
-  /** The number of flushes of data. */
+  /** The number of data flushes. */
   flushCount = 0;
   readonly #saved = new WeakMap<MemoryFile, Saved>();
-  /** The names at the last flush of the directory. */
+  /** The directory entries at the last flush of the directory. */
   #flushedNames: ReadonlyMap<string, MemoryFile>;
 
   constructor(directory: string, files: ReadonlyMap<string, Buffer> = new Map()) {
@@ -31,14 +31,14 @@ export class MemoryDisk extends MemoryFileSystem {
     this.#flushedNames = new Map(this.names);
   }
 
-  /** The files after a power failure that loses everything that was not flushed, also names. */
+  /** The files after a power failure that loses everything unflushed, including directory entries. */
   flushedFiles(): Map<string, Buffer> {
     return this.filesNamed(this.#flushedNames, (file) => this.#savedOf(file).flushed);
   }
 
   /**
-   * The files after a power failure that keeps some of the sectors that were not flushed, and perhaps the
-   * names. Some blocks that were being written are lost completely, with their earlier content.
+   * The files after a power failure that keeps some unflushed sectors, and perhaps the directory entries.
+   * Some blocks that were being written are lost completely, including their earlier content.
    */
   sparedFiles(spares: () => boolean): Map<string, Buffer> {
     const names = spares() ? this.names : this.#flushedNames;
@@ -119,7 +119,7 @@ export class MemoryDisk extends MemoryFileSystem {
     saved.flushed = Buffer.concat([saved.flushed], file.bytes.length);
     for (const sector of written) {
       const at = sector * SECTOR_BYTES;
-      // The file may have been cut off before this sector.
+      // The file may have been truncated before this sector.
       if (at < file.bytes.length) file.bytes.copy(saved.flushed, at, at, at + SECTOR_BYTES);
     }
   }

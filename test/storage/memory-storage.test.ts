@@ -1,6 +1,6 @@
 /**
- * Features that only the storage in memory has: it can crash at any point of a write, complete late, and fail
- * on demand.
+ * Features that only MemoryStorage has: it can crash at any point of a write, complete late, and fail on
+ * demand.
  */
 
 import { describe, expect, it } from 'vitest';
@@ -44,7 +44,7 @@ describe('MemoryStorage', () => {
     expect(legible(storage.crash())).toEqual(crashes[3]);
   });
 
-  it('an image of a crash does not change with later writes', () => {
+  it('a crash image is not changed by later writes', () => {
     const storage = new MemoryStorage();
     storage.write(saving(entries(1, 2)));
     const image = storage.crash();

@@ -1,4 +1,4 @@
-/** Runs a storage many times on the same disk, with random ends, and compares it with a model. */
+/** Restarts a storage many times on the same disk, with random crashes, and compares it with a model. */
 
 import { describe, expect, it } from 'vitest';
 import type { FileStorage } from '../../runtime/node/storage/file-storage.ts';
@@ -35,7 +35,9 @@ interface Content {
 
 /** One operation on the storage. */
 interface Operation {
-  /** The contents that are valid if the process ends during the operation. The last one is that after it. */
+  /**
+   * The contents that are valid if the process crashes during the operation. The last is the completed state.
+   */
   readonly outcomes: readonly Content[];
   readonly run: (storage: FileStorage) => Promise<void>;
 }
@@ -94,7 +96,7 @@ function drawSnapshot(random: SeededRandom, content: Content): Operation {
   };
 }
 
-/** The disk after the process has ended. Unflushed writes are lost if the power fails, too. */
+/** The disk after the process has crashed. Unflushed writes are lost if the power fails, too. */
 function drawNextDisk(random: SeededRandom, disk: MemoryDisk): MemoryDisk {
   const end = random.pick(['killed', 'killed', 'all lost', 'some lost'] as const);
   if (end === 'killed') {
@@ -142,7 +144,7 @@ async function runOnce(random: SeededRandom, disk: MemoryDisk, possible: readonl
   return outcomes;
 }
 
-describe('a storage that is interrupted again and again', () => {
+describe('a storage that is interrupted repeatedly', () => {
   it.each([1, 2, 3, 4])('has exactly the acknowledged content after each restart: part %i', async (part) => {
     for (let seed = part * 1000; seed < part * 1000 + 50; seed += 1) {
       const random = new SeededRandom(seed, 'lives');

@@ -33,7 +33,7 @@ async function openLog(files: MemoryDisk): Promise<SharedLog> {
 const record = (index: number, bytes: number): LogEntry =>
   new LogRecord(entry(index, 1), Buffer.alloc(bytes, `command ${index} `));
 
-it('releases the oldest writes above a limit, but never the last one', () => {
+it('evicts the oldest writes above a limit, but never the last one', () => {
   const released: number[] = [];
   const recent = new RecentEntries<{ at: number; byteLength: number }>(100, ({ at }) => released.push(at));
 

@@ -26,7 +26,7 @@ import { newDirectory } from './storage-directory.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
 
-/** Keys with all their fields, as the JSON gateway gave them before the servers were stopped. */
+/** Keys with all their fields, as the JSON gateway returned them before the servers were stopped. */
 interface Keys {
   readonly revision: string;
   readonly kvs: readonly Readonly<Record<string, string>>[];
@@ -36,7 +36,7 @@ interface Expected extends Keys {
   readonly token: string;
 }
 
-/** Since format 4: an earlier revision, a lease, and the node of a program with a map and a lock. */
+/** Since format 4: an earlier revision, a lease, and an application's node with a map and a lock. */
 interface ExpectedSince4 extends Expected {
   readonly atRevision: Keys;
   readonly leases: readonly { readonly ID: string }[];
@@ -119,7 +119,7 @@ it('those in format-4.tgz also contain earlier revisions and leases', async () =
   await Promise.all(nodes.map((node) => node.stop()));
 });
 
-it('the directory of a program opens with its commands, its map, and the tokens of its locks', async () => {
+it('an application’s directory opens with its commands, its map, and its locks’ fencing tokens', async () => {
   const { directory, expected } = unpack<ExpectedSince4>('format-4.tgz');
   const { commands, map, lockToken } = expected.library;
   const applied: string[] = [];

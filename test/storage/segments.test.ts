@@ -31,7 +31,7 @@ async function filled(count: number) {
   return { memory, storage };
 }
 
-/** Lets a snapshot replace the log up to this index. */
+/** Compacts the log up to this index with a snapshot. */
 async function beginAfter(storage: FileStorage, index: number): Promise<void> {
   await takeSnapshot(storage, mark(index, 1), snapshotData(10));
   await storage.write(starting(index, 1, { keepsRest: true }));
@@ -41,7 +41,7 @@ const segments = (memory: MemoryDisk) =>
   [...memory.files().keys()].filter((name) => name.endsWith('.segment'));
 
 describe('the segments of a log', () => {
-  it('begin when a batch does not fit, and are prepared before they are needed', async () => {
+  it('roll over when a batch does not fit, and are preallocated', async () => {
     const { memory, storage } = await filled(7);
 
     await storage.close();
@@ -63,7 +63,7 @@ describe('the segments of a log', () => {
     await again.close();
   });
 
-  it('are read in large parts when their entries are needed', async () => {
+  it('are read in large chunks when their entries are needed', async () => {
     const { memory, storage } = await filled(7);
     await storage.close();
     const again = storageIn('/data', { files: memory, segmentBytes });
@@ -93,7 +93,7 @@ describe('the segments of a log', () => {
     );
   });
 
-  it('may have another size after a restart, also before the first entry', async () => {
+  it('may have another size after a restart, even before the first entry', async () => {
     const { memory, storage } = await filled(0);
     await storage.close();
     const larger = storageIn('/data', { files: memory, segmentBytes: 32_768 });
@@ -160,7 +160,7 @@ describe('a directory of another server', () => {
     { other: { nodeId: 'n2' }, count: 4 },
     { other: { clusterId: 'meadow' }, count: 0 },
     { other: { nodeId: 'n2' }, count: 0 },
-  ])('is refused and not changed: $other, a log of $count', async ({ other, count }) => {
+  ])('is rejected and not changed: $other, a log of $count', async ({ other, count }) => {
     const { memory, storage } = await filled(count);
     await storage.close();
 
@@ -171,7 +171,7 @@ describe('a directory of another server', () => {
     expect(files).toEqual(memory.files());
   });
 
-  it('is also refused if only its log was copied', async () => {
+  it('is also rejected if only its log was copied', async () => {
     const { memory, storage } = await filled(4);
     await storage.close();
     const own = new MemoryDisk('/data');

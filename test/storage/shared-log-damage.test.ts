@@ -31,7 +31,7 @@ async function openLog(files: MemoryDisk, sizes = { segmentBytes: 2 ** 17 }): Pr
 const groupIn = (log: SharedLog, files: MemoryDisk, name: string) =>
   new GroupStorage({ directory: '/data', files, identity, log, name, initialVoters: ['n1'] });
 
-/** What the group has on the disk, or 'refused' if it is damaged. */
+/** What the group has on the disk, or 'rejected' if it is damaged. */
 async function readGroup(log: SharedLog, files: MemoryDisk, name: string): Promise<unknown> {
   const storage = groupIn(log, files, name);
   try {
@@ -57,7 +57,7 @@ function withDamage(disk: MemoryDisk, blocks: readonly number[], name = segment)
   return copyOf(disk, damage, name);
 }
 
-/** Each write has a block of its own: first those that open the groups, and then one for each name. */
+/** Each write has its own block: first the writes that open the groups, and then one for each name. */
 async function written(order: readonly string[]) {
   const disk = new MemoryDisk('/data');
   const log = await openLog(disk);
@@ -83,7 +83,7 @@ async function written(order: readonly string[]) {
 describe('damage in a shared log', () => {
   const order = ['a', 'b', 'c', 'b', 'a', 'c', 'c', 'b'];
 
-  it('concerns only the groups whose records cannot be read, whichever write it is', async () => {
+  it('affects only the groups whose records are unreadable, whichever write is hit', async () => {
     const { disk, opened, whole } = await written(order);
 
     for (let block = 1; block < opened + order.length; block += 1) {
@@ -100,7 +100,7 @@ describe('damage in a shared log', () => {
     }
   });
 
-  it('refuses all groups if it cannot tell whose records are lost', async () => {
+  it('rejects all groups if it cannot tell whose records are lost', async () => {
     const { disk, opened } = await written(order);
     const last = opened + order.length;
 
@@ -108,7 +108,7 @@ describe('damage in a shared log', () => {
       await expect(openLog(withDamage(disk, blocks))).rejects.toThrow(DamagedStorageError);
   });
 
-  it('refuses a lost write at each start, also if the next one was interrupted', async () => {
+  it('detects a lost write on every start, even if the next write was interrupted', async () => {
     const { disk, opened } = await written(order);
     const busy = groupIn(await openLog(disk), disk, 'a');
     await busy.open();
@@ -122,7 +122,7 @@ describe('damage in a shared log', () => {
     await expect(openLog(withDamage(files, []))).rejects.toThrow(DamagedStorageError);
   });
 
-  it('keeps a group refused that has written since, while the others go on', async () => {
+  it('keeps rejecting a group that has written since, while the others continue', async () => {
     const { disk, opened } = await written(order);
     const files = withDamage(disk, [opened + 2, opened + 6]);
     const log = await openLog(files);
@@ -141,7 +141,7 @@ describe('damage in a shared log', () => {
     ]);
   });
 
-  it('is remembered when the damaged part of the log is removed, until the group is', async () => {
+  it('is remembered after the damaged records are compacted, until the group is removed', async () => {
     const { disk, opened, whole } = await written(order);
     const before = await openLog(disk);
     for (const [name, term] of [
@@ -169,7 +169,7 @@ describe('damage in a shared log', () => {
     await expect(groupIn(again, files, 'b').open()).rejects.toThrow('was removed from this host');
   });
 
-  it('does not bring a removed group back', async () => {
+  it('does not resurrect a removed group', async () => {
     const { disk, opened } = await written(['a', 'b']);
     const log = await openLog(disk);
     await log.remove('a');
@@ -185,7 +185,7 @@ describe('damage in a shared log', () => {
     await expect(groupIn(again, files, 'a').open()).rejects.toThrow('was removed from this host');
   });
 
-  it('concerns only the groups of a write of which the snapshot of the host covers a part', async () => {
+  it('affects only the groups of a write that the host’s snapshot partly covers', async () => {
     const disk = new MemoryDisk('/data');
     const sizes = { segmentBytes: 2 ** 16, spareBytes: 4000 };
     const log = await openLog(disk, sizes);
@@ -193,7 +193,7 @@ describe('damage in a shared log', () => {
     for (const group of pair) await group.open();
     await Promise.all(pair.map((group) => group.write(voting(vote(1, 'n1')))));
     for (let index = 1; index < 40; index += 1) {
-      // The log is only shortened after large records, so after the first one of a write.
+      // The log is compacted only after large records, here the first record of each write.
       const save = (group: GroupStorage, at: number) =>
         group.write(saving(entries(index, 1, { bytes: at === 0 ? 600 : 100 })));
       await Promise.all(pair.map(save));

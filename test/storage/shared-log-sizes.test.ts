@@ -60,7 +60,7 @@ describe('a shared log', () => {
     expect(intactIndexes(image.log, bytes)).toHaveLength(count);
   });
 
-  it('reads the entries of a learner from the disk, which has caught up in large writes', async () => {
+  it('reads from disk the entries of a learner that has caught up in large writes', async () => {
     const { group } = await openGroup(new MemoryDisk('/data'));
     await group.write(voting(vote(1, null)));
     const writes = [1, 601, 1201, 1801].map((first) => entriesOf(first, 600, 10_000));
@@ -87,7 +87,7 @@ describe('a shared log', () => {
     expect(syncs).toBe(1);
   });
 
-  it('opens a group on a full disk, with the vote that the log had no room for', async () => {
+  it('opens a group on a full disk, with the vote that the log had no space for', async () => {
     const disk = new MemoryDisk('/data');
     const { group } = await openGroup(disk);
     await group.write(voting(vote(1, null)));
@@ -107,7 +107,7 @@ describe('a shared log', () => {
     expect(image).toMatchObject(vote(2, 'n2'));
   });
 
-  it('refuses a large record that is damaged', () => {
+  it('rejects a large record that is damaged', () => {
     const [large] = entriesOf(1, 1, 5 * MEBIBYTE);
     const bytes = codec.sealed(large as LogEntry).slice();
     const open = () => withoutSizeLimit(codec).open(bytes, 0, bytes.length);

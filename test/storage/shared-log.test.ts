@@ -76,7 +76,7 @@ describe('a shared log', () => {
     expect(synced).toHaveLength(1);
   });
 
-  it('stays short with one busy group, and keeps the entries of idle ones', async () => {
+  it('stays small with one busy group, and keeps the entries of idle ones', async () => {
     const disk = new MemoryDisk('/data');
     const host = await hostOn(disk);
     for (const name of ['idle', 'other']) {
@@ -102,7 +102,7 @@ describe('a shared log', () => {
     expect((await imageOf(restarted, 'busy')).log.map(({ index }) => index)).toEqual([400]);
   });
 
-  it('stays short with one busy group and 999 idle ones', async () => {
+  it('stays small with one busy group and 999 idle ones', async () => {
     const disk = new MemoryDisk('/data');
     const host = await hostOn(disk, 2 ** 20, { segmentBytes: 2 ** 18 });
     const names = Array.from({ length: 999 }, (_, at) => `idle ${at}`);
@@ -132,7 +132,7 @@ describe('a shared log', () => {
     );
   });
 
-  it('keeps the entries readable that an open group has, when their records are copied', async () => {
+  it('keeps the entries of an open group readable when their records are copied', async () => {
     const disk = new MemoryDisk('/data');
     const sizes = { segmentBytes: 2 ** 16, codec: sealedEntryCodec(createPeerCodec(zlibChecksum)) };
     const before = await hostOn(disk, 2 ** 20, sizes);
@@ -174,7 +174,7 @@ describe('a shared log', () => {
     for (let round = 0; round < 90; round += 1) {
       const name = names[(round * round) % 3] as string;
       const log = acknowledged.get(name) ?? [];
-      // Now and then, a new leader replaces the end of the log.
+      // Occasionally, a new leader overwrites the tail of the log.
       const first = round % 7 === 0 ? Math.max(1, log.length - 2) : log.length + 1;
       const added = entries(first, 3, { term: 1 + Math.floor(round / 20), bytes: 40 * (round % 9) });
       await groups.get(name)?.write(saving(added));
@@ -224,7 +224,7 @@ describe('a shared log', () => {
     }
   });
 
-  it('refuses the name of a removed group, also after its records are gone', async () => {
+  it('rejects the name of a removed group, even after its records are gone', async () => {
     const disk = new MemoryDisk('/data');
     const host = await hostOn(disk, 2000);
     const removed = host.group('old');

@@ -51,7 +51,7 @@ describe.each([
   { name: 'simulated', makeDisk: simulated },
   { name: 'mounted, if this is allowed', makeDisk: () => mounted() ?? simulated() },
 ])('a full disk ($name)', ({ makeDisk }) => {
-  it('refuses entries until a snapshot replaces the log, which frees space', async () => {
+  it('rejects entries until a snapshot replaces the log, which frees space', async () => {
     const { directory, files } = makeDisk();
     const storage = storageIn(directory, { files, segmentBytes });
     await storage.open();

@@ -1,4 +1,4 @@
-/** Damaged and missing snapshots: no server starts with less than was acknowledged. */
+/** Corrupt and missing snapshots: no server starts without all of its acknowledged data. */
 
 import { crc32 } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -57,7 +57,7 @@ describe('a snapshot that has replaced the log', () => {
     expect((await recover(files)).image?.snapshot).toEqual({ ...mark(20, 2), bytes: 700 });
   });
 
-  it('is refused with its path and offset after each single flipped bit, and is not changed', async () => {
+  it('is rejected with its path and offset after each single flipped bit, and is not changed', async () => {
     for (let bit = 0; bit < 8 * whole.length; bit += 1) {
       const damaged = withSnapshot(flipped(whole, bit));
 
@@ -72,7 +72,7 @@ describe('a snapshot that has replaced the log', () => {
     }
   });
 
-  it('is refused if it is shortened to any length, or has additional bytes', async () => {
+  it('is rejected if it is truncated to any length, or has trailing bytes', async () => {
     for (let length = 0; length < whole.length; length += 1) {
       const { refusal } = await recover(withSnapshot(whole.subarray(0, length)));
 
@@ -83,7 +83,7 @@ describe('a snapshot that has replaced the log', () => {
     expect(refusal).toMatchObject({ offset: whole.length, actual: '1 bytes more' });
   });
 
-  it('is reported as missing if its file is gone, also if the previous snapshot is there', async () => {
+  it('is reported as missing if its file is gone, even if the previous snapshot is there', async () => {
     const without = new Map([...files].filter(([each]) => each !== name));
     const older = new MemoryFileSystem('/data');
     const storage = storageIn('/data', { files: older, segmentBytes });
@@ -102,7 +102,7 @@ describe('a snapshot that has replaced the log', () => {
     });
   });
 
-  it('is refused under the name of another snapshot', async () => {
+  it('is rejected under the name of another snapshot', async () => {
     const without = new Map([...files].filter(([each]) => each !== name));
 
     const { refusal } = await recover(withFile(without, name.replace('20-', '21-'), whole));
@@ -122,7 +122,7 @@ describe('a snapshot that has replaced the log', () => {
     expect(left.size).toBe(old.size);
   });
 
-  it('is refused if another server has written it', async () => {
+  it('is rejected if another server has written it', async () => {
     const foreign = (await filesOf('n2')).get(name) ?? Buffer.alloc(0);
 
     const { refusal } = await recover(withSnapshot(foreign));
@@ -144,7 +144,7 @@ describe('a snapshot that has replaced the log', () => {
     expect(image).toMatchObject({ currentTerm: 1, snapshot: { lastIncludedTerm: 2 } });
   });
 
-  it('is refused if there is no term', async () => {
+  it('is rejected if there is no term', async () => {
     const { refusal } = await recover(new Map([[name, whole]]));
 
     expect(refusal).toMatchObject({ name: 'DamagedStorageError', actual: 'no file' });
@@ -159,7 +159,7 @@ describe('a snapshot that has replaced the log', () => {
 });
 
 describe('a snapshot of several blocks', () => {
-  it('is refused if any block is damaged, missing, or swapped with another one', async () => {
+  it('is rejected if any block is damaged, missing, or swapped with another one', async () => {
     const files = await filesOf('n1', snapshotData(200_000));
     const name = [...files.keys()].find((each) => each.startsWith('snapshot-')) ?? '';
     const whole = files.get(name) ?? Buffer.alloc(0);
@@ -177,7 +177,7 @@ describe('a snapshot of several blocks', () => {
     }
   });
 
-  it('is refused when it is read, if it was damaged after the start', async () => {
+  it('is rejected when it is read, if it was damaged after the start', async () => {
     const memory = new MemoryFileSystem('/data', await filesOf('n1', snapshotData(200_000)));
     const name = [...memory.files().keys()].find((each) => each.startsWith('snapshot-')) ?? '';
     const storage = storageIn('/data', { files: memory, segmentBytes });
@@ -195,7 +195,7 @@ describe('a snapshot of several blocks', () => {
   });
 });
 
-it('an entry that was damaged after the start is refused when its command is read', async () => {
+it('an entry that was damaged after the start is rejected when its command is read', async () => {
   const memory = new MemoryFileSystem('/data');
   const storage = storageIn('/data', { files: memory, segmentBytes: 4096 });
   await storage.open();
@@ -214,7 +214,7 @@ it('an entry that was damaged after the start is refused when its command is rea
   await again.close();
 });
 
-it('a directory of format version 2 is refused by name, and not changed', async () => {
+it('a directory of format version 2 is rejected as outdated, and not changed', async () => {
   const files = await filesOf('n1');
   const votes = Buffer.from(files.get(VOTE_FILE) ?? Buffer.alloc(0));
   for (const start of [0, 4096]) {

@@ -1,6 +1,4 @@
-/**
- * Directories for tests of the file storage. They can be copied as after a crash, and are removed at the end.
- */
+/** Directories for file storage tests. They can be copied as if after a crash, and are removed at the end. */
 
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +29,7 @@ export function storageIn(directory: string, options: Partial<FileStorageOptions
   });
 }
 
-/** The state after a crash: the same files, with a lock whose holder has ended. */
+/** The state after a crash: the same files, with a lock whose holder is dead. */
 export function copyOf(directory: string): string {
   const copy = newDirectory();
   for (const name of readdirSync(directory)) {

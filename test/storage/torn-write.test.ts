@@ -124,7 +124,7 @@ describe('a torn write', () => {
     await everySubset(await tornBy(65_536, entries(1, 3), entries(4, 40, { bytes: 256 })));
   });
 
-  it('is overwritten with zeros durably, even if the first sync of the zeros fails and the process ends', async () => {
+  it('is durably zeroed, even if the first sync of the zeros fails and the process exits', async () => {
     const segmentBytes = 24_576;
     const { before, after } = await tornBy(segmentBytes, entries(1, 2), entries(3, 3, { bytes: 2000 }));
     const [[name, offset] = ['', 0], ...rest] = changedSectors({ before, after });
@@ -143,7 +143,7 @@ describe('a torn write', () => {
     await storage.close();
 
     expect(rest).not.toEqual([]);
-    // The last complete batch was written again in the first block of the torn one.
+    // The last complete batch was rewritten in the first block of the torn one.
     const left = disk
       .flushedFiles()
       .get(name)

@@ -51,7 +51,7 @@ it.each([
 });
 
 it.each([0, 1, 2, 3, 4, 5])(
-  'the log is refused if block %i, which may have a batch, is unreadable',
+  'the log is rejected if block %i, which may have a batch, is unreadable',
   async (block) => {
     const memory = withoutBlock(await written(), 1, block);
     const before = memory.files();

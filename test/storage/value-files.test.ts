@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { valueFilesIn } from '../../runtime/node/value-files.ts';
 
-it('files for values have no name, so that a crash leaves nothing behind', async () => {
+it('value files are unlinked, so that a crash leaves nothing behind', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-values-'));
   try {
     const file = valueFilesIn(directory).create();

@@ -1,4 +1,4 @@
-/** A single damage to the file with the term and the vote never restores an older vote. */
+/** A single corruption of the term and vote file never brings back an older vote. */
 
 import { crc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
@@ -46,7 +46,7 @@ describe('the term and the vote', () => {
     }
   });
 
-  it('stay the same if the file is shortened to one copy, and are refused at any other length', async () => {
+  it('stay the same if the file is truncated to one copy, and are rejected at any other length', async () => {
     const { after } = await saves();
     for (let length = 0; length < 2 * SLOT_BYTES; length += 31) {
       const { image, refusal } = await recover(
@@ -58,7 +58,7 @@ describe('the term and the vote', () => {
     }
   });
 
-  it('are refused when both copies are damaged', async () => {
+  it('are rejected when both copies are damaged', async () => {
     const { after } = await saves();
     const twice = flipped(flipped(bytesOf(after), 100), 8 * SLOT_BYTES + 100);
 
@@ -68,7 +68,7 @@ describe('the term and the vote', () => {
     expect(bytesOf(files).equals(twice)).toBe(true);
   });
 
-  it('are refused if a checksum is valid and a field is not', async () => {
+  it('are rejected if a checksum is valid and a field is not', async () => {
     const { after } = await saves();
     const fields = [
       [28, 2],
@@ -99,7 +99,7 @@ describe('the term and the vote', () => {
     await storage.close();
 
     expect(voteOf(image)).toBe('n2 in 5');
-    // Both copies were written again, which makes a disk replace a bad block.
+    // Both copies were rewritten, which makes a disk remap a bad block.
     expect(bytesOf(disk.files())).toEqual(bytesOf(after));
   });
 
@@ -123,7 +123,7 @@ describe('the term and the vote', () => {
     expect(refusal?.message).toContain(VOTE_FILE);
   });
 
-  it('are the old or the new ones after a torn save, and the new ones once one copy is complete', async () => {
+  it('are the old or the new ones after a torn save, and the new ones if a copy is complete', async () => {
     const { before, after } = await saves();
     for (let sectors = 0; sectors <= 16; sectors += 1) {
       const written = bytesOf(after).subarray(0, sectors * 512);

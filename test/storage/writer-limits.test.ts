@@ -1,4 +1,4 @@
-/** Whatever a writer accepts, the next start reads. The rest is refused with the limit. */
+/** Whatever a writer accepts can be read after a restart. Anything else is rejected, naming the limit. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -41,7 +41,7 @@ function configurationOf(members: number, addressBytes: number) {
 
 const configurations = fc.record({ members: around(64), addressBytes: around(4096) });
 
-/** Resolves with the message of the refusal; null if there is none. */
+/** Returns the rejection message, or null if the write is accepted. */
 async function refusalOf(write: () => unknown): Promise<string | null> {
   try {
     await write();
@@ -96,7 +96,7 @@ it('the log reads every configuration that it has accepted', async () => {
   );
 });
 
-it('a batch that no segment can hold is refused before it is copied', async () => {
+it('a batch that no segment can hold is rejected before it is copied', async () => {
   const huge: EntryCodec = { ...codec, copySealed: (_, copy) => copy(new Uint8Array(1), 0, 2 ** 31) };
   const storage = storageIn(newDirectory(), { codec: huge });
   await storage.open();
@@ -134,7 +134,7 @@ it.each([
   [65, 10, /64/],
   [3, 4097, /4096/],
 ])(
-  'a node refuses %i voters with addresses of %i bytes, which its log could not hold',
+  'a node rejects %i voters with addresses of %i bytes, which its log could not hold',
   (count, bytes, limit) => {
     const { voters, addresses } = configurationOf(count, bytes);
     const id = voters[0] as NodeId;
@@ -158,7 +158,7 @@ it.each([
 const awkwardIds = ['€'.repeat(64), '€'.repeat(65), 'n'.repeat(5000), 'n\ud800', '"\\\n\0', '__proto__'];
 
 it.each(awkwardIds.map((id, at) => ({ id, at })))(
-  'headers and votes keep or refuse id $at',
+  'headers and votes preserve or reject id $at',
   async ({ id }) => {
     const directory = newDirectory();
     const isAllowed = id.length <= 64 && !id.includes('\ud800');
@@ -175,7 +175,7 @@ it.each(awkwardIds.map((id, at) => ({ id, at })))(
   },
 );
 
-it('the JSON files keep any names, and the largest numbers', async () => {
+it('the JSON files preserve arbitrary names and the largest numbers', async () => {
   const directory = newDirectory();
   const most = Number.MAX_SAFE_INTEGER;
   const identity = { id: '__proto__', initialVoters: awkwardIds };

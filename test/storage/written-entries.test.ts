@@ -26,7 +26,7 @@ const records = (first: number): LogEntry[] =>
 
 const isRight = ({ index, command }: LogEntry) => commandOf(index).equals(command);
 
-/** Writes batches of 10 entries, in all 1.2 MB. Only the last ones stay in memory. */
+/** Writes batches of 10 entries, 1.2 MB in total. Only the last ones stay in memory. */
 async function written() {
   const memory = new MemoryDisk('/data');
   const storage = storageIn('/data', { files: memory, codec, segmentBytes });
@@ -58,7 +58,7 @@ it('an old entry is read from the disk with its neighbours, and a new one from m
   await storage.close();
 });
 
-it('an old entry goes to a follower with the bytes that the disk has', async () => {
+it('an old entry is sent to a follower exactly as it is stored on disk', async () => {
   const { storage, log } = await written();
   const copied: Uint8Array[] = [];
 
@@ -70,7 +70,7 @@ it('an old entry goes to a follower with the bytes that the disk has', async () 
   await storage.close();
 });
 
-it('an entry can be read although its place was read before it was written', async () => {
+it('an entry can be read even if its file region was read before the entry was written', async () => {
   const memory = new MemoryDisk('/data');
   const first = storageIn('/data', { files: memory, codec, segmentBytes });
   await first.open();
@@ -88,7 +88,7 @@ it('an entry can be read although its place was read before it was written', asy
   await storage.close();
 });
 
-it('an old entry that was damaged, or cannot be read, gives an error and never other bytes', async () => {
+it('an old entry that is corrupt or unreadable causes an error, and never returns wrong bytes', async () => {
   const { memory, storage, log } = await written();
   const file = memory.open(firstSegment, 'existing');
   memory.writeSync(file, Buffer.from([7]), 4096 + 5000);
@@ -104,7 +104,7 @@ it('an old entry that was damaged, or cannot be read, gives an error and never o
   await storage.close();
 });
 
-it('entries after a snapshot can be read when the segments before them are used again', async () => {
+it('entries after a snapshot can be read when the segments before them are reused', async () => {
   const { storage, log } = await written();
   await takeSnapshot(storage, mark(250, 1), snapshotData(1000));
 
@@ -115,7 +115,7 @@ it('entries after a snapshot can be read when the segments before them are used 
   await storage.close();
 });
 
-it('entries of a codec that cannot say how long they are stay in memory', async () => {
+it('entries stay in memory if their codec cannot report their length', async () => {
   const { sealedLength: _, ...plain } = codec;
   const memory = new MemoryDisk('/data');
   const storage = storageIn('/data', { files: memory, codec: plain, segmentBytes });

@@ -43,7 +43,7 @@ describe('the address of a member', () => {
     },
   );
 
-  it('that is only written in another way is not a move, and is tried once per round', () => {
+  it('that is only spelled differently is not an address change, and is tried once per round', () => {
     const book = new AddressBook(n1, {
       lastKnown: new Map([[n2, { host: 'b.example', port: 2380 }]]),
       seeds: [],

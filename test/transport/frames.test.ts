@@ -29,7 +29,7 @@ function framesOf(messages: readonly PeerMessage[], maxFrameBytes = 1 << 20): Ui
   return frames.bytes().slice();
 }
 
-/** Reads a stream that arrives in these pieces. */
+/** Reads a stream that arrives in these chunks. */
 function readAll(
   pieces: readonly Uint8Array[],
   maxFrameBytes = 1 << 20,
@@ -86,7 +86,7 @@ it('a message with an entry that cannot be read leaves nothing in the frame', ()
 });
 
 describe('frames', () => {
-  it('are decoded correctly, in whatever pieces they arrive', () => {
+  it('are decoded correctly, in whatever chunks they arrive', () => {
     const streams = fc.array(fc.array(fromN1, { maxLength: 4 }), { maxLength: 4 });
     fc.assert(
       fc.property(streams, fc.array(fc.nat(), { maxLength: 12 }), (turns, places) => {
@@ -96,7 +96,7 @@ describe('frames', () => {
     );
   });
 
-  it('that were mutated give refusals or messages of the same server, and never an exception', () => {
+  it('that were mutated yield errors or messages from the same server, and never an exception', () => {
     const sent = fc.array(fromN1, { minLength: 1, maxLength: 4 });
     const change = fc.tuple(fc.nat(), fc.nat({ max: 255 }));
     fc.assert(
@@ -110,7 +110,7 @@ describe('frames', () => {
     );
   });
 
-  it('contain all messages of one turn, up to the largest size', () => {
+  it('contain all messages of one turn, up to the maximum size', () => {
     const messages = Array.from({ length: 10 }, () => append(n1, 1, 200));
     expect(readAll([framesOf(messages)])).toMatchObject({ messages, frames: 1 });
     expect(readAll([framesOf(messages, 1000)])).toMatchObject({ messages, frames: 3 });
@@ -128,7 +128,7 @@ describe('frames', () => {
     expect(readAll(pieces)).toEqual({ messages: [], frames: 2, refusal: null, tooLarge: null });
   });
 
-  it('with one flipped bit are refused, and nothing of them is delivered', () => {
+  it('with one flipped bit are rejected, and nothing of them is delivered', () => {
     const stream = framesOf([vote(n1, 7), vote(n1, 8)]);
     const later = new Uint8Array(4096);
     for (let bit = 0; bit < stream.length * 8; bit++) {
@@ -153,14 +153,14 @@ describe('frames', () => {
     }
   });
 
-  it('respect the largest size, including their checksum', () => {
+  it('respect the maximum size, including their checksum', () => {
     const message = append(n1, 1, 100);
     const byteLength = framesOf([message]).length - 4;
     expect(readAll([framesOf([message], byteLength)], byteLength).messages).toEqual([message]);
     expect(framesOf([message], byteLength - 1)).toHaveLength(0);
   });
 
-  it('in one piece are not copied; others get a buffer of exactly their size', () => {
+  it('that arrive in one chunk are not copied; others get a buffer of exactly their size', () => {
     const stream = framesOf([append(n1, 2, 100)]);
     const commandsOf = (pieces: readonly Uint8Array[]) =>
       readAll(pieces).messages.flatMap((message) => (message as ReturnType<typeof append>).entries);

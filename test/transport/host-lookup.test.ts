@@ -29,7 +29,7 @@ async function connectByName(
   return { first: await serve({ id: n1, peers, lookup, limits }, seen), seen };
 }
 
-/** Lookups that end when the test decides. */
+/** Lookups that complete when the test decides. */
 class HeldLookup extends HostLookup {
   readonly waiting: ((found: readonly LookupAddress[]) => void)[];
 
@@ -46,7 +46,7 @@ afterEach(async () => {
 });
 
 describe('a peer that is known by name', () => {
-  it('is reached after a lookup that takes longer than the handshake timeout, and the log names the cause', async () => {
+  it('is reached after a lookup that outlasts the handshake timeout, and the log says why', async () => {
     const second = await serve({ id: n2 });
     const lookup = new HeldLookup();
     const { first, seen } = await connectByName(second.transport.address.port, lookup);
@@ -83,7 +83,7 @@ describe('a peer that is known by name', () => {
     await seen.sees(n2);
   });
 
-  it('is reached at its previous address while the lookup does not end', async () => {
+  it('is reached at its previous address while the lookup hangs', async () => {
     const second = await serve({ id: n2 });
     const { port } = second.transport.address;
     const lookup = new HeldLookup();

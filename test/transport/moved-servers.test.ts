@@ -47,7 +47,7 @@ describe('a server that has moved', () => {
     expect(kinds).not.toContain('wrongPeer');
   });
 
-  it('is found at the address of another server, which answers there under its own name', async () => {
+  it('is found at the address of another server, which responds there under its own name', async () => {
     const seen = new Listener();
     const second = await serve({ id: n2 });
     const third = await serve({ id: n3 });
@@ -62,7 +62,7 @@ describe('a server that has moved', () => {
     expect(first.transport.addressOf(n2)).toEqual(second.transport.address);
   });
 
-  it('is found at the address that it sends itself', async () => {
+  it('is found at the address that it announces', async () => {
     const seen = new Listener();
     const first = await serve({ id: n1, limits: { lingerMs: 60_000 } }, seen);
     first.transport.setPeers([{ id: n2, address: hostAndPort(nowhere) }]);

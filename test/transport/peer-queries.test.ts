@@ -1,4 +1,4 @@
-/** Queries at the peer port, which also processes that are not members may send. */
+/** Queries on the peer port, which non-members may also send. */
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { encodeQueryFrame, sendPeerQuery } from '../../runtime/node/transport/peer-query.ts';
@@ -30,7 +30,7 @@ const ask = (address: PeerAddress, clusterId = 'test') =>
 const echo = async (query: Uint8Array) => bytes(`${new TextDecoder().decode(query)} you!`);
 
 describe('a peer query', () => {
-  it('is answered, however long the answer takes', async () => {
+  it('gets its response, however long that takes', async () => {
     let asks = () => {};
     let answer: (text: string) => void = () => undefined;
     const later = new Promise<string>((resolve) => {
@@ -52,7 +52,7 @@ describe('a peer query', () => {
     expect(await asked).toEqual(bytes('x'.repeat(200_000)));
   });
 
-  it('is refused with the limit if the server would not read it', async () => {
+  it('is rejected, naming the limit, if it is too large for the server', async () => {
     const options = { address: await serve({ onPeerQuery: echo }), clusterId: 'test', timeoutMs: HUNG_MS };
 
     await expect(sendPeerQuery(new Uint8Array(2 ** 14), options)).rejects.toThrow('the limit is 16384');
@@ -63,7 +63,7 @@ describe('a peer query', () => {
     ['does not handle queries', {}, 'test'],
     ['failed to answer the query', { onPeerQuery: () => Promise.reject(new Error('…')) }, 'test'],
     ['failed to answer the query', { onPeerQuery: async () => new Uint8Array(2 ** 20) }, 'test'],
-  ])('is refused by a server that %s', async (reason, options, clusterId) => {
+  ])('is rejected by a server that %s', async (reason, options, clusterId) => {
     const asked = ask(await serve(options), clusterId);
 
     await expect(asked).rejects.toThrow(TransportFailedError);
@@ -78,7 +78,7 @@ describe('a peer query', () => {
     server.close();
   });
 
-  it('is refused if it is damaged or of another version, and the server keeps answering', async () => {
+  it('is rejected if it is corrupt or of another version, and the server keeps serving', async () => {
     const address = await serve({ onPeerQuery: echo, limits: { handshakeMs: 20 } });
     const query = encodeQueryFrame('test', bytes('who?'));
     for (const place of query.keys()) {
@@ -91,7 +91,7 @@ describe('a peer query', () => {
     expect(await ask(address)).toEqual(bytes('who? you!'));
   });
 
-  it('is answered by a server that has not joined yet, which answers nothing else', async () => {
+  it('is served by a server that has not joined yet and serves nothing else', async () => {
     const address = { host: LOOPBACK, port: await freePortRun(1) };
     const close = await openPeerQueryPort({ listen: address, clusterId: 'test', onPeerQuery: echo });
 

@@ -1,4 +1,4 @@
-/** What waits for a connection that is slower than its senders. */
+/** The send queue of a connection that is slower than its senders. */
 
 import { expect, it } from 'vitest';
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
@@ -23,7 +23,7 @@ function request(requestId: number, bytes: number): PeerMessage {
   return { type: 'ForwardRequest', from, incarnation: 1, requestId, kind: 'command', payload };
 }
 
-/** A socket that takes nothing until it is drained. */
+/** A socket that accepts nothing until it is drained. */
 function slowConnection() {
   const codec = createPeerCodec(crc32);
   const queue = new SendQueue({ encoder: new MessageEncoder(codec), checksum: crc32 }, limits);

@@ -59,7 +59,7 @@ export class TestServer {
     });
   }
 
-  /** Resolves with the first problem of this kind, also if it was reported earlier. */
+  /** Resolves with the first problem of this kind, even if it was reported earlier. */
   async problem(kind: TransportProblem['kind']): Promise<TransportProblem> {
     for (;;) {
       const found = this.problems.find((problem) => problem.kind === kind);
@@ -81,7 +81,7 @@ export function received(socket: Socket): Promise<Buffer> {
   });
 }
 
-/** Sends bytes to a server. Resolves with its answer when it has closed the connection. */
+/** Sends bytes to a server. Returns its response once it has closed the connection. */
 export function sendBytes(address: PeerAddress, bytes: Uint8Array): Promise<Buffer> {
   const socket = connect({ ...address });
   const answer = received(socket);

@@ -1,4 +1,4 @@
-/** Servers refuse connections of other clusters, versions and programs. */
+/** Servers reject connections from other clusters, versions and programs. */
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -32,7 +32,7 @@ afterEach(async () => {
   for (const server of started.splice(0)) expect(server.clock.running.size).toBe(0);
 });
 
-describe('two servers refuse each other', () => {
+describe('two servers reject each other', () => {
   it('if they belong to different clusters, and both report it', async () => {
     const second = await serve({ id: n2, clusterId: 'green', peers: new Map([[n1, nowhere]]) });
     const first = await serve({ id: n1, clusterId: 'blue', peers: new Map([[n2, at(second)]]) });
@@ -51,7 +51,7 @@ describe('two servers refuse each other', () => {
     expect(await third.problem('wrongPeer')).toMatchObject({ peer: n1 });
   });
 
-  it('if their clusters began with different lists of members, each of which could elect a leader', async () => {
+  it('if they were bootstrapped with different members, so that each could elect a leader', async () => {
     const second = await serve({ id: n2, peers: new Map([[n1, nowhere]]), initialVotersId: 'n1,n2' });
     const peers = new Map([[n2, at(second)]]);
     const first = await serve({ id: n1, peers, initialVotersId: 'n1,n2,n3' });
@@ -81,19 +81,19 @@ describe('a server that dials', () => {
     return serve({ id: n1, peers: new Map([[n2, address]]), limits: { handshakeMs: 40 } });
   }
 
-  it('refuses an invalid reply', async () => {
+  it('rejects an invalid reply', async () => {
     const first = await dialling((socket) => socket.write('HTTP/1.1 400 Bad Request\r\n\r\n'));
     expect(await first.problem('notRaftchart')).toMatchObject({ peer: n2 });
   });
 
-  it('refuses an acceptance from another cluster', async () => {
+  it('rejects an acceptance from another cluster', async () => {
     const first = await dialling((socket) =>
       socket.write(encodeReply({ refusal: null, clusterId: 'other', from: n2 })),
     );
     expect(await first.problem('wrongCluster')).toMatchObject({ peer: n2 });
   });
 
-  it('refuses an acceptance from another server', async () => {
+  it('rejects an acceptance from another server', async () => {
     const first = await dialling((socket) =>
       socket.write(encodeReply({ refusal: null, clusterId: 'test', from: n3 })),
     );
@@ -124,7 +124,7 @@ describe('a server that accepts a connection', () => {
     initialVotersId: '',
   });
 
-  it('closes it without an answer if it gets no valid hello', async () => {
+  it('closes it without a response if it gets no valid hello', async () => {
     const first = await serve({ id: n1 });
     const answer = await sendBytes(at(first), Buffer.from('GET / HTTP/1.1\r\nHost: n1\r\n\r\n'));
     expect(answer).toHaveLength(0);

@@ -82,7 +82,7 @@ describe('a server that accepts a connection', () => {
     expect(listener.messages).toEqual([vote(n2, 1)]);
   });
 
-  it('closes connections beyond maxConnections at once, and accepts a new one when another has closed', async () => {
+  it('closes connections beyond maxConnections, and accepts a new one after another closes', async () => {
     const first = await serve({ id: n1, peers, limits: { maxConnections: 2 } });
     const dial = () => connect({ ...first.transport.address });
     const [one, other] = [dial(), dial()];
@@ -253,7 +253,7 @@ describe('a silent peer', () => {
 });
 
 describe('a restarted server', () => {
-  it('is dialled at once when it connects itself', async () => {
+  it('is dialled immediately when it connects itself', async () => {
     const seen = new Listener();
     const limits = { minBackoffMs: 3_600_000, maxBackoffMs: 3_600_000 };
     const first = await serve({ id: n1, limits }, seen);

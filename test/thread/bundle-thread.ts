@@ -1,6 +1,6 @@
 /**
- * Bundles the thread of a node before the tests, because each thread would read all modules anew.
- * test/packaging and stopped-process.test.ts start threads from the separate files, which are shipped.
+ * Bundles the node's worker thread before the tests, because each thread would otherwise load all modules
+ * again. test/packaging and stopped-process.test.ts start threads from the separate files, which are shipped.
  */
 
 import { repository } from '../../tools/build/repository.ts';

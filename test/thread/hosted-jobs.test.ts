@@ -1,4 +1,4 @@
-/** Jobs of `whileLeading` in this thread, while their nodes run in other threads. */
+/** `whileLeading` jobs in this thread, while their nodes run in worker threads. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ const servers = ['n1', 'n2', 'n3'];
 const ELECTION_TIMEOUT_MS = 1000;
 const timers = { electionTimeoutMs: ELECTION_TIMEOUT_MS };
 
-/** A run that the test ends. */
+/** A run of a job, which lasts until the test ends it. */
 interface Run extends Leadership {
   readonly id: string;
   readonly end: (result?: string) => void;
@@ -92,7 +92,7 @@ describe('a job', () => {
     ]);
   });
 
-  it('loses its leadership when it blocks its thread for longer than it has asked for', async () => {
+  it('loses its leadership if it blocks its thread for longer than the limit that it requested', async () => {
     const run = await begin({ maxBlockedMs: 500 });
 
     block(1000);
@@ -121,7 +121,7 @@ describe('a job', () => {
     expect(run.signal.reason).toMatchObject({ name: 'LeadershipLostError' });
   });
 
-  it('ends when its server has lost the majority, and runs again with a greater token', async () => {
+  it('ends when its server has lost the majority, and runs again with a higher fencing token', async () => {
     const run = await begin();
 
     await Promise.all(others(run).map((id) => nodes.get(id)?.stop()));
@@ -151,7 +151,7 @@ describe('a job', () => {
   });
 });
 
-describe('the call of whileLeading', () => {
+describe('a call to whileLeading', () => {
   it('resolves with the result of the job, which may be anything', async () => {
     const [node, job] = [await (await HostedNodes.prepare('n1')).open('n1'), () => () => 'done'];
 
@@ -185,7 +185,7 @@ describe('the call of whileLeading', () => {
   });
 });
 
-it('close() lets jobs end while their server leads, and hands over before it stops', async () => {
+it('close() lets jobs end while their server leads, and transfers leadership before it stops', async () => {
   const run = await begin();
 
   const closed = nodeOf(run).close({ handOver: true });

@@ -7,7 +7,7 @@ import type { Lock } from '../../runtime/shared/locks/lock.ts';
 import { eventually } from '../process/eventually.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
-/** The least that three election timeouts allow. */
+/** The shortest TTL that three election timeouts allow. */
 const TTL_MS = 1200;
 
 let first: HostedNode;
@@ -18,7 +18,7 @@ beforeEach(async () => {
   [first, second] = await Promise.all([cluster.open('n1'), cluster.open('n2')]);
 });
 
-/** Gets the lock, and keeps it until `end` or `fail` is called. */
+/** Acquires the lock, and holds it until `end` or `fail` is called. */
 async function hold(node: HostedNode) {
   let held: Lock | undefined;
   let end = (_result: string) => {};
@@ -34,7 +34,7 @@ async function hold(node: HostedNode) {
   return { lock, result, end: (text: string) => end(text), fail: (error: Error) => fail(error) };
 }
 
-it('keeps a lock while its job blocks this thread for longer than its time limit', async () => {
+it('keeps a lock while its job blocks this thread for longer than the TTL', async () => {
   const { lock, result, end } = await hold(first);
   const next = second.locks.request('invoice/42', ({ token }) => [token, lock.isHeld()]);
 
@@ -49,7 +49,7 @@ it('keeps a lock while its job blocks this thread for longer than its time limit
   expect(isHeldByBoth).toBe(false);
 });
 
-it('passes on options, errors and the reason of a signal', async () => {
+it('forwards options, errors and the abort reason of a signal', async () => {
   const { result, fail } = await hold(first);
   const withdrawal = new AbortController();
   const waiting = second.locks.request('invoice/42', { signal: withdrawal.signal }, () => 'never');
@@ -82,7 +82,7 @@ it('loses a lock that cannot be renewed', async () => {
   await expect(result).rejects.toMatchObject({ name: 'LockLostError', cause: error });
 });
 
-it('rejects a request that waits if no majority is left', async () => {
+it('rejects a waiting request if the majority is lost', async () => {
   const cluster = await HostedNodes.prepare('n1', 'n2');
   const requestLimits = { requestTimeoutMs: 3000 };
   const open = (id: string) => cluster.open(id, { requestLimits });
@@ -90,7 +90,7 @@ it('rejects a request that waits if no majority is left', async () => {
   const { end, result } = await hold(holder);
   const waiting = other.locks.request('invoice/42', () => 'never');
 
-  // The request is in the queue when the lock is not free for the next one.
+  // Once a later request has found the lock taken, the waiting request is in the queue.
   await other.locks.request('invoice/42', { ifAvailable: true }, () => undefined);
   await holder.stop();
 

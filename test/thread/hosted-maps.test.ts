@@ -34,7 +34,7 @@ it('gives all processes the same entries', async () => {
   expect(await second.entries()).toEqual(new Map([['ann', plum]]));
 });
 
-it('passes on the entries and their changes, until the loop or the node ends', async () => {
+it('delivers the entries and their changes until the loop or the node ends', async () => {
   const cluster = await HostedNodes.prepare('n1');
   const node = await cluster.open('n1');
   const carts = openMap<Cart>(node, 'carts');
@@ -64,7 +64,7 @@ it('passes on the entries and their changes, until the loop or the node ends', a
   await expect(carts.get('bob')).rejects.toMatchObject({ name: 'NodeStoppedError', outcome: 'refused' });
 });
 
-it('lets processes update one key together', async () => {
+it('lets processes update one key concurrently', async () => {
   const cluster = await HostedNodes.prepare('n1', 'n2');
   const nodes = await Promise.all([cluster.open('n1'), cluster.open('n2')]);
 
@@ -76,7 +76,7 @@ it('lets processes update one key together', async () => {
   expect(await openMap(nodes[0] as HostedNode, 'counts').get('n')).toBe(20);
 });
 
-it('counts the changes of maps towards the limit for open bytes before they enter the thread', async () => {
+it('counts map writes towards the limit on outstanding bytes before they reach the thread', async () => {
   const cluster = await HostedNodes.prepare('n1');
   const node = await cluster.open('n1', { requestLimits: { maxRequestBytes: 2000, maxOpenBytes: 2000 } });
   const map = openMap<string>(node, 'large');
@@ -84,7 +84,7 @@ it('counts the changes of maps towards the limit for open bytes before they ente
   const first = map.set('a', 'x'.repeat(1500));
   const second = map.set('b', 'x'.repeat(1500)).catch(({ name }) => name);
 
-  // The refusal needs no answer from the thread, which would arrive in a later turn.
+  // The rejection needs no response from the thread, which would arrive in a later turn.
   expect(await Promise.race([second, new Promise((resolve) => setImmediate(resolve))])).toBe(
     'QueueFullError',
   );

@@ -13,7 +13,7 @@ import { eventually, pollPause } from '../process/eventually.ts';
 import { bytesOf, HostedNodes, proposeText, readText } from './hosted-nodes.ts';
 
 describe('a node in a thread', () => {
-  it('takes commands and queries on every server, and reports leader and connections', async () => {
+  it('accepts commands and queries on every server, and reports the leader and connections', async () => {
     const cluster = await HostedNodes.prepare('n1', 'n2', 'n3');
     const leaders: (string | null)[] = [];
     const connections: string[] = [];
@@ -38,7 +38,7 @@ describe('a node in a thread', () => {
     expect((await first.leaders().next()).value).toMatchObject({ leaderId });
   });
 
-  it('answers many requests of one turn, each with its own buffer', async () => {
+  it('responds to many requests in one turn, each with its own buffer', async () => {
     const node = await (await HostedNodes.prepare('n1')).open('n1');
     const proposals = Array.from({ length: 300 }, (_, position) => node.propose(bytesOf(`c${position}`)));
 
@@ -52,7 +52,7 @@ describe('a node in a thread', () => {
     );
   });
 
-  it('sends a query as it was when it was asked', async () => {
+  it('copies a query when it is submitted, so that the caller can reuse the buffer', async () => {
     const cluster = await HostedNodes.prepare('n1');
     const echo = 'export default { apply: (command) => command, query: (query) => query };';
     const node = await cluster.open('n1', { stateMachine: new URL(`data:text/javascript,${echo}`) });
@@ -98,7 +98,7 @@ describe('a node in a thread', () => {
     expect((await Promise.all(ids)).flat()).toEqual(expect.arrayContaining(['n1', 'n2']));
   });
 
-  it('answers queries that arrive at the port for peers', async () => {
+  it('serves queries that arrive on the peer port', async () => {
     const cluster = await HostedNodes.prepare('n1');
     await cluster.open('n1', { onPeerQuery: async (query) => query.toReversed() });
 

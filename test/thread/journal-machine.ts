@@ -1,4 +1,4 @@
-/** A state machine for a thread: the list of its commands. Some commands harm their thread. */
+/** A state machine for a worker thread: the list of its commands. Some commands block or crash the thread. */
 
 import { existsSync } from 'node:fs';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';

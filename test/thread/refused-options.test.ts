@@ -1,4 +1,4 @@
-/** Options that a node in another thread cannot have. */
+/** Options that a node in a worker thread does not support. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ it.each([
   ['that throws', ['machine.mjs', "throw new Error('no shop');"], /Error: no shop\. Correct the module/],
   ['without a default export', ['machine.mjs', 'export const machine = {};'], /it has no default export/],
   ['that exports a class', ['machine.mjs', 'export default class {}'], /default export is Function, not an/],
-])('refuses a module %s, and does not lock the directory', async (_, file, text) => {
+])('rejects a module %s, and does not lock the directory', async (_, file, text) => {
   const cluster = await HostedNodes.prepare('n1');
   const [name, content] = file ?? ['missing.mjs'];
   const path = join(cluster.directory, name as string);
@@ -35,7 +35,7 @@ it.each<readonly [string, object, RegExp]>([
   ['a path', { stateMachine: './machine.js' }, /Cannot use ".\/machine.js" as .* pass new URL\(/],
   ['a core', { core: { step() {} } }, /the option core .* contains a function.* use openNode/],
   ['no token', { clusterToken: undefined }, /undefined as the token of a cluster/],
-])('refuses %s', async (_, options, text) => {
+])('rejects %s', async (_, options, text) => {
   const cluster = await HostedNodes.prepare('n1');
 
   const opening = cluster.open('n1', options);
@@ -44,7 +44,7 @@ it.each<readonly [string, object, RegExp]>([
   await expect(opening).rejects.toThrow(text);
 });
 
-it('refuses requests as a node of the same thread does', async () => {
+it('rejects requests as a node of the same thread does', async () => {
   const cluster = await HostedNodes.prepare('n1');
   const node = await cluster.open('n1', { requestLimits: { maxOpenRequests: 1 } });
 

@@ -1,4 +1,4 @@
-/** A process with a node in a thread, which the operating system stops. */
+/** A process with a node in a thread, which the operating system suspends. */
 
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { BLOCKING_PROGRAM } from '../../tools/build/built-program.ts';
 import { eventually } from '../process/eventually.ts';
 import { HostedNodes } from './hosted-nodes.ts';
 
-it('a job that was stopped knows at once that another process may lead (thesis §6.4.1)', async () => {
+it('a job that was suspended knows immediately that another process may lead (thesis §6.4.1)', async () => {
   const cluster = await HostedNodes.prepare('n1', 'n2', 'n3');
   const { directory, peers } = cluster;
   const priorities = { n1: 1 };

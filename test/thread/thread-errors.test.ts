@@ -73,7 +73,7 @@ describe.each([
   ['throws outside of a call', 'fail later: no shop', /its thread has failed: RangeError: no shop/],
   ['ends the thread', 'exit', /its thread has failed: process\.exit\(\) was called/],
 ])('a state machine that %s', (_, command, text) => {
-  it('stops the node, and leaves no call open', async () => {
+  it('stops the node, and leaves no call pending', async () => {
     const failures: NodeStoppedError[] = [];
     const cluster = await HostedNodes.prepare('n1');
     const onFailure = (reason: NodeStoppedError) => void failures.push(reason);

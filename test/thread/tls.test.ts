@@ -11,7 +11,7 @@ import { HostedNodes, proposeText, readText } from './hosted-nodes.ts';
 
 const authority = makeAuthority();
 
-it('nodes in threads take commands over connections with TLS, and refuse others', async () => {
+it('nodes in threads accept commands over TLS connections, and reject other connections', async () => {
   const cluster = await HostedNodes.prepare('n1', 'n2');
   const { certFile, keyFile, trustedCaFile } = certificateDirectory(authority);
   const tls = { certFile, keyFile, trustedCaFile };
@@ -35,7 +35,7 @@ it('nodes in threads take commands over connections with TLS, and refuse others'
   await expect(query(null)).rejects.toThrow(/TLS/);
 });
 
-it('a node in a thread refuses a certificate that it cannot read', async () => {
+it('a node in a thread rejects a certificate that it cannot read', async () => {
   const cluster = await HostedNodes.prepare('n1');
   const missing = { certFile: 'missing.crt', keyFile: 'missing.key' };
 

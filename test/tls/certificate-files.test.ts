@@ -1,4 +1,4 @@
-/** Certificates and keys as people make, join and copy them. */
+/** Certificate and key files, as people generate, concatenate and copy them. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
@@ -74,6 +74,6 @@ it.each<[string, Written]>([
   ['it is a certificate signing request. Have a CA sign it', { cert: request }],
   ['it has no certificate in PEM, which begins with -----BEGIN CERTIFICATE-----', { cert: 'Notes' }],
   ['Cannot use the trusted authority', { ca: authority.cert + damaged }],
-])('a file is refused with its cause: %s', (reason, written) => {
+])('a file is rejected with its cause: %s', (reason, written) => {
   expect(() => read(written)).toThrow(reason);
 });

@@ -20,7 +20,7 @@ const authority = makeAuthority();
 const client = { ca: authority.cert, ...certificateFrom(authority, 'client') };
 
 describe('npm’s etcd3', () => {
-  it('reads and writes with a certificate of the trusted authority', async () => {
+  it('reads and writes with a certificate from the trusted CA', async () => {
     const { server } = await serve({ tls: certificateDirectory(authority) });
     const etcd = etcdClient(server.address, client);
 
@@ -46,7 +46,7 @@ describe('npm’s etcd3', () => {
       { ...client, ...certificateFrom(authority, 'client', 2, 1) },
       'its certificate is not valid yet',
     ],
-  ])('is refused %s, and the operator hears why', async (_how, certificate, reason) => {
+  ])('is rejected %s, and the operator is told why', async (_how, certificate, reason) => {
     const warnings: string[] = [];
     const tls = certificateDirectory(authority);
     const { node, server } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
@@ -57,7 +57,7 @@ describe('npm’s etcd3', () => {
     expect(node.asked).toEqual([]);
   });
 
-  it('needs no certificate if the server trusts no authority', async () => {
+  it('needs no certificate if the server has no trusted CA', async () => {
     const { certFile, keyFile } = certificateDirectory(authority);
     const { server } = await serve({ tls: { certFile, keyFile } });
 
@@ -65,7 +65,7 @@ describe('npm’s etcd3', () => {
   });
 });
 
-describe('a port with TLS', () => {
+describe('a TLS port', () => {
   it('also serves HTTP/1.1', async () => {
     const { server } = await serve({ tls: certificateDirectory(authority) });
 
@@ -80,7 +80,7 @@ describe('a port with TLS', () => {
     expect(status).toBe(200);
   });
 
-  it('tells a client without TLS to use https, and the operator, too', async () => {
+  it('tells a plaintext client to use https, and warns the operator', async () => {
     const warnings: string[] = [];
     const tls = certificateDirectory(authority);
     const { url } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
@@ -94,7 +94,7 @@ describe('a port with TLS', () => {
     ]);
   });
 
-  it('reports each cause of a refusal', async () => {
+  it('reports each cause of a failed handshake', async () => {
     const warnings: string[] = [];
     const tls = certificateDirectory(authority);
     const { server, url } = await serve({ tls, onWarning: (warning) => warnings.push(warning) });
@@ -115,7 +115,7 @@ describe('a port with TLS', () => {
     ]);
   });
 
-  it('makes its own certificate if it has to', async () => {
+  it('generates a self-signed certificate if needed', async () => {
     const { server } = await serve({ tls: { selfSigned: true } });
 
     const certificate = await certificateAt(server.address);
@@ -149,7 +149,7 @@ describe('a port with TLS', () => {
   });
 });
 
-it('a port without TLS refuses a client with TLS, and the operator hears why', async () => {
+it('a plaintext port rejects a TLS client, and the operator is told why', async () => {
   const warnings: string[] = [];
   const { server } = await serve({ onWarning: (warning) => warnings.push(warning) });
 
@@ -166,7 +166,7 @@ describe('an API server does not start', () => {
   const start = (tls: TlsOptions) =>
     ApiServer.start({ node: new FakeNode(), host: '127.0.0.1', port: 0, tls });
 
-  it('without the file of its certificate', async () => {
+  it('without its certificate file', async () => {
     const files = certificateDirectory(authority);
 
     await expect(start({ ...files, certFile: '/missing.pem' })).rejects.toThrow(

@@ -7,7 +7,7 @@ import { TlsCredentials } from '../../runtime/node/tls/credentials.ts';
 import { TlsAcceptor } from '../../runtime/node/tls/tls-acceptor.ts';
 import { certificateDirectory, makeAuthority } from './test-certificates.ts';
 
-it('a connection that is reset before the TLS handshake closes, and does not end the process', async () => {
+it('a connection reset before the TLS handshake closes the socket, and causes no crash', async () => {
   const acceptor = new TlsAcceptor({
     credentials: new TlsCredentials(certificateDirectory(makeAuthority()), () => undefined),
     handshakeMs: 60_000,

@@ -28,7 +28,7 @@ afterEach(async () => {
 
 const nowhere = { host: LOOPBACK, port: 1 };
 
-/** Starts n2, and n1 that dials it. */
+/** Starts n2, and n1, which dials it. */
 async function pair(
   one: ServerOptions['tls'],
   other: ServerOptions['tls'],
@@ -38,7 +38,7 @@ async function pair(
   return [await serve({ id: n1, peers, ...(one && { tls: one }) }), second];
 }
 
-describe('two servers refuse each other, and both say why,', () => {
+describe('two servers reject each other, and both say why,', () => {
   it('if only the dialling one uses TLS', async () => {
     const [first, second] = await pair(certificateDirectory(authority), undefined);
 
@@ -55,7 +55,7 @@ describe('two servers refuse each other, and both say why,', () => {
     );
   });
 
-  it('if the certificate of the dialling one comes from another authority', async () => {
+  it('if the certificate of the dialling one comes from another CA', async () => {
     const foreign = certificateFrom(makeAuthority('other authority'));
     const [first, second] = await pair(
       certificateDirectory(authority, foreign),
@@ -68,7 +68,7 @@ describe('two servers refuse each other, and both say why,', () => {
   });
 });
 
-it('a server does not send to one whose certificate comes from another authority', async () => {
+it('a server does not send to a peer whose certificate comes from another CA', async () => {
   const foreign = certificateFrom(makeAuthority('other authority'));
   const [first] = await pair(certificateDirectory(authority), certificateDirectory(authority, foreign));
 
@@ -78,7 +78,7 @@ it('a server does not send to one whose certificate comes from another authority
   expect(detail).toContain('the authority of its certificate is not trusted');
 });
 
-describe('a query to a server with TLS', () => {
+describe('a peer query to a TLS server', () => {
   async function answerTo(tls: TlsCredentials | null, host = LOOPBACK): Promise<Uint8Array> {
     const port = await freePortRun(1);
     const address = { host, port };
@@ -96,20 +96,20 @@ describe('a query to a server with TLS', () => {
   }
   const credentials = () => new TlsCredentials(certificateDirectory(authority), () => undefined);
 
-  it('is answered if it comes with a certificate', async () => {
+  it('is served if it presents a certificate', async () => {
     expect(await answerTo(credentials())).toEqual(Uint8Array.of(7));
   });
 
-  it('is answered if the name of the server is in its certificate', async () => {
+  it('is served if the server’s certificate contains its name', async () => {
     expect(await answerTo(credentials(), 'localhost')).toEqual(Uint8Array.of(7));
   });
 
-  it('is refused without TLS', async () => {
+  it('is rejected without TLS', async () => {
     await expect(answerTo(null)).rejects.toThrow('it requires TLS. Give this server a certificate');
   });
 });
 
-it('a cluster of three whose servers check each other commits, and goes on with renewed certificates', async () => {
+it('a cluster of three with mutual TLS commits, and continues with renewed certificates', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
   const files = certificateDirectory(authority);
   const nodes = await Promise.all(['n1', 'n2', 'n3'].map((id) => cluster.open(id, { tls: files })));

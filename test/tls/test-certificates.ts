@@ -1,4 +1,4 @@
-/** Certificates that a test makes for itself, in a directory that is removed after it. */
+/** Certificates that a test generates, in a directory that is removed afterwards. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ export const inDays = (days: number) => new Date(Date.now() + days * DAY_MS);
 export const makeAuthority = (name = 'test authority') =>
   issueCertificate({ name, hosts: [], notAfter: inDays(1) });
 
-/** A certificate for this machine, which is valid until `days` from now, and from `since` days from now on. */
+/** A certificate for this machine, valid from `since` days from now until `days` days from now. */
 export function certificateFrom(
   issuer: IssuedCertificate,
   name = 'n1',

@@ -11,7 +11,7 @@ const authority = makeAuthority();
 const failure = (code: string) => Object.assign(new Error('text of OpenSSL'), { code });
 
 describe('a client that does not accept the certificate of the server', () => {
-  /** As Go’s clients say for every fault of a certificate. */
+  /** The alert that Go clients send for any certificate problem. */
   const alert = failure('ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE');
   const reasonFor = (sought: Partial<Record<'servername' | 'localAddress', string>>, cert: string) =>
     explainTlsFailure(alert, { authorizationError: null, ...sought } as unknown as TLSSocket, cert).reason;
@@ -33,7 +33,7 @@ describe('a client that does not accept the certificate of the server', () => {
     expect(reasonFor(sought, cert)).toBe(reason);
   });
 
-  it('may need a name in it, or a newer one', () => {
+  it('may need a certificate with a host name, or one that has not expired', () => {
     const withoutName = issueCertificate({
       name: 'localhost',
       hosts: [],
@@ -49,7 +49,7 @@ describe('a client that does not accept the certificate of the server', () => {
   });
 });
 
-describe('the warnings of refused clients', () => {
+describe('warnings about rejected clients', () => {
   let warnings: string[];
   let refuse: (code: string, address?: string) => void;
   beforeEach(() => {
@@ -60,7 +60,7 @@ describe('the warnings of refused clients', () => {
     return () => void vi.useRealTimers();
   });
 
-  it('come once an hour for each cause, with the number of the others', () => {
+  it('are logged once an hour per cause, with the number of suppressed ones', () => {
     const [none, foreign] = ['ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE', 'UNABLE_TO_VERIFY_LEAF_SIGNATURE'];
     for (const code of [none, none, foreign, none]) refuse(code, '10.0.0.1');
 
@@ -74,14 +74,14 @@ describe('the warnings of refused clients', () => {
     ]);
   });
 
-  it('are limited if a client finds new causes again and again', () => {
+  it('are rate-limited even if a client keeps producing new causes', () => {
     for (let code = 0; code < 1000; code++) refuse(`ERR_SSL_${code}`);
 
     expect(warnings).toHaveLength(50);
   });
 });
 
-it('a certificate that is made here has the shortest lengths, because Go refuses others', () => {
+it('a generated certificate uses minimal DER lengths, because Go rejects any others', () => {
   const names = ['n', 'n'.repeat(60), 'n'.repeat(200)];
 
   const lengths = names.flatMap((name) =>

@@ -1,4 +1,4 @@
-/** The flags for TLS, and the URLs that they need. */
+/** The TLS flags, and the URLs that they require. */
 
 import { describe, expect, it } from 'vitest';
 import { gatherSettings } from '../../runtime/server/command-line/settings/gathered-settings.ts';
@@ -11,8 +11,8 @@ const client = { 'listen-client-urls': 'https://127.0.0.1:2379' };
 const peer = { 'listen-peer-urls': 'https://127.0.0.1:2380' };
 const pair = { 'cert-file': 'a.crt', 'key-file': 'a.key' };
 
-describe('the settings for TLS', () => {
-  it('are those of etcd, from its variables too', () => {
+describe('the TLS settings', () => {
+  it('match etcd’s, including its environment variables', () => {
     const variables = {
       ETCD_LISTEN_CLIENT_URLS: 'https://127.0.0.1:2379',
       ETCD_CERT_FILE: 'a.crt',
@@ -45,12 +45,12 @@ describe('the settings for TLS', () => {
       { ...peer, 'peer-auto-tls': 'yes', name: 'n1', 'initial-cluster': 'n1=https://a:1,n2=http://b:1' },
       'because n2 is at http://b:1: all servers of a cluster use TLS, or none does',
     ],
-  ])('%j are refused with the next step', (flags, words) => {
+  ])('%j are rejected with advice', (flags, words) => {
     expect(() => settingsFrom(flags)).toThrow(words);
   });
 });
 
-describe('the warning of ports without TLS', () => {
+describe('the warning about plaintext ports', () => {
   it.each([
     [{}, null],
     [{ 'listen-client-urls': 'http://localhost:2379,http://[::1]:2379' }, null],

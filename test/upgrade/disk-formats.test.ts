@@ -1,4 +1,6 @@
-/** A rollback stays possible: until the cluster version rises, this build writes what the releases write. */
+/**
+ * A rollback stays possible: until the cluster version is raised, this build writes what the releases write.
+ */
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -132,7 +134,7 @@ it.each(RELEASED_DIRECTORIES)(
   },
 );
 
-it('a host, whose cluster version never rises, writes the same bytes as the release', async () => {
+it('a host, whose cluster version is never raised, writes the same bytes as the release', async () => {
   const directory = newDirectory();
   const files = nodeFileSystem;
   const log = new SharedLog({ ...optionsFor(directory), files, clock: systemClock });
@@ -170,7 +172,7 @@ it.each(RELEASED_STORE_SNAPSHOTS)(
   },
 );
 
-it('commit 81d82b8 reads a directory until its cluster version rises, and then refuses it', async () => {
+it('commit 81d82b8 reads a directory until its cluster version is raised, and then rejects it', async () => {
   const path = await buildReleasedProgram(
     releasedSource,
     newDirectory(),

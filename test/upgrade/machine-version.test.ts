@@ -1,4 +1,4 @@
-/** Programs of two versions form a cluster, and change the meaning of their commands together. */
+/** Two versions of an application form a cluster, and switch the meaning of their commands together. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ import { releasedSource } from './released-source.ts';
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 
-/** From version 2 on, it writes commands in capitals. */
+/** From version 2 on, it records commands in upper case. */
 class Journal implements StateMachine {
   #text = '';
   #version = 1;
@@ -54,10 +54,10 @@ const first = () => ({ stateMachine: new Journal() });
 const second = () => ({ stateMachine: new Journal(), machineVersion: 2 });
 const hasVersion = (version: number) => (node: RaftNode) => node.status().machineVersion === version;
 
-/** A busy machine does not cost the leader its leadership. */
+/** Long enough that the leader keeps its leadership on a busy machine. */
 const timers = { electionTimeoutMs: 2000, heartbeatIntervalMs: 100 };
 
-it('the version rises when the last program is replaced, and at the same command on all servers', async () => {
+it('the version is raised once the last server is upgraded, at the same command on all servers', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
   const old = await Promise.all(['n1', 'n2', 'n3'].map((id) => cluster.open(id, { ...first(), timers })));
   await proposeText(old[0] as RaftNode, 'a');
@@ -76,7 +76,7 @@ it('the version rises when the last program is replaced, and at the same command
   expect(texts).toEqual(['abbbC', 'abbbC', 'abbbC']);
 });
 
-it('after the rise, an earlier program stops with a reason, from the log and from a snapshot', async () => {
+it('once it is raised, an older binary stops with a reason, from the log and from a snapshot', async () => {
   const cluster = await OpenedNodes.prepare(['n1']);
   const node = await cluster.open('n1', second());
   await eventually('the version rises', () => hasVersion(2)(node));
@@ -105,7 +105,7 @@ it('after the rise, an earlier program stops with a reason, from the log and fro
   expect(await proposeText(last, 'b')).toBe('AB');
 });
 
-it('a member with an earlier raftchart holds the version, and cannot open its directory later', async () => {
+it('a member with an older raftchart holds the version back, and later cannot open its data', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-released-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const path = await buildReleasedProgram(releasedSource, directory, 'runtime/node/index.ts');

@@ -1,4 +1,4 @@
-/** Servers of the released version and of the present one form a cluster of real processes. */
+/** Servers of the released version and of the current one form a cluster of real processes. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -38,7 +38,7 @@ async function buildEditedProgram(): Promise<Program> {
   return await import(await bundleProgram(edited.root, 'runtime/node/open-node.ts'));
 }
 
-/** Notes the hints that a server receives. */
+/** Records the hints that a server receives. */
 function noteHints(transport: Transport, hints: Set<unknown>): Transport {
   const start: Transport['start'] = (events) =>
     transport.start({
@@ -64,7 +64,7 @@ async function letLead(next: RaftNode, nodes: readonly RaftNode[]): Promise<void
   }
 }
 
-it('servers with a new field talk to earlier ones, and use it when all are replaced', async () => {
+it('servers with a new field interoperate with older ones, and use it once all are upgraded', async () => {
   const released = new Workshop();
   onTestFinished(() => released.remove());
   const path = await buildReleasedProgram(releasedSource, released.root, 'runtime/node/index.ts');
@@ -74,7 +74,7 @@ it('servers with a new field talk to earlier ones, and use it when all are repla
   const hints = new Set<unknown>();
   const open = async ({ openNode }: Program, id: string, machineVersion: { machineVersion?: number }) => {
     const options = { clusterToken: 'opened nodes', peers: cluster.peers, dataDir: cluster.directoryOf(id) };
-    // A busy machine does not cost the leader its leadership.
+    // Long enough that the leader keeps its leadership on a busy machine.
     const timers = { electionTimeoutMs: 2000, heartbeatIntervalMs: 100 };
     const wrapTransport = (transport: Transport) => noteHints(transport, hints);
     const node = await openNode({

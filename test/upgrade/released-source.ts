@@ -1,4 +1,4 @@
-/** The files of commit 81d82b8 that its programs need. A clone without history lacks the commit itself. */
+/** The files needed to run commit 81d82b8. A shallow clone lacks the commit itself. */
 
 import { fileURLToPath } from 'node:url';
 

@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** The state machine of the program has no state. */
+/** The application's state machine is stateless. */
 const silent = {
   apply: (command: Uint8Array) => command,
   query: (query: Uint8Array) => query,

@@ -27,7 +27,9 @@ import { releasedSource } from './released-source.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-/** A busy machine does not cost the leader its leadership. A single server elects itself sooner. */
+/**
+ * Long enough that the leader keeps its leadership on a busy machine. A single server elects itself sooner.
+ */
 const timersOf = ({ peers }: OpenedNodes) =>
   Object.keys(peers).length < 3 ? {} : { timers: { electionTimeoutMs: 1500, heartbeatIntervalMs: 100 } };
 
@@ -37,7 +39,7 @@ async function serve(cluster: OpenedNodes, id: string) {
   const versions = { machineVersion: 2, machineVersionDelayMs: DAY_MS };
   const node = await cluster.open(id, { stateMachine: machine, ...versions, ...timersOf(cluster) });
   const { requireVersion } = raftBackend(node, machine, 'opened nodes') as Required<EtcdBackend>;
-  /** Tries again without a leader, as the error asks for it. */
+  /** Retries while there is no leader, as the error advises. */
   const raise = async (): Promise<void> => {
     for (let isDone = false; !isDone; ) {
       const failure = await requireVersion(2).catch((thrown: unknown) => thrown);
@@ -113,7 +115,7 @@ it('a cluster that is restored with users begins with the version that has them'
   expect(node.status().machineVersion).toBe(2);
 });
 
-it('a server of commit 81d82b8, or one that is down, is named in the refusal', async () => {
+it('a server of commit 81d82b8, or one that is down, is named in the error', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-released-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const path = await buildReleasedProgram(releasedSource, directory, 'runtime/node/index.ts');

@@ -6,17 +6,17 @@ import type { NodeStatus } from '../../runtime/raft/node-status.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 
 interface Cluster {
-  /** The answers of the other members; null: none. */
+  /** The responses of the other members; null means no response. */
   readonly others: Readonly<Record<string, number | null>>;
   readonly learners?: readonly string[];
   readonly leaderId?: string;
   readonly delayMs?: number;
 }
 
-/** The other programs start so much later than n1. */
+/** The other members start this much later than n1. */
 const JOINED_LATER_MS = 20_000;
 
-/** The versions that n1, whose program supports version 4, has raised within so many seconds. */
+/** The versions that n1, which supports version 4, raises the cluster to within `seconds`. */
 async function raisedBy({ others, learners = [], leaderId = 'n1', delayMs = 0 }: Cluster, seconds = 10) {
   const raised: (readonly [version: number, supporters: readonly string[]])[] = [];
   const clock = new VirtualClock();
@@ -64,11 +64,11 @@ it.each<[string, Cluster]>([
   ['a learner does not answer', { others: { n2: 4, n3: null }, learners: ['n3'] }],
   ['a learner supports only the present version', { others: { n2: 4, n3: 1 }, learners: ['n3'] }],
   ['another server leads', { others: { n2: 4, n3: 4 }, leaderId: 'n2' }],
-])('the version stays while %s', async (_, cluster) => {
+])('the version is unchanged while %s', async (_, cluster) => {
   expect(await raisedBy(cluster)).toEqual({ raised: [], clusterVersion: 1 });
 });
 
-it('with a delay, the version rises when the last program has supported it for that time', async () => {
+it('with a delay, the version is raised once all members have supported it for that long', async () => {
   const cluster = { others: { n2: 4, n3: 4 }, delayMs: 30_000 };
 
   expect((await raisedBy(cluster, 49)).raised).toEqual([]);

@@ -40,7 +40,7 @@ async function run(...words: readonly string[]): Promise<string> {
   return printed;
 }
 
-it('raftchart upgrade shows the version, holds the next one back, and raises it', async () => {
+it('raftchart upgrade shows the version, puts the next one on hold, and raises it', async () => {
   const cluster = await OpenedNodes.prepare(['n1']);
   const endpoint = await serve(cluster);
 
@@ -68,7 +68,7 @@ it('raftchart upgrade shows the version, holds the next one back, and raises it'
   expect(metrics).toContain('\nraftchart_supported_version{bound="last"} 3\n');
 });
 
-it('raftchart upgrade says which server it could not ask', async () => {
+it('raftchart upgrade says which server it could not reach', async () => {
   const silent = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   onTestFinished(() => void silent.close());
   await once(silent, 'listening');
@@ -85,7 +85,7 @@ const lastLine = (...members: readonly Partial<Report['members'][number]>[]) => 
   return linesOf({ version: 1, supported: 2, delayMs: DAY_MS, members: named }).at(-1);
 };
 
-it('the next version names the servers that must change first', () => {
+it('the next version names the servers that must be upgraded first', () => {
   expect(lastLine({}, { supported: 1, build: null }, { supported: 0, build: null })).toBe(
     'For version 2, replace the program of n2, and start n3.',
   );

@@ -32,8 +32,8 @@ export function describeFullDisk(name: string, makeHarness: () => SnapshotHarnes
     await storage.write(voting(vote(4, 'n2'), entries(1, 12)));
   });
 
-  describe(`${name} without room`, () => {
-    /** Writes entries until the disk is full. Returns the number of entries, and the refused batch. */
+  describe(`${name} on a full disk`, () => {
+    /** Writes entries until the disk is full. Returns the number of entries, and the rejected batch. */
     async function fill(): Promise<{ readonly count: number; readonly batch: ReturnType<typeof saving> }> {
       for (let index = 13; ; index += 3) {
         const batch = saving(entries(index, 3, { bytes: 700 }));
@@ -46,7 +46,7 @@ export function describeFullDisk(name: string, makeHarness: () => SnapshotHarnes
 
     const all = (count: number) => [...texts(1, 12), ...entries(13, count, { bytes: 700 }).map(legibleEntry)];
 
-    it('keeps all acknowledged entries, can still save votes, and goes on when there is space', async () => {
+    it('keeps all acknowledged entries, can still save votes, and resumes when there is space', async () => {
       harness.setFull(true);
       const { count, batch } = await fill();
 
@@ -65,7 +65,7 @@ export function describeFullDisk(name: string, makeHarness: () => SnapshotHarnes
       await storage.close();
     });
 
-    it('saves the term and vote of a batch whose entries it refuses', async () => {
+    it('saves the term and vote of a batch whose entries it rejects', async () => {
       harness.setFull(true);
       const { count, batch } = await fill();
 
@@ -87,7 +87,7 @@ export function describeFullDisk(name: string, makeHarness: () => SnapshotHarnes
       await storage.close();
     });
 
-    it('refuses a batch that is larger than the allocated space, and keeps no part of it', async () => {
+    it('rejects a batch that is larger than the allocated space, and keeps no part of it', async () => {
       harness.setFull(true);
       const large = saving(entries(13, 30, { bytes: 5000 }));
 
@@ -100,7 +100,7 @@ export function describeFullDisk(name: string, makeHarness: () => SnapshotHarnes
       await storage.close();
     });
 
-    it('refuses a snapshot, keeps the present one, frees the space, and accepts one later', async () => {
+    it('rejects a snapshot, keeps the current one, frees the space, and accepts one later', async () => {
       await takeSnapshot(storage, mark(3, 1), snapshotData(1000));
       const writer = storage.createSnapshot(mark(9, 1));
       await writer.append(snapshotData(300_000));

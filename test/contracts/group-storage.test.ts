@@ -1,4 +1,4 @@
-/** The storage of a group keeps the contract of a storage while another group uses the same log. */
+/** A group's storage satisfies the storage contract while another group uses the same shared log. */
 
 import { createPeerCodec } from '../../generated/messages/peer-codec.ts';
 import { GroupStorage } from '../../runtime/node/storage/shared-log/group-storage.ts';

@@ -1,16 +1,16 @@
-/** A disk for tests of snapshots, and its contents after a restart. */
+/** A disk for snapshot tests, and its contents after a restart. */
 
 import { createHash } from 'node:crypto';
 import type { Storage } from '../../runtime/raft/storage/storage.ts';
 import { legibleEntry, wholeSnapshot } from '../storage/entries.ts';
 import type { StorageHarness } from './storage.contract.ts';
 
-/** Snapshots are compared by digest: the difference between two large ones is not readable. */
+/** Snapshots are compared by digest, because a diff of two large ones is unreadable. */
 export const digestOf = (data: Uint8Array) => createHash('sha256').update(data).digest('hex');
 
 /** A disk that can be made full. */
 export interface SnapshotHarness extends StorageHarness {
-  /** True: no file can grow from now on. */
+  /** If true, no file can grow from now on. */
   setFull(isFull: boolean): void;
   /** As afterCrash; later calls use the restarted server. */
   restart(): Storage;

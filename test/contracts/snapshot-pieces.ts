@@ -1,11 +1,11 @@
-/** Reads complete snapshots, cuts them into other pieces, and restores machines from them. */
+/** Reads whole snapshots, splits them into different chunks, and restores state machines from them. */
 import fc from 'fast-check';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../../runtime/raft/state-machine.ts';
 
 /** A state machine with snapshots. */
 export type Snapshotting = StateMachine & Required<Pick<StateMachine, 'snapshot' | 'restore'>>;
 
-/** Joins the remaining pieces, and closes the snapshot. */
+/** Concatenates the remaining chunks, and closes the snapshot. */
 export function wholeOf(source: SnapshotSource): Uint8Array {
   const pieces: Uint8Array[] = [];
   for (let piece = source.next(); piece !== null; piece = source.next()) pieces.push(piece);
@@ -13,7 +13,7 @@ export function wholeOf(source: SnapshotSource): Uint8Array {
   return Uint8Array.from(Buffer.concat(pieces));
 }
 
-/** The positions of the cuts, as fractions of the length. */
+/** The split positions, as fractions of the length. */
 export const anyCuts = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 12 });
 
 export function cutAt(whole: Uint8Array, cuts: readonly number[]): Uint8Array[] {
@@ -26,7 +26,7 @@ export function writeAll(sink: SnapshotSink, pieces: readonly Uint8Array[]): voi
   sink.finish();
 }
 
-/** The error of a restore from these pieces, or null. */
+/** The error of a restore from these chunks, or null. */
 export function refusalOf(machine: Snapshotting, pieces: readonly Uint8Array[]): unknown {
   try {
     writeAll(machine.restore(), pieces);

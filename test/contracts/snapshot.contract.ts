@@ -50,7 +50,7 @@ export function describeSnapshots(name: string, makeHarness: () => SnapshotHarne
       await storage.close();
     });
 
-    it('returns any part of the bytes, none at the end, and at most 1 MiB', async () => {
+    it('returns any byte range of at most 1 MiB, and nothing at the end', async () => {
       const data = snapshotData(1_300_000);
       await takeSnapshot(storage, mark(5, 1), data);
 
@@ -78,7 +78,7 @@ export function describeSnapshots(name: string, makeHarness: () => SnapshotHarne
       await storage.close();
     });
 
-    it('keeps the present snapshot until the next one is committed, and writes the log meanwhile', async () => {
+    it('keeps the current snapshot until the next is committed, and writes the log meanwhile', async () => {
       await takeSnapshot(storage, mark(3, 1), snapshotData(1000, 1));
       const writer = storage.createSnapshot(mark(8, 1));
       await writer.append(snapshotData(300_000, 2));
@@ -106,7 +106,7 @@ export function describeSnapshots(name: string, makeHarness: () => SnapshotHarne
       await storage.close();
     });
 
-    it('refuses a snapshot that is not newer than the present one, and keeps the present one', async () => {
+    it('rejects a snapshot that is not newer than the current one, and keeps the current one', async () => {
       await takeSnapshot(storage, mark(8, 1), snapshotData(20));
 
       for (const index of [8, 7])
@@ -130,7 +130,7 @@ export function describeSnapshots(name: string, makeHarness: () => SnapshotHarne
     });
   });
 
-  describe(`${name} with a log that begins later`, () => {
+  describe(`${name} with a compacted log`, () => {
     it('keeps the later entries, and accepts new ones', async () => {
       await takeSnapshot(storage, mark(9, 1), snapshotData(20));
 
@@ -192,7 +192,7 @@ export function describeSnapshots(name: string, makeHarness: () => SnapshotHarne
       });
     });
 
-    it('keeps its contents if the log begins later many times, each time with another snapshot', async () => {
+    it('keeps its contents through many compactions, each with a new snapshot', async () => {
       let index = 12;
       for (let round = 1; round <= 6; round += 1) {
         index += 50;
@@ -218,7 +218,7 @@ export function describeSnapshots(name: string, makeHarness: () => SnapshotHarne
         batch: starting(5, 1, { keepsRest: true, entries: entries(5, 1) }),
       },
       { text: 'an entry leaves a gap', batch: starting(5, 1, { keepsRest: false, entries: entries(7, 1) }) },
-    ])('is refused as a broken invariant if $text', async ({ text, batch }) => {
+    ])('is rejected as an invariant violation if $text', async ({ text, batch }) => {
       await takeSnapshot(storage, mark(text.includes('reach the') ? 20 : 5, 1), snapshotData(20));
 
       await expect((async () => storage.write(batch))()).rejects.toBeInstanceOf(BrokenInvariantError);

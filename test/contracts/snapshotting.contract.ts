@@ -22,7 +22,7 @@ export function describeSnapshotting(
   };
 
   describe(`${name} as a state machine that can be compacted`, () => {
-    it('a restored machine answers all later requests as the original does (§7)', () => {
+    it('a restored machine responds to all later requests as the original does (§7)', () => {
       fc.assert(
         fc.property(commands, commands, anyCuts, (before, later, cuts) => {
           const original = machineAfter(before);
@@ -38,7 +38,7 @@ export function describeSnapshotting(
       );
     });
 
-    it('a snapshot has the state at its beginning, whatever is applied before its pieces are read', () => {
+    it('a snapshot captures the state at its start, whatever is applied before its chunks are read', () => {
       fc.assert(
         fc.property(commands, commands, commands, (before, meanwhile, later) => {
           const machine = machineAfter(before);
@@ -65,7 +65,7 @@ export function describeSnapshotting(
       expect(new Set(pictures).size).toBeGreaterThan(1);
     });
 
-    it('a snapshot has no more pieces after its end, and after it is closed', () => {
+    it('a snapshot returns no more chunks after its end, or after it is closed', () => {
       const machine = create();
       const [read, closed] = [machine.snapshot(), machine.snapshot()];
 
@@ -96,7 +96,7 @@ export function describeSnapshotting(
       );
     });
 
-    it('pieces may be overwritten after they were written', () => {
+    it('a chunk’s buffer may be reused after it was written', () => {
       fc.assert(
         fc.property(commands, anyCuts, (commands, cuts) => {
           const [machine, source] = [create(), machineAfter(commands)];
@@ -116,7 +116,7 @@ export function describeSnapshotting(
     it.each([
       ['abandoned', (sink: ReturnType<Snapshotting['restore']>) => sink.abandon()],
       ['refused', (sink: ReturnType<Snapshotting['restore']>) => expect(() => sink.finish()).toThrow()],
-    ])('a restoration that is %s in the middle leaves the old state, and takes nothing more', (_, end) => {
+    ])('a restore that is %s midway keeps the old state, and accepts no more chunks', (_, end) => {
       const [history = [], other = []] = fc.sample(fc.array(command, { minLength: 30 }), {
         numRuns: 2,
         seed: 1,
@@ -135,7 +135,7 @@ export function describeSnapshotting(
       expect(wholeOf(machine.snapshot())).toEqual(before);
     });
 
-    it('a damaged snapshot is refused with a DamagedSnapshotError, and the machine keeps its state', () => {
+    it('a damaged snapshot is rejected with a DamagedSnapshotError, and the machine keeps its state', () => {
       const damage = fc.record({
         kind: fc.constantFrom('flip', 'truncate', 'extend', 'exchange'),
         at: fc.double({ min: 0, max: 0.999, noNaN: true }),

@@ -7,7 +7,7 @@ export interface StateMachineHarness {
   create(): StateMachine;
   /** Valid commands, some of which change the state. */
   readonly command: fc.Arbitrary<Uint8Array>;
-  /** A query whose answer contains the whole state. */
+  /** A query whose response contains the whole state. */
   readonly wholeState: Uint8Array;
 }
 
@@ -20,7 +20,7 @@ export function describeStateMachine(
   });
 
   describe(`${name} as a state machine`, () => {
-    it('the same commands give the same answers and the same state on every server (§2)', () => {
+    it('the same commands produce the same responses and the same state on every server (§2)', () => {
       fc.assert(
         fc.property(commands, (commands) => {
           const [one, other] = [create(), create()];
@@ -56,7 +56,7 @@ export function describeStateMachine(
       );
     });
 
-    it('a command may be overwritten after it was applied', () => {
+    it('a command’s buffer may be reused after it was applied', () => {
       fc.assert(
         fc.property(commands, (commands) => {
           const [machine, undisturbed] = [create(), create()];
@@ -73,7 +73,7 @@ export function describeStateMachine(
       );
     });
 
-    it('an answer does not change, whatever is requested later', () => {
+    it('a response is not modified by later requests', () => {
       fc.assert(
         fc.property(commands, (commands) => {
           const machine = create();

@@ -54,7 +54,7 @@ export function describeStorage(name: string, makeHarness: () => StorageHarness)
       await storage.close();
     });
 
-    it('a term and vote alone leave the log, and entries alone leave the term and vote', async () => {
+    it('saving only the term and vote leaves the log unchanged, and vice versa', async () => {
       await storage.open();
       await storage.write({ termAndVote: vote(1, 'n1'), logStart: null, entries: [] });
 
@@ -87,7 +87,7 @@ export function describeStorage(name: string, makeHarness: () => StorageHarness)
       await storage.close();
     });
 
-    it('the orders of one batch take effect in their order', async () => {
+    it('the appends of one batch are applied in order', async () => {
       await storage.open();
       const orders = [entries(1, 4), [entry(3, 2), entry(4, 2)], [], [entry(4, 3)], [entry(5, 3)]];
 
@@ -98,7 +98,7 @@ export function describeStorage(name: string, makeHarness: () => StorageHarness)
       await storage.close();
     });
 
-    it('a later order of one batch may replace everything that an earlier one had', async () => {
+    it('a later append in a batch may overwrite all entries of an earlier one', async () => {
       await storage.open();
       await storage.write({ termAndVote: vote(3, null), logStart: null, entries: [entries(1, 6)] });
 
@@ -108,7 +108,7 @@ export function describeStorage(name: string, makeHarness: () => StorageHarness)
       await storage.close();
     });
 
-    it('a gap in the log is refused as a broken invariant', async () => {
+    it('a gap in the log is rejected as an invariant violation', async () => {
       await storage.open();
       await storage.write({ termAndVote: vote(1, null), logStart: null, entries: [entries(1, 2)] });
 
@@ -176,7 +176,7 @@ const plannedWrite = fc.record({
   ),
 });
 
-/** The present term and the terms along the log never decrease. */
+/** Neither the current term nor the terms along the log ever decrease. */
 function batchFor(model: Model, planned: PlannedWrite): SaveBatch {
   const currentTerm = Math.max(1, model.currentTerm + (planned.term ?? 0));
   let length = model.log.length;

@@ -5,9 +5,9 @@ import type { Transport } from '../../runtime/raft/transport/transport.ts';
 import type { NodeId } from '../../spec/vocabulary.ts';
 import { append, Listener, n1, n2, n3, vote } from '../transport/messages.ts';
 
-/** Three servers, n1 to n3, that have each other in their lists. */
+/** Three servers, n1 to n3, that have each other as peers. */
 export interface TransportHarness {
-  /** Starts a transport for the server, also after its previous one was stopped. */
+  /** Starts a transport for the server, even after its previous one was stopped. */
   join(id: NodeId, listener: Listener): Promise<Transport>;
   /** The address of the server; empty if the transport finds it by itself. */
   addressOf(id: NodeId): string;
@@ -74,16 +74,16 @@ export function describeTransport(name: string, makeHarness: () => TransportHarn
     describe('carrying messages', () => describeCarrying(access));
     describe('carrying large messages', () => describeBulk(access));
     describe('losing servers', () => describeLoss(access));
-    describe('other members', () => describeMembers(access));
+    describe('membership changes', () => describeMembers(access));
   });
 }
 
-/** The servers of the present test. */
+/** The servers of the current test. */
 interface Access {
   readonly listener: (id: NodeId) => Listener;
   readonly transport: (id: NodeId) => Transport;
   readonly join: (id: NodeId) => Promise<void>;
-  /** Sets the list of members of a server. */
+  /** Sets the peer list of a server. */
   readonly setPeers: (id: NodeId, peers: readonly NodeId[]) => void;
 }
 
@@ -199,7 +199,7 @@ function describeMembers({ listener, transport, setPeers }: Access): void {
     transport(from).flush();
   };
 
-  it('two servers are disconnected if neither has the other in its list', async () => {
+  it('two servers are disconnected if neither lists the other as a peer', async () => {
     setPeers(n1, [n1, n2]);
     setPeers(n3, []);
     await Promise.all([listener(n1).sees(n3, false), listener(n3).sees(n1, false)]);
@@ -213,7 +213,7 @@ function describeMembers({ listener, transport, setPeers }: Access): void {
     expect(listener(n3).messages).toEqual([]);
   });
 
-  it('a server that is not in the lists of others can send and get answers while it has them in its list (§4.2.3)', async () => {
+  it('a server that its peers do not list can still send to them and get responses (§4.2.3)', async () => {
     setPeers(n1, [n1, n2]);
 
     say(n3, n1, 1);
@@ -225,7 +225,7 @@ function describeMembers({ listener, transport, setPeers }: Access): void {
     expect(listener(n3).messages).toEqual([vote(n1, 2)]);
   });
 
-  it('a server with an empty list can answer servers that have it in their lists (§4.2.1)', async () => {
+  it('a server without peers can respond to servers that list it as a peer (§4.2.1)', async () => {
     setPeers(n3, []);
 
     say(n1, n3, 1);
@@ -236,7 +236,7 @@ function describeMembers({ listener, transport, setPeers }: Access): void {
     expect(listener(n1).messages).toEqual([vote(n3, 2)]);
   });
 
-  it('a member is connected again when it is back in the list', async () => {
+  it('a member is reconnected when it is listed as a peer again', async () => {
     setPeers(n3, []);
     setPeers(n1, [n1, n2]);
     await listener(n1).sees(n3, false);

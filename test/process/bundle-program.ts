@@ -26,7 +26,7 @@ const options: BuildOptions = { bundle: true, platform: 'node', format: 'cjs', l
 const asText = (values: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, JSON.stringify(value)]));
 
-/** Each project of vitest that starts servers runs this file, in the same process. */
+/** Each vitest project that starts servers runs this file, all in the same process. */
 const shared = globalThis as { bundledProgram?: Promise<void> };
 
 export function setup(): Promise<void> {
@@ -52,11 +52,11 @@ async function bundleProgram(): Promise<void> {
     outfile: PROGRAM,
     define: asText({ programPath }),
   });
-  // The second list is that of the torture test.
+  // The second set of flags is the torture test's.
   await Promise.all([[], ['--expose-gc']].map(recordCodeCache));
 }
 
-/** Starts a server, so that the cache has the functions that servers need. */
+/** Starts a server, so that the code cache contains the functions that servers need. */
 async function recordCodeCache(execArgv: string[]): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-bundle-'));
   const members = membersFrom(await freePortRun(2), serverNames(1));

@@ -1,4 +1,4 @@
-/** As tools/command-line/main.ts, but without a top-level `await`, which needs a module. */
+/** Like tools/command-line/main.ts, but without the top-level `await`, which requires an ES module. */
 
 import { exitOnBugs, reportFailure } from '../../runtime/server/command-line/command-errors.ts';
 import { runCommandLine } from '../../tools/command-line/program.ts';

@@ -1,4 +1,6 @@
-/** Runs the clients of the torture test against other clusters, with no deadline but that for a hang. */
+/**
+ * Runs the torture test's clients against other clusters. The only deadline is the one that detects a hang.
+ */
 
 import { expect, onTestFinished } from 'vitest';
 import { Clients } from '../../tools/processes/torture/clients.ts';
@@ -15,7 +17,7 @@ export class CheckedLoad {
   readonly #cluster: Cluster;
   readonly #clients: Clients;
 
-  /** Starts clients that put, get and delete keys at the servers that are up, almost without pauses. */
+  /** Starts clients that put, get and delete keys on the running servers, almost without pauses. */
   constructor(cluster: Cluster, names: readonly string[]) {
     this.#cluster = cluster;
     this.#clients = new Clients({
@@ -35,7 +37,7 @@ export class CheckedLoad {
     this.#clients.start();
   }
 
-  /** Waits until this many puts that are sent from now on have been acknowledged. */
+  /** Waits until `count` puts sent from now on have been acknowledged. */
   awaitPuts(count: number): Promise<void> {
     return this.#clients.awaitPuts(count, HUNG_MS);
   }

@@ -16,7 +16,7 @@ beforeEach(async ({ task }) => {
 });
 afterEach(() => cluster.destroy());
 
-/** Starts the cluster, and writes until there is something to damage. */
+/** Starts the cluster, and writes until there is enough log to corrupt. */
 async function loadedCluster(): Promise<CheckedLoad> {
   await cluster.start();
   const load = new CheckedLoad(cluster, cluster.names);
@@ -41,7 +41,7 @@ test('a server refuses to start with a flipped bit in its log, and the other two
   await load.expectIntactAt(cluster.othersThan(name));
 });
 
-test('a leader starts with the torn tail of a write that it alone had', async () => {
+test('a leader starts with a torn tail from a write that it never replicated', async () => {
   const load = await loadedCluster();
   await load.stop();
   const name = await leaderWithOwnWrite();
@@ -57,7 +57,7 @@ test('a leader starts with the torn tail of a write that it alone had', async ()
 
 /**
  * Pauses the followers, and writes more to the leader than `truncateTail` removes. On a busy machine, the
- * leader can lose its role before that. Then the next one is tried.
+ * leader may be deposed first, in which case the next leader is tried.
  */
 async function leaderWithOwnWrite(): Promise<string> {
   for (let attempt = 1; ; attempt += 1) {

@@ -20,7 +20,7 @@ function askAt(address: string, clusterId: string): Promise<Uint8Array> {
   });
 }
 
-it('openNode takes `joins` for `joinExisting`', async () => {
+it('openNode accepts `joins` as an alias of `joinExisting`', async () => {
   const cluster = await OpenedNodes.prepare(['n1']);
 
   const node = await cluster.open('n1', { joins: true });
@@ -28,14 +28,14 @@ it('openNode takes `joins` for `joinExisting`', async () => {
   expect(node.status().configuration.voters).toEqual([]);
 });
 
-it('openNode takes `onQuestion` for `onPeerQuery`', async () => {
+it('openNode accepts `onQuestion` as an alias of `onPeerQuery`', async () => {
   const cluster = await OpenedNodes.prepare(['n1']);
   await cluster.open('n1', { onQuestion: echo });
 
   expect(await askAt(cluster.peers.n1 as string, 'opened nodes')).toEqual(Uint8Array.of(7));
 });
 
-it('openNode takes `overTransport` for `wrapTransport`, and prefers the current name', async () => {
+it('openNode accepts `overTransport` as an alias of `wrapTransport`, which takes precedence', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2']);
   const wrappers: string[] = [];
   const wrapper = (name: string) => (transport: TcpTransport) => {
@@ -51,7 +51,7 @@ it('openNode takes `overTransport` for `wrapTransport`, and prefers the current 
   expect(wrappers).toEqual(['old', 'new']);
 });
 
-it('TcpTransport takes `onQuestion` for `onPeerQuery`, and `founders` for `initialVotersId`', async () => {
+it('TcpTransport accepts `onQuestion` for `onPeerQuery`, and `founders` for `initialVotersId`', async () => {
   const [n1, n2] = ['n1', 'n2'] as NodeId[] as [NodeId, NodeId];
   const problems: string[] = [];
   const shared = { clusterId: 'test', clock: systemClock, random: Math.random, onQuestion: echo };

@@ -19,10 +19,10 @@ const JUDGE_MS = HUNG_MS;
 
 export class DiskedCluster {
   readonly clients: Clients;
-  /** Waits for each response, unlike the gateway of the clients. */
+  /** Waits for each response, unlike the gateway that the load clients use. */
   readonly gateway = new Gateway(HUNG_MS);
   readonly servers: readonly TortureServer[];
-  /** Sentences about servers that have exited although their disks worked. */
+  /** Messages about servers that exited although their disks worked. */
   readonly unexpectedExits: string[];
   readonly #cluster: TortureCluster;
   readonly #directory: string;
@@ -85,7 +85,7 @@ export class DiskedCluster {
     return eventually('a server leads', () => this.servers.find(({ name }) => name === this.#cluster.leader));
   }
 
-  /** The one of the other two that both follow, if there is one. */
+  /** The leader that the other two servers agree on, if it is one of them. */
   leaderBesides(former: TortureServer): TortureServer | undefined {
     const others = this.servers.filter((server) => server !== former);
     return others.find(({ name }) => others.every(({ leaderId }) => leaderId === name));
@@ -96,7 +96,7 @@ export class DiskedCluster {
     return eventually(`the others than ${former.name} follow one of them`, () => this.leaderBesides(former));
   }
 
-  /** Waits for this many more successful calls of the clients. */
+  /** Waits for `count` more successful client calls. */
   async progress(count: number): Promise<void> {
     const goal = this.clients.counts.ok + count;
     await eventually(`${count} more calls succeed`, () => this.clients.counts.ok >= goal);

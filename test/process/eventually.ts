@@ -34,8 +34,8 @@ export async function eventually<Found>(
 const UNAVAILABLE = /etcdserver: (no leader|request timed out)/;
 
 /**
- * Repeats a call while the cluster is unavailable, as clients of etcd do: on a busy machine, an election can
- * happen at any time. Any other error rejects. The call must be safe to repeat.
+ * Retries a call while the cluster is unavailable, as etcd clients do: on a busy machine, an election can
+ * happen at any time. Any other error rejects. The call must be idempotent.
  */
 export async function whenAvailable<Result>(call: () => Promise<Result>): Promise<Result> {
   for (const end = performance.now() + HUNG_MS; ; await pollPause()) {

@@ -1,4 +1,4 @@
-/** A client that uses only one follower finds all of its writes there. */
+/** Read-your-writes for a client that uses only one follower. */
 
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { keysBelow, putForSure, putKey, valueHere } from './gateway-client.ts';
@@ -16,7 +16,7 @@ async function followerEndpoint(): Promise<string> {
   return cluster.endpointOf(follower as string);
 }
 
-test('a put through a follower is in the follower’s own store when it is answered (thesis §6.2)', async () => {
+test('a put through a follower is in that follower’s store once acknowledged (thesis §6.2)', async () => {
   const endpoint = await followerEndpoint();
   const stale: string[] = [];
 
@@ -32,7 +32,7 @@ test('a put through a follower is in the follower’s own store when it is answe
   expect(stale).toEqual([]);
 });
 
-test('a follower answers a linearizable range of more than 8 MiB (thesis §6.4)', async () => {
+test('a follower serves a linearizable range of more than 8 MiB (thesis §6.4)', async () => {
   const endpoint = await followerEndpoint();
   const value = 'x'.repeat(1024 * 1024);
   for (let count = 1; count <= 9; count += 1) await putForSure(endpoint, `large/${count}`, value);

@@ -1,4 +1,4 @@
-/** A program makes a new cluster of the one server that is left (`forceNewCluster`). */
+/** An application forces a new cluster from the only surviving server (`forceNewCluster`). */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,7 +43,7 @@ async function join4And5(cluster: OpenedNodes, running: readonly RaftNode[]): Pr
 const membersOf = (node: RaftNode): readonly string[] =>
   node.status().configuration.addresses.map(({ id }) => id);
 
-describe('a new cluster that was forced', () => {
+describe('a forced new cluster', () => {
   it('has all commands, grows again, and needs no option at later starts', async () => {
     const cluster = await stoppedTrio();
 
@@ -60,7 +60,7 @@ describe('a new cluster that was forced', () => {
     expect(await readText(fifth as RaftNode)).toBe('first second third');
   });
 
-  it('refuses the servers that were given up, even if they elect a leader', async () => {
+  it('rejects the abandoned servers, even if they elect a leader', async () => {
     const cluster = await stoppedTrio();
     const forced = await openOne(cluster, 'n1', { forceNewCluster: true });
     await proposeOnce(forced, 'second');
@@ -77,7 +77,7 @@ describe('a new cluster that was forced', () => {
     expect(membersOf(again)).toEqual(['n1']);
   });
 
-  it('also refuses former members that had joined later', async () => {
+  it('also rejects former members that had joined later', async () => {
     const cluster = await stoppedTrio();
     const nodes = await Promise.all(['n1', 'n2', 'n3'].map((id) => openOne(cluster, id)));
     await proposeOnce(nodes[0] as RaftNode, 'second');
@@ -109,7 +109,7 @@ it('a server that has joined later can become the new cluster, too', async () =>
 });
 
 describe('the option forceNewCluster', () => {
-  it('is refused while a majority runs, or without data', async () => {
+  it('is rejected while a majority runs, or without data', async () => {
     const cluster = await stoppedTrio();
     const running = await openOne(cluster, 'n2');
 
@@ -123,7 +123,7 @@ describe('the option forceNewCluster', () => {
     expect(membersOf(running)).toEqual(['n1', 'n2', 'n3']);
   });
 
-  it('takes effect once if it is left at later starts, so that new members are kept', async () => {
+  it('takes effect only once if it stays set on later starts, so that new members are kept', async () => {
     const cluster = await stoppedTrio();
     const forced = await openOne(cluster, 'n1', { forceNewCluster: true });
     const joined = await join4And5(cluster, [forced]);
@@ -160,6 +160,6 @@ describe('the option forceNewCluster', () => {
   );
 });
 
-it('servers with data are found by the query that a joining server sends, too', () => {
+it('servers with data are also found by the query that a joining server sends', () => {
   expect(Buffer.from(encodePeerQuery({ ask: 'hasBegun' })).toString()).toBe(HAS_BEGUN);
 });

@@ -9,7 +9,7 @@ import { eventually } from './eventually.ts';
 import { valueAt } from './gateway-client.ts';
 
 const MIB = 1024 * 1024;
-/** A server has two segments: the current one, and the next one, which is prepared ahead. */
+/** A server has two segments: the current one, and the next one, which is preallocated. */
 const SEGMENT_BYTES = 16 * MIB;
 const DISK_BYTES = 5 * SEGMENT_BYTES;
 /** Leaves less space than a third segment needs. */
@@ -29,7 +29,7 @@ interface SmallDisk {
   readonly freeSpace: () => void;
   /** The number of large values that fill the disk. */
   readonly valueCount: number;
-  /** Valid errors for a put to a server that has stopped itself. Empty if it must not do this. */
+  /** Valid errors for a put to a server that has stopped itself. Empty if the server must not stop. */
   readonly stopErrors: readonly string[];
 }
 
@@ -61,9 +61,9 @@ const mounted: Prepare = (cluster, { skip }) => {
 };
 
 /**
- * Puts large values through the server, even if it no longer leads, and waits for each answer. Returns the
- * keys that were acknowledged. A put that is refused during an election takes no space, so the puts go on
- * until another server leads.
+ * Puts large values through the server, even if it is no longer the leader, and waits for each response.
+ * Returns the acknowledged keys. A put that is rejected during an election takes no space, so the puts
+ * continue until another server is the leader.
  */
 async function fillUp(cluster: DiskedCluster, server: TortureServer, disk: SmallDisk) {
   const stored: string[] = [];
@@ -82,7 +82,7 @@ describe.each([
   { name: 'simulated', prepare: simulated },
   { name: 'mounted', prepare: mounted },
 ])('a leader with a full disk ($name)', ({ prepare }) => {
-  it('is replaced by another server, loses nothing, and catches up when it has free space (thesis §10.2.1)', async (context) => {
+  it('is replaced, loses nothing, and catches up once it has space (thesis §10.2.1)', async (context) => {
     const cluster = await DiskedCluster.prepare();
     const diskOf = prepare(cluster, context);
     await cluster.start();

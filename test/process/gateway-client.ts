@@ -1,4 +1,4 @@
-/** Calls the JSON gateway of one server, and tells from the answer whether a put took effect. */
+/** Calls the JSON gateway of one server, and determines the outcome of a put from the response. */
 
 import { REFUSALS, type StoredKey } from '../../tools/processes/torture/gateway.ts';
 import { HUNG_MS, pollPause, whenAvailable } from './eventually.ts';
@@ -29,7 +29,7 @@ export async function putKey(
 }
 
 /**
- * Repeats a put until it is acknowledged, because an election, which can happen at any time on a busy
+ * Retries a put until it is acknowledged, because an election, which can happen at any time on a busy
  * machine, leaves its outcome unknown.
  */
 export async function putForSure(
@@ -59,7 +59,7 @@ export function valueAt(endpoint: string, key: string): Promise<string | null> {
   return whenAvailable(() => storedValue(endpoint, key, false));
 }
 
-/** The value of a key in the applied data of this server, which may be older. */
+/** The value of a key in this server's applied state, which may be stale. */
 export function valueHere(endpoint: string, key: string): Promise<string | null> {
   return storedValue(endpoint, key, true);
 }

@@ -1,4 +1,4 @@
-/** A cluster grows from one server to seven and shrinks back, while clients write at all of them (§6). */
+/** A cluster grows from one server to seven and shrinks back, while clients write to all of them (§6). */
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { CheckedLoad } from './checked-load.ts';
@@ -22,7 +22,7 @@ async function growToSeven(load: CheckedLoad): Promise<void> {
   }
 }
 
-/** Removes the leader again and again. Returns the remaining server. */
+/** Removes the leader repeatedly. Returns the remaining server. */
 async function shrinkToOne(load: CheckedLoad): Promise<string> {
   let left = names;
   while (left.length > 1) {

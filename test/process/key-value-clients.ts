@@ -1,4 +1,4 @@
-/** Popular clients of etcd, each with the same few calls on one endpoint. */
+/** Popular etcd clients behind one small interface, each connected to one endpoint. */
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

@@ -1,6 +1,6 @@
 /**
  * Three real server processes, whose leader is killed under load. On a busy machine an election can happen at
- * any time, so any call may fail: only acknowledged calls are counted, and the history decides.
+ * any time, so any call may fail. Only acknowledged calls are counted, and the history is checked.
  */
 
 import { expect, onTestFinished, test } from 'vitest';

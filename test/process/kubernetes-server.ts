@@ -1,4 +1,4 @@
-/** The API server of Kubernetes, which stores its objects in a cluster of raftchart. */
+/** A Kubernetes API server that stores its objects in a raftchart cluster. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
@@ -33,7 +33,7 @@ export class KubernetesServer {
   #port = 0;
   #process: ChildProcess | undefined;
 
-  /** Resolves when it is ready. Rejects with its output if it ends before. */
+  /** Resolves when it is ready. Rejects with its output if it exits first. */
   async start(endpoints: readonly string[]): Promise<void> {
     this.#port = await freePortRun(1);
     await Promise.race([this.#run(endpoints), this.#isReady()]);
@@ -53,8 +53,8 @@ export class KubernetesServer {
   }
 
   /**
-   * As `send`, but repeats the request after a server error, which an election can cause at any time.
-   * `isRepeated` says that an earlier attempt may have taken effect.
+   * Like `send`, but retries after a server error, which an election can cause at any time. `isRepeated`
+   * means that an earlier attempt may have taken effect.
    */
   async insist(
     method: string,
@@ -69,7 +69,7 @@ export class KubernetesServer {
     }
   }
 
-  /** The changes after a version, as Kubernetes passes them on. */
+  /** The watch events after a resource version, as Kubernetes delivers them. */
   async *changes(path: string, resourceVersion: string): AsyncGenerator<KubernetesObject> {
     const response = await this.#request('GET', `${path}?watch=1&resourceVersion=${resourceVersion}`);
     try {

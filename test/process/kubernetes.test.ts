@@ -1,4 +1,4 @@
-/** Kubernetes works with raftchart instead of etcd, also while servers are killed. */
+/** Kubernetes works with raftchart instead of etcd, even while servers are killed. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ const configMap = (name: string, data = '0', resourceVersion = '') => ({
   ...{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, resourceVersion }, data: { data } },
 });
 
-/** The first changes that a client of Kubernetes sees, as `name @revision`. */
+/** The first changes that a Kubernetes client sees, as `name @revision`. */
 async function firstNames(changes: AsyncIterable<KubernetesObject>, count: number): Promise<string[]> {
   const names: string[] = [];
   for await (const { metadata } of changes) {
@@ -39,7 +39,7 @@ async function firstNames(changes: AsyncIterable<KubernetesObject>, count: numbe
   return names;
 }
 
-test('Kubernetes keeps its objects and follows their changes while leaders are killed', async () => {
+test('Kubernetes keeps its objects and watches their changes while leaders are killed', async () => {
   const list = async () => JSON.parse((await kubernetes.insist('GET', CONFIG_MAPS)).body);
   const { metadata, items: before } = await list();
   const names = Array.from({ length: OBJECTS }, (_, at) => `object-${String(at).padStart(3, '0')}`);
@@ -69,7 +69,7 @@ test('Kubernetes keeps its objects and follows their changes while leaders are k
   const { data } = JSON.parse((await kubernetes.insist('GET', path)).body);
   const [winner, loser] = data.data === '1' ? replies : replies.toReversed();
   expect(['1', '2']).toContain(data.data);
-  // A repeated request conflicts with its own first attempt.
+  // A retried request conflicts with its own first attempt.
   expect(winner?.isRepeated ? [200, 409] : [200]).toContain(winner?.code);
   expect(loser?.code).toBe(409);
 });

@@ -1,4 +1,4 @@
-/** Two of three servers are lost for ever. The last one has all data, and has been restarted. */
+/** Two of three servers are lost permanently. The last one has all data, and has been restarted. */
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
@@ -18,14 +18,14 @@ afterEach(() => cluster.destroy());
 
 const killAll = () => Promise.all(voters.map((name) => cluster.kill(name)));
 
-/** The gateway answers a stream with one JSON object for each message. */
+/** The gateway streams one JSON object per message. */
 async function snapshotOf(name: string): Promise<string> {
   const url = `${cluster.endpointOf(name)}/v3/maintenance/snapshot`;
   const response = await fetch(url, { method: 'POST', body: '{}', signal: AbortSignal.timeout(HUNG_MS) });
   return await response.text();
 }
 
-it('gives no snapshot and no serializable answer with less than it has acknowledged', async () => {
+it('serves no snapshot and no serializable read that lacks acknowledged writes', async () => {
   await cluster.until('a sends a snapshot', async () => (await snapshotOf('a')).includes('"blob"'));
   await killAll();
 
@@ -48,7 +48,7 @@ it('saves everything from its directory when it is stopped', async () => {
   expect(snapshotStatus(file).totalKey).toBe(3);
 });
 
-it('becomes a new cluster with --force-new-cluster, which refuses the lost ones and grows again', async () => {
+it('becomes a new cluster with --force-new-cluster, rejects the lost ones and grows again', async () => {
   const { header: before } = await whenAvailable(() => cluster.call('a', 'kv/range', { key: 'aw==' }));
   await killAll();
 

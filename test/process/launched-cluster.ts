@@ -26,7 +26,7 @@ export class LaunchedCluster {
   readonly #events: StartEvent[] = [];
   #stderr = '';
 
-  /** `project` is a folder in which the package is installed. Default: the program of the repository. */
+  /** `project` is a folder in which the package is installed. Default: this repository's build. */
   constructor(dataDir: string, basePort: number, project?: string) {
     const flags = ['start', '--json', '--data-dir', dataDir, '--base-port', String(basePort)];
     const program = project === undefined ? PROGRAM : installedProgram(project);
@@ -63,7 +63,7 @@ export class LaunchedCluster {
     await Promise.race([eventually('start says that it is ready', () => this.has('ready')), ended]);
   }
 
-  /** Sends the signal, and waits until the process has ended. */
+  /** Sends the signal, and waits until the process has exited. */
   end(signal: 'SIGTERM' | 'SIGINT'): Promise<ProcessExit> {
     this.#child.kill(signal);
     return this.#ended;

@@ -29,7 +29,7 @@ async function openTrio(): Promise<Trio> {
     cluster.open('n3', withoutTimeouts),
   ]);
   const [one, leader, other] = nodes;
-  // A transfer fails while n1 does not lead, or if it takes longer than an election timeout.
+  // A transfer fails while n1 is not the leader, or if it takes longer than an election timeout.
   for (; !isLeader(leader); await pollPause()) await one.transferLeadership(leader.id).catch(() => undefined);
   await proposeOnce(leader, 'first');
   await eventually('all have the command', () =>
@@ -41,7 +41,7 @@ async function openTrio(): Promise<Trio> {
   return { cluster, leader, followers: [one, other] };
 }
 
-/** Opens the server, and resolves with the reason for which it stops itself. */
+/** Opens the server, and returns the reason why it stops itself. */
 async function lossOf(cluster: OpenedNodes, id: string): Promise<LostDataError> {
   const causes: unknown[] = [];
   const node = await cluster.open(id, { onFailure: ({ cause }) => void causes.push(cause) });
@@ -52,7 +52,7 @@ async function lossOf(cluster: OpenedNodes, id: string): Promise<LostDataError> 
 }
 
 describe('a server that has lost its disk', () => {
-  it('is refused by a server that missed what it had acknowledged, so no command is lost', async () => {
+  it('is rejected by a server that missed what it had acknowledged, so no command is lost', async () => {
     const { cluster, leader, followers } = await openTrio();
     const [recreated, behind] = followers;
     await behind.stop();
@@ -70,7 +70,7 @@ describe('a server that has lost its disk', () => {
     expect(await readText(reopened)).toBe('first second');
   });
 
-  it('is refused again after a restart, and joins under a new id', async () => {
+  it('is rejected again after a restart, and joins under a new id', async () => {
     const { cluster, leader, followers } = await openTrio();
     const [lost] = followers;
     await lost.stop();
@@ -91,7 +91,7 @@ describe('a server that has lost its disk', () => {
 });
 
 describe('a server with an older copy of its directory', () => {
-  it('is refused because it lacks its latest start', async () => {
+  it('is rejected because its latest start is not recorded in it', async () => {
     const { cluster, leader, followers } = await openTrio();
     const [restored, other] = followers;
     const directory = cluster.directoryOf(restored.id);
@@ -111,11 +111,11 @@ describe('a server with an older copy of its directory', () => {
     });
   });
 
-  it('is refused by the leader because it lacks entries that it has acknowledged', async () => {
+  it('is rejected by the leader because it lacks entries that it has acknowledged', async () => {
     const { cluster, leader, followers } = await openTrio();
     const [restored] = followers;
     const directory = cluster.directoryOf(restored.id);
-    // The starts are those of the latest directory, as if the copy had been made while the server ran.
+    // The copy records the latest start, as if it had been made while the server was running.
     await restored.stop();
     cpSync(directory, `${directory}.copy`, { recursive: true });
     const restarted = await cluster.open(restored.id);
@@ -137,7 +137,7 @@ describe('a server with an older copy of its directory', () => {
 });
 
 describe('`raftchart serve` with an older copy of its directory', () => {
-  it('ends with code 1, and names the commands that help', async () => {
+  it('exits with code 1, and names the commands to recover', async () => {
     const cluster = await ProcessCluster.prepare();
     onTestFinished(() => cluster.destroy());
     await cluster.start();
@@ -160,7 +160,7 @@ describe('`raftchart serve` with an older copy of its directory', () => {
 });
 
 describe('a server that has lost nothing', () => {
-  it('takes part at its first start, however late, and after a restart or a move', async () => {
+  it('is admitted on its first start, however late, and after a restart or an address change', async () => {
     const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
     const nodes = await Promise.all(['n1', 'n2'].map((id) => cluster.open(id)));
     await proposeOnce(nodes[0] as RaftNode, 'first');

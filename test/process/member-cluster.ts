@@ -11,7 +11,7 @@ import type { ServerExit } from '../../runtime/server/command-line/start/server-
 import { HUNG_MS, whenAvailable } from './eventually.ts';
 import { ServerProcess } from './server-process.ts';
 
-/** The format of the gateway. */
+/** A member in the gateway's JSON format. */
 export interface GatewayMember {
   readonly ID: string;
   readonly name?: string;
@@ -27,7 +27,7 @@ interface GatewayAnswer {
   readonly message?: string;
 }
 
-/** Asking without pauses would slow the cluster down, because a majority may have to confirm each answer. */
+/** Polling without pauses would slow the cluster down, because each response may need a majority. */
 const POLL_MS = 50;
 
 export class MemberCluster {
@@ -63,7 +63,7 @@ export class MemberCluster {
     return this.#servers.get(name) as ServerProcess;
   }
 
-  /** Starts an initial voter, or (existing) an added server, without waiting for it. */
+  /** Starts an initial voter, or an added server (`existing`), without waiting for it. */
   launch(
     name: string,
     clusterState: 'new' | 'existing',
@@ -94,7 +94,7 @@ export class MemberCluster {
     return this.server(name).end('SIGKILL');
   }
 
-  /** Sends a request to a server. Rejects with the message of a refusal. */
+  /** Sends a request to a server. Rejects with the server's error message. */
   async call(name: string, path: string, body: unknown): Promise<GatewayAnswer> {
     const response = await fetch(`${this.endpointOf(name)}/v3/${path}`, {
       method: 'POST',
@@ -119,8 +119,8 @@ export class MemberCluster {
   }
 
   /**
-   * Repeats the request until `at` lists the server. A request during an election may be lost, and a repeated
-   * one is refused.
+   * Retries until `at` lists the server. A request during an election may be lost, and a duplicate is
+   * rejected.
    */
   async add(name: string, at: string): Promise<void> {
     const peerUrl = this.peerUrlOf(name);
@@ -130,7 +130,7 @@ export class MemberCluster {
     });
   }
 
-  /** Repeats the request until `at` no longer lists the server. */
+  /** Retries until `at` no longer lists the server. */
   async remove(ID: string, at: string): Promise<void> {
     await this.until(`${at} no longer lists ${ID}`, async () => {
       await this.call(at, 'cluster/member/remove', { ID }).catch(() => undefined);
@@ -138,7 +138,7 @@ export class MemberCluster {
     });
   }
 
-  /** Adds a server at `at`, starts it, and waits until `at` lists it as a voter. */
+  /** Adds a server through `at`, starts it, and waits until `at` lists it as a voter. */
   async grow(name: string, at: string, listed: readonly string[]): Promise<void> {
     await this.add(name, at);
     await this.launch(name, 'existing', listed).listening();
@@ -149,7 +149,7 @@ export class MemberCluster {
 
   /**
    * Starts a cluster that the first server leads for the whole test, however busy the machine is. Only the
-   * second one has a usual election timeout, until it has been elected and has transferred leadership.
+   * second one has a normal election timeout, until it has been elected and has transferred leadership.
    */
   async startWithoutElections(names: readonly [string, string, ...string[]]): Promise<void> {
     const [leader, starter] = names;
@@ -182,7 +182,7 @@ export class MemberCluster {
     return leader;
   }
 
-  /** Repeats the check until it holds. A check that rejects is repeated, too. */
+  /** Polls until the check holds. A check that rejects is retried, too. */
   async until(what: string, holds: () => Promise<boolean>): Promise<void> {
     for (const end = performance.now() + HUNG_MS; ; ) {
       if (await holds().catch(() => false)) return;

@@ -1,6 +1,4 @@
-/**
- * Adds and removes servers as operators of etcd do, with `member add` and a start, or with `member remove`.
- */
+/** Adds and removes servers as etcd operators do: with `member add` and a start, or with `member remove`. */
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { putForSure, putKey, valueAt } from './gateway-client.ts';
@@ -55,7 +53,7 @@ it('a new server can replace a dead one', async () => {
   await cluster.until('c and d serve', async () => (await put('d', 'k')).kind === 'acknowledged');
 });
 
-it('a server without its disk is refused until it is removed and added, and then has a new id', async () => {
+it('a server without its disk is rejected until it is removed and added, and then has a new id', async () => {
   await growToThree();
   const before = await cluster.idOf('c', 'a');
   await cluster.kill('c');
@@ -80,7 +78,7 @@ async function startInitialVoters(): Promise<void> {
   );
 }
 
-it('an initial voter without its disk is refused', async () => {
+it('an initial voter without its disk is rejected', async () => {
   await startInitialVoters();
   await cluster.kill('c');
   await cluster.wipe('c');
@@ -91,7 +89,7 @@ it('an initial voter without its disk is refused', async () => {
   expect(refused.output).toContain('Cannot start c with the empty directory');
 });
 
-it('an initial voter without its disk is refused even if the others have just started and elect a leader', async () => {
+it('an initial voter without its disk is rejected even during an election after a restart', async () => {
   await startInitialVoters();
   await Promise.all(initialVoters.map((name) => cluster.kill(name)));
   await cluster.wipe('c');
@@ -104,7 +102,7 @@ it('an initial voter without its disk is refused even if the others have just st
   expect(refused.output).toContain('it has been running before');
 });
 
-it('an initial voter without its disk is refused even if all servers start at the same time', async () => {
+it('an initial voter without its disk is rejected even if all servers start at the same time', async () => {
   await startInitialVoters();
   await Promise.all(initialVoters.map((name) => cluster.kill(name)));
   await cluster.wipe('c');
@@ -120,7 +118,7 @@ it('an initial voter without its disk is refused even if all servers start at th
   expect(refused.output).toContain('it has been running before');
 });
 
-it('a single initial voter waits for others, and stops at once on SIGTERM', async () => {
+it('a single initial voter waits for others, and stops immediately on SIGTERM', async () => {
   const waiting = cluster.launch('a', 'new', initialVoters);
   await cluster.until('a waits for the others', async () =>
     waiting.output.includes('Waiting for a majority'),

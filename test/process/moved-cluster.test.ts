@@ -13,7 +13,7 @@ import { ServerProcess } from './server-process.ts';
 
 const names = ['a', 'b', 'c'];
 let directory: string;
-/** Each server has an old place (0) and a new one (1). */
+/** Each server has an old address (0) and a new one (1). */
 let places: readonly (readonly Member[])[];
 let servers: ServerProcess[];
 
@@ -51,7 +51,7 @@ async function call(name: string, place: number, path: string, body: unknown): P
   });
 }
 
-/** Repeats the check until it holds, also while the servers do not answer yet. */
+/** Polls until the check holds, even while the servers do not respond yet. */
 async function until(holds: () => Promise<boolean>): Promise<void> {
   while (!(await holds().catch(() => false))) await pollPause();
 }
@@ -78,7 +78,7 @@ async function members(): Promise<readonly ListedMember[]> {
 async function growAtFirstPlace(): Promise<void> {
   await launch('a', { place: 0, listed: ['a'], clusterState: 'new' }).listening();
   for (const [position, name] of [...names.entries()].slice(1)) {
-    // A request with an unknown outcome may have added the server, and then all later ones are refused.
+    // A request with an unknown outcome may have added the server, and then all later ones are rejected.
     await until(async () => {
       await call('a', 0, 'add', { peerURLs: [peerUrlOf(name, 0)] });
       return (await members()).length > position;

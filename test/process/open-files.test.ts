@@ -1,6 +1,6 @@
 /**
- * More idle clients connect than a server may open files. Some files are reserved for the log, snapshots and
- * the other servers.
+ * More idle clients connect than the server's open-file limit allows. Some file descriptors are reserved for
+ * the log, snapshots and peers.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
@@ -18,7 +18,7 @@ import { PROGRAM } from './server-process.ts';
 
 const OPEN_FILES = 160;
 const IDLE_CLIENTS = 300;
-/** In Node 20 a call may never settle if the server closes its connection at once, so it is repeated. */
+/** In Node 20 a call may never settle if the server closes its connection immediately, so it is retried. */
 const LOST_CALL_MS = 10_000;
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -29,7 +29,7 @@ interface LimitedServer {
   readonly log: () => string;
 }
 
-/** The shell replaces the Node process, lowers the limit, and becomes the server. */
+/** The shell replaces the Node process, lowers the limit, and execs the server. */
 function launch(name: string, directory: string, firstPort: number): LimitedServer {
   const port = firstPort + NAMES.indexOf(name);
   const dataDir = join(directory, name);
@@ -72,7 +72,7 @@ async function idleClient(port: number): Promise<void> {
 }
 
 it.skipIf(process.platform === 'win32')(
-  'puts, new segments and snapshots succeed although idle clients use all other files',
+  'puts, new segments and snapshots succeed although idle clients hold all other descriptors',
   async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raftchart-files-'));
     const firstPort = await freePortRun(2 * NAMES.length);

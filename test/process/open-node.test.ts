@@ -8,7 +8,7 @@ import { eventually } from './eventually.ts';
 import { OpenedNodes, proposeOnce, proposeText, readText, reconfigureUntil } from './opened-nodes.ts';
 
 describe('a node that is opened with files and sockets', () => {
-  it('accepts commands at every server, and has all of them after a restart of the cluster', async () => {
+  it('accepts commands on every server, and has all of them after a restart of the cluster', async () => {
     const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
     const names = Object.keys(cluster.peers);
     const openAll = () => Promise.all(names.map((name) => cluster.open(name)));
@@ -22,7 +22,7 @@ describe('a node that is opened with files and sockets', () => {
     for (const node of reopened) expect(await readText(node)).toBe('n1 n2 n3');
   });
 
-  it('stops before an entry that its state machine cannot apply, and continues there with corrected code', async () => {
+  it('stops before an entry that its state machine cannot apply, and resumes there once fixed', async () => {
     const cluster = await OpenedNodes.prepare(['n1']);
     const failures: string[] = [];
     const apply = (command: Uint8Array) => {
@@ -62,7 +62,7 @@ describe('a node that is opened with files and sockets', () => {
     expect(cluster.peers).toHaveProperty([leaders[0] as string]);
   });
 
-  it('needs no state machine, and then refuses commands and the log of a state machine', async () => {
+  it('works without a state machine, and then rejects commands and a log that contains any', async () => {
     const cluster = await OpenedNodes.prepare(['n1']);
     const first = await cluster.open('n1', { stateMachine: undefined as never });
     const refused = proposeText(first, 'bread');
@@ -77,7 +77,7 @@ describe('a node that is opened with files and sockets', () => {
     await expect(third).rejects.toThrow(/Cannot start with no state machine/);
   });
 
-  it('refuses data that was written with another token', async () => {
+  it('rejects data that was written with another cluster token', async () => {
     const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
     await (await cluster.open('n1')).stop();
 
@@ -129,7 +129,7 @@ describe('a node that is opened with files and sockets', () => {
     expect(node.status().configuration.voters).toEqual(['n1', 'n2']);
   });
 
-  it('releases its data if its port cannot be opened', async () => {
+  it('unlocks its data directory if its port cannot be opened', async () => {
     const cluster = await OpenedNodes.prepare(['n1']);
     const occupant = createServer().listen(Number(cluster.peers.n1?.split(':')[1]), '127.0.0.1');
     await once(occupant, 'listening');
@@ -142,7 +142,7 @@ describe('a node that is opened with files and sockets', () => {
     expect(await proposeText(node, 'here')).toBe('1');
   });
 
-  it('refuses a directory that another node of a living process uses', async () => {
+  it('rejects a directory that is in use by another node in a running process', async () => {
     const cluster = await OpenedNodes.prepare(['n1']);
     await cluster.open('n1');
 
@@ -162,7 +162,7 @@ describe('a node that is opened with files and sockets', () => {
     ['a list of peers', { peers: ['n1'] }, /peers is Array, not an object/],
     ['a seed without a port', { seeds: ['n2'] }, /Cannot reach a seed at "n2"/],
     ['a short election timeout', { timers: { electionTimeoutMs: 100 } }, /at least five times the heartbeat/],
-  ])('refuses %s before it touches the disk', async (_, options, text) => {
+  ])('rejects %s before it touches the disk', async (_, options, text) => {
     const cluster = await OpenedNodes.prepare(['n1']);
 
     const opening = cluster.open('n1', { dataDir: '/proc/none', ...options });

@@ -14,7 +14,7 @@ import { HUNG_MS, pollPause } from './eventually.ts';
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 
-/** Answers a command with its number, and a query with all commands so far. */
+/** Responds to a command with its number, and to a query with all commands so far. */
 export class Journal implements StateMachine {
   readonly commands: string[] = [];
 
@@ -34,7 +34,7 @@ export const readText = async (node: RaftNode) =>
 
 /**
  * Appends a word to a journal that does not have it yet, and returns its number. If the outcome is unknown,
- * it reads whether the command took effect, before it repeats it.
+ * it checks whether the command took effect before retrying.
  */
 export function proposeOnce(node: RaftNode, word: string): Promise<string> {
   return despiteElections(async () => {
@@ -43,7 +43,7 @@ export function proposeOnce(node: RaftNode, word: string): Promise<string> {
   });
 }
 
-/** Repeats a call that an election has interrupted, which can happen at any time on a busy machine. */
+/** Retries a call that an election has interrupted, which can happen at any time on a busy machine. */
 async function despiteElections<Result>(call: () => Promise<Result>): Promise<Result> {
   for (const end = performance.now() + HUNG_MS; ; ) {
     try {
@@ -57,7 +57,10 @@ async function despiteElections<Result>(call: () => Promise<Result>): Promise<Re
   }
 }
 
-/** Requests a change at all nodes until one has committed it. An election can interrupt or undo a request. */
+/**
+ * Requests a membership change on all nodes until one has committed it. An election can interrupt or undo a
+ * request.
+ */
 export async function reconfigureUntil(
   nodes: readonly RaftNode[],
   change: Parameters<RaftNode['reconfigure']>[0][number],
@@ -93,7 +96,7 @@ export class OpenedNodes {
     return new OpenedNodes(await mkdtemp(join(tmpdir(), 'raftchart-open-')), Object.fromEntries(peers));
   }
 
-  /** All nodes that were opened, also those that have stopped. */
+  /** All nodes that were opened, including those that have stopped. */
   get opened(): ReadonlySet<RaftNode> {
     return this.#open;
   }

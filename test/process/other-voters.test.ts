@@ -1,4 +1,4 @@
-/** Two servers that began their clusters with different lists of servers: the problem shows both lists. */
+/** Two servers that were bootstrapped with different initial voters: the problem report shows both lists. */
 
 import { expect, it } from 'vitest';
 import type { TransportProblem } from '../../runtime/node/transport/transport-problem.ts';
@@ -24,7 +24,7 @@ it('each server reports both lists, and what to do (§6)', async () => {
   for (const id of ['n1', 'n2']) expect(found(id)[0]?.detail).toContain('with a new data directory.');
 });
 
-it('a server that was made the only member, and a former one, say so', async () => {
+it('the server of a forced new cluster and a former member both report the cause', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
   const nodes = await Promise.all(['n1', 'n2', 'n3'].map((id) => cluster.open(id)));
   await proposeOnce(nodes[0] as RaftNode, 'first');

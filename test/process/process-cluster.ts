@@ -73,7 +73,7 @@ export class ProcessCluster {
     return server;
   }
 
-  /** Kills the servers, and waits until they have ended. */
+  /** Kills the servers, and waits until they have exited. */
   kill(names: readonly string[]): Promise<ServerExit[]> {
     return Promise.all(names.map((name) => this.server(name).end('SIGKILL')));
   }

@@ -9,7 +9,7 @@ import { constants, Script } from 'node:vm';
 
 declare const programPath: string;
 
-/** V8 accepts a cache only with the flags that it was recorded with. */
+/** V8 accepts a code cache only with the flags that it was recorded with. */
 const cachePath = `${programPath}.${cachedDataVersionTag()}.cache`;
 const isRecording = process.env.RECORD_CODE_CACHE === 'true';
 // A server changes some flags when it starts.

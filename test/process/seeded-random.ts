@@ -1,4 +1,4 @@
-/** Random choices that can be repeated with a printed seed. */
+/** Random choices that can be reproduced from a printed seed. */
 
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
 
@@ -17,7 +17,7 @@ export function oneOf<Item>(items: readonly Item[], choose: Choose): Item {
 }
 
 /**
- * PROCESS_SEED repeats a run as far as possible with processes: which servers are killed, and after how many
+ * PROCESS_SEED reproduces a run as far as real processes allow: which servers are killed, and after how many
  * puts.
  */
 export function printedSeed(what: string): number {

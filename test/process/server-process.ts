@@ -8,7 +8,7 @@ import {
 } from '../../runtime/server/command-line/start/server-process.ts';
 import { eventually } from './eventually.ts';
 
-/** The program from bundle-program.ts. It is as deep in the folders as its sources. */
+/** The bundle from bundle-program.ts. It lies at the same directory depth as its sources. */
 export const PROGRAM = join(import.meta.dirname, '../../dist/tools/bundled/main.cjs');
 
 export interface ServerOptions {
@@ -42,13 +42,13 @@ export class ServerProcess extends LocalProcess {
     return this.#isPaused;
   }
 
-  /** Rejects with its output if it ends before it accepts clients. */
+  /** Rejects with its output if it exits before it accepts clients. */
   async listening(): Promise<void> {
     await this.#listeningOrEnded();
     if (!this.isListening) throw new Error(`${this.name} ended before it listened:\n${this.output}`);
   }
 
-  /** Resolves when a server that must not start has ended. Rejects if it accepts clients. */
+  /** Resolves when a server that must not start has exited. Rejects if it accepts clients. */
   async refusal(): Promise<ServerExit> {
     await this.#listeningOrEnded();
     if (this.isListening) throw new Error(`${this.name} listens, and should have refused to start.`);
@@ -65,7 +65,7 @@ export class ServerProcess extends LocalProcess {
     this.signal('SIGCONT');
   }
 
-  /** Sends the signal, and waits until the process has ended. SIGKILL also ends a paused one. */
+  /** Sends the signal, and waits until the process has exited. SIGKILL also kills a paused one. */
   end(signal: 'SIGKILL' | 'SIGTERM' | 'SIGINT'): Promise<ServerExit> {
     this.signal(signal);
     return this.ended;

@@ -1,4 +1,4 @@
-/** A leader whose disk stalls. A small write blocks it, and a large one continues in the background. */
+/** A leader whose disk stalls. A small write blocks the process, and a large one runs in the background. */
 
 import { expect, it } from 'vitest';
 import type { TortureServer } from '../../tools/processes/torture/torture-server.ts';
@@ -9,7 +9,7 @@ import { valueAt } from './gateway-client.ts';
 /** More than a server writes synchronously. */
 const LARGE_BYTES = 64 * 1024;
 
-it('another server leads while the disk of the leader stalls, and nothing is lost when it continues (thesis §6.2)', async () => {
+it('a leader whose disk stalls is replaced, and nothing is lost afterwards (thesis §6.2)', async () => {
   const cluster = await DiskedCluster.prepare();
   await cluster.start();
   cluster.clients.start();
@@ -43,9 +43,9 @@ it('a leader that runs while its disk stalls steps down (thesis §6.2, §10.2.1)
 });
 
 /**
- * Stalls the disk of the leader, and puts a large value through it. Returns when the leader has given up that
- * put, and its successor has the value. On a busy machine an election can come first, so that the put meets a
- * follower or is never replicated. Then the next leader is tried.
+ * Stalls the leader's disk, and puts a large value through it. Returns when the leader has given up on that
+ * put and its successor has the value. On a busy machine an election can come first, so that the put reaches
+ * a follower or is never replicated. In that case the next leader is tried.
  */
 async function leaderWithStalledWrite(
   cluster: DiskedCluster,

@@ -1,4 +1,4 @@
-/** `raftchart start` runs three servers that popular clients of etcd can use. */
+/** `raftchart start` runs three servers that popular etcd clients can use. */
 
 import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -62,7 +62,7 @@ async function expectEverywhere(connects: readonly Connect[], endpoints: readonl
   }
 }
 
-/** Checks output that only etcdctl has. Each call has its own keys, so it is safe to repeat. */
+/** Checks output that only etcdctl has. Each call uses its own keys, so it is safe to retry. */
 async function expectEtcdctlOptions(endpoint: string): Promise<void> {
   const prefix = `${randomUUID()}/`;
   for (const [key, value] of [
@@ -83,7 +83,7 @@ async function expectEtcdctlOptions(endpoint: string): Promise<void> {
   expect(await runEtcdctl(endpoint, ['get', prefix, '--prefix'])).toBe('');
 }
 
-test('every server returns the writes of every client at every server', async (context) => {
+test('every server returns what every client wrote through any server', async (context) => {
   requireProgram(context, 'etcdctl');
   const connects = [gateway, etcd3, etcdctl];
 

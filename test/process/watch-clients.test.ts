@@ -1,4 +1,4 @@
-/** Popular clients of etcd follow changes, and continue on another server when theirs is killed. */
+/** Popular etcd clients watch for changes, and fail over to another server when theirs is killed. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Etcd3, type Watcher } from 'etcd3';
@@ -13,7 +13,7 @@ const PUTS = 300;
 
 /**
  * Tests that expect exact events use the follower of this cluster, each with its own keys. An election would
- * make clients repeat puts, and etcdctl ends a watch whose server has no leader.
+ * make clients retry puts, and etcdctl ends a watch whose server has no leader.
  */
 let stable: MemberCluster;
 beforeAll(async () => {
@@ -22,7 +22,7 @@ beforeAll(async () => {
 });
 afterAll(() => stable.destroy());
 
-/** The events of a watcher, as texts in their order. */
+/** The events of a watcher, in order, as strings. */
 function recorded(watcher: Watcher): string[] {
   const seen: string[] = [];
   watcher.on('put', ({ key, value, mod_revision }) => seen.push(`${key}=${value} @${mod_revision}`));
@@ -46,7 +46,7 @@ function following(endpoint: string, words: readonly string[], input?: string): 
   return output;
 }
 
-test('watchers of etcd3 continue without a gap or a repetition when their server is killed', async () => {
+test('etcd3 watchers resume without a gap or a duplicate when their server is killed', async () => {
   const cluster = await ProcessCluster.prepare();
   onTestFinished(() => cluster.destroy());
   await cluster.start();
@@ -78,7 +78,7 @@ test('watchers of etcd3 continue without a gap or a repetition when their server
 
 const revisionOf = (event: string) => Number(event.split('@')[1]);
 
-test('a watcher of etcd3 can start at an earlier revision', async () => {
+test('an etcd3 watcher can start at an earlier revision', async () => {
   const endpoint = stable.endpointOf('follower');
   const client = new Etcd3({ hosts: endpoint });
   onTestFinished(() => client.close());

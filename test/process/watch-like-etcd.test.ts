@@ -1,4 +1,4 @@
-/** The same calls to raftchart and to a real etcd have the same answers. */
+/** The same calls to raftchart and to a real etcd get the same responses. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

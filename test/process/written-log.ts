@@ -1,4 +1,4 @@
-/** Damages segments in the log of a stopped server. */
+/** Corrupts segments in the log of a stopped server. */
 
 import { readdir, readFile, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,13 +8,13 @@ import { type Choose, oneOf } from './seeded-random.ts';
 interface WrittenSegment {
   readonly path: string;
   readonly bytes: Buffer;
-  /** The offset after its last byte that is not zero. */
+  /** The offset after its last non-zero byte. */
   readonly writtenBytes: number;
 }
 
 /**
- * Flips one bit of a byte that is not zero in the middle half of the written part, because zeros between two
- * batches have no meaning. Returns a sentence with the place.
+ * Flips one bit of a non-zero byte in the middle half of the written range; zeros between two batches are
+ * only padding. Returns a description of the location.
  */
 export async function flipBit(dataDir: string, choose: Choose): Promise<string> {
   const { path, bytes, writtenBytes } = await lastWrittenSegment(dataDir);
@@ -37,7 +37,7 @@ export async function logIncludes(dataDir: string, text: string): Promise<boolea
   return segments.some((segment) => segment.includes(text));
 }
 
-/** Truncates the file within its last written kilobyte. Returns a sentence with the place. */
+/** Truncates the file within its last written kilobyte. Returns a description of the location. */
 export async function truncateTail(dataDir: string, choose: Choose): Promise<string> {
   const { path, writtenBytes } = await lastWrittenSegment(dataDir);
   const length = writtenBytes - 1 - choose(1024);
@@ -51,7 +51,7 @@ async function lastWrittenSegment(dataDir: string): Promise<WrittenSegment> {
     const path = join(dataDir, name);
     const bytes = await readFile(path);
     const length = lengthOf(bytes);
-    // A prepared segment has only its header.
+    // A preallocated segment has only its header.
     if (length > DISK_BLOCK_BYTES) return { path, bytes, writtenBytes: length };
   }
   throw new Error(`No segment in ${dataDir} was written to.`);
@@ -59,7 +59,7 @@ async function lastWrittenSegment(dataDir: string): Promise<WrittenSegment> {
 
 const emptyBlock = Buffer.alloc(DISK_BLOCK_BYTES);
 
-/** The offset after the last byte that is not zero. Most blocks are empty, and comparing those is faster. */
+/** The offset after the last non-zero byte. Most blocks are empty, and comparing whole blocks is faster. */
 function lengthOf(segment: Buffer): number {
   let end = segment.length;
   while (segment.subarray(end - DISK_BLOCK_BYTES, end).equals(emptyBlock)) end -= DISK_BLOCK_BYTES;

@@ -11,7 +11,7 @@ const permitted: readonly Step[] = [
   ['grantPermission', '', true],
 ];
 
-/** The calls follow each other. */
+/** The calls are sequential. */
 function verdictOf(steps: readonly Step[]) {
   const history = [...permitted, ...steps].map(([op, password, output], at) => {
     return { client: 'n1', input: { op, user: 'ann', password }, output, call: at, return: at + 0.5 };
@@ -28,7 +28,7 @@ it.each<[string, Step, Step]>([
   ['ignores a revoked permission', ['revokePermission', '', true], ['watch', 'old', true]],
   ['denies a granted permission', ['grantPermission', '', true], ['get', 'old', false]],
 ])(
-  'a history is illegal if a server %s, and legal with the other answer',
+  'a history is illegal if a server %s, and legal with the other response',
   (_, change, [op, password, output]) => {
     expect(verdictOf([change, [op, password, output]])).toBe('illegal');
     expect(verdictOf([change, [op, password, !output]])).toBe('ok');

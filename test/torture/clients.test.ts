@@ -28,7 +28,7 @@ async function load(clients: Clients, count: number): Promise<void> {
 const verdictOf = (clients: Clients) => clients.history.judge(HUNG_MS).verdict;
 
 describe('the history of the clients', () => {
-  it('has puts, gets and deletes, and is linearizable if every answer is right', async () => {
+  it('has puts, gets and deletes, and is linearizable if every response is correct', async () => {
     const clients = clientsWith(0);
 
     await load(clients, 400);
@@ -39,7 +39,7 @@ describe('the history of the clients', () => {
     );
   });
 
-  it('is not linearizable if some gets return old values', async () => {
+  it('is not linearizable if some gets return stale values', async () => {
     const clients = clientsWith(0.1);
 
     await load(clients, 400);

@@ -1,4 +1,7 @@
-/** The clients with awkward keys and all sizes, at a store in memory that is right, or has one bug. */
+/**
+ * The clients with awkward keys and values of all sizes, against an in-memory store that is correct or has
+ * one bug.
+ */
 
 import { describe, expect, it } from 'vitest';
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
@@ -82,7 +85,7 @@ async function violationsWith(bug: Bug): Promise<string> {
 }
 
 describe('the clients', () => {
-  it('find nothing in a store that is right', async () => {
+  it('find no violation in a correct store', async () => {
     expect(await violationsWith(null)).toBe('');
   });
 
@@ -91,7 +94,7 @@ describe('the clients', () => {
     ['applies refused changes', /which no accepted call has written/],
     ['has no limit', /past a limit/],
     ['sorts by UTF-16', /returned "1\/\uffee.*" after "1\/😀/],
-  ] as const)('notice a store that %s', async (bug, violation) => {
+  ] as const)('detect a store that %s', async (bug, violation) => {
     expect(await violationsWith(bug)).toMatch(violation);
   });
 });
@@ -119,7 +122,7 @@ describe('after a checkpoint', () => {
     expect(violations).toEqual([]);
   });
 
-  it('the loss of an earlier write is noticed', async () => {
+  it('the loss of an earlier write is detected', async () => {
     const { violations, history, store } = await checkpointed();
 
     store.labels.clear();
@@ -129,7 +132,7 @@ describe('after a checkpoint', () => {
   });
 });
 
-it('a value that is cut off, or has a byte of another one, does not have its label', () => {
+it('a value that is truncated, or has a wrong byte, is labelled as damaged', () => {
   const value = valueWith('17/4096');
 
   expect([value.length, labelOf(value)]).toEqual([4096, '17/4096']);

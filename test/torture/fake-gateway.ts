@@ -12,7 +12,7 @@ interface Pair {
   readonly mod_revision: number;
 }
 
-/** How the gateway fails. Null: it answers every request. */
+/** How the gateway fails. Null: it serves every request. */
 export type Failure = 'no leader' | 'timeout' | 'closed connection' | null;
 
 interface GatewayRequest {

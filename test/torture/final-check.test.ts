@@ -26,7 +26,7 @@ describe('after all faults have ended', () => {
     expect(await differences({ servers: [named(first, 'n1')] }, clients)).toEqual([]);
   });
 
-  it('different servers, lost writes and keys that no client has written are reported', async () => {
+  it('diverging servers, lost writes and keys that no client has written are reported', async () => {
     await clients.putAt(first.endpoint, 'a');
     await clients.putAt(second.endpoint, 'b');
     await clients.gateway.put(first.endpoint, 'torture/unwritten', 'x');
@@ -39,7 +39,7 @@ describe('after all faults have ended', () => {
     expect(found.join('\n')).toMatch(/torture\/unwritten was never written/);
   });
 
-  it('servers with the same keys and other earlier versions are reported', async () => {
+  it('servers with the same keys but different earlier versions are reported', async () => {
     second.hash = 2;
 
     const found = await differences({ servers: [named(first, 'n1'), named(second, 'n2')] }, clients);
@@ -47,7 +47,7 @@ describe('after all faults have ended', () => {
     expect(found.join('\n')).toMatch(/n1 .* and n2 .* have different earlier versions: their hashes differ/);
   });
 
-  it('a compaction that is applied between two reads is no difference', async () => {
+  it('a compaction that is applied between two reads is not reported as a difference', async () => {
     const compacted = { hash: 2, compactRevision: 1 };
     Object.assign(second, compacted);
     second.onRequest = () => Object.assign(first, compacted);

@@ -12,7 +12,7 @@ beforeEach(() => {
   keyHistory.acknowledgePut(9, 'b');
 });
 
-it('the stored value may be of the last acknowledged put, or of a later one with an unknown outcome', () => {
+it('the stored value may come from the last acknowledged put, or a later one with unknown outcome', () => {
   expect(keyHistory.difference(stored('b', 9, 2))).toBeNull();
   keyHistory.recordUnknownPut('c');
   expect(keyHistory.difference(stored('c', 12, 3))).toBeNull();

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { LeaderGap } from '../../tools/processes/torture/leader-gap.ts';
 
-it('measures the longest time in which no running server names itself as the leader', () => {
+it('measures the longest time during which no running server reports itself as the leader', () => {
   vi.useFakeTimers();
   const server = (name: string) => ({ name, isServing: true, leaderId: 'n1' as string | null });
   const [n1, n2] = [server('n1'), server('n2')];

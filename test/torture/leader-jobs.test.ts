@@ -1,4 +1,4 @@
-/** Jobs of `whileLeading` in real processes that are stopped, killed, blocked and cut off. */
+/** `whileLeading` jobs in real processes that are paused, killed, blocked and partitioned. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { holderFaults, tortureLeaderJobs } from '../../tools/processes/torture/l
 import { holdings } from '../../tools/processes/torture/leadership/worker-messages.ts';
 import { HUNG_MS } from '../process/eventually.ts';
 
-it('three processes do each job once, whatever happens to the leader or to the holder of the lock', async () => {
+it('three processes run each job exactly once, whatever happens to the leader or lock holder', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-leader-jobs-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -27,8 +27,8 @@ it('three processes do each job once, whatever happens to the leader or to the h
   expect(result.doneCount).toBeGreaterThan(16);
 });
 
-describe('a resource that checks tokens', () => {
-  it('refuses jobs of a holder that has been replaced', () => {
+describe('a resource that checks fencing tokens', () => {
+  it('rejects jobs of a holder that has been replaced', () => {
     const resource = new FencedResource();
     resource.begin(3);
     resource.take(3, 10);

@@ -129,7 +129,7 @@ it('a reset closes both ends of a connection, and new connections work', async (
   await nextListener.receives('again');
 });
 
-/** Counts the open ones among the sockets that are created from now on. Other files share this process. */
+/** Counts the open sockets among those created from now on. Other test files share this process. */
 function countNewSockets(): () => number {
   const handles: { hasRef(): boolean }[] = [];
   const hook = createHook({

@@ -59,7 +59,7 @@ const fault: ScheduledFault = {
   draw: 3,
 };
 
-describe('the servers of a fault', () => {
+describe('the servers that a fault targets', () => {
   it('are the leader, a minority or all, and depend only on the seed of the fault', () => {
     expect(targetsOf({ ...fault, targets: 'leader' }, names, 'n4')).toEqual(['n4']);
     expect(targetsOf({ ...fault, targets: 'leader' }, names, null)).toHaveLength(1);
@@ -76,7 +76,7 @@ describe('the servers of a fault', () => {
     for (const cut of cuts) expect(cut).toContain('n4');
   });
 
-  it('can either not send or not receive when one direction is cut', () => {
+  it('either cannot send or cannot receive when one direction is cut', () => {
     const draws = [1, 2, 3, 4, 5, 6, 7, 8];
     const directions = draws.map((draw) => {
       const cuts = cutsOf({ ...fault, kind: 'one-way', targets: 'leader', draw }, names, 'n4');
@@ -94,7 +94,7 @@ describe('the servers of a fault', () => {
     for (const cut of cuts) expect(cut).not.toContain('n4');
   });
 
-  it('are cut off from the other part of a partition, in both directions', () => {
+  it('are cut off from the other side of a partition, in both directions', () => {
     const cuts = cutsOf({ ...fault, kind: 'partition' }, names, 'n4');
 
     expect([...new Set(cuts.map(([from]) => from))].sort()).toEqual(names);

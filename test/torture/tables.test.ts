@@ -1,4 +1,4 @@
-/** A table on real processes that are killed, stopped and cut off, while its parts change. */
+/** A table on real processes that are killed, paused and partitioned while its shards change. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { sharedPlace } from '../../tools/processes/torture/tables/part-owners.ts
 import { tortureTables } from '../../tools/processes/torture/tables/torture-tables.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 
-it('every key of a table has a linearizable history, whichever parts it was in', async () => {
+it('every key of a table has a linearizable history, whichever shards it was in', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-tables-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const random = new SeededRandom(7, 'tables');
@@ -30,7 +30,7 @@ it('every key of a table has a linearizable history, whichever parts it was in',
   expect(result.handovers).toBeGreaterThan(0);
 });
 
-it('notices two parts that answer for the same place', async () => {
+it('detects two shards that serve the same key', async () => {
   const hosts = await OpenedHosts.open();
   const groups = await Promise.all(['first', 'second', 'third'].map((name) => hosts.group(name)));
   const [first, second, third] = groups.map(([node]) => node?.sharedStore as SharedStore);

@@ -67,8 +67,11 @@ async function expectSafeRounds(kind: 'kill' | 'pause', targets: readonly Target
 }
 
 describe('three servers', () => {
-  // Each round has its own deadline for a hang. On a busy machine, all of them outlast that of a test.
-  it('lose or repeat no acknowledged write in 30 kills under load', { timeout: 30 * HUNG_MS }, async () => {
+  // Each round has its own deadline to detect a hang. On a busy machine, together they exceed a test's
+  // timeout.
+  it('lose or duplicate no acknowledged write in 30 kills under load', {
+    timeout: 30 * HUNG_MS,
+  }, async () => {
     const seed = printedSeed('30 kills');
     const choose = seededRandom(seed);
     const choices = ['leader', 'leader', 'follower', 'follower', 'all'] as const;
@@ -84,7 +87,7 @@ describe('three servers', () => {
     await expectSafeRounds('pause', ['leader', 'leader', 'leader', 'leader'], printedSeed('Paused leaders'));
   });
 
-  it('stay linearizable and lose no write with faults of processes, network, disks and members', async () => {
+  it('stay linearizable and lose no write under process, network, disk and membership faults', async () => {
     const options = optionsFor(
       [
         fault('slow-disk', 'all', [0, 500]),
@@ -132,13 +135,13 @@ describe('three servers', () => {
     expect(result.auth?.denied).toBeGreaterThan(0);
   });
 
-  it('lose acknowledged writes when syncs save nothing, and the checks find it', async () => {
+  it('lose acknowledged writes when syncs save nothing, and the checks detect it', async () => {
     const result = await torture(optionsFor([fault('kill', 'all', [0, 100])], 'lying-disk'));
 
     expect(result.violations.join('\n')).toMatch(/is lost|was put \d+ times|is not linearizable/);
   });
 
-  it('send every event to watchers: the checks find an answer that is lost on the way', async () => {
+  it('send every event to watchers: the checks detect a response that is lost in transit', async () => {
     const result = await torture(optionsFor([], 'lost-events'));
 
     expect(result.violations.join('\n')).toMatch(/Watcher \d received revision \d+, but not \d+/);

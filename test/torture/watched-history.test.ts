@@ -24,13 +24,13 @@ describe('a violation is', () => {
     expect(history.violations).toEqual(['w1 received revision 4, but not 3.']);
   });
 
-  it('a revision that comes again, or too late', () => {
+  it('a revision that is duplicated or out of order', () => {
     history.take('w1', 5, [put(4, 'a')]);
 
     expect(history.violations).toEqual(['w1 received events of revision 4 after 4.']);
   });
 
-  it('a revision in two answers', () => {
+  it('a revision that is split across two responses', () => {
     history.acknowledge([put(2, 'a'), put(2, 'b')]);
 
     const next = history.take('w1', 2, [put(2, 'a')]);
@@ -50,7 +50,7 @@ describe('a violation is', () => {
     expect(history.violations).toEqual(['w2 has for revision 2: a = other. Others have: a = v.']);
   });
 
-  it('a compaction that nothing explains', () => {
+  it('a reported compaction that never happened', () => {
     history.compact(7);
 
     expect(history.skip('w1', 3, 8)).toBe(8);

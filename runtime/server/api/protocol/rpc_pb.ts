@@ -27,7 +27,7 @@ export type ResponseHeader = Message<"etcdserverpb.ResponseHeader"> & {
   clusterId: bigint;
 
   /**
-   * The member that answered.
+   * The member that responded.
    *
    * @generated from field: uint64 member_id = 2;
    */
@@ -1267,7 +1267,7 @@ export const SnapshotRequestSchema: GenMessage<SnapshotRequest> = /*@__PURE__*/
   messageDesc(file_rpc, 38);
 
 /**
- * The blobs together are a file: see the README.
+ * Concatenated, the blobs form a snapshot file: see docs/server/backup.md.
  *
  * @generated from message etcdserverpb.SnapshotResponse
  */
@@ -1481,7 +1481,7 @@ export const AuthenticateResponseSchema: GenMessage<AuthenticateResponse> = /*@_
  */
 export type UserAddOptions = Message<"etcdserverpb.UserAddOptions"> & {
   /**
-   * The user cannot log in with a password, only with a certificate.
+   * The user cannot authenticate with a password, only with a certificate.
    *
    * @generated from field: bool no_password = 1;
    */
@@ -2125,7 +2125,7 @@ export type WatchCreateRequest = Message<"etcdserverpb.WatchCreateRequest"> & {
   progressNotify: boolean;
 
   /**
-   * The changes to leave out.
+   * The event types to filter out.
    *
    * @generated from field: repeated etcdserverpb.WatchCreateRequest.FilterType filters = 5;
    */
@@ -2616,7 +2616,7 @@ export const Auth: GenService<{
     output: typeof AuthRoleRevokePermissionResponseSchema;
   },
   /**
-   * Not in etcd. Invalidates all tokens.
+   * Not in etcd. Invalidates all auth tokens.
    *
    * @generated from rpc etcdserverpb.Auth.RotateSigningKey
    */

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { manualFiles } from '../../tools/build/packages/manifest.ts';
+import { manualFiles, ownManifest } from '../../tools/build/packages/manifest.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { brokenLinks, brokenLinksIn, isWithin, typeScriptBlocks, withoutCodeBlocks } from './documents.ts';
 import { floors } from './import-table.ts';
@@ -74,6 +74,17 @@ it('excerpts match the files that they quote', () => {
 
   expect(documents.flatMap(outdatedExcerpts)).toEqual([]);
   expect(outdatedExcerpts(planted)).toEqual(['spec/timers.ts']);
+});
+
+it('every `npm run` command of the manual is a script of the package', () => {
+  const manual = documents.filter(({ path }) => /^(docs\/|README|CONTRIBUTING)/.test(path));
+  const unknownScripts = ({ text }: SourceFile) =>
+    Array.from(text.matchAll(/npm run ([\w:-]+)/g), ([, name = '']) => name).filter(
+      (name) => !(name in ownManifest.scripts),
+    );
+
+  expect(manual.flatMap(unknownScripts)).toEqual([]);
+  expect(unknownScripts({ path: 'a.md', text: 'npm run missing -- --help' })).toEqual(['missing']);
 });
 
 it('architecture.md lists the folders in the order in which they may import each other', () => {

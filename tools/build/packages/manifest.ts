@@ -9,6 +9,7 @@ interface Manifest {
   readonly license: string;
   readonly engines: object;
   readonly files: readonly string[];
+  readonly scripts: object;
   readonly dependencies: Versions;
   readonly devDependencies: Versions;
   readonly optionalDependencies: Versions;

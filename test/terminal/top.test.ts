@@ -1,4 +1,4 @@
-/** `raftchart top` combines the answers of servers, and prints them as a table. */
+/** `raftchart top` combines the responses of servers, and prints them as a table. */
 
 import { describe, expect, it } from 'vitest';
 import { durationText, tableOf } from '../../tools/command-line/top/table.ts';
@@ -102,7 +102,7 @@ async function threeWithOneSilent(): Promise<ClusterStatus> {
 }
 
 describe('the table', () => {
-  it('has a row for each member, with its own answer and the progress that the leader reports', async () => {
+  it('has a row for each member, with its own status and the progress that the leader reports', async () => {
     const status = await threeWithOneSilent();
 
     expect(tableOf(status, { width: 200, colours: false })).toEqual([
@@ -117,7 +117,7 @@ describe('the table', () => {
     ]);
   });
 
-  it('has the program and the version of each member', async () => {
+  it('has the binary version and the cluster version of each member', async () => {
     const versions = ['raftchart_build_info{version="0.2.0"} 1', 'raftchart_cluster_version 2'];
     const watched = new Watched([at(1)]);
     const metrics = metricsOf('follower.hearing', [1, 900], versions);
@@ -140,7 +140,7 @@ describe('the table', () => {
     expect(lines[4]?.startsWith('\x1b[31mn2 ')).toBe(true);
     expect(lines.slice(-2)).toEqual([
       '',
-      'The disk of n2 is full, so it takes no puts and falls behind. Make room: it then continues by itself.',
+      'The disk of n2 is full, so it rejects puts and falls behind. Free some space; it then resumes automatically.',
     ]);
   });
 
@@ -253,7 +253,7 @@ describe('a watcher', () => {
     expect(status).toMatchObject({ term: 6, leader: 'n2', members: [{ name: 'n1' }, { name: 'n2' }] });
   });
 
-  it('keeps the members and the term when no server answers any more, and says for how long', async () => {
+  it('keeps the members and the term when all servers stop responding, and says for how long', async () => {
     const watched = new Watched([at(1)]);
     watched.setAnswers([1, leader]);
     await watched.poll();

@@ -1,4 +1,4 @@
-/** `raftchart auth`: what etcdctl has no command for. */
+/** `raftchart auth`: the auth operations that etcdctl has no command for. */
 
 import { Command } from 'commander';
 import {
@@ -12,7 +12,7 @@ const TIMEOUT_MS = 15_000;
 
 export function authCommand(): Command {
   const rotateKey = withClientFlags(new Command('rotate-key'), 'a user with the role root')
-    .description('Replace the key that signs auth tokens. All tokens become invalid; passwords stay.')
+    .description('Replace the key that signs auth tokens. All tokens become invalid; passwords are kept.')
     .exitOverride()
     .action(async (flags: ClientFlags) => {
       const { askFirst, ClusterClient } = await import(

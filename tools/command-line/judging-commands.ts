@@ -21,9 +21,9 @@ const output = {
 export function judgeCommand(end: (exitCode: number) => void): Command {
   return new Command('judge')
     .description(
-      'Check whether a recorded history is linearizable. Exit code 0: yes. 1: no. 2: undecided, or not readable.',
+      'Check whether a recorded history is linearizable. Exit code 0: yes. 1: no. 2: undecided, or unreadable.',
     )
-    .argument('<file...>', 'histories in NDJSON, EDN or as logs of Jepsen')
+    .argument('<file...>', 'histories in NDJSON, EDN or Jepsen log format')
     .option('--seconds <count>', 'time limit per file', positive, 60)
     .option('--megabytes <count>', 'memory limit', positive, 1024)
     .option(
@@ -41,7 +41,7 @@ export function judgeCommand(end: (exitCode: number) => void): Command {
 export function validateTraceCommand(end: (exitCode: number) => void): Command {
   return new Command('validate-trace')
     .description(
-      'Replay the steps of servers on the statechart. Exit code 0: every step is legal. 1: a step is illegal. ' +
+      'Replay server traces against the statechart. Exit code 0: every step is legal. 1: a step is illegal. ' +
         '2: no illegal step was found, but some steps could not be checked.',
     )
     .argument('<file...>', 'traces of one cluster, as `raftchart serve --trace` writes them')
@@ -53,7 +53,7 @@ export function validateTraceCommand(end: (exitCode: number) => void): Command {
 }
 
 /**
- * XState is an optional peer dependency, because only the chart needs it. Tells the user how to install it.
+ * Prints how to install XState. It is an optional peer dependency, because only replaying a trace needs it.
  */
 function explainMissingXState(cause: unknown): null {
   const reason = cause instanceof Error ? cause.message : String(cause);

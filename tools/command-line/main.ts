@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The program `raftchart`. Its commands for servers are in runtime/node/, the others in tools/. */
+/** The entry point of `raftchart`. The server commands are in runtime/server/, the others in tools/. */
 
 import { fileURLToPath } from 'node:url';
 import { exitOnBugs, reportFailure } from '../../runtime/server/command-line/command-errors.ts';

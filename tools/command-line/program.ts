@@ -14,7 +14,7 @@ import { topCommand, traceCommand, upgradeCommand } from './viewing-commands.ts'
 export interface Invocation {
   /** The path of this program. `start` runs it again for each server. */
   readonly entryPoint: string;
-  /** The arguments after the name of the program. */
+  /** The command-line arguments, without the program name. */
   readonly words: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The commands for protocols of one's own. The package raftchart-kit has them; `raftchart` passes them on. */
+/** The commands for user-defined protocols. raftchart-kit implements them; `raftchart` only forwards them. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -9,17 +9,17 @@ import { say } from '../../runtime/server/command-line/command-errors.ts';
 
 const summaries = {
   new: 'Create a project for a protocol of your own, from XState machines.',
-  verify: 'Say whether the protocol of a project is safe, and show a short run that does harm.',
-  explore: 'Follow more orders of messages, timeouts and crashes than verify does.',
-  simulate: 'Run the system of a project many times at random.',
+  verify: 'Check the protocol of a project for safety violations, and print a short counterexample.',
+  explore: 'Model-check more interleavings of messages, timeouts and crashes than verify does.',
+  simulate: 'Run many randomized simulations of the system of a project.',
   generate: 'Compile the charts of a project to plain TypeScript.',
   inspect: 'Show charts and runs of a project in the browser.',
 };
 
-/** 1 would mean that a protocol is unsafe. */
+/** Not 1, which means that a protocol is unsafe. */
 const EXIT_WITHOUT_VERDICT = 2;
 
-/** The folder of this package. The kit adds it to a new project. */
+/** The directory of this package. The kit adds it to a new project. */
 const raftchart = fileURLToPath(new URL('../../..', import.meta.url));
 
 export function projectCommands(end: (exitCode: number) => void): readonly Command[] {
@@ -65,7 +65,7 @@ export async function runInKit(words: readonly string[]): Promise<number> {
   return runProjectCommand({ words, raftchart, hasOwnRaft: hasOwnRaft() });
 }
 
-/** The kit of the current folder, or the one beside this package, for `npx` outside of any project. */
+/** Resolves the kit from the current directory, or else from this package (for `npx` outside a project). */
 function kitCommands(): string | null {
   for (const from of [join(process.cwd(), 'package.json'), import.meta.url])
     try {
@@ -78,4 +78,4 @@ function kitCommands(): string | null {
 
 const missingKit = (command: string) =>
   `Cannot ${command === 'new' ? 'create a project' : command}: ` +
-  `this ${command === 'new' ? 'folder' : 'project'} lacks raftchart-kit. Install it: see runtime/node/README.md.`;
+  `this ${command === 'new' ? 'folder' : 'project'} lacks raftchart-kit. Install it: see docs/kit.md.`;

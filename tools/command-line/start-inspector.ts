@@ -7,7 +7,7 @@ export const startInspector: StartInspector = async (...given) => {
   return inspector === null ? null : inspector.startClusterInspector(...given);
 };
 
-/** The inspector, or a package that it imports, is not installed. */
+/** Returns null if the inspector, or a package that it imports, is not installed. Rethrows other errors. */
 function nullIfAbsent(cause: NodeJS.ErrnoException): null {
   if (cause.code === 'ERR_MODULE_NOT_FOUND') return null;
   throw cause;

@@ -1,4 +1,6 @@
-/** The commands `top`, `upgrade` and `trace`: the present state of a cluster, its version, and its past steps. */
+/**
+ * The commands `top`, `upgrade` and `trace`: the current state of a cluster, its version, and its past steps.
+ */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import {
@@ -19,12 +21,12 @@ export function topCommand(): Command {
   return withClientFlags(new Command('top'), 'any user, if the cluster has users')
     .description(
       'Show the members of a cluster, their states, and how far each is behind the leader. One endpoint is enough, ' +
-        'because every member lists the others. q quits. Exit code 1: no server answers.',
+        'because every member lists the others. q quits. Exit code 1: no server responds.',
     )
     .option('--once', 'print the state once, and exit')
     .option('--json', 'print one JSON object per update')
     .option('--interval <seconds>', 'time between two updates', seconds, 1)
-    .option('--timeout <seconds>', 'time that a server has for its answer', seconds, 2)
+    .option('--timeout <seconds>', 'request timeout per server', seconds, 2)
     .exitOverride()
     .action(async (given: TopFlags) => {
       const { top } = await import('./top/top.ts');
@@ -47,12 +49,12 @@ interface UpgradeFlags extends ClientFlags {
 export function upgradeCommand(): Command {
   return withClientFlags(new Command('upgrade'), 'a user with the role root, if the cluster has users')
     .description(
-      'Show the version of a cluster, the programs of its servers, and what the next version needs. A new version begins a ' +
-        'day after the last server was replaced. There is no way back to an earlier program then.',
+      'Show the cluster version, the binary of each server, and what the next version needs. The version is raised one ' +
+        'day after the last server was upgraded. After that, servers cannot be downgraded.',
     )
-    .addOption(new Option('--now', 'begin the next version now').conflicts('hold'))
-    .option('--hold', 'do not begin it before --now, or before the first user is added')
-    .option('--timeout <seconds>', 'time that a server has for its answer', seconds, 10)
+    .addOption(new Option('--now', 'raise the cluster version now').conflicts('hold'))
+    .option('--hold', 'do not raise it until --now is given or the first user is added')
+    .option('--timeout <seconds>', 'request timeout per server', seconds, 10)
     .exitOverride()
     .action(async ({ now, hold, timeout, ...flags }: UpgradeFlags) => {
       const { upgrade } = await import('./upgrade/upgrade.ts');
@@ -84,12 +86,12 @@ export function traceCommand(): Command {
         'merged by their clocks), or one file of `npm run simulate -- --trace` or `npm run explore`.',
     )
     .argument('<file...>', 'traces of one cluster')
-    .option('--from <place>', 'first step (120), or time since the beginning (2.5s, 250ms)', bound)
-    .option('--to <place>', 'last step or time', bound)
+    .option('--from <position>', 'first step (120), or time since the beginning (2.5s, 250ms)', bound)
+    .option('--to <position>', 'last step or time', bound)
     .option('--only <names>', 'draw only these servers, like n1,n2', names)
     .option(
       '--width <columns>',
-      `cut longer lines (default: the width of the terminal, or ${defaultWidth})`,
+      `truncate longer lines (default: the width of the terminal, or ${defaultWidth})`,
       columns,
     )
     .exitOverride()

@@ -1,6 +1,6 @@
 /** Redraws lines in place on a terminal, and restores the terminal when it is closed. */
 
-/** The part of a terminal's `WriteStream` that is used. Its writes are synchronous. */
+/** The subset of a terminal's `WriteStream` that is needed here. Its writes are synchronous. */
 export interface TerminalOutput {
   readonly rows: number;
   write(text: string): unknown;
@@ -44,7 +44,7 @@ export class Screen {
 
   open(): void {
     this.#isOpen = true;
-    // Restores the terminal also if the process ends because of an error.
+    // Restore the terminal even if the process exits because of an error.
     process.on('exit', this.#leave);
     this.#output.write(enter);
     if (this.#input === null) return;
@@ -57,8 +57,7 @@ export class Screen {
   /** Draws the first lines that fit on the screen. */
   draw(lines: readonly string[]): void {
     const shown = lines.slice(0, Math.max(this.#output.rows - 1, 1));
-    // A row is cleared before it is written. Afterwards, clearing would remove the last character of a full
-    // row.
+    // Clear each row before writing it. Clearing afterwards would erase the last character of a full row.
     this.#output.write(`${home}${shown.map((line) => `${clearLine}${line}\n`).join('')}${clearBelow}`);
   }
 

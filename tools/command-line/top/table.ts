@@ -5,7 +5,7 @@ import type { ClusterStatus, MemberStatus } from '../../members/cluster-status.t
 import { cut, padded, widthOf } from '../../terminal/text-width.ts';
 
 export interface TableOptions {
-  /** In columns. Wider lines are cut. */
+  /** In columns. Wider lines are truncated. */
   readonly width: number;
   readonly colours: boolean;
 }
@@ -20,7 +20,7 @@ interface Column {
 const numberText = (value: number | null | undefined) =>
   value === null || value === undefined ? '-' : `${value}`;
 
-/** The most important columns come first, because a narrow terminal cuts the others. */
+/** The most important columns come first, because a narrow terminal truncates the rest. */
 const columns: readonly Column[] = [
   { title: 'MEMBER', text: ({ name }) => name },
   { title: 'ROLE', text: roleText },
@@ -112,13 +112,13 @@ function flightText({ followed }: MemberStatus): string {
 function silenceText({ name, endpoint, silence }: MemberStatus): string {
   const { silentMs = 0, hasAnswered = false, reason = '' } = silence ?? {};
   const since = silentMs === 0 ? '' : ` ${hasAnswered ? 'for' : 'in'} ${durationText(silentMs)}`;
-  const place = endpoint === null ? '' : ` at ${endpoint}`;
+  const location = endpoint === null ? '' : ` at ${endpoint}`;
   const verb = silentMs === 0 ? 'does not answer' : 'has not answered';
-  return `${name}${place} ${verb}${since}: ${reason}.`;
+  return `${name}${location} ${verb}${since}: ${reason}.`;
 }
 
 const fullDiskText = ({ name }: MemberStatus) =>
-  `The disk of ${name} is full, so it takes no puts and falls behind. Make room: it then continues by itself.`;
+  `The disk of ${name} is full, so it rejects puts and falls behind. Free some space; it then resumes automatically.`;
 
 /** Uses the two largest units. */
 export function durationText(ms: number): string {

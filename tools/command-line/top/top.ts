@@ -16,16 +16,14 @@ export interface TopSettings extends ClientSettings {
   readonly once: boolean;
   readonly json: boolean;
   readonly intervalMs: number;
-  /** The time that a server has for its answer. */
+  /** The timeout of the requests to one server. */
   readonly timeoutMs: number;
 }
 
 /** The width of the output if it is not a terminal. */
 const defaultWidth = 200;
 
-/**
- * Resolves at the end of the output. Rejects with CommandRefusedError if no server answers the first time.
- */
+/** Runs until the output ends. Rejects with CommandRefusedError if no server responds to the first poll. */
 export async function top(settings: TopSettings): Promise<void> {
   const { endpoints, areGuessed, timeoutMs, once, json } = settings;
   const ask = askServer(timeoutMs, new ClusterClient(settings));
@@ -58,7 +56,7 @@ async function showLive(watcher: ClusterWatcher, first: ClusterStatus, watching:
   const { stdin, stdout } = process;
   const screen = new Screen(stdout, stdin.isTTY ? stdin : null, () => watching.end.abort());
   let shown = first;
-  const draw = () => screen.draw([...linesOf(shown, watching.settings), '', 'q ends']);
+  const draw = () => screen.draw([...linesOf(shown, watching.settings), '', 'Press q to quit.']);
   screen.open();
   stdout.on('resize', draw);
   try {
@@ -89,11 +87,11 @@ async function* statuses(
 }
 
 /** Resolves with null if the user quits first. */
-function untilAborted<Answer>(answer: Promise<Answer>, signal: AbortSignal): Promise<Answer | null> {
+function untilAborted<Result>(pending: Promise<Result>, signal: AbortSignal): Promise<Result | null> {
   const aborted = new Promise<null>((resolve) => {
     signal.addEventListener('abort', () => resolve(null), { once: true });
   });
-  return Promise.race([answer, aborted]);
+  return Promise.race([pending, aborted]);
 }
 
 function linesOf(status: ClusterStatus, { json }: TopSettings): readonly string[] {
@@ -108,7 +106,7 @@ function noServerError({ reasons }: NoServer, areGuessed: boolean): CommandRefus
   if (refusal !== undefined) return new CommandRefusedError(`Cannot show the cluster: ${refusal.reason}.`);
   const endpoints = [...reasons].map(([endpoint, { reason }]) => `${endpoint} (${reason})`).join(', ');
   const next = areGuessed
-    ? 'Start a cluster with `raftchart start`, or give the addresses of its servers for clients with --endpoints.'
+    ? 'Start a cluster with `raftchart start`, or pass the client URLs of its servers with --endpoints.'
     : 'Start the servers, or correct --endpoints: it needs their addresses for clients.';
   return new CommandRefusedError(
     `Cannot show the cluster: no server answers at ${visibleText(endpoints)}. ${next}`,

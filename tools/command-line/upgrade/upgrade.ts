@@ -1,4 +1,4 @@
-/** `raftchart upgrade`: shows the version of a cluster, and decides when the next one begins. */
+/** `raftchart upgrade`: shows the cluster version, and raises it or holds it back. */
 
 import { z } from 'zod';
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
@@ -15,7 +15,7 @@ export interface UpgradeSettings extends ClientSettings {
 
 const member = z.object({
   id: z.string(),
-  /** 0 if the member does not answer. */
+  /** 0 if the member does not respond. */
   supported: z.number(),
   forMs: z.number(),
   build: z.string().nullable(),
@@ -31,16 +31,16 @@ const report = z.object({
 type Member = z.infer<typeof member>;
 export type Report = z.infer<typeof report>;
 
-/** Asks the first server that answers. Rejects with CommandRefusedError. */
+/** Sends the request to the first server that responds. Rejects with CommandRefusedError. */
 export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<void> {
   const client = new ClusterClient(settings);
   const body = order === null ? undefined : { order };
-  const answer = await askFirst(
+  const response = await askFirst(
     `${order ?? 'show'} the version of the cluster`,
     settings,
     async (endpoint, signal) => report.parse(await client.json(endpoint, '/upgrade', { body, signal })),
   );
-  process.stdout.write(`${linesOf(answer).join('\n')}\n`);
+  process.stdout.write(`${linesOf(response).join('\n')}\n`);
 }
 
 export function linesOf({ version, supported, delayMs, members }: Report): readonly string[] {
@@ -76,5 +76,5 @@ function nextText(next: number, delayMs: number, members: readonly Member[]): st
     holding.length > 0
       ? `${namesOf(holding)} holds it back until \`raftchart upgrade --now\``
       : `it begins in ${durationText(leftMs)}, or with \`raftchart upgrade --now\``;
-  return `Version ${next} is possible: ${begins}. Earlier programs are refused from then on.`;
+  return `Version ${next} is possible: ${begins}. Older binaries are refused from then on.`;
 }

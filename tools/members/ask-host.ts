@@ -1,4 +1,4 @@
-/** Asks a host with many groups for the text of `hostHealth`. */
+/** Fetches the `hostHealth` document from a multi-group host. */
 
 import { z } from 'zod';
 import { HOST_HEALTH, type HostHealth } from '../../runtime/node/metrics/host-health.ts';
@@ -6,7 +6,7 @@ import { type ClusterClient, reasonOf } from '../../runtime/server/command-line/
 import type { NoAnswer } from './ask-server.ts';
 
 export interface NoHost extends NoAnswer {
-  /** True if a program has answered with something else. */
+  /** True if the URL responded, but not with a `hostHealth` document that this version can read. */
   readonly isOtherPage: boolean;
 }
 
@@ -49,7 +49,7 @@ export async function askHost(
   try {
     const response = await client.send(url, { signal: AbortSignal.timeout(timeoutMs) });
     const text = await response.text();
-    // A proxy answers so for a host that is down.
+    // A 5xx status may come from a proxy in front of a host that is down.
     const isOtherPage = response.status < 500;
     return response.ok
       ? healthIn(text)

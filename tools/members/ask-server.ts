@@ -1,4 +1,4 @@
-/** Asks one server for its status, its members and its metrics. */
+/** Fetches the status, the member list and the metrics of one server. */
 
 import { z } from 'zod';
 import {
@@ -26,17 +26,17 @@ export interface ServerAnswer {
   readonly term: number;
   readonly commitIndex: number;
   readonly lastApplied: number;
-  /** Of the store. */
+  /** The revision of the key-value store. */
   readonly revision?: number;
   readonly members: readonly ListedMember[];
-  /** Empty if the server has no page with metrics. */
+  /** Empty if the server does not serve /metrics. */
   readonly metrics: Metrics;
 }
 
 export interface NoAnswer {
   /** A short reason, without a full stop. */
   readonly reason: string;
-  /** True if a server has refused the user, or the lack of one. */
+  /** True if the server is up, but authentication is required, was rejected, or needs a leader. */
   readonly isRefusal?: true;
 }
 
@@ -68,21 +68,21 @@ const memberList = z.object({
     .default([]),
 });
 
-/** Any user of the cluster will do for `client`. */
+/** If authentication is enabled, `client` may authenticate as any user. */
 export function askServer(timeoutMs: number, client = new ClusterClient()): AskServer {
   return async (endpoint) => {
     const signal = AbortSignal.timeout(timeoutMs);
     const call = { body: {}, signal };
-    // This page needs no user, so it also answers when a login is not possible.
+    // /metrics needs no authentication, so it is available even without a leader.
     const metrics = client
       .send(`${endpoint}/metrics`, { signal })
       .then(metricsOf)
       .catch((): Metrics => new Map());
     try {
-      // The first request authenticates for the others.
+      // The first request obtains the auth token that the second one reuses.
       const own = status.parse(await client.json(endpoint, '/v3/maintenance/status', call));
       const list = await client.json(endpoint, '/v3/cluster/member/list', call);
-      return answerOf(own, memberList.parse(list), await metrics);
+      return responseOf(own, memberList.parse(list), await metrics);
     } catch (thrown) {
       const isRefusal = thrown instanceof ServerRefusalError && [400, 401, 403].includes(thrown.status);
       if (!isRefusal && (await metrics).get('etcd_server_has_leader')?.[0]?.value === 0)
@@ -95,7 +95,7 @@ export function askServer(timeoutMs: number, client = new ClusterClient()): AskS
   };
 }
 
-function answerOf(
+function responseOf(
   { header, leader, raftTerm, raftIndex, raftAppliedIndex }: z.infer<typeof status>,
   { members }: z.infer<typeof memberList>,
   metrics: Metrics,

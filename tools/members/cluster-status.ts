@@ -1,34 +1,36 @@
-/** The status of a cluster, from the answers of its servers. `raftchart top --json` prints these objects. */
+/**
+ * The status of a cluster, from the responses of its servers. `raftchart top --json` prints these objects.
+ */
 
 export interface ClusterStatus {
   /** In milliseconds since 1970. */
   readonly timeMs: number;
   readonly clusterId: string;
-  /** The highest term in any answer so far. */
+  /** The highest term in any response so far. */
   readonly term: number;
-  /** The name of the leader. Null if no server that answers knows a leader. */
+  /** The name of the leader. Null if no server that responds knows a leader. */
   readonly leader: string | null;
   /** Sorted by name. */
   readonly members: readonly MemberStatus[];
-  /** Sentences about endpoints that do not belong to the cluster. */
+  /** Warnings about endpoints that do not belong to the cluster. */
   readonly notes: readonly string[];
 }
 
 export interface MemberStatus {
   /** In hexadecimal, as etcdctl prints it. */
   readonly id: string;
-  /** The id of a member that has never started. */
+  /** The member's name, or its id if it has never started. */
   readonly name: string;
-  /** The address for clients. Null if the member has never reported one. */
+  /** The client URL. Null if the member has never reported one. */
   readonly endpoint: string | null;
   readonly isLearner: boolean;
-  /** The answer of the member itself. Null if it does not answer. */
+  /** The status that the member itself reports. Null if it does not respond. */
   readonly own: ServerStatus | null;
-  /** Null if the member answers. */
+  /** Null if the member responds. */
   readonly silence: Silence | null;
   /** The number of entries in the leader's log that the member lacks. Null if it is unknown. */
   readonly lag: number | null;
-  /** The leader's view of the member. Null for the leader itself, or if no leader answers. */
+  /** The leader's view of the member. Null for the leader itself, or if no leader responds. */
   readonly followed: FollowerProgress | null;
 }
 
@@ -44,14 +46,14 @@ export interface ServerStatus {
   readonly commitIndex: number;
   readonly lastApplied: number;
   readonly diskIsFull: boolean | null;
-  /** The version of its program. */
+  /** The raftchart version of its binary. */
   readonly build: string | null;
-  /** The version of the store that it uses. */
+  /** The cluster version that it uses. */
   readonly version: number | null;
 }
 
 export interface Silence {
-  /** The time since the last answer, or since the command started if there was none. */
+  /** The time since the last response, or since the command started if there was none. */
   readonly silentMs: number;
   readonly hasAnswered: boolean;
   readonly reason: string;

@@ -1,4 +1,4 @@
-/** Polls the servers of a cluster. It remembers their endpoints and the times of their last answers. */
+/** Polls the servers of a cluster. It remembers their endpoints and the times of their last responses. */
 
 import type { AskServer, ListedMember, NoAnswer, ServerAnswer } from './ask-server.ts';
 import type {
@@ -18,7 +18,7 @@ export interface WatcherOptions {
   readonly nowMs: () => number;
 }
 
-/** No server has answered yet. */
+/** No server has responded yet. */
 export interface NoServer {
   /** By endpoint. */
   readonly reasons: ReadonlyMap<string, NoAnswer>;
@@ -27,15 +27,17 @@ export interface NoServer {
 /** The results of one poll, by endpoint. */
 type Results = ReadonlyMap<string, ServerAnswer | NoAnswer>;
 
-const isAnswer = (result: ServerAnswer | NoAnswer): result is ServerAnswer => 'memberId' in result;
+const isResponse = (result: ServerAnswer | NoAnswer): result is ServerAnswer => 'memberId' in result;
 
 export class ClusterWatcher {
   readonly #options: WatcherOptions;
   readonly #beginMs: number;
-  /** The endpoint at which each member has answered, by its id. */
+  /** The endpoint at which each member has responded, by its id. */
   readonly #endpoints = new Map<string, string>();
-  readonly #lastAnswersMs = new Map<string, number>();
-  /** The newest list of members. It is kept, so that all members are asked even if the others are down. */
+  readonly #lastResponsesMs = new Map<string, number>();
+  /**
+   * The newest member list. It is kept between polls, so that a member is polled even if all others are down.
+   */
   #members: readonly ListedMember[] = [];
   #clusterId: string | null = null;
   #term = 0;
@@ -45,21 +47,21 @@ export class ClusterWatcher {
     this.#beginMs = options.nowMs();
   }
 
-  /** Asks all servers. Returns NoServer only until a server has answered for the first time. */
+  /** Polls all servers. Returns NoServer only until the first response has arrived. */
   async poll(): Promise<ClusterStatus | NoServer> {
-    const results = await this.#askAll();
+    const results = await this.#pollAll();
     const timeMs = this.#options.nowMs();
     const notes: string[] = [];
-    const answers = this.#answersOfCluster(results, notes);
-    for (const { memberId } of answers.values()) this.#lastAnswersMs.set(memberId, timeMs);
+    const responses = this.#responsesOfCluster(results, notes);
+    for (const { memberId } of responses.values()) this.#lastResponsesMs.set(memberId, timeMs);
     if (this.#clusterId === null) return { reasons: results as ReadonlyMap<string, NoAnswer> };
-    const newest = newestOf([...answers.values()]);
+    const newest = newestOf([...responses.values()]);
     if (newest !== null) this.#members = newest.members;
-    const { leaderId, leader } = leaderOf([...answers.values()]);
-    this.#term = Math.max(this.#term, ...[...answers.values()].map(({ term }) => term));
+    const { leaderId, leader } = leaderOf([...responses.values()]);
+    this.#term = Math.max(this.#term, ...[...responses.values()].map(({ term }) => term));
     const members = this.#members.map((member) => {
-      const answer = [...answers.values()].find(({ memberId }) => memberId === member.id) ?? null;
-      return this.#memberStatus(member, { answer, leader, results, timeMs });
+      const response = [...responses.values()].find(({ memberId }) => memberId === member.id) ?? null;
+      return this.#memberStatus(member, { response, leader, results, timeMs });
     });
     members.sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }));
     return {
@@ -68,16 +70,16 @@ export class ClusterWatcher {
       term: this.#term,
       leader: members.find(({ id }) => id === leaderId)?.name ?? leaderId,
       members,
-      notes: [...notes, ...this.#unknownEndpoints(results, answers)],
+      notes: [...notes, ...this.#unknownEndpoints(results, responses)],
     };
   }
 
-  /** Asks all known endpoints, and then the members that the answers list. */
-  async #askAll(): Promise<Results> {
+  /** Polls all known endpoints, and then any other members that the responses list. */
+  async #pollAll(): Promise<Results> {
     const results = new Map<string, ServerAnswer | NoAnswer>();
-    for (let asked = this.#knownEndpoints(); asked.length > 0; asked = this.#newEndpoints(results)) {
-      const answers = await Promise.all(asked.map((endpoint) => this.#options.ask(endpoint)));
-      for (const [i, answer] of answers.entries()) results.set(asked[i] as string, answer);
+    for (let pending = this.#knownEndpoints(); pending.length > 0; pending = this.#newEndpoints(results)) {
+      const responses = await Promise.all(pending.map((endpoint) => this.#options.ask(endpoint)));
+      for (const [i, response] of responses.entries()) results.set(pending[i] as string, response);
     }
     return results;
   }
@@ -86,37 +88,39 @@ export class ClusterWatcher {
     return [...new Set([...this.#options.endpoints, ...this.#endpoints.values()])];
   }
 
-  /** The endpoints of members that have not answered, without those that were asked. */
+  /** The endpoints of members that have not responded, except those already tried in this poll. */
   #newEndpoints(results: Results): readonly string[] {
-    const answers = [...results.values()].filter(isAnswer);
-    const present = new Set(answers.map(({ memberId }) => memberId));
-    const listed = [...this.#members, ...answers.flatMap(({ members }) => members)];
+    const responses = [...results.values()].filter(isResponse);
+    const present = new Set(responses.map(({ memberId }) => memberId));
+    const listed = [...this.#members, ...responses.flatMap(({ members }) => members)];
     const missing = listed.filter(({ id }) => !present.has(id));
     const urls = missing.flatMap(({ clientUrls }) => clientUrls.map(withoutSlash));
     return [...new Set(urls)].filter((url) => !results.has(url));
   }
 
-  /** One answer per member of this cluster, by endpoint. The first answer decides which cluster is shown. */
-  #answersOfCluster(results: Results, notes: string[]): ReadonlyMap<string, ServerAnswer> {
-    const answers = new Map<string, ServerAnswer>();
+  /**
+   * One response per member of this cluster, by endpoint. The first response decides which cluster is shown.
+   */
+  #responsesOfCluster(results: Results, notes: string[]): ReadonlyMap<string, ServerAnswer> {
+    const responses = new Map<string, ServerAnswer>();
     const present = new Set<string>();
-    for (const [endpoint, answer] of results) {
-      if (!isAnswer(answer)) continue;
-      this.#clusterId ??= answer.clusterId;
-      if (answer.clusterId !== this.#clusterId)
-        notes.push(`${endpoint} belongs to another cluster, ${answer.clusterId}, and is not shown.`);
-      else if (!present.has(answer.memberId)) {
-        present.add(answer.memberId);
-        answers.set(endpoint, answer);
-        this.#endpoints.set(answer.memberId, endpoint);
+    for (const [endpoint, response] of results) {
+      if (!isResponse(response)) continue;
+      this.#clusterId ??= response.clusterId;
+      if (response.clusterId !== this.#clusterId)
+        notes.push(`${endpoint} belongs to another cluster, ${response.clusterId}, and is not shown.`);
+      else if (!present.has(response.memberId)) {
+        present.add(response.memberId);
+        responses.set(endpoint, response);
+        this.#endpoints.set(response.memberId, endpoint);
       }
     }
-    return answers;
+    return responses;
   }
 
   #memberStatus(member: ListedMember, poll: MemberPoll): MemberStatus {
     const { id, isLearner } = member;
-    const { answer, leader } = poll;
+    const { response, leader } = poll;
     const endpoint = this.#endpoints.get(id) ?? member.clientUrls.map(withoutSlash)[0] ?? null;
     const followed = leader === null ? null : followerProgress(leader.metrics, id);
     return {
@@ -124,24 +128,24 @@ export class ClusterWatcher {
       name: member.name === '' ? id : member.name,
       endpoint,
       isLearner,
-      own: answer === null ? null : serverStatus(answer),
-      silence: answer === null ? this.#silence(id, endpoint, poll) : null,
-      lag: lagOf(answer, leader, followed),
+      own: response === null ? null : serverStatus(response),
+      silence: response === null ? this.#silence(id, endpoint, poll) : null,
+      lag: lagOf(response, leader, followed),
       followed,
     };
   }
 
   #silence(id: string, endpoint: string | null, { results, timeMs }: MemberPoll): Silence {
-    const lastMs = this.#lastAnswersMs.get(id);
+    const lastMs = this.#lastResponsesMs.get(id);
     const result = endpoint === null ? undefined : results.get(endpoint);
     const reason = result === undefined ? 'its address is unknown' : reasonOf(result);
     return { silentMs: timeMs - (lastMs ?? this.#beginMs), hasAnswered: lastMs !== undefined, reason };
   }
 
-  /** Sentences about endpoints that belong to no member. */
-  #unknownEndpoints(results: Results, answers: ReadonlyMap<string, ServerAnswer>): readonly string[] {
+  /** Warnings about endpoints that belong to no member. */
+  #unknownEndpoints(results: Results, responses: ReadonlyMap<string, ServerAnswer>): readonly string[] {
     const members = new Set(this.#members.map(({ id }) => id));
-    const removed = [...answers]
+    const removed = [...responses]
       .filter(([, { memberId }]) => !members.has(memberId))
       .map(
         ([endpoint, { memberId }]) =>
@@ -152,7 +156,7 @@ export class ClusterWatcher {
     const known = new Set([...urls, ...this.#endpoints.values()]);
     const silent = this.#options.endpoints.flatMap((endpoint) => {
       const result = results.get(endpoint);
-      if (result === undefined || isAnswer(result) || known.has(endpoint)) return [];
+      if (result === undefined || isResponse(result) || known.has(endpoint)) return [];
       return [`${endpoint} does not answer (${result.reason}), and is not the address of a member.`];
     });
     return [...removed, ...silent];
@@ -160,9 +164,9 @@ export class ClusterWatcher {
 }
 
 interface MemberPoll {
-  /** The answer of the member itself. */
-  readonly answer: ServerAnswer | null;
-  /** The answer of the leader. */
+  /** The member's own response. */
+  readonly response: ServerAnswer | null;
+  /** The leader's response. */
   readonly leader: ServerAnswer | null;
   readonly results: Results;
   readonly timeMs: number;
@@ -171,27 +175,28 @@ interface MemberPoll {
 const withoutSlash = (url: string) => url.replace(/\/$/, '');
 
 const reasonOf = (result: ServerAnswer | NoAnswer) =>
-  isAnswer(result) ? `its address belongs to another member, ${result.memberId}` : result.reason;
+  isResponse(result) ? `its address belongs to another member, ${result.memberId}` : result.reason;
 
-/** The answer with the highest commit index, because it has the newest list of members. */
-function newestOf(answers: readonly ServerAnswer[]): ServerAnswer | null {
-  return answers.reduce<ServerAnswer | null>(
-    (newest, answer) => (newest === null || answer.commitIndex > newest.commitIndex ? answer : newest),
+/** The response with the highest commit index, because it has the newest list of members. */
+function newestOf(responses: readonly ServerAnswer[]): ServerAnswer | null {
+  return responses.reduce<ServerAnswer | null>(
+    (newest, response) => (newest === null || response.commitIndex > newest.commitIndex ? response : newest),
     null,
   );
 }
 
 /**
- * The leader of the highest term for which an answer names one. `leader` is its own answer, if it answers.
+ * The leader of the highest term in which any server knows one. `leader` is that server's own response, or
+ * null if it is unreachable.
  */
-function leaderOf(answers: readonly ServerAnswer[]): {
+function leaderOf(responses: readonly ServerAnswer[]): {
   readonly leaderId: string | null;
   readonly leader: ServerAnswer | null;
 } {
-  const withLeader = answers.filter(({ leaderId }) => leaderId !== null);
-  const term = Math.max(...withLeader.map((answer) => answer.term));
-  const leaderId = withLeader.find((answer) => answer.term === term)?.leaderId ?? null;
-  return { leaderId, leader: answers.find((answer) => isLeader(answer, leaderId)) ?? null };
+  const withLeader = responses.filter(({ leaderId }) => leaderId !== null);
+  const term = Math.max(...withLeader.map((response) => response.term));
+  const leaderId = withLeader.find((response) => response.term === term)?.leaderId ?? null;
+  return { leaderId, leader: responses.find((response) => isLeader(response, leaderId)) ?? null };
 }
 
 const isLeader = ({ memberId, leaderId }: ServerAnswer, known: string | null) =>
@@ -237,17 +242,16 @@ function followerProgress(metrics: Metrics, id: string): FollowerProgress | null
 }
 
 /**
- * The leader's answer alone gives the lag, because its fields are of the same moment. A leader without
- * metrics, such as etcd, does not report the member's log. Then the lag is the difference of the two commit
- * indexes.
+ * Computes the lag from the leader's metrics alone, because they were sampled at one instant. If the leader
+ * does not report a match index (etcd does not), falls back to the difference of the two commit indexes.
  */
 function lagOf(
-  answer: ServerAnswer | null,
+  response: ServerAnswer | null,
   leader: ServerAnswer | null,
   followed: FollowerProgress | null,
 ): number | null {
-  if (leader === null || leader === answer) return null;
+  if (leader === null || leader === response) return null;
   const last = numberIn(leader.metrics, 'raftchart_last_log_index');
   if (last !== null && followed !== null) return last - followed.matchIndex;
-  return answer === null ? null : Math.max(leader.commitIndex - answer.commitIndex, 0);
+  return response === null ? null : Math.max(leader.commitIndex - response.commitIndex, 0);
 }

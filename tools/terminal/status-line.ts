@@ -1,4 +1,4 @@
-/** Progress on standard error: one line that changes in a terminal, and otherwise a line now and then. */
+/** Shows progress on stderr: one line that is redrawn on a terminal, or an occasional new line otherwise. */
 
 const TERMINAL_INTERVAL_MS = 200;
 const FILE_INTERVAL_MS = 10_000;
@@ -23,7 +23,7 @@ export class StatusLine {
     this.#isShown = isTTY;
   }
 
-  /** To be called before other output. */
+  /** Call this before writing other output. */
   clear(): void {
     if (this.#isShown) this.#stream.write(ERASE);
     this.#isShown = false;

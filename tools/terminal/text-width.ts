@@ -1,17 +1,17 @@
-/** Measures, cuts and pads text by terminal columns. A character may take two columns, or none. */
+/** Measures, truncates and pads text by terminal columns. A character may take two columns, or none. */
 
 import truncatedWidth from 'fast-string-truncated-width';
 
 /** The number of columns that the text takes. */
 export const widthOf = (text: string): number => truncatedWidth(text).width;
 
-/** Cuts a longer text, and ends it with an ellipsis. */
+/** Truncates a line that is too wide, and ends it with an ellipsis. */
 export function cut(line: string, width: number): string {
   if (line.length <= width && isNarrow(line)) return line;
   return widthOf(line) <= width ? line : `${beginningOf(line, Math.max(width - 1, 0))}…`;
 }
 
-/** The longest beginning that fits into `width` columns. */
+/** The longest prefix that fits into `width` columns. */
 export function beginningOf(text: string, width: number): string {
   // The next character is checked, too, because it may be an accent that belongs to the last one.
   if (isNarrow(text.slice(0, width + 1))) return text.slice(0, width);
@@ -24,7 +24,7 @@ export function beginningOf(text: string, width: number): string {
   return text.slice(0, end);
 }
 
-/** Adds blanks after the text, or before it if `alignsRight`. */
+/** Pads the text with spaces on the right, or on the left if `alignsRight`. */
 export function padded(text: string, width: number, alignsRight = false): string {
   const blanks = ' '.repeat(Math.max(width - widthOf(text), 0));
   return alignsRight ? `${blanks}${text}` : `${text}${blanks}`;

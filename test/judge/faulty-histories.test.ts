@@ -10,7 +10,7 @@ const seeds = [1, 2, 3, 4, 5];
 const verdictOf = (history: readonly KeyValueOperation[]) => judge(history, keyValueStore).verdict;
 const endOf = ({ return: end }: KeyValueOperation) => end ?? Number.POSITIVE_INFINITY;
 
-/** Replaces the answer of the first get for which `change` returns a value. */
+/** Replaces the response of the first get for which `change` returns a value. */
 function withRead(
   history: readonly KeyValueOperation[],
   change: (read: KeyValueOperation, earlier: readonly KeyValueOperation[]) => string | null | undefined,

@@ -12,7 +12,7 @@ const line = (fields: object) =>
     ...fields,
   });
 
-/** If such a mistake were ignored, it would change the verdict. */
+/** If such an error were ignored, it would change the verdict. */
 const refused: readonly (readonly [object, string])[] = [
   [
     { output: undefined, ouput: { value: 'stale' } },
@@ -32,7 +32,7 @@ const refused: readonly (readonly [object, string])[] = [
   [{ input: { key: 'x' } }, 'input.op is missing. Make it a string'],
   [{ input: { op: 'delete', key: 'x' }, output: { deleted: 2 } }, 'output.deleted is 2. Make it 0 or 1'],
   [{ call: '1' }, 'call is "1". Make it a number'],
-  [{ return: undefined }, 'return is missing. Make it a number, the time of the answer, or null'],
+  [{ return: undefined }, 'return is missing. Make it a number, the time of the response, or null'],
   [{ client: ['a'] }, 'client is ["a"]. Make it a string or a number'],
 ];
 

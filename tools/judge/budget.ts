@@ -48,18 +48,18 @@ export class Budget {
     if (this.isTimeUp) this.exhaust('time');
   }
 
-  /** A budget for a part of the search, with at most `steps` steps. `addStepsOf` counts them here, too. */
-  part(steps: number): Budget {
+  /** Creates a child budget of at most `steps` steps. `addStepsOf` charges its steps to this budget. */
+  child(steps: number): Budget {
     const left = Math.min(steps, this.#stepLimit - this.#steps);
     const milliseconds = this.#deadline - performance.now();
     const before = this.#steps;
-    const report = (partSteps: number) => this.#report(before + partSteps);
-    const part = new Budget({ steps: left, milliseconds, bytes: this.bytes }, report);
-    if (this.isTimeUp) part.exhaust('time');
-    return part;
+    const report = (childSteps: number) => this.#report(before + childSteps);
+    const child = new Budget({ steps: left, milliseconds, bytes: this.bytes }, report);
+    if (this.isTimeUp) child.exhaust('time');
+    return child;
   }
 
-  addStepsOf(part: Budget): void {
-    this.#steps += part.steps;
+  addStepsOf(child: Budget): void {
+    this.#steps += child.steps;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The calls and returns of the operations that are not placed yet, in the order of time. As in Lowe's
- * algorithm, they are a doubly linked list. Removing and restoring an operation takes constant time, because
- * a removed entry keeps its neighbours.
+ * The calls and returns of the operations that are not linearized yet, in time order. As in Lowe's algorithm,
+ * they are a doubly linked list. Removing and restoring an operation takes constant time, because a removed
+ * entry keeps its neighbours.
  *
  * Entry i < count is the call of operation i; entry count + i is its return.
  */
@@ -11,7 +11,7 @@ export class EntryList {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
 
-  /** `order` has all entries in the order of time. */
+  /** `order` has all entries in time order. */
   constructor(order: Int32Array) {
     this.count = order.length >>> 1;
     const head = order.length;

@@ -13,7 +13,9 @@ export const EXIT_ILLEGAL = 1;
 /** For an undecided verdict, and for files that cannot be read. */
 export const EXIT_UNKNOWN = 2;
 
-/** Judges each file. Returns the exit code: an illegal history counts more than a file without a verdict. */
+/**
+ * Judges each file. Returns the exit code: an illegal history takes precedence over a file without a verdict.
+ */
 export function judgeFiles(
   paths: readonly string[],
   { initial, ...limits }: Limits & ReadingOptions,
@@ -41,7 +43,7 @@ function judgeFile(path: string, limits: Limits, reading: ReadingOptions, output
   }
 }
 
-/** Throws the error if it is not about the file. */
+/** Describes a problem with the file. Rethrows any other error. */
 function problemOf(error: unknown): string {
   if (error instanceof MalformedHistory)
     return `${error.line === 0 ? '' : `:${error.line}`}: malformed: ${error.message}`;

@@ -85,13 +85,13 @@ class Judgement<State, Input, Output> {
     const undecided = new Set(this.undecided);
     for (const partition of undecided) {
       const { operations } = partition;
-      const part = this.#budget.part(stepsPerOperation * operations.length);
-      const search = new Search(operations, this.#model, part);
+      const child = this.#budget.child(stepsPerOperation * operations.length);
+      const search = new Search(operations, this.#model, child);
       const verdict = search.run();
-      this.#budget.addStepsOf(part);
+      this.#budget.addStepsOf(child);
       if (verdict === 'illegal') return { partition, failure: search.failure };
       if (verdict === 'ok') undecided.delete(partition);
-      this.limit = part.exhausted ?? this.limit;
+      this.limit = child.exhausted ?? this.limit;
     }
     this.undecided = [...undecided];
     this.#report(this.steps);

@@ -1,7 +1,7 @@
 /**
- * The operations with a known outcome that are placed, as a bitset in the order of their calls. The search
- * places operations nearly in this order. So the first words are full, the last ones are empty, and only a
- * few words between them distinguish two sets.
+ * The linearized operations with a known outcome, as a bitset in call order. The search linearizes operations
+ * roughly in that order, so the leading words are full, the trailing ones are empty, and only a few words in
+ * between distinguish two sets.
  */
 
 export class LinearizedSet {

@@ -21,28 +21,28 @@ export interface Model<State, Input, Output> {
    */
   step(state: State, input: Input, output: Output | Unknown): Stepped<State>;
   /**
-   * The part of the state that the operation uses, usually its key. A history is linearizable exactly if each
-   * of its partitions is (locality, Herlihy and Wing). Small partitions make the search fast.
+   * The part of the state that the operation uses, usually its key. A history is linearizable if and only if
+   * each of its partitions is (locality, Herlihy and Wing). Small partitions make the search fast.
    */
   partition(input: Input): string;
   /** States with the same canonical form must allow the same outputs for every later sequence of inputs. */
   canonical(state: State): Canonical;
   /**
-   * How an operation with this outcome changes the state. The search has a shortcut for each nature but
+   * How an operation with this outcome changes the state. The search has a shortcut for every kind except
    * 'builds'.
    */
   nature(input: Input, output: Output | Unknown): Nature;
   /**
-   * True if `cause` can be the reason for the output of `effect`, or for its change of the state. The
-   * shortcuts of the search need two guarantees when it is false. Where `effect` is legal directly after
-   * `cause`, it is also legal directly before it, with the same result. And a legal history stays legal
-   * without `cause` and all operations that depend on it. `cause` is never an operation that observes.
+   * True if `cause` can be the reason for the output of `effect`, or for its state change. When it returns
+   * false, the search relies on two guarantees. First, if `effect` is legal directly after `cause`, it is
+   * also legal directly before it, with the same result. Second, a legal history stays legal when `cause` and
+   * all its dependents are removed. `cause` is never a read-only operation.
    */
   dependsOn(effect: Outcome<Input, Output>, cause: Outcome<Input, Output>): boolean;
   /**
-   * True if `observer` cannot be legal in this state, nor in any later one before an operation that it
-   * depends on overwrites the state. It saves time where the state contains the order of earlier operations,
-   * as in a store with `append`.
+   * True if the read-only operation `observer` is illegal in this state, and stays illegal until an operation
+   * that it depends on overwrites the state. This prunes the search when the state encodes the order of
+   * earlier operations, as in a store with `append`.
    */
   precludes?(state: State, observer: Outcome<Input, Output>): boolean;
 }

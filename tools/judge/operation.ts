@@ -1,4 +1,4 @@
-/** One operation of a history, as its client has seen it. */
+/** One operation of a history, as its client observed it. */
 
 /** The output of an operation if it is unknown whether it took effect. */
 export const UNKNOWN: unique symbol = Symbol('unknown');
@@ -14,7 +14,7 @@ export interface Operation<Input = unknown, Output = unknown> {
    */
   readonly input: Input;
   /**
-   * The answer, or {@link UNKNOWN}. An operation with an unknown output may take effect at any time after
+   * The result, or {@link UNKNOWN}. An operation with an unknown output may take effect at any time after
    * `call`, or never, whatever `return` is. Leave an operation out of the history if it certainly had no
    * effect.
    */
@@ -22,16 +22,13 @@ export interface Operation<Input = unknown, Output = unknown> {
   /** The time of the call: a finite number in any unit, from one clock for the whole history. */
   readonly call: number;
   /**
-   * The time of the answer, with `call <= return`. Null only if the output is unknown. Two operations are
+   * The time of the response, with `call <= return`. Null only if the output is unknown. Two operations are
    * concurrent if one is called at exactly the time at which the other returns.
    */
   readonly return: number | null;
 }
 
-/**
- * Says why the times of an operation are impossible, or returns undefined. `shown` formats a time for the
- * message.
- */
+/** Returns why the timestamps of an operation are invalid, or undefined. `shown` formats a timestamp. */
 export function faultOf(operation: Operation, shown: (time: number) => string = String): string | undefined {
   if (!Number.isFinite(operation.call)) return `its call is ${operation.call}: give a finite time`;
   if (operation.return === null) {

@@ -50,7 +50,7 @@ export class Relevance<Input, Output> {
     return [...groups];
   }
 
-  /** Later operations come first, because a dependent one usually follows soon. */
+  /** Scans later operations first, because a dependent one usually follows soon. */
   #hasDependent(operation: number): boolean {
     const { known, unknown } = this.#timeline;
     const cause = known[operation] as Operation<Input, Output>;

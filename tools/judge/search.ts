@@ -1,8 +1,7 @@
 /**
- * Searches for a linearization of one partition, with the algorithm of Wing and Gong, and Lowe's set of
- * visited configurations. It places one operation after another. The next operation must have been called
- * before any remaining one returned. If no next operation is legal, the search removes the last one and tries
- * another.
+ * Searches for a linearization of one partition, with the algorithm of Wing and Gong and Lowe's cache of
+ * visited configurations. It linearizes ("places") one operation at a time. A candidate must have been called
+ * before any remaining operation returned. If no candidate is legal, the search backtracks.
  */
 import type { Budget } from './budget.ts';
 import { EntryList } from './entry-list.ts';
@@ -30,15 +29,13 @@ export interface SearchFailure<Input, Output> {
   readonly unplaceable: Operation<Input, Output>;
 }
 
-/**
- * Values of a frame's cursor that are no entry: the frame has tried nothing yet, or has nothing left to try.
- */
+/** Sentinel values of a frame's cursor: nothing has been tried yet, or nothing is left to try. */
 const START = -1;
 const DONE = -2;
 
 const NONE = -1;
 
-/** `#isDeadEnd` looks at this many entries. More would cost time and rarely find anything. */
+/** The lookahead of `#isDeadEnd`, in entries. A longer one would cost time and rarely prune more. */
 const MAX_ENTRIES_AHEAD = 100;
 
 export class Search<State, Input, Output> {
@@ -50,9 +47,8 @@ export class Search<State, Input, Output> {
   readonly #list: EntryList;
   readonly #placed: LinearizedSet;
   readonly #visited: Visited;
-  // The stack of the search. It has a frame for each placed known operation, and one for the next. The
-  // following arrays have the operation of each frame, the next entry to try, and the start states with the
-  // current index.
+  // The search stack has one frame per placed known operation, plus one for the next. For each frame, these
+  // arrays hold its operation, the next entry to try, its start states, and the index of the current one.
   readonly #frameOperations: Int32Array;
   readonly #cursors: Int32Array;
   readonly #startStates: StartState[][] = [[startAt(0, [])]];
@@ -128,8 +124,8 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * An operation that does not change the state and is legal now. In any linearization it can be moved to
-   * this position, so no other operation needs to be tried here.
+   * Finds a read-only operation that is legal now. Any linearization can be reordered to have it at this
+   * position, so no other candidate needs to be tried.
    */
   #legalObserver(start: StartState): number {
     const { known } = this.#timeline;
@@ -165,9 +161,9 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * True if this state makes it impossible to place a remaining observer. The observer returns soon, so an
-   * operation that overwrites the state can come before it only if it is called before this return. If the
-   * observer depends on none of those, the state must allow it, and `precludes` says that it never will.
+   * True if this state makes a remaining read impossible to place. Only an overwrite that is called before
+   * the read returns can precede it. If the read depends on none of those, it must be explained by this
+   * state, and `precludes` reports whether that is impossible.
    */
   #isDeadEnd(state: number, operation: number): boolean {
     if (!this.#canPreclude) return false;
@@ -192,8 +188,8 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * A write that can be placed now, and whose value no operation returns. Directly before another write it
-   * has no effect. So it is placed now, and no other write needs to be tried here.
+   * Finds a candidate write whose value no operation returns. Directly before another write it has no effect,
+   * so it is placed now, and no other write needs to be tried at this position.
    */
   #unseenWrite(): number {
     let found = NONE;
@@ -232,8 +228,8 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * Appends the states that one more unknown operation leads to. So states with fewer of them are tried
-   * first.
+   * Appends the states that one more unknown operation leads to. Appending makes this breadth-first: states
+   * that need fewer unknown operations are tried first.
    */
   #placeUnknown(start: StartState, startStates: StartState[]): void {
     const { unknown } = this.#timeline;

@@ -1,8 +1,8 @@
 /**
- * Makes an illegal history short enough to be read. It removes an operation only together with all that
- * depend on it. A legal history stays legal without them, so the remaining history is illegal for the same
- * reason as the whole. Without this rule, shrinking could remove a write and keep a read of its value: short
- * and illegal, but no explanation.
+ * Shrinks an illegal history to a readable counterexample. An operation is removed only together with its
+ * dependents. That keeps a legal history legal, so the result is illegal for the same reason as the original.
+ * Without this rule, shrinking could remove a write but keep a read of its value, which is short and illegal
+ * but explains nothing.
  */
 import { Budget } from './budget.ts';
 import type { Model } from './model.ts';
@@ -32,7 +32,7 @@ export function shrink<State, Input, Output>(
 }
 
 class Shrinker<State, Input, Output> {
-  /** The shortest illegal history that was found, in the order of the calls. */
+  /** The shortest illegal history that was found, in call order. */
   operations: readonly Operation<Input, Output>[];
   readonly #model: Model<State, Input, Output>;
   readonly #deadline: number;
@@ -49,7 +49,7 @@ class Shrinker<State, Input, Output> {
 
   /**
    * Finds the earliest time at which the history is already illegal, by bisection. It works because every
-   * beginning of a legal history is legal.
+   * prefix of a legal history is legal.
    */
   cutEnd(): void {
     const whole = this.operations;
@@ -135,7 +135,9 @@ class Shrinker<State, Input, Output> {
   }
 }
 
-/** The history as it was at a time. An operation that had not returned has an unknown output. */
+/**
+ * The prefix of the history up to `time`. An operation that had not returned by then has an unknown output.
+ */
 
 function endedAt<Input, Output>(
   operations: readonly Operation<Input, Output>[],

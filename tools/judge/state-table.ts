@@ -1,4 +1,6 @@
-/** Numbers the states of a partition, so that the set of visited configurations can store integers. */
+/**
+ * Interns the states of a partition as numbers, so that the set of visited configurations can store integers.
+ */
 import type { Canonical, Model, Outcome } from './model.ts';
 import type { Unknown } from './operation.ts';
 

@@ -3,20 +3,14 @@
 import { type Operation, UNKNOWN } from './operation.ts';
 
 export interface Timeline<Input, Output> {
-  /**
-   * The operations with a known outcome, in the order of their calls. The search uses their indexes as
-   * numbers.
-   */
+  /** The operations with a known outcome, in call order. The search identifies them by their index. */
   readonly known: readonly Operation<Input, Output>[];
-  /**
-   * The calls (i) and returns (count + i) of `known`, in the order of time. At the same time, calls come
-   * before returns.
-   */
+  /** The calls (i) and returns (count + i) of `known`, in time order. On a tie, calls come before returns. */
   readonly order: Int32Array;
   /**
-   * The operations with an unknown outcome, in groups with the same input, and in the order of their calls.
-   * The search tries only the first unused operation of a group: it was called first and never returns, so it
-   * can replace any other one of the group.
+   * The operations with an unknown outcome, in groups with the same input, and in call order. The search
+   * tries only the first unused operation of a group: it was called first and never returns, so it can
+   * replace any other one of the group.
    */
   readonly unknown: readonly Operation<Input, Output>[];
   /** The index in `unknown` of the first operation of each group, and the length of `unknown` at the end. */

@@ -1,17 +1,19 @@
-/** The verdict about a history, and the limits of the search for it. */
+/** The verdict on a history, and the limits of the search. */
 import type { Operation } from './operation.ts';
 
 export interface Limits {
   /**
-   * Steps of the model over the whole history. Simulations use this limit, because it is deterministic.
-   * Default: none.
+   * The maximum number of model steps for the whole history. Simulations use this limit, because it is
+   * deterministic. Default: none.
    */
   readonly steps?: number;
-  /** The duration of the search. Default: 60,000. */
+  /** The time limit of the search. Default: 60,000. */
   readonly milliseconds?: number;
-  /** The size of the set of visited configurations, which needs most of the memory. Default: 1 GiB. */
+  /**
+   * The maximum size of the set of visited configurations, which needs most of the memory. Default: 1 GiB.
+   */
   readonly bytes?: number;
-  /** The maximum time for shrinking an illegal history. 0 does not shrink it. Default: 10,000. */
+  /** The maximum time for shrinking an illegal history. 0 disables shrinking. Default: 10,000. */
   readonly shrinkMilliseconds?: number;
   /** Called regularly during the search, at most every few milliseconds. */
   readonly progress?: (progress: Progress) => void;
@@ -55,8 +57,8 @@ export interface Illegal<Input, Output> extends Figures {
   /** Of the operations after `longest`, the one that returns first. No order makes it legal. */
   readonly unplaceable: Operation<Input, Output>;
   /**
-   * A few operations of this key, in the order of their calls, that have no legal order by themselves. If an
-   * operation returns after the last relevant moment, its output is replaced by `UNKNOWN`.
+   * A few operations of this key, in call order, that have no legal order by themselves. If an operation
+   * returns after the last relevant moment, its output is replaced by `UNKNOWN`.
    */
   readonly shrunk: readonly Operation<Input, Output>[];
 }

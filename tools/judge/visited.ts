@@ -1,14 +1,15 @@
 /**
- * The configurations that the search has visited, so that it does not search from them again (Lowe).
+ * The configurations that the search has visited, so that it does not explore them again (Lowe).
  *
  * A configuration consists of the placed operations and the state. Operations with an unknown outcome are
  * stored separately, because they are optional: a continuation that is possible after more of them is also
  * possible after fewer. So a configuration also counts as visited if one with the same known operations, the
  * same state and a *subset* of its unknown operations was visited.
  *
- * All records are in one array of integers and take about forty bytes each. A record has the position of the
- * next one with the same hash chain, the hash, the state, the index of the first word, the number of words,
- * the number of unknown operations, the words of the set of known operations, and the unknown operations.
+ * This is a chained hash table in one integer array, with about forty bytes per record. A record holds the
+ * offset of the next record in its chain, the hash, the state, the index of the first bitset word, the number
+ * of words, the number of unknown operations, the bitset words of the known operations, and the unknown
+ * operations.
  */
 import { type LinearizedSet, mix } from './linearized-set.ts';
 

@@ -1,8 +1,8 @@
-/** The canonical texts of EDN's numbers, strings and characters. Equal values have equal texts. */
+/** Canonical string forms of EDN numbers, strings and characters. Equal values have equal forms. */
 
 /**
- * In Clojure, `1` equals `1N`, `0x1` and `2/2`, but not `1.0` or `1M`. Whole numbers are converted as BigInt,
- * so that large ones keep all digits. Returns undefined if the token is not a number.
+ * In Clojure, `1` equals `1N`, `0x1` and `2/2`, but not `1.0` or `1M`. Integers are converted as BigInt, so
+ * that large ones keep all digits. Returns undefined if the token is not a number.
  */
 export function numberText(token: string): string | undefined {
   if (/^-?[1-9]\d*$/.test(token) || token === '0') return token;
@@ -35,15 +35,15 @@ function wholeNumber(digits: string): bigint | undefined {
   return value;
 }
 
-function ratioText(sign: string, above: bigint, below: bigint): string | undefined {
-  if (below === 0n) return undefined;
-  let [divisor, rest] = [above, below];
+function ratioText(sign: string, numerator: bigint, denominator: bigint): string | undefined {
+  if (denominator === 0n) return undefined;
+  let [divisor, rest] = [numerator, denominator];
   while (rest !== 0n) [divisor, rest] = [rest, divisor % rest];
-  const whole = signed(sign, above / divisor);
-  return below === divisor ? whole : `${whole}/${below / divisor}`;
+  const whole = signed(sign, numerator / divisor);
+  return denominator === divisor ? whole : `${whole}/${denominator / divisor}`;
 }
 
-/** The text always has a point or an exponent, because 1.0 does not equal 1. */
+/** The result always has a point or an exponent, because 1.0 does not equal 1. */
 function doubleText(token: string): string {
   const text = String(Number(token) || 0);
   return /^-?\d+$/.test(text) ? `${text}.0` : text;

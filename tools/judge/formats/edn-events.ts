@@ -28,7 +28,7 @@ export function readEdnEvents(text: string): readonly RecordedEvent[] {
   }
 }
 
-/** Each event with its position in the text. They are read one by one, because a list may have millions. */
+/** Yields each event with its offset. Events are parsed one at a time, because a list may have millions. */
 function* valuesOf(text: string): Generator<readonly [Edn, number]> {
   const reader = new EdnReader(text);
   const isList = reader.enterList();
@@ -41,7 +41,7 @@ function* valuesOf(text: string): Generator<readonly [Edn, number]> {
   if (reader.peek() < text.length) throw new EdnError(reader.peek(), 'something follows the list of events');
 }
 
-/** Finds the line of a position. Each position must be after the one before. */
+/** Maps offsets to line numbers. Offsets must be passed in ascending order. */
 class LineCounter {
   readonly #text: string;
   #line = 1;

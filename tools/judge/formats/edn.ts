@@ -1,8 +1,9 @@
 /**
  * Reads EDN, Clojure's notation for data.
  *
- * An atom is represented by its canonical text: `3`, `"a"`, `:x`, `nil`. Two atoms are equal in Clojure
- * exactly if their texts are equal. So the keyword `:a`, the string `"a"` and the symbol `a` are different.
+ * An atom is represented by its canonical string: `3`, `"a"`, `:x`, `nil`. Two atoms are equal in Clojure if
+ * and only if their strings are equal. So the keyword `:a`, the string `"a"` and the symbol `a` are
+ * different.
  */
 import { characterText, numberText, stringText } from './edn-atoms.ts';
 
@@ -19,7 +20,7 @@ export interface EdnCollection {
 
 /** The text is not EDN. */
 export class EdnError extends SyntaxError {
-  /** The position in the text, from 0. */
+  /** The zero-based offset in the input. */
   readonly at: number;
 
   constructor(at: number, fact: string) {
@@ -29,7 +30,8 @@ export class EdnError extends SyntaxError {
 }
 
 /**
- * The reader is recursive, so deeper nesting could overflow the stack. Histories are never nested as deeply.
+ * The reader is recursive, so deeper nesting could overflow the stack. Histories are never nested this
+ * deeply.
  */
 const MAX_DEPTH = 100;
 
@@ -37,7 +39,7 @@ const [QUOTE, HASH, SEMICOLON, BACKSLASH, CARET] = [0x22, 0x23, 0x3b, 0x5c, 0x5e
 const [ROUND, SQUARE, CURLY] = [0x28, 0x5b, 0x7b];
 const [ROUND_END, SQUARE_END, CURLY_END] = [0x29, 0x5d, 0x7d];
 
-/** The characters that end a token, by their code: 1 for a blank, 2 for a delimiter. */
+/** The characters that end a token, by their code: 1 for whitespace, 2 for a delimiter. */
 const tokenEnds = new Uint8Array(128);
 for (const blank of '\t\n\v\f\r \x1c\x1d\x1e\x1f,') tokenEnds[blank.charCodeAt(0)] = 1;
 for (const delimiter of '";^()[]{}\\') tokenEnds[delimiter.charCodeAt(0)] = 2;
@@ -95,7 +97,7 @@ export class EdnReader {
     return true;
   }
 
-  /** Skips blanks, comments, and values after `#_`, which are discarded. */
+  /** Skips whitespace, comments, and values after `#_`, which are discarded. */
   #skipBlanks(): void {
     const text = this.#text;
     for (;;) {
@@ -151,7 +153,7 @@ export class EdnReader {
     return number;
   }
 
-  /** The text up to the next blank or delimiter. It may be empty. */
+  /** The text up to the next whitespace or delimiter. It may be empty. */
   #token(): string {
     const text = this.#text;
     const start = this.#at;
@@ -259,9 +261,7 @@ function qualified(map: Edn, namespace: string): Edn {
   return { ...map, items };
 }
 
-/**
- * The text that Clojure would print, but with sorted sets and maps, so that equal values have equal texts.
- */
+/** Formats a value as Clojure would, but sorts sets and maps, so that equal values yield equal strings. */
 export function ednText(value: Edn): string {
   if (typeof value === 'string') return value;
   const items = value.items.map(ednText);
@@ -272,7 +272,7 @@ export function ednText(value: Edn): string {
   return `{${pairs.sort().join(', ')}}`;
 }
 
-/** A shortened text for messages, because a value can be as long as the file. */
+/** Formats and truncates a value for an error message, because a value can be as long as the file. */
 export function shortText(value: Edn): string {
   const text = ednText(value);
   return text.length <= 60 ? text : `${text.slice(0, 60)}…`;

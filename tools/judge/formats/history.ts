@@ -1,4 +1,4 @@
-/** The operations of a history file, with the model and the texts for a report. */
+/** A parsed history file: its operations, its model, and formatters for the report. */
 import { judge } from '../judge.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -9,7 +9,7 @@ export interface History {
   readonly operations: readonly Operation[];
   readonly judge: (limits: Limits) => Verdict;
   readonly texts: HistoryTexts;
-  /** Sentences about assumptions that an illegal verdict depends on. */
+  /** Notes on the assumptions that an illegal verdict depends on. */
   readonly remarks: (verdict: Illegal<unknown, unknown>) => readonly string[];
 }
 

@@ -2,7 +2,7 @@
 
 export class MalformedHistory extends Error {
   override readonly name = 'MalformedHistory';
-  /** From 1, or 0 if the error is not about one line. */
+  /** One-based, or 0 if the error does not concern a single line. */
   readonly line: number;
 
   /** `fact` says what is wrong, and `fix` tells the reader what to do. Both are without a full stop. */

@@ -13,9 +13,9 @@ import { registerHistory } from './register-history.ts';
 const textsWith = ({ shown }: ExactTimes): HistoryTexts => ({
   key: (key) => (key === '' ? '' : JSON.stringify(key)),
   operation({ client, input, output, call, return: end }) {
-    const answer = output === UNKNOWN ? 'unknown' : JSON.stringify(output);
+    const result = output === UNKNOWN ? 'unknown' : JSON.stringify(output);
     const until = output === UNKNOWN || end === null ? '∞' : shown(end);
-    return `[${shown(call)}, ${until}] ${client}: ${JSON.stringify(input)} → ${answer}`;
+    return `[${shown(call)}, ${until}] ${client}: ${JSON.stringify(input)} → ${result}`;
   },
 });
 
@@ -103,12 +103,12 @@ function parsed<Found>(schema: z.ZodType<Found>, text: string, lineNumber: numbe
   return checked(schema, json, lineNumber);
 }
 
-/** `place` is the name of the field that has the value `json`. It is absent if `json` is the whole line. */
-function checked<Found>(schema: z.ZodType<Found>, json: unknown, lineNumber: number, place?: string): Found {
+/** `field` names the field whose value is `json`. It is absent if `json` is the whole line. */
+function checked<Found>(schema: z.ZodType<Found>, json: unknown, lineNumber: number, field?: string): Found {
   const found = schema.safeParse(json);
   if (found.success) return found.data;
   const issue = found.error.issues[0] as z.core.$ZodIssue;
-  const path = [...(place === undefined ? [] : [place]), ...issue.path];
+  const path = [...(field === undefined ? [] : [field]), ...issue.path];
   const name = path.length === 0 ? 'the line' : path.join('.');
   if (issue.code === 'unrecognized_keys') {
     const fact = `${name} has an unknown field, ${JSON.stringify(issue.keys[0])}`;
@@ -129,8 +129,8 @@ const longTime = /"(?:call|return)"\s*:\s*(\d{16,})(?=\s*[,}])/;
 const everyTime = /("(?:call|return)"\s*:\s*)(-?\d[\d.eE+-]*)(?=\s*[,}])/g;
 
 /**
- * Replaces times by their distance from an origin, which a number can hold. JSON.parse would round
- * nanoseconds since 1970, and sequential operations would look concurrent.
+ * Rebases timestamps on an origin, so that they fit in a double. Otherwise JSON.parse would round nanoseconds
+ * since 1970, and sequential operations would look concurrent.
  */
 interface ExactTimes {
   /** Replaces the times in a line, so that JSON.parse does not round them. */
@@ -141,7 +141,7 @@ interface ExactTimes {
 
 const asWritten: ExactTimes = { parseable: (line) => line, shown: String };
 
-/** The origin is 0 unless a line has a time that a number cannot hold. */
+/** The origin is 0 unless a line has a timestamp that is not a safe integer. */
 function exactTimesOf(lines: readonly string[]): ExactTimes {
   for (const line of lines) {
     const digits = longTime.exec(line)?.[1];
@@ -165,14 +165,14 @@ export const HISTORY_FORMAT = 'raftchart-history';
 // The error text of each schema describes the valid values.
 const string = z.string('a string');
 const stringOrNull = z.union([z.string(), z.null()], 'a string, or null for nothing');
-/** Larger whole numbers are refused, because JSON.parse rounds them. */
+/** Integers above 2^53 are rejected, because JSON.parse rounds them. */
 const plainValue = 'a string, a number up to 2^53 (a larger one as a string), true, false or null';
 const exact = z
   .number()
   .refine((number) => !Number.isInteger(number) || Number.isSafeInteger(number), plainValue);
 const value = z.union([z.string(), exact, z.boolean(), z.null()], plainValue);
 
-/** Refuses unknown fields, because a misspelt field would change the verdict. */
+/** Rejects unknown fields, because a misspelt field would change the verdict. */
 function record<Shape extends z.ZodRawShape>(shape: Shape) {
   const names = Object.keys(shape).map((name) => `"${name}"`);
   return z.strictObject(
@@ -238,7 +238,7 @@ const anything = z.unknown();
 const line = record({
   client: z.union([z.string(), z.number()], 'a string or a number'),
   call: z.number('a number, the time of the call'),
-  return: z.union([z.number(), z.null()], 'a number, the time of the answer, or null if there was none'),
+  return: z.union([z.number(), z.null()], 'a number, the time of the response, or null if there was none'),
   input: z.looseObject({ op: z.string('a string') }, 'an object with "op"'),
   output: anything.optional(),
 });

@@ -35,10 +35,10 @@ function readEvents(text: string, head: string) {
     const fix = 'Write each object on its own line, without the brackets and commas around them';
     throw new MalformedHistory(1, 'the file is a JSON array', fix);
   }
-  // A bracket is EDN only if a blank or another bracket follows it. Loggers write "[main] INFO".
+  // A bracket is EDN only if whitespace or another bracket follows it. Loggers write "[main] INFO".
   if (/^([{(;^#]|\[(\s*$|\s*[[\]{(;^#]|\s+))/.test(head)) return readEdnEvents(text);
   if (hasLogEvents(text)) return readLogEvents(text);
-  const fix = 'Use a log of Jepsen, EDN, or the NDJSON format in tools/judge/README.md';
+  const fix = 'Use a Jepsen log, EDN, or the NDJSON format in tools/judge/README.md';
   throw new MalformedHistory(1, 'no known format begins like this', fix);
 }
 
@@ -46,7 +46,7 @@ function readEvents(text: string, head: string) {
 const type = /[ \t](:(?:invoke|ok|fail|info))(?:[ \t]|$)/;
 
 /**
- * Reads the events of a log or history.txt of Jepsen, such as `0 :invoke :write 3`. A logger may write text
+ * Reads the events of a Jepsen log or history.txt, such as `0 :invoke :write 3`. A logger may write text
  * before them. An error message may follow the value, and does not have to be EDN. Skips other messages and
  * the events of the nemesis. Throws MalformedHistory.
  */

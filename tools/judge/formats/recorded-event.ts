@@ -10,7 +10,7 @@ export type EventType = (typeof types)[number];
 
 export const isEventType = (value: unknown): value is EventType => types.includes(value as EventType);
 
-/** Keywords are EDN texts with their colon. */
+/** Keywords are in canonical EDN form, with their colon. */
 export interface RecordedEvent {
   readonly line: number;
   readonly process: string;
@@ -33,9 +33,8 @@ export interface RecordedOperation {
 const changes: ReadonlySet<string> = new Set([':write', ':cas', ':put', ':append']);
 
 /**
- * Pairs each invocation with its completion. The events must be in the order of time. As in Knossos, the
- * outcome after an `:info` is unknown, unless the same process completes the operation later with `:ok` or
- * `:fail`.
+ * Pairs each invocation with its completion. The events must be in time order. As in Knossos, the outcome
+ * after an `:info` is unknown, unless the same process completes the operation later with `:ok` or `:fail`.
  */
 export function pairEvents(events: readonly RecordedEvent[]): readonly RecordedOperation[] {
   const latest = new Map<string, { invocation: RecordedEvent; completion: RecordedEvent | undefined }>();

@@ -101,7 +101,7 @@ function registerOutcome(
     const output = isKnown ? { value: storedValue(valueRead(invocation, completion, keyed)) } : UNKNOWN;
     return { input: { op: 'read', ...keyField }, output };
   }
-  if (isKnown) refuseOtherValue(invocation, completion);
+  if (isKnown) checkSameValue(invocation, completion);
   if (invocation.action !== ':cas') {
     return { input: { op: 'write', ...keyField, value: storedValue(value) }, output: isKnown ? {} : UNKNOWN };
   }
@@ -125,12 +125,12 @@ function valueRead(invocation: RecordedEvent, completion: RecordedEvent, keyed: 
   throw new MalformedHistory(completion.line, fact, `Record the key of line ${invocation.line} in both`);
 }
 
-/** The completion of a write repeats its value. With another value, it is unclear which one was written. */
-function refuseOtherValue(invocation: RecordedEvent, completion: RecordedEvent): void {
+/** The completion of a write must repeat its value. Otherwise it is ambiguous which value was written. */
+function checkSameValue(invocation: RecordedEvent, completion: RecordedEvent): void {
   for (const field of ['key', 'value'] as const) {
-    const [asked, done] = [invocation[field] ?? 'nil', completion[field] ?? 'nil'];
-    if (done === 'nil' || done === asked || ednText(done) === ednText(asked)) continue;
-    const fact = `:${field} is ${shortText(done)}, but line ${invocation.line} invoked it with ${shortText(asked)}`;
+    const [invoked, done] = [invocation[field] ?? 'nil', completion[field] ?? 'nil'];
+    if (done === 'nil' || done === invoked || ednText(done) === ednText(invoked)) continue;
+    const fact = `:${field} is ${shortText(done)}, but line ${invocation.line} invoked it with ${shortText(invoked)}`;
     throw new MalformedHistory(completion.line, fact, `Repeat the :${field}, or leave it out`);
   }
 }
@@ -145,7 +145,7 @@ function stringOutcome(
     const seen = isKnown ? stringValue(valueRead(invocation, completion, keyed), completion) : '';
     return { input: { op: 'get', key }, output: isKnown ? { value: seen } : UNKNOWN };
   }
-  if (isKnown) refuseOtherValue(invocation, completion);
+  if (isKnown) checkSameValue(invocation, completion);
   const op = invocation.action === ':put' ? 'put' : 'append';
   return { input: { op, key, value: stringValue(value, invocation) }, output: isKnown ? {} : UNKNOWN };
 }
@@ -179,12 +179,12 @@ function recordedTexts(events: readonly RecordedEvent[]): HistoryTexts {
         op === 'cas' ? `[${from ?? 'nil'} ${to ?? 'nil'}]` : value === undefined ? '' : (value ?? 'nil');
       const words = [`:${op}`, ...(key === undefined ? [] : [key]), argument].filter((word) => word !== '');
       const last = output === UNKNOWN ? 'open' : lineOf(end);
-      return `lines ${lineOf(call)} to ${last}, process ${client}: ${words.join(' ')} → ${answerOf(op, output)}`;
+      return `lines ${lineOf(call)} to ${last}, process ${client}: ${words.join(' ')} → ${resultOf(op, output)}`;
     },
   };
 }
 
-function answerOf(op: string, output: unknown): string {
+function resultOf(op: string, output: unknown): string {
   if (output === UNKNOWN) return 'unknown';
   return op === 'read' || op === 'get' ? String((output as Fields).value ?? 'nil') : 'ok';
 }

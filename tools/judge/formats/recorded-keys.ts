@@ -1,14 +1,14 @@
 /**
- * Finds the register of an operation. A history of Jepsen has a single register, or a `:key` in each event,
- * or `[key value]` instead of the value (jepsen.independent). The third form looks like a single register
- * whose values are vectors, so the whole history is needed to distinguish them.
+ * Finds the register of an operation. A Jepsen history has a single register, or a `:key` in each event, or
+ * `[key value]` instead of the value (jepsen.independent). The third form looks like a single register whose
+ * values are vectors, so the whole history is needed to distinguish them.
  */
 import { type Edn, ednText, shortText } from './edn.ts';
 import { MalformedHistory } from './malformed.ts';
 import type { RecordedEvent } from './recorded-event.ts';
 
 export interface KeyedValue {
-  /** The text of the key. Absent if the history has a single register. */
+  /** The key in canonical form. Absent if the history has a single register. */
   readonly key?: string;
   readonly value: Edn;
 }
@@ -55,7 +55,7 @@ const isTuple = (value: Edn) =>
   pairOf(value.items[0] as Edn) !== undefined;
 
 /**
- * The forms of keys that are possible after one invocation. `either`: its value may be a tuple or a vector.
+ * What one invocation reveals about how keys are recorded. `either`: its value may be a tuple or a vector.
  */
 type Evidence = 'tuple' | 'plain' | 'no key' | 'either';
 

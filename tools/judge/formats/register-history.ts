@@ -22,7 +22,7 @@ interface RegisterHistory {
   readonly nothing: string;
 }
 
-/** The search in one key was short before, so this time is enough. */
+/** The limits for judging one key again. Its first search was short, so these suffice. */
 const REMARK_LIMITS: Limits = { milliseconds: 2000, shrinkMilliseconds: 0 };
 
 export function registerHistory({

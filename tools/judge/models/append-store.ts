@@ -27,9 +27,7 @@ export const appendStore: Model<string, AppendStoreInput, AppendStoreOutput> = {
   precludes: (state, { output }) => output !== UNKNOWN && !(output.value ?? '').startsWith(state),
 };
 
-/**
- * A get without the written string does not depend on the write: a put must have replaced the string before.
- */
+/** A get whose result lacks the written string does not depend on that write: a put must have replaced it. */
 function dependsOn(effect: AppendOutcome, cause: AppendOutcome): boolean {
   if (effect.input.op !== 'get' || effect.output === UNKNOWN || cause.input.op === 'get') return false;
   return (effect.output.value ?? '').includes(cause.input.value);

@@ -250,8 +250,12 @@ describe('the command refuses, with the line of the error,', () => {
       [...story, { ...simulated(70, 'n1', 'boot'), term: '1' }],
       /:15: .*\(term: /,
     ],
-    ['a line without a server', [...story, { what: 'step' }], /:15: this is no line of a simulator's trace/],
-    ['a trace of another version', [life], /:1: this is no line of a trace/],
+    [
+      'a line without a server',
+      [...story, { what: 'step' }],
+      /:15: this is not a valid line of a simulator's trace/,
+    ],
+    ['a trace of another version', [life], /:1: this is not a valid trace line/],
   ];
 
   it.each(cases)('%s', async (_, lines, message) => {

@@ -17,7 +17,7 @@ it('every step of real servers is legal while a member moves and another one is 
   const names = Object.keys(cluster.peers);
   const paths = names.map((name) => join(directory, `${name}.ndjson`));
   const traces = await Promise.all(paths.map((path) => openTrace(path)));
-  // The leader must not resign because a busy machine delays the answers of the others.
+  // The leader must not resign because a busy machine delays the responses of the others.
   const timers = { electionTimeoutMs: 4000 };
   const nodes = await Promise.all(
     names.map((name, place) => cluster.open(name, { core: (traces[place] as NodeTrace).core, timers })),

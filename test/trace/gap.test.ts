@@ -1,4 +1,4 @@
-/** What happens to a trace whose disk does not keep up: steps are left out, and it says so. */
+/** If the disk cannot keep up, the trace drops steps and records a gap. */
 
 import { describe, expect, it } from 'vitest';
 import {
@@ -54,7 +54,7 @@ describe('a gap', () => {
     expect(verdict.text).toBe('');
     expect(verdict.figures).toMatchObject({ gaps: 1, dropped: gap.dropped });
     expect(gap.dropped).toBeGreaterThan(3);
-    // The entry that was told before the gap has been replaced in it.
+    // The entry that was recorded before the gap has been replaced in it.
     expect(gap).toMatchObject({ keptTo: 2, lastLogIndex: 4 });
     expect(JSON.parse(trace.lines.at(-1) as string).after).toEqual({ durableIndex: 5 });
   });
@@ -87,7 +87,7 @@ describe('a gap', () => {
     });
   });
 
-  it('at the end of a life is told when the server stops', async () => {
+  it('at the end of a life is recorded when the server stops', async () => {
     const traced = new TracedCluster();
     const trace = traced.trace('n1');
     const tracing = await traced.start('n1');

@@ -112,7 +112,7 @@ describe('traces of different groups', () => {
 
   it('are refused in one file', async () => {
     const paths = traceFiles(inGroups('n3', 'orders', 'stock'));
-    const reason = 'it goes on with the group "stock" after the group "orders". Give each group a file.';
+    const reason = 'it continues with the group "stock" after the group "orders". Give each group a file.';
 
     expect((await verdictOn(paths)).said).toContain(reason);
     await expect(diagramOf(paths)).rejects.toThrow(reason);

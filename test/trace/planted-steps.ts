@@ -14,7 +14,7 @@ export interface Planted {
   readonly line: number;
 }
 
-/** Changes the first step that fits. */
+/** Changes the first matching step. */
 export function plant(
   lines: readonly string[],
   fits: (step: StepText) => boolean,
@@ -25,7 +25,7 @@ export function plant(
   return { lines: lines.with(position, JSON.stringify(step)), line: position + 1 };
 }
 
-/** Takes the first step that fits away; `renumber`: so that no number tells. */
+/** Removes the first matching step. `renumber` renumbers the later steps to hide the hole. */
 export function withoutStep(
   lines: readonly string[],
   fits: (step: StepText) => boolean,

@@ -1,4 +1,4 @@
-/** A durable server that starts again: its log is on its disk, and the trace tells it nevertheless. */
+/** A restarted server's log is already on disk, but the trace must record it anyway. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { freePortRun } from '../../runtime/server/command-line/start/cluster-por
 import { toBase64 } from '../../tools/trace/base64.ts';
 import { EXIT_LEGAL, validateTraces } from '../../tools/trace/validate-traces.ts';
 
-it('a server that starts again tells the entries that it finds on its disk in full', async () => {
+it('a restarted server records the entries on its disk in full', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'raftchart-second-life-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const path = join(directory, 'n1.ndjson');
@@ -43,7 +43,7 @@ it('a server that starts again tells the entries that it finds on its disk in fu
   expect(await validateTraces([path], { printVerdict: () => {}, printProgress: () => {} })).toBe(EXIT_LEGAL);
 });
 
-it('an entry that a snapshot has replaced on the disk, before it was told, has no command any more', () => {
+it('an entry that a snapshot has replaced on the disk, before it was recorded, has no command any more', () => {
   const entry = {
     ...{ term: 1, index: 1, kind: 'command', configuration: null },
     get command(): Uint8Array {

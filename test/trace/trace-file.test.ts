@@ -1,4 +1,4 @@
-/** Traces on disk: bounded, appended to, and legal as far as they go after every kind of end. */
+/** Trace files have bounded buffers, are appended to, and stay valid however the server ends. */
 
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ function newPath(): string {
   return join(directory, 'n1.ndjson');
 }
 
-/** A server that is a cluster alone, for a while. The next life begins with what its disk holds. */
+/** Runs a single-server cluster for a while. The next run starts from the same disk. */
 async function liveOnce(
   path: string,
   cluster = new NodeCluster(1),
@@ -115,7 +115,7 @@ describe('a trace file', () => {
     expect(exitCode).toBe(EXIT_UNKNOWN);
   });
 
-  it('never holds more than it may, and has room again when half of it has been written', async () => {
+  it('never exceeds its buffer limit, and accepts steps again once half of the buffer is written', async () => {
     const file = await TraceFile.open(newPath(), { bufferCharacters: 1000 });
     const line = 'x'.repeat(99);
 
@@ -139,7 +139,7 @@ describe('a trace file', () => {
     expect(linesIn(path)).toEqual([...many, 'a step']);
   });
 
-  it('that cannot be written any more ends, says so once, and does not disturb the server', async () => {
+  it('that becomes unwritable ends, reports it once, and does not disturb the server', async () => {
     const problems: unknown[] = [];
     const file = await TraceFile.open('/dev/full', { onProblem: (cause) => problems.push(cause) });
 
@@ -173,7 +173,7 @@ describe('validation', () => {
     expect(exitCode).toBe(EXIT_ILLEGAL);
   });
 
-  it('may have names that a terminal would obey: neither the file nor the verdict shows them as they are', async () => {
+  it('may have names with control characters, which both the file and the verdict escape', async () => {
     const path = newPath();
     const { traces } = await recordedLife();
     const lines = (traces.get('n1')?.lines ?? []).map((line) =>
@@ -201,7 +201,7 @@ describe('validation', () => {
     ['', ':1: cannot be judged: it is empty: no server has started.'],
     ['hello\n', ':1: cannot be judged: this is no JSON: '],
     ['{"kind":"end","steps":0,"dropped":0,"time":1}\n', ':1: cannot be judged: it is empty'],
-    ['{"kind":"life","version":1}\n', ':1: cannot be judged: this is no line of a trace (format: '],
+    ['{"kind":"life","version":1}\n', ':1: cannot be judged: this is not a valid trace line (format: '],
   ])('of %j is refused with a reason', async (text, words) => {
     const path = newPath();
     writeFileSync(path, text);
@@ -227,7 +227,7 @@ describe('validation', () => {
       'an unknown event',
       (lines: string[]) =>
         lines.splice(2, 1, (lines[2] as string).replace('ElectionRequested', 'Earthquake')),
-      ':3: cannot be judged: this is no event that a server understands',
+      ':3: cannot be judged: this is not a valid server event',
     ],
     [
       'a gap that ends where no server can be',

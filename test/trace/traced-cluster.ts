@@ -9,7 +9,7 @@ import { IllegalTrace } from '../../tools/trace/malformed.ts';
 import { type TraceFigures, TraceValidator } from '../../tools/trace/trace-validator.ts';
 import { bytesOf, NodeCluster } from '../runtime/node-cluster.ts';
 
-/** Keeps every line; can be made to take nothing for a while. */
+/** Keeps every line. It can be told to reject lines for a while. */
 export class MemoryTrace implements TraceOutput {
   readonly lines: string[] = [];
   isFull = false;
@@ -113,7 +113,7 @@ export interface Verdict {
   readonly figures: TraceFigures;
   /** Null: every step is legal. */
   readonly line: number | null;
-  /** The complaint with its details. */
+  /** The error message with its details. */
   readonly text: string;
 }
 

@@ -1,4 +1,4 @@
-/** What servers write down is what the chart does; what is planted there is found, at its line. */
+/** Traces of real servers match the chart, and injected errors are reported at their line. */
 
 import { beforeAll, describe, expect, it } from 'vitest';
 import { bootServerState, type NodeId, type Term } from '../../generated/vocabulary.ts';
@@ -74,7 +74,7 @@ describe('a trace', () => {
     expect(Object.keys(viewOf('follower', state))).toEqual(expect.arrayContaining(own));
   });
 
-  it('tells what a step has saved in full, and what else it orders by reference', () => {
+  it('records saved entries in full, and other effects by reference', () => {
     const text = linesOf('n1').join('\n');
 
     expect(text).toContain('"kind":"command","command":{"given":1}');
@@ -163,11 +163,11 @@ const planted: readonly Plant[] = [
     server: 'n2',
     fits: on('AppendEntriesRequest'),
     change: (step) => (step.event = { type: 'Timeout', timer: 'heartbeatInterval' }),
-    words: /this timer does not run\nrunning timers: electionTimeout$/,
+    words: /this timer is not running\nrunning timers: electionTimeout$/,
   },
 ];
 
-describe('what is planted into a trace is found where it stands:', () => {
+describe('an error injected into a trace is reported at its line:', () => {
   it.each(planted)('$fault', ({ server, fits, change, words }) => {
     const { lines, line } = plant(linesOf(server), fits, change);
 
@@ -184,10 +184,10 @@ describe('what is planted into a trace is found where it stands:', () => {
     const verdict = verdictOn(lines);
 
     expect(verdict.line).toBe(line);
-    expect(verdict.text).toMatch(/step \d+ should stand here\. Lines are missing or out of order\./);
+    expect(verdict.text).toMatch(/step \d+ was expected here\. Lines are missing or out of order\./);
   });
 
-  it('a step that was taken out so that no number tells: by what follows', () => {
+  it('a step that was taken out with the rest renumbered: by the next step', () => {
     const { lines, line } = withoutStep(linesOf('n2'), on('AppendEntriesRequest'), true);
 
     const verdict = verdictOn(lines);

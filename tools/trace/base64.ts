@@ -1,4 +1,4 @@
-/** Base64 for Node.js and browsers. Apart from the decoder, which loads all schemas of traces. */
+/** Base64 for Node.js and browsers. Kept out of decode-line.ts, which loads all trace schemas. */
 
 /** Skips characters that are not Base64. Browsers decode traces too, and have no Buffer. */
 export function bytesOf(base64: string): Uint8Array {
@@ -6,8 +6,8 @@ export function bytesOf(base64: string): Uint8Array {
   let length = 0;
   let bits = 0;
   let count = 0;
-  for (let place = 0; place < base64.length && base64[place] !== '='; place += 1) {
-    const digit = digits[base64.charCodeAt(place)] ?? -1;
+  for (let index = 0; index < base64.length && base64[index] !== '='; index += 1) {
+    const digit = digits[base64.charCodeAt(index)] ?? -1;
     if (digit < 0) continue;
     bits = ((bits << 6) | digit) & 0xffff;
     count += 6;

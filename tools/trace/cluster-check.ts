@@ -8,8 +8,8 @@ import { TracedGroup } from './traced-group.ts';
 
 interface Seen<Value> {
   readonly value: Value;
-  /** 'n1.ndjson:17' */
-  readonly place: string;
+  /** File and line, such as 'n1.ndjson:17'. */
+  readonly location: string;
 }
 
 export class ClusterCheck {
@@ -18,26 +18,26 @@ export class ClusterCheck {
   readonly #applied = new Map<number, Seen<string>>();
 
   /** Checks that a term has at most one leader. Throws IllegalTrace. @paper §5.2 */
-  leads(server: string, term: number, place: string): void {
+  leads(server: string, term: number, location: string): void {
     const seen = this.#leaders.get(term);
-    if (seen === undefined) this.#leaders.set(term, { value: server, place });
+    if (seen === undefined) this.#leaders.set(term, { value: server, location });
     else if (seen.value !== server)
-      throw new IllegalTrace(`${server} leads in term ${term}, and so does ${seen.value} (${seen.place})`);
+      throw new IllegalTrace(`${server} leads in term ${term}, and so does ${seen.value} (${seen.location})`);
   }
 
   /**
-   * Checks that all servers apply the same entry at an index, in all their lives. Throws IllegalTrace. @paper
+   * Checks that all servers apply the same entry at an index, across restarts. Throws IllegalTrace. @paper
    * §5.4
    */
-  applies(server: string, { index, term, kind, command }: LogEntry, place: string): void {
-    // Traces of earlier releases have the secrets that others hide.
+  applies(server: string, { index, term, kind, command }: LogEntry, location: string): void {
+    // Older releases did not redact secrets, so redact them here to make the checksums comparable.
     const checksum = crc32(withoutSecrets(command));
     const value = `${kind} of term ${term}, ${command.length} bytes, checksum ${checksum}`;
     const seen = this.#applied.get(index);
-    if (seen === undefined) this.#applied.set(index, { value, place });
+    if (seen === undefined) this.#applied.set(index, { value, location });
     else if (seen.value !== value)
       throw new IllegalTrace(
-        `${server} applies another entry at index ${index} than was applied before (${seen.place})`,
+        `${server} applies another entry at index ${index} than was applied before (${seen.location})`,
         [`here: ${value}`, `there: ${seen.value}`],
       );
   }

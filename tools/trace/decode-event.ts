@@ -1,4 +1,4 @@
-/** Checks the event in a line of a trace, and returns it. */
+/** Validates and decodes the event in a trace line. */
 
 import { z } from 'zod';
 import {
@@ -14,7 +14,7 @@ import type { ServerEvent } from '../../generated/vocabulary.ts';
 import { revive } from './decode-line.ts';
 import { fieldComplaint, MalformedTrace } from './malformed.ts';
 
-/** The event with which the trace of a life begins. */
+/** The first event after a server starts. */
 export interface Booted {
   readonly type: 'Booted';
 }
@@ -35,18 +35,18 @@ export function decodeEvent(given: { readonly type: string }): ServerEvent | Tim
   if (schema !== undefined) {
     const { success, error } = schema.safeParse(event);
     if (success) return event as ServerEvent | Timeout | Booted;
-    throw noEvent(`${given.type}: ${fieldComplaint(error, event)}`);
+    throw invalidEvent(`${given.type}: ${fieldComplaint(error, event)}`);
   }
   const refusal = refusePeerMessage(event);
-  if (refusal !== null) throw noEvent(`${given.type}: ${refusal.field} ${refusal.detail}`);
+  if (refusal !== null) throw invalidEvent(`${given.type}: ${refusal.field} ${refusal.detail}`);
   return event as ServerEvent;
 }
 
-function noEvent(detail: string): MalformedTrace {
-  return new MalformedTrace(`this is no event that a server understands (${detail}).`);
+function invalidEvent(detail: string): MalformedTrace {
+  return new MalformedTrace(`this is not a valid server event (${detail}).`);
 }
 
-/** The schema of an event with these fields. It refuses all others. */
+/** The schema of an event with these fields. It rejects unknown fields. */
 function schemaOfEvent(type: string, fields: Fields): z.ZodType {
   return z.strictObject({ type: z.literal(type), ...schemasOf(fields) });
 }
@@ -61,7 +61,7 @@ function schemaOf(type: FieldType): z.ZodType {
       return z.boolean();
     case 'number': {
       const number = z.number().min(type.minimum ?? 0);
-      // Terms and indexes are whole numbers. A time may have a fraction.
+      // Terms and indexes are integers. A time may have a fraction.
       return type.name === undefined ? number : number.int();
     }
     case 'string':

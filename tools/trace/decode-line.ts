@@ -24,7 +24,7 @@ const entry = z.object({
   command: bytes,
   configuration: configuration.nullable(),
 });
-const place = z.strictObject({ index: count, term: count });
+const logPosition = z.strictObject({ index: count, term: count });
 const mark = z.strictObject({
   lastIncludedIndex: count,
   lastIncludedTerm: count,
@@ -62,7 +62,7 @@ const life = z.object({
     currentTerm: count,
     votedFor: name.nullable(),
     snapshot: mark.nullable(),
-    logStart: place,
+    logStart: logPosition,
     lastLogIndex: count,
   }),
 });
@@ -96,7 +96,7 @@ const progress = z
   })
   .transform(({ roundThrough, ...rest }) => ({ ...rest, catchUpTargetIndex: roundThrough }));
 
-/** An unknown field can only be a new one of the state: see `viewOf`. */
+/** An unknown field is taken to be a newly added state field: see `viewOf`. */
 const state = z
   .object({
     role: name,
@@ -109,7 +109,7 @@ const state = z
     diskIsFull: z.boolean(),
     leaderId: name.nullable(),
     snapshot: mark.nullable(),
-    logStart: place,
+    logStart: logPosition,
     configuration,
     configurations: z.array(z.strictObject({ index: count, configuration })),
     takingSnapshot: count.nullable(),
@@ -206,7 +206,7 @@ export function decodeLine(value: unknown): DecodedLine {
     return data;
   }
   throw new MalformedTrace(
-    `this is no line of a trace (${fieldComplaint(error, value)}). The format is described ` +
+    `this is not a valid trace line (${fieldComplaint(error, value)}). The format is described ` +
       "in tools/trace/README.md of raftchart's repository.",
   );
 }
@@ -218,7 +218,7 @@ function otherVersion(version: number): MalformedTrace {
   );
 }
 
-/** The content of the disk at the start of a life. */
+/** The persistent state with which the server started. */
 export function bootImage(life: DecodedLife, log: readonly LogEntry[]): BootImage {
   const { server: id, configuration, ...limits } = life;
   const { batchLimits, flowLimits, compactionLimits, priorities, leaseLimits } = limits;
@@ -231,7 +231,7 @@ export function stateAfterGap(life: DecodedLife, gap: DecodedGap, log: readonly 
   const { role: _, ...traced } = gap.state;
   const fields = withCurrentNames(traced);
   const { server: id, batchLimits, flowLimits, compactionLimits, priorities, leaseLimits = null } = life;
-  // The same object as the last one of the list, because rules compare them by identity.
+  // Must be the same object as the last one in the list, because rules compare configurations by identity.
   const configuration = fields.configurations.at(-1)?.configuration ?? fields.configuration;
   const limits = { batchLimits, flowLimits, compactionLimits, priorities, leaseLimits };
   const own = { id: id as NodeId, ...limits, log: log.slice() };

@@ -3,9 +3,9 @@
 import type { TraceView } from '../../runtime/raft/trace/trace-view.ts';
 import type { OrderText } from '../../runtime/raft/trace/traced-values.ts';
 
-/** Longer values are cut. */
-const mostCharacters = 400;
-const mostOrders = 6;
+/** Longer values are truncated. */
+const maxCharacters = 400;
+const maxOrders = 6;
 
 /** One line per field that differs. */
 export function viewDifferences(
@@ -22,8 +22,8 @@ export function viewDifferences(
 }
 
 /**
- * The orders that differ, without the common beginning and end of the two lists. If one order of the same
- * kind remains on each side, only its differing fields are listed.
+ * Describes the effects (`orders` in a trace) that differ, ignoring the common prefix and suffix of the two
+ * lists. If one effect of the same type remains on each side, its differing fields are listed as well.
  */
 export function orderDifferences(
   chart: readonly OrderText[],
@@ -39,10 +39,10 @@ export function orderDifferences(
   const expected = chart.slice(begin, chart.length - end);
   const found = trace.slice(begin, trace.length - end);
   if (expected.length === 0 && found.length === 0) return [];
-  const say = (orders: readonly OrderText[]) => listed(orders, titleOfBranch);
+  const format = (orders: readonly OrderText[]) => listed(orders, titleOfBranch);
   const lines = [
-    `order ${begin + 1}: the chart orders ${say(expected)}`,
-    `order ${begin + 1}: the trace has ${say(found)}`,
+    `order ${begin + 1}: the chart orders ${format(expected)}`,
+    `order ${begin + 1}: the trace has ${format(found)}`,
   ];
   const [one, other] = [expected[0], found[0]];
   if (expected.length !== 1 || found.length !== 1 || one?.[0] !== other?.[0]) return lines;
@@ -51,7 +51,7 @@ export function orderDifferences(
 
 function listed(orders: readonly OrderText[], titleOfBranch: (given: readonly unknown[]) => string): string {
   if (orders.length === 0) return 'nothing';
-  const texts = orders.slice(0, mostOrders).map(([type, ...given]) => {
+  const texts = orders.slice(0, maxOrders).map(([type, ...given]) => {
     const title = type === 'took' ? ` (${titleOfBranch(given)})` : '';
     return `${type}(${given.map(shown).join(', ')})${title}`;
   });
@@ -59,14 +59,14 @@ function listed(orders: readonly OrderText[], titleOfBranch: (given: readonly un
   return `${texts.join(', then ')}${more > 0 ? `, and ${more} more` : ''}`;
 }
 
-function fieldDifferences(chart: unknown, trace: unknown, place: string): readonly string[] {
+function fieldDifferences(chart: unknown, trace: unknown, path: string): readonly string[] {
   if (isSame(chart, trace)) return [];
   if (!isObject(chart) || !isObject(trace))
-    return [`${place}: the chart has ${shown(chart)}, the trace ${shown(trace)}`];
+    return [`${path}: the chart has ${shown(chart)}, the trace ${shown(trace)}`];
   const names = [...new Set([...Object.keys(chart), ...Object.keys(trace)])];
   return names
-    .flatMap((name) => fieldDifferences(chart[name], trace[name], `${place}.${name}`))
-    .slice(0, mostOrders);
+    .flatMap((name) => fieldDifferences(chart[name], trace[name], `${path}.${name}`))
+    .slice(0, maxOrders);
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {
@@ -84,7 +84,7 @@ function isSame(one: unknown, other: unknown): boolean {
 
 export function shown(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing';
-  return text.length <= mostCharacters
+  return text.length <= maxCharacters
     ? text
-    : `${text.slice(0, mostCharacters)} … (${text.length} characters)`;
+    : `${text.slice(0, maxCharacters)} … (${text.length} characters)`;
 }

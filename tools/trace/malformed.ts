@@ -1,11 +1,11 @@
-/** The errors of traces, and the texts about invalid fields. */
+/** The error types for traces, and messages about invalid fields. */
 
 import type { z } from 'zod';
 
-/** The file cannot be judged: it is no trace, or this version cannot read or replay it. */
+/** The file cannot be judged: it is not a trace, or this version cannot read or replay it. */
 export class MalformedTrace extends Error {
   override readonly name = 'MalformedTrace';
-  /** The number of the wrong line, if it is not the line that is being read. */
+  /** The number of the offending line, if it is not the line that is being read. */
   readonly line: number | undefined;
   /** One detail per line. */
   readonly details: readonly string[];
@@ -29,21 +29,21 @@ export class IllegalTrace extends Error {
   }
 }
 
-const mostCharacters = 60;
+const maxCharacters = 60;
 
 /**
  * `value` is the parsed value. Only the first issue is described, because the others often follow from it.
  */
 export function fieldComplaint(error: z.ZodError, value: unknown): string {
   const [issue] = error.issues;
-  if (issue === undefined) return 'the line does not fit';
-  const place = issue.path.length === 0 ? 'the line' : issue.path.join('.');
-  if (issue.code === 'unrecognized_keys') return `${place}: it has an unknown field, "${issue.keys[0]}"`;
+  if (issue === undefined) return 'the line is invalid';
+  const path = issue.path.length === 0 ? 'the line' : issue.path.join('.');
+  if (issue.code === 'unrecognized_keys') return `${path}: it has an unknown field, "${issue.keys[0]}"`;
   const expected = issue.message
     .replace(/^Invalid (input: |option: |discriminator value\. )/, '')
     .replace(/, received .*$/s, '')
     .replace(/^Expected/, 'expected');
-  return `${place}: ${expected}, but it is ${shown(valueAt(value, issue.path))}`;
+  return `${path}: ${expected}, but it is ${shown(valueAt(value, issue.path))}`;
 }
 
 function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
@@ -55,5 +55,5 @@ function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
 
 function shown(value: unknown): string {
   const text = value === undefined ? 'missing' : (JSON.stringify(value) ?? String(value));
-  return text.length <= mostCharacters ? text : `${text.slice(0, mostCharacters)}…`;
+  return text.length <= maxCharacters ? text : `${text.slice(0, maxCharacters)}…`;
 }

@@ -1,6 +1,6 @@
 /**
- * The first release wrote traces of the simulator and of the explorer in formats of their own. This converts
- * their lines, so that they can still be drawn. They contain too little to be judged or explained.
+ * Converts simulator and explorer traces of the first release to the current format, so that they can still
+ * be drawn. They lack the data needed to validate or explain them.
  */
 
 import { z } from 'zod';
@@ -23,7 +23,8 @@ interface ConvertedStep {
 type ConvertedLine = ClusterLine | IncidentLine | ConvertedStep;
 
 /**
- * Chooses the converter by the first line of a file. Null if the file has the present format, or is no trace.
+ * Chooses the converter by the first line of a file. Null if the file has the current format, or is not a
+ * trace.
  */
 export function converterFor(first: unknown): ConvertLine | null {
   const fields = typeof first === 'object' && first !== null ? first : {};
@@ -53,7 +54,7 @@ function withHeader(header: Pick<ClusterLine, 'writer' | 'clock'>, convert: Conv
 function read<Shape extends z.ZodType>(shape: Shape, line: unknown, writer: string): z.infer<Shape> {
   const { success, data, error } = shape.safeParse(line);
   if (success) return data;
-  throw new MalformedTrace(`this is no line of ${writer}'s trace (${fieldComplaint(error, line)}).`);
+  throw new MalformedTrace(`this is not a valid line of ${writer}'s trace (${fieldComplaint(error, line)}).`);
 }
 
 const simulatorLine = z.looseObject({ tick: z.number(), what: z.string() });
@@ -162,7 +163,10 @@ function fromExplorer(line: unknown): readonly ConvertedLine[] {
     const lastLogIndex = (logStart?.index ?? 0) + log.length;
     const counts = { pendingProposals: pendingProposals?.length, pendingReads: pendingReads?.length };
     return {
-      ...{ kind: 'step', step: 0, time, server },
+      kind: 'step',
+      step: 0,
+      time,
+      server,
       event: event.type === 'Restarted' ? { type: 'Booted' } : event,
       // Each line has the whole log. It replaces the log that was there before.
       orders: [

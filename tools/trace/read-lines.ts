@@ -7,10 +7,7 @@ import { lacksBeginning, lacksEnd } from './torn-lines.ts';
 export interface ReadLine {
   /** Counted from 1. */
   readonly number: number;
-  /**
-   * Null if the line was cut off: because its writer was killed, or because only the end of the file was
-   * copied.
-   */
+  /** Null if the line is torn, because its writer was killed or only the tail of the file was copied. */
   readonly value: unknown;
   /** The number of bytes that have been read so far. */
   readonly bytes: number;
@@ -33,7 +30,10 @@ export async function* readLines(path: string): AsyncGenerator<ReadLine> {
   if (held !== null) yield { number: held.number, value: parsed(held, before, null), bytes };
 }
 
-/** Only the last line of a life and the first one of a file may be cut off, also within a character. */
+/**
+ * Only the last line before a restart or the end of the file, and the first line of a file, may be torn. The
+ * tear may fall within a multi-byte character.
+ */
 function parsed(
   { number, text, problem }: TextLine,
   before: TextLine | null,
@@ -50,9 +50,7 @@ function parsed(
     const reason = cause instanceof Error ? cause.message : String(cause);
     const isArray = text.trimStart().startsWith('[');
     throw new MalformedTrace(
-      isArray
-        ? 'this begins a JSON array. Put each object into a line of its own.'
-        : `this is no JSON: ${reason}.`,
+      isArray ? 'this begins a JSON array. Put each object on its own line.' : `this is no JSON: ${reason}.`,
       { line: number },
     );
   }

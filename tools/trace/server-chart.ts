@@ -1,4 +1,4 @@
-/** Runs the XState machine of one server, and takes the steps of its trace. */
+/** Runs the XState machine of one server, to replay the steps of its trace. */
 
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { branches as followerBranches } from '../../generated/follower-progress/branches.ts';
@@ -46,7 +46,7 @@ export class ServerChart {
   }
 
   static boot(image: BootImage): { chart: ServerChart; move: ChartMove } {
-    const { snapshot, trace } = oracle.boot({ ...image, log: handedOn(image.log) });
+    const { snapshot, trace } = oracle.boot({ ...image, log: sharedLog(image.log) });
     const chart = new ServerChart(snapshot, []);
     return { chart, move: chart.#moved(trace) };
   }
@@ -55,7 +55,7 @@ export class ServerChart {
   static at(role: string, state: ServerState, timers: readonly string[]): ServerChart {
     const snapshot = serverMachine.resolveState({
       value: valueOfRole(role) as never,
-      context: { ...state, log: handedOn(state.log) },
+      context: { ...state, log: sharedLog(state.log) },
     });
     return new ServerChart(snapshot as unknown as AnyMachineSnapshot, timers);
   }
@@ -88,7 +88,7 @@ export class ServerChart {
   }
 }
 
-/** True if the role is a state without children. */
+/** True if the role names a leaf state of the chart. */
 export function isRole(role: string): boolean {
   let node: { readonly states: Readonly<Record<string, unknown>> } | undefined = serverMachine.root;
   for (const name of role.split('.'))
@@ -97,10 +97,11 @@ export function isRole(role: string): boolean {
 }
 
 /**
- * A log that each new state takes over from the last one. The lifted rules copy the state before each action,
- * so that a model checker can return to it. A replay never returns, and copies of long logs would be slow.
+ * Returns a log that successive states share instead of copying. The rule wrappers copy the state before each
+ * action, so that a model checker can backtrack. A replay never backtracks, and copying long logs would be
+ * slow.
  */
-function handedOn(log: readonly LogEntry[]): LogEntry[] {
+function sharedLog(log: readonly LogEntry[]): LogEntry[] {
   const own = [...log];
   const slice = (begin?: number, end?: number) =>
     begin === undefined ? own : Array.prototype.slice.call(own, begin, end);

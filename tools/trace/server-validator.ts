@@ -1,4 +1,4 @@
-/** Replays the steps of one server on the chart, and stops at the first step that the chart does not take. */
+/** Replays the steps of one server against the chart, and stops at the first step that differs. */
 
 import { chartDigests } from '../../generated/chart-digests.ts';
 import type { LogEntry } from '../../generated/vocabulary.ts';
@@ -16,7 +16,7 @@ import { IllegalTrace, MalformedTrace } from './malformed.ts';
 import { type ChartMove, isRole, ServerChart, titleOfBranch } from './server-chart.ts';
 import type { TraceFigures } from './trace-validator.ts';
 
-/** A life line or a gap line whose log lines have not all been read. */
+/** A `life` or `gap` line whose `log` lines have not all been read yet. */
 interface Loading {
   readonly from: decoded.DecodedLife | decoded.DecodedGap;
   /** The index before the first entry. */
@@ -33,11 +33,11 @@ export class ServerValidator {
   #life: decoded.DecodedLife | null = null;
   #loading: Loading | null = null;
   #image: BootImage | null = null;
-  /** Null before the first step of a life. */
+  /** Null until the first step after a start. */
   #chart: ServerChart | null = null;
   #view: Readonly<Record<string, unknown>> = {};
   #nextStep = 0;
-  /** The latest term that the disk has confirmed, in all lives. */
+  /** The highest term known to be durable, across restarts. */
   #confirmedTerm = 0;
 
   constructor(figures: TraceFigures, cluster: ClusterCheck) {
@@ -45,11 +45,11 @@ export class ServerValidator {
     this.#cluster = cluster;
   }
 
-  /** `place` is the file and the line: 'n1.ndjson:17'. Throws IllegalTrace and MalformedTrace. */
-  take(line: decoded.DecodedServerLine, place: string): void {
+  /** `location` is the file and the line: 'n1.ndjson:17'. Throws IllegalTrace and MalformedTrace. */
+  take(line: decoded.DecodedServerLine, location: string): void {
     if (line.kind === 'life') return this.#begin(line);
     if (this.#life === null) {
-      // The file has only the end of its trace. Steps can be judged from the next complete state on.
+      // The file is only the tail of a trace. Validation begins at the next complete state.
       this.#figures.early += line.kind === 'step' ? 1 : 0;
       return;
     }
@@ -57,7 +57,7 @@ export class ServerValidator {
     if (this.#loading !== null) throw new MalformedTrace('entries of the log are missing before this line.');
     if (line.kind === 'gap') return this.#skip(line);
     if (line.kind === 'end') return this.#end(line);
-    this.#judge(line, place);
+    this.#validate(line, location);
   }
 
   #begin(life: decoded.DecodedLife): void {
@@ -120,13 +120,13 @@ export class ServerValidator {
     this.#nextStep = from.step;
   }
 
-  #judge(line: decoded.DecodedStep, place: string): void {
+  #validate(line: decoded.DecodedStep, location: string): void {
     const event = this.#eventOf(line);
     const before = this.#chart?.role ?? 'booting';
     const headline = `step ${line.step} of ${this.#server} in life ${this.#lives}, ${before} × ${titleOf(event)}`;
     if (line.step !== this.#nextStep)
       throw new IllegalTrace(
-        `${headline}: step ${this.#nextStep} should stand here. Lines are missing or out of order.`,
+        `${headline}: step ${this.#nextStep} was expected here. Lines are missing or out of order.`,
       );
     this.#nextStep += 1;
     this.#figures.steps += 1;
@@ -140,7 +140,7 @@ export class ServerValidator {
     if (differences.length > 0)
       throw this.#disagreement(headline, [`event: ${shown(line.event)}`, ...differences]);
     if (event.type === 'EntriesSaved') this.#confirmedTerm = Math.max(this.#confirmedTerm, event.currentTerm);
-    this.#checkCluster(before, move, place);
+    this.#checkCluster(before, move, location);
   }
 
   #move(event: ReturnType<typeof decodeEvent>, headline: string): ChartMove {
@@ -154,7 +154,7 @@ export class ServerValidator {
     const timer = timerKeyOf(event);
     if (timer !== undefined && !this.#chart.timers.has(timer)) {
       const running = [...this.#chart.timers].join(', ');
-      throw this.#disagreement(`${headline}: this timer does not run`, [
+      throw this.#disagreement(`${headline}: this timer is not running`, [
         `running timers: ${running || 'none'}`,
       ]);
     }
@@ -178,7 +178,7 @@ export class ServerValidator {
     return this.#hasOtherChart || this.#life?.rules !== RULES_VERSION;
   }
 
-  /** A step that differs is illegal only if the present chart wrote the trace, with the present rules. */
+  /** A mismatch is illegal only if the trace was written with the current chart and the current rules. */
   #disagreement(headline: string, details: readonly string[] = []): IllegalTrace | MalformedTrace {
     if (!this.#hasOtherRules) return new IllegalTrace(headline, details);
     const { chart, raftchart } = this.#life as decoded.DecodedLife;
@@ -191,7 +191,7 @@ export class ServerValidator {
   }
 
   /**
-   * Compares field by field. Both sides have the form of a trace. Branches are not compared if another chart
+   * Compares field by field. Both sides are in trace encoding. Branches are not compared if another chart
    * wrote the trace, because it numbers them differently.
    */
   #compare(line: decoded.DecodedStep, event: object, { role, state, orders }: ChartMove): readonly string[] {
@@ -207,13 +207,13 @@ export class ServerValidator {
     return [...viewDifferences(chartView, view), ...orderDifferences(inChart, inTrace, titleOfBranch)];
   }
 
-  #checkCluster(before: string, { role, state, orders }: ChartMove, place: string): void {
+  #checkCluster(before: string, { role, state, orders }: ChartMove, location: string): void {
     const server = this.#server;
     if (role.startsWith('leader') && !before.startsWith('leader'))
-      this.#cluster.leads(server, state.currentTerm, place);
+      this.#cluster.leads(server, state.currentTerm, location);
     for (const { type, given } of orders) {
       if (type !== 'apply') continue;
-      for (const entry of given[0] as readonly LogEntry[]) this.#cluster.applies(server, entry, place);
+      for (const entry of given[0] as readonly LogEntry[]) this.#cluster.applies(server, entry, location);
     }
   }
 

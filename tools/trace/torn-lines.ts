@@ -1,9 +1,11 @@
-/** Recognizes lines that were cut off: where a process was killed, or where the end of a trace was copied. */
+/**
+ * Recognizes torn lines, which occur where a process was killed or where only the tail of a trace was copied.
+ */
 
 /** The beginning of every line. */
 const beginning = '{"kind":"';
 
-/** True if the end is missing. A complete object that is followed by other text was changed instead. */
+/** True if the end is missing. A complete object that is followed by other text is corrupt, not torn. */
 export function lacksEnd(text: string): boolean {
   const start = text.slice(0, 40).replace(/\s+/g, '').slice(0, beginning.length);
   return beginning.startsWith(start) && excessOfBrackets(text) > 0;
@@ -21,8 +23,8 @@ function excessOfBrackets(text: string): number {
 }
 
 /**
- * The server that has taken a step, from a message that it has sent. The end of a trace names it nowhere
- * else. Null: it has sent none.
+ * Infers which server took a step from a message that it sent, because the tail of a trace names the server
+ * nowhere else. Returns null if the step sent no message.
  */
 export function senderIn(line: unknown): string | null {
   const { orders } = (line ?? {}) as { readonly orders?: unknown };

@@ -5,26 +5,26 @@ import { type DecodedLine, type DecodedServerLine, decodeLine } from './decode-l
 import { IllegalTrace, MalformedTrace } from './malformed.ts';
 import { ServerValidator } from './server-validator.ts';
 
-/** Counts the lines that were read. They are valid with every verdict. */
+/** Statistics about the lines read so far. They are meaningful whatever the verdict. */
 export class TraceFigures {
   /**
-   * The name of the server, or the names of all servers of a cluster, with commas. Null before the first
-   * life.
+   * The server's name, or the comma-separated names of a cluster's servers. Null before the first `life`
+   * line.
    */
   server: string | null = null;
-  /** The group of a host. Null for a single server. */
+  /** The Raft group, if the trace is from a multi-group host. Otherwise null. */
   group: string | null = null;
   lives = 0;
-  /** The number of judged steps. */
+  /** The number of validated steps. */
   steps = 0;
-  /** The number of steps before the first life of their server in the file. They cannot be judged. */
+  /** The number of steps that precede their server's first `life` line. They cannot be validated. */
   early = 0;
   gaps = 0;
   /** The number of steps that were left out of the trace. */
   dropped = 0;
   /** The number of lines that were cut off when a process was killed. */
   torn = 0;
-  /** The digest of the chart that wrote the trace, if it is not the present chart. */
+  /** The digest of the chart that wrote the trace, if it is not the current chart. */
   otherChart: string | null = null;
   /** Errors that nodes threw. A node stops when it throws. */
   readonly notes: string[] = [];
@@ -73,7 +73,7 @@ export class TraceValidator {
   }
 
   #serverOf(line: DecodedServerLine): ServerValidator {
-    // The end of such a file has no header.
+    // The tail of a cluster trace has no header.
     if (line.kind !== 'life' && line.server !== undefined) this.#isOfCluster = true;
     const name = this.#isOfCluster || line.kind === 'life' ? line.server : this.figures.server;
     if (name === undefined)
@@ -89,7 +89,7 @@ export class TraceValidator {
   #name(server: string): void {
     const before = this.figures.server;
     if (!this.#isOfCluster && before !== null && before !== server)
-      throw new MalformedTrace(`it goes on with ${server} after ${before}. Give each server a file.`);
+      throw new MalformedTrace(`it continues with ${server} after ${before}. Give each server a file.`);
     this.#names.add(server);
     this.figures.server = [...this.#names].join(', ');
   }

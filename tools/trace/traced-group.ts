@@ -1,4 +1,7 @@
-/** The group that traces are of. Each group has its own log, so the traces of two do not merge. */
+/**
+ * Tracks which Raft group the traces belong to. Each group has its own log, so traces of different groups
+ * cannot be merged.
+ */
 
 import { visibleText } from '../../runtime/raft/trace/visible-text.ts';
 
@@ -11,14 +14,14 @@ interface Life {
 export class TracedGroup {
   #first: Life | null = null;
 
-  /** Null if the traces are of single servers, or have no life line. */
+  /** Null if the traces are from standalone servers, or have no `life` line. */
   get name(): string | null {
     return this.#first?.group ?? null;
   }
 
   /**
-   * Takes any line of a file, as JSON.parse returns it. If it begins a life in another group than the lines
-   * before, returns two sentences: what differs, and what to do. Otherwise null.
+   * Accepts any parsed line of a file. Returns an error message if it is a `life` line of a different group
+   * than the earlier ones, and null otherwise.
    */
   conflictIn(line: unknown, file: string): string | null {
     const { kind, group } = (line ?? {}) as { readonly kind?: unknown; readonly group?: unknown };
@@ -28,7 +31,7 @@ export class TracedGroup {
     const first = this.#first;
     if (life.group === first.group) return null;
     return first.file === file
-      ? `it goes on with ${nameOf(life)} after ${nameOf(first)}. Give each group a file.`
+      ? `it continues with ${nameOf(life)} after ${nameOf(first)}. Give each group a file.`
       : `it is a trace of ${nameOf(life)}, and ${first.file} one of ${nameOf(first)}. Each group has its own log: ` +
           'choose the files of one group.';
   }

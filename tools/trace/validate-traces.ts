@@ -42,7 +42,7 @@ async function validateTrace(path: string, cluster: ClusterCheck, output: Verdic
     return printProblem(thrown, path, number + 1, output);
   }
   const seconds = (performance.now() - begin) / 1000;
-  output.printVerdict(`${path}: ${sentence(figures, seconds)}`);
+  output.printVerdict(`${path}: ${summary(figures, seconds)}`);
   for (const note of figures.notes) output.printVerdict(`  ${note}`);
   return figures.gaps + figures.early + figures.notes.length === 0 ? EXIT_LEGAL : EXIT_UNKNOWN;
 }
@@ -52,7 +52,7 @@ function nothingToJudge({ early }: TraceFigures): MalformedTrace {
     early === 0
       ? 'it is empty: no server has started.'
       : `it has only the end of a trace: ${figure(early, 'step')}, and not the state before them. Give the whole file, ` +
-          'or its part from a line that begins with {"kind":"life" on. `raftchart trace` draws it as it is.',
+          'or a tail that includes a line beginning with {"kind":"life". `raftchart trace` draws it as it is.',
     { line: 1 },
   );
 }
@@ -64,7 +64,7 @@ function printProblem(thrown: unknown, path: string, line: number, output: Verdi
   return thrown instanceof IllegalTrace ? EXIT_ILLEGAL : EXIT_UNKNOWN;
 }
 
-/** Throws the error if it is not about the file. */
+/** Describes a problem with the file. Rethrows any other error. */
 function problemOf(thrown: unknown, line: number): string {
   if (thrown instanceof IllegalTrace) return `:${line}: illegal: ${thrown.message}`;
   if (thrown instanceof MalformedTrace) return `:${thrown.line ?? line}: cannot be judged: ${thrown.message}`;
@@ -88,7 +88,7 @@ function figure(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-function sentence(traced: TraceFigures, seconds: number): string {
+function summary(traced: TraceFigures, seconds: number): string {
   const { server, group, lives, steps, early, gaps, dropped, torn, otherChart } = traced;
   const whose = group === null ? server : `${server} in the group "${group}"`;
   const size = `${whose}; ${lives === 1 ? '1 life' : `${lives} lives`}, ${figure(steps, 'step')}`;

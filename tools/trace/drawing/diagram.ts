@@ -7,7 +7,7 @@ import { MessageMatcher, type MessageSurvey } from './message-matcher.ts';
 import type { NumberedEvent } from './read-traces.ts';
 
 export interface DiagramOptions {
-  /** In columns. Wider rows are cut. */
+  /** In columns. Wider rows are truncated. */
   readonly width: number;
   /** Only these servers have lanes. Null: all servers. */
   readonly only: ReadonlySet<string> | null;
@@ -20,7 +20,7 @@ export interface DiagramOptions {
  * server.
  */
 const confirmations = /^(EntriesSaved|EntriesApplied|SnapshotSaved|WriteEnded|SnapshotWritten)\b/;
-/** The names are repeated after this many rows. */
+/** The heading is repeated after this many rows. */
 const ROWS_BELOW_HEADING = 50;
 const STEP_COLUMNS = 7;
 const TIME_COLUMNS = 11;
@@ -85,14 +85,10 @@ export class Diagram {
 
   #ownRows(event: NumberedEvent, changes: string, lane: number | null): readonly string[] {
     const { kind, from, server, text } = event;
-    if (kind === 'aside') return [this.#row(event, this.#lanes.row(null, null), sentence(server, text, ''))];
+    if (kind === 'aside') return [this.#row(event, this.#lanes.row(null, null), label(server, text, ''))];
     if (from !== null && server !== null) return this.#arrivalRows(event, from, lane as number, changes);
     if (confirmations.test(text) && changes === '') return [];
-    const rowText = sentence(
-      null,
-      text.replace(/^(?:Follower)?Timeout /, ''),
-      kind === 'crash' ? '' : changes,
-    );
+    const rowText = label(null, text.replace(/^(?:Follower)?Timeout /, ''), kind === 'crash' ? '' : changes);
     return [this.#row(event, this.#lanes.row(lane, markOf(kind, changes)), rowText)];
   }
 
@@ -103,18 +99,18 @@ export class Diagram {
       this.#messages.receive(server as string, key);
       if (sender === undefined) return [];
       const lanes = this.#lanes.arrowRow({ from: sender, to: lane, isLost: true });
-      return [this.#row(event, lanes, sentence(null, text, '', 'is lost'))];
+      return [this.#row(event, lanes, label(null, text, '', 'is lost'))];
     }
     const sentIn = this.#messages.receive(server as string, key);
     const last = this.#lastSteps.get(from) ?? number;
     const remark =
       sentIn === 'again' ? 'again' : sentIn !== null && sentIn !== last ? `sent in ${sentIn}` : '';
     if (sender === undefined) {
-      const rowText = sentence(from, text, changes, remark);
+      const rowText = label(from, text, changes, remark);
       return [this.#row(event, this.#lanes.row(lane, markOf(kind, changes)), rowText)];
     }
     const lanes = this.#lanes.arrowRow({ from: sender, to: lane, isLost: false });
-    return [this.#row(event, lanes, sentence(null, text, changes, remark))];
+    return [this.#row(event, lanes, label(null, text, changes, remark))];
   }
 
   /** The rows of messages that never arrive, and of messages to a server without a trace. */
@@ -127,7 +123,7 @@ export class Diagram {
       const isLost = this.#survey.traced.has(to);
       const lanes = this.#lanes.arrowRow({ from: lane, to: receiver, isLost });
       const remark = this.#survey.incomplete.has(to) ? 'may not arrive' : 'never arrives';
-      return [this.#row(null, lanes, sentence(null, text, '', isLost ? remark : ''))];
+      return [this.#row(null, lanes, label(null, text, '', isLost ? remark : ''))];
     });
   }
 
@@ -181,7 +177,7 @@ function markOf(kind: NumberedEvent['kind'], changes: string): Mark {
   return /^(follower|preCandidate|candidate|leader)\b/.test(changes) ? 'role' : 'event';
 }
 
-function sentence(subject: string | null, text: string, changes: string, remark = ''): string {
+function label(subject: string | null, text: string, changes: string, remark = ''): string {
   const start = subject === null ? text : `${subject}: ${text}`;
   const remarkText = remark === '' ? '' : ` (${remark})`;
   return `${start}${remarkText}${changes === '' ? '' : `  ⇒ ${changes}`}`;

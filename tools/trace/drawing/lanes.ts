@@ -11,7 +11,7 @@ export interface Arrow {
 }
 
 const marks: Readonly<Record<Mark, string>> = { event: '●', start: '□', crash: '■', role: '◆' };
-/** The line of a lane, by the first part of the server's role. */
+/** The line style of a lane, by the top-level state of the server's role. */
 const linesOfRoles: Readonly<Record<string, string>> = {
   leader: '┃',
   candidate: '╎',

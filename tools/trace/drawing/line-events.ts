@@ -32,8 +32,8 @@ export class LineEvents {
   readonly #alive = new Set<string>();
 
   /**
-   * `server` has taken the first steps of a file that begins in the middle of its trace. Null: each line names
-   * its server, or follows one that does.
+   * `server` names the server for a file that begins in the middle of its trace. If it is null, each line
+   * must name its server, or follow a line that does.
    */
   constructor(server: string | null = null) {
     this.#server = server;
@@ -44,7 +44,7 @@ export class LineEvents {
     return this.#cluster;
   }
 
-  /** `value` is null for a line that was cut off when the process was killed. Throws MalformedTrace. */
+  /** `value` is null for a torn line. Throws MalformedTrace. */
   read(value: unknown): readonly DiagramEvent[] {
     if (value === null) return [];
     const line = decodeLine(value);
@@ -118,7 +118,10 @@ export class LineEvents {
   }
 }
 
-/** Only in the trace of a whole cluster, each step names its server. The end of such a file has no header. */
+/**
+ * Synthesizes the header that the tail of a cluster trace lacks. Only cluster traces name the server in each
+ * step.
+ */
 function headerBefore(line: DecodedLine): LineOf<'cluster'> | null {
   if (line.kind === 'life' || !('server' in line) || line.server === undefined) return null;
   const writer = 'simulator or the explorer';
@@ -137,7 +140,7 @@ function gapEvent(server: string, { time, dropped, state, lastLogIndex: last }: 
   });
 }
 
-/** Null if the line is only for programs. */
+/** Returns null if the line has no human-readable text. */
 function incidentText(
   line: LineOf<'replaced'> | LineOf<'links'> | LineOf<'violation'> | LineOf<'note'>,
 ): string | null {

@@ -17,13 +17,16 @@ export interface NumberedEvent extends DiagramEvent {
   /** The number of the step. Events of the same step share it. Null if the event is not part of a step. */
   readonly number: number | null;
   /**
-   * True if one file has the events of all servers, in order. False if each server has a file and a clock of
-   * its own.
+   * True if one file has the events of all servers, in order. False if each server has its own file and
+   * clock.
    */
   readonly isOfCluster: boolean;
 }
 
-/** Rejects with a CommandRefusedError that names the file and the line. `group` learns the group of the files. */
+/**
+ * Rejects with a CommandRefusedError that names the file and the line. Records the Raft group of the files in
+ * `group`.
+ */
 export async function* readTraces(
   paths: readonly string[],
   group = new TracedGroup(),
@@ -111,7 +114,7 @@ class Source {
     );
   }
 
-  /** The file may have only the end of a trace. The state of the server is then shown as it changes. */
+  /** Handles a file that is only the tail of a trace. The server's state is then shown only as it changes. */
   async #beginWithin(first: object): Promise<void> {
     const { kind, server, time } = first as Readonly<Record<string, unknown>>;
     if (!laterKinds.includes(kind) || server !== undefined) return;
@@ -123,10 +126,10 @@ class Source {
   }
 }
 
-/** The kinds of lines that follow a life line. */
+/** The kinds of lines that follow a `life` line. */
 const laterKinds: readonly unknown[] = ['log', 'step', 'gap', 'end'];
 
-/** Finds the name of the server in a file that has only the end of its trace. */
+/** Finds the name of the server in a file that is only the tail of its trace. */
 async function serverIn(path: string): Promise<string> {
   for await (const { value } of readLines(path)) {
     const { kind, server } = (value ?? {}) as { readonly kind?: unknown; readonly server?: unknown };
@@ -183,8 +186,8 @@ function refuseMixture(sources: readonly Source[]): void {
 }
 
 function refusal(thrown: unknown, path: string, line: number): unknown {
-  const because = (reason: string, place = line) =>
-    new CommandRefusedError(visibleText(`Cannot draw ${path}:${place}: ${reason}`), { cause: thrown });
+  const because = (reason: string, lineNumber = line) =>
+    new CommandRefusedError(visibleText(`Cannot draw ${path}:${lineNumber}: ${reason}`), { cause: thrown });
   if (thrown instanceof MalformedTrace) return because(thrown.message, thrown.line);
   if (thrown instanceof NotUtf8Error) return because(`${thrown.message}.`, thrown.line);
   if (thrown instanceof PackedFileError || thrown instanceof TextTooLongError)

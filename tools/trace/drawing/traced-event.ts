@@ -65,7 +65,7 @@ const shapes: Readonly<Record<string, z.ZodType>> = {
   SnapshotSaved: z.looseObject({ snapshot }),
   SnapshotFailed: z.looseObject({ lastIncludedIndex: count }),
 };
-/** An event of a newer version, or one of an older version, which has only text. */
+/** An unknown event from a newer version, or a text-only event from an older one. */
 const otherEvent = z.looseObject({ type: name, text: z.string().optional() });
 
 export interface EventDescription {

@@ -45,7 +45,7 @@ test('the table has a line for each program, and names failed requests', () => {
   expect(withSingleSpaces.at(-1)).toBe('etcd 1 MiB 3.00×');
 });
 
-test('processor time is that of the measured requests, and of those that end later', async () => {
+test('CPU time is that of the measured requests, and of those that end later', async () => {
   let [leader, follower] = [0, 0];
   const run = async ({ clients, durationMs }: { clients: number; durationMs: number }) => {
     leader += 40 * (durationMs + clients);

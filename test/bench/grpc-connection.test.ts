@@ -9,7 +9,10 @@ import { GrpcConnection } from '../../tools/processes/bench/grpc-connection.ts';
 
 const PATH = '/etcdserverpb.KV/Put';
 
-/** Answers with Node's HTTP/2, which compresses headers as etcd does. Returns a connection to the server. */
+/**
+ * Starts a server with Node's HTTP/2, which compresses headers as etcd does. Returns a connection to the
+ * server.
+ */
 async function connectTo(answer: (stream: ServerHttp2Stream, headers: object) => void) {
   const server = createServer().on('stream', answer).listen(0, '127.0.0.1');
   const sessions: ServerHttp2Session[] = [];
@@ -63,7 +66,7 @@ test('a connection sends no more than the server accepts (RFC 9113 §5.2)', asyn
   const server = createTcpServer((socket) => {
     const reader = new FrameReader();
     let bytes = 0;
-    // The client answers PING after everything that it can send without a larger window.
+    // The client acknowledges PING after everything that it can send without a larger window.
     socket.write(frame({ type: FrameType.ping }, Buffer.alloc(8)));
     socket.on('data', (chunk) => {
       for (reader.add(chunk); reader.next(); reader.skip()) {

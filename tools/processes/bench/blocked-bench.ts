@@ -44,10 +44,10 @@ function requests(keys: number): Readonly<Record<string, Request>> {
   const range = (more: MessageInitShape<typeof RangeRequestSchema>) => (caller: GrpcCaller) =>
     caller.call('KV/Range', RangeRequestSchema, { ...all, ...more });
   const json = { key: all.key.toString('base64'), range_end: all.rangeEnd.toString('base64') };
-  const part = Math.ceil(keys / RANGES_PER_TRANSACTION);
-  const parts = Array.from({ length: RANGES_PER_TRANSACTION }, (_, at) => ({
-    key: nameOf(at * part),
-    rangeEnd: nameOf((at + 1) * part),
+  const keysPerRange = Math.ceil(keys / RANGES_PER_TRANSACTION);
+  const ranges = Array.from({ length: RANGES_PER_TRANSACTION }, (_, at) => ({
+    key: nameOf(at * keysPerRange),
+    rangeEnd: nameOf((at + 1) * keysPerRange),
   }));
   const write = { request: { case: 'requestPut', value: { key: Buffer.from('other') } } } as const;
   return {
@@ -67,13 +67,13 @@ function requests(keys: number): Readonly<Record<string, Request>> {
     snapshot: (caller) => caller.call('Maintenance/Snapshot', SnapshotRequestSchema, {}),
     'transaction that reads all keys': (caller) =>
       caller.call('KV/Txn', TxnRequestSchema, {
-        success: [write, ...parts.map((value) => ({ request: { case: 'requestRange', value } }) as const)],
+        success: [write, ...ranges.map((value) => ({ request: { case: 'requestRange', value } }) as const)],
       }),
     'transaction that deletes all keys': (caller) =>
       caller.call('KV/Txn', TxnRequestSchema, {
         success: [
           write,
-          ...parts.map((value) => ({ request: { case: 'requestDeleteRange', value } }) as const),
+          ...ranges.map((value) => ({ request: { case: 'requestDeleteRange', value } }) as const),
         ],
       }),
     'puts in transactions of 100': async (caller) => {
@@ -99,7 +99,7 @@ function requests(keys: number): Readonly<Record<string, Request>> {
 }
 
 export async function benchBlocked(keys: number) {
-  // With more servers than processors, the result would include the time that they wait for each other.
+  // With more servers than CPUs, the result would include the time that they wait for each other.
   const servers = Math.min(3, Math.max(1, availableParallelism() - 1));
   const cluster = new BenchCluster({ servers });
   try {
@@ -113,13 +113,13 @@ export async function benchBlocked(keys: number) {
     };
     progress(`writing ${keys} keys`);
     await fill(caller, keys);
-    /** The longest block on any server, by kind of request. */
+    /** The longest event-loop stall on any server, by kind of request. */
     const longest: Record<string, LongestBlock> = {};
     for (const [name, request] of Object.entries(requests(keys))) {
       progress(name);
       await takeLongest();
       await request(caller);
-      // A part of the work may follow the answer.
+      // Some of the work may happen after the response.
       await pause(AFTERWARDS_MS);
       longest[name] = await takeLongest();
     }

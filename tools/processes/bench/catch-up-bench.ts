@@ -1,4 +1,4 @@
-/** Measures how a follower that lacks many entries catches up under load. */
+/** Measures how a follower that is many entries behind catches up under load. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { defaultCompactionLimits } from '../../../runtime/raft/raft-node-options.ts';
@@ -32,7 +32,7 @@ export async function benchCatchUp(entries: number) {
         'figures',
       );
     }
-    // The leader sends its snapshot only after it has removed the entries from its log.
+    // The leader sends its snapshot only after it has compacted the entries out of its log.
     if (entries >= defaultCompactionLimits.maxEntries) {
       progress('waiting for the snapshot of the leader');
       const logStart = async () => (await statusOf(leader)).firstLogIndex;
@@ -56,7 +56,9 @@ export async function benchCatchUp(entries: number) {
   }
 }
 
-/** Restarts the follower. `missing` are the indexes before and at the end of the entries that it lacks. */
+/**
+ * Restarts the follower. `missing` holds the index before the first entry that it lacks, and the last one.
+ */
 async function catchUp(
   cluster: BenchCluster,
   position: number,

@@ -24,9 +24,9 @@ export type ServerReport =
       readonly kind: 'status';
       readonly lastApplied: number;
       readonly firstLogIndex: number;
-      /** Since the start of the process. */
+      /** CPU time since the process started. */
       readonly processorMicroseconds: number;
     }
-  /** The longest block since the last request for it. */
+  /** The longest event-loop stall since the previous such request. */
   | { readonly kind: 'longest block'; readonly longest: LongestBlock }
   | { readonly kind: 'figures'; readonly figures: LoadFigures };

@@ -7,7 +7,7 @@ import { freePortRun } from '../../../runtime/server/command-line/start/cluster-
 import { BENCH_SERVER } from '../../build/built-program.ts';
 import { repository } from '../../build/repository.ts';
 import type { ServerReport, ServerRequest } from './cluster-messages.ts';
-import { removeOldValues } from './compared-cluster.ts';
+import { compactStore } from './compared-cluster.ts';
 import { programIn } from './compared-program.ts';
 import { type LoadOptions, type MeasuredLoad, measureLoad } from './load.ts';
 
@@ -43,7 +43,7 @@ export class ClusterProcess {
     });
   }
 
-  /** Ends the process without a chance to clean up. */
+  /** Kills the process without a chance to clean up. */
   async kill(): Promise<void> {
     const ended = new Promise((resolve) => this.#child.once('exit', resolve));
     this.#child.kill('SIGKILL');
@@ -76,7 +76,7 @@ export class BenchCluster {
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 10 });
   };
 
-  /** `checkout` is the folder of the raftchart that the servers run. */
+  /** `checkout` is the directory of the raftchart checkout that the servers run. */
   constructor({ isWatchable = false, servers = allNames.length, checkout = repository } = {}) {
     this.#isWatchable = isWatchable;
     this.#checkout = checkout;
@@ -109,7 +109,7 @@ export class BenchCluster {
     });
   }
 
-  /** Clients call `propose` in the process of the leader. Afterwards, the keys have no old values. */
+  /** Runs clients that call `propose` in the leader's process, and then compacts the store. */
   async measure(options: LoadOptions): Promise<MeasuredLoad> {
     const position = await this.leader();
     const leader = this.processes[position] as ClusterProcess;
@@ -120,7 +120,7 @@ export class BenchCluster {
     const figures = await measureLoad(options, run, async () =>
       (await statuses()).map(({ processorMicroseconds }) => processorMicroseconds),
     );
-    await removeOldValues(this.endpoints[position] as string);
+    await compactStore(this.endpoints[position] as string);
     return figures;
   }
 

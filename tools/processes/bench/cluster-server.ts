@@ -54,7 +54,7 @@ function put(node: RaftNode, client: number): Promise<unknown> {
   return node.propose(encodeRequest({ kind: 'put', key, value, ...noOptions }));
 }
 
-/** Created by the first request for the longest block, because the monitor costs time. */
+/** Created on the first request for it, because monitoring has overhead. */
 let monitor: LoopMonitor | null = null;
 
 let opened: Awaited<ReturnType<typeof open>> | null = null;
@@ -64,8 +64,8 @@ process.on('message', async (request: ServerRequest) => {
   else if (opened === null) throw new Error('The benchmark must open the server before other requests.');
   else if (request.kind === 'propose') {
     const { node } = opened;
-    const figures = await runLoad(request.load, (client, onAnswer) => {
-      put(node, client).then(() => onAnswer(null), onAnswer);
+    const figures = await runLoad(request.load, (client, onResponse) => {
+      put(node, client).then(() => onResponse(null), onResponse);
     });
     report({ kind: 'figures', figures });
   } else if (request.kind === 'status') {

@@ -29,18 +29,18 @@ export function benchCommand(): Command {
     )
     .argument('[N]', 'size of the benchmark that a flag selects')
     .option('--quick', 'measure the core, the cluster and comparisons for a shorter time')
-    .option('--catch-up', 'a follower that lacks N entries (1000000) catches up under load')
+    .option('--catch-up', 'a follower that is N entries (1000000) behind catches up under load')
     .option('--restart', 'a server starts with N entries (1000000) after its last snapshot')
     .option('--watched', 'the cost of watching a cluster in the inspector, in N rounds (7)')
-    .option('--page', "the inspector's page opens a trace of N steps (100000) and scrubs through it")
+    .option('--page', 'the inspector opens a trace of N steps (100000) and scrubs through it')
     .option(
       '--blocked',
       'how long each kind of request blocks the event loop of a server with N keys (100000)',
     )
     .option('--etcd', 'puts and reads of raftchart and an installed etcd side by side, in N rounds (5)')
     .option('--compare <checkout>', 'the same with another built checkout of raftchart; also with --etcd')
-    .option('--memory', 'memory of the leader after N puts (700000), beside etcd; also with --compare')
-    .option('--keys', 'puts with N keys (1000000) beside puts with 10000 keys')
+    .option('--memory', 'memory of the leader after N puts (700000), compared with etcd; also with --compare')
+    .option('--keys', 'puts with N keys (1000000), compared with 10000 keys')
     .option('--groups', 'N groups (1000) in three processes: idle, busy, after a kill and after a restart')
     .option('--tables', '100 clients write to a table with N keys (10000) while it is split')
     .option('--clients <counts>', 'numbers of clients for --etcd, --compare and --keys', '1,64,256,1000')
@@ -66,7 +66,7 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     isJson: json === true,
     /** Null for the default: the core, and then a durable cluster of three processes. */
     single: name === undefined ? null : { name, count: countOf(`--${name}`, count, defaultCounts[name]) },
-    /** The folder of another checkout of raftchart to compare with. */
+    /** The directory of another checkout of raftchart to compare with. */
     other: compare as string | null,
     clientCounts: String(flags.clients)
       .split(',')
@@ -74,7 +74,7 @@ export function readCommandLine(words: readonly string[], command = benchCommand
   };
 }
 
-/** Only `--compare` goes together with others. */
+/** Only `--compare` can be combined with another benchmark. */
 function oneOf(names: readonly SingleBenchmark[]): SingleBenchmark | undefined {
   const others = names.filter((name) => name !== 'compare');
   const [name] = others;

@@ -1,4 +1,4 @@
-/** Three servers of etcd or raftchart, in processes of their own, started with the same flags. */
+/** A cluster of three etcd or raftchart server processes, started with the same flags. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -38,8 +38,8 @@ async function metricOf(endpoint: string, name: string): Promise<number> {
 
 const statusOf = (endpoint: string) => post(endpoint, 'maintenance/status', {}) as Promise<Status>;
 
-/** Removes the old values of all keys, and resolves when the server has done so. */
-export async function removeOldValues(endpoint: string): Promise<void> {
+/** Compacts the store at its current revision, and waits until the compaction has finished. */
+export async function compactStore(endpoint: string): Promise<void> {
   const { revision } = (await statusOf(endpoint)).header;
   await post(endpoint, 'kv/compaction', { revision, physical: true });
 }
@@ -74,7 +74,7 @@ export class ComparedCluster {
   async leader(): Promise<string> {
     for (const start = performance.now(); performance.now() - start < START_TIMEOUT_MS; ) {
       if (this.#processes.some(({ exitCode, signalCode }) => exitCode !== null || signalCode !== null))
-        throw new Error(`A server of ${this.name} has ended. Its output above says why.`);
+        throw new Error(`A server of ${this.name} has exited. Its output above says why.`);
       for (const endpoint of this.#endpoints) {
         const status = await statusOf(endpoint).catch(() => null);
         if (status?.leader !== undefined && status.leader === status.header.member_id) return endpoint;
@@ -85,10 +85,10 @@ export class ComparedCluster {
   }
 
   async compact(): Promise<void> {
-    await removeOldValues(await this.leader());
+    await compactStore(await this.leader());
   }
 
-  /** Puts all keys of the load, and lets the program reach its usual speed. */
+  /** Writes every key of the load once, and then runs the load until the servers reach a steady state. */
   async warmUp(clients: number, durationMs: number): Promise<void> {
     const load = new GrpcLoad(await this.leader(), clients);
     await load.send();
@@ -102,14 +102,17 @@ export class ComparedCluster {
     return metricOf(await this.leader(), 'process_resident_memory_bytes');
   }
 
-  /** Runs the load on the leader. Afterwards, the cluster has the same keys again, without old values. */
+  /**
+   * Runs the load against the leader. Compacts after puts, so that every measurement starts from the same
+   * data.
+   */
   async measure(options: LoadOptions, operation: Operation): Promise<MeasuredLoad> {
     const leader = await this.leader();
     const servers = [leader, ...this.#endpoints.filter((endpoint) => endpoint !== leader)];
     const processorMicroseconds = () =>
       Promise.all(servers.map(async (server) => 1e6 * (await metricOf(server, 'process_cpu_seconds_total'))));
     const load = new GrpcLoad(leader, options.clients, operation);
-    const figures = await measureLoad(options, (part) => load.run(part), processorMicroseconds);
+    const figures = await measureLoad(options, (phase) => load.run(phase), processorMicroseconds);
     load.close();
     if (operation === 'put') await this.compact();
     return figures;
@@ -120,7 +123,9 @@ export class ComparedCluster {
   }
 }
 
-/** Starts a cluster of each program. Ends all servers and removes their data, also if interrupted. */
+/**
+ * Starts a cluster of each program. Afterwards kills all servers and removes their data, even if interrupted.
+ */
 export async function withClusters<Result>(
   programs: readonly ComparedProgram[],
   use: (clusters: readonly ComparedCluster[]) => Promise<Result>,

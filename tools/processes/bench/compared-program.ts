@@ -8,7 +8,7 @@ import { repository } from '../../build/repository.ts';
 
 export interface ComparedProgram {
   readonly name: string;
-  /** Starts a server. It takes the flags of etcd. */
+  /** The command that starts a server. It accepts etcd's flags. */
   readonly command: readonly [program: string, ...words: string[]];
   /** Null for etcd. */
   readonly checkout: string | null;
@@ -45,7 +45,9 @@ export function otherCheckout(folder: string): ComparedProgram {
   return { name: 'other', command: [process.execPath, commandLine, 'serve'], checkout };
 }
 
-/** Returns the path of a program of this checkout in another one, which may have the folders of a release. */
+/**
+ * Maps the path of a program in this checkout to another checkout, which may have an older directory layout.
+ */
 export function programIn(checkout: string, program: string): string {
   const path = join(checkout, relative(repository, program));
   return existsSync(path) ? path : path.replace(`processes${sep}`, '');

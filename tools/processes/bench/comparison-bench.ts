@@ -20,7 +20,7 @@ export interface ProgramFigures {
   readonly name: string;
   /** Medians of the rounds. */
   readonly medians: Figures;
-  /** Medians of the figures of the first program divided by those of this one in the same round. */
+  /** For each metric, the median over the rounds of the first program's result divided by this one's. */
   readonly ratios: Figures;
   /** The number of failed requests. The row is valid only if it is 0 for each program. */
   readonly failed: number;
@@ -51,7 +51,7 @@ const CLIENTS_FOR_WARMUP = 64;
 const figuresFrom = (figureOf: (name: keyof Figures) => number) =>
   Object.fromEntries(comparedFigures.map((name) => [name, figureOf(name)])) as Figures;
 
-/** `rounds` are the figures of one program, and `first` those of the first one. */
+/** `rounds` holds the results of one program, and `first` those of the first program, the baseline. */
 export function programFigures(
   name: string,
   rounds: readonly MeasuredLoad[],
@@ -106,7 +106,7 @@ export async function compareClusters(
   return rows;
 }
 
-/** Compares calls of `propose` in the process of the leader. */
+/** Compares calls of `propose` in the leader's process. */
 async function comparePropose(
   programs: readonly ComparedProgram[],
   options: ComparisonOptions,
@@ -141,7 +141,7 @@ export async function benchComparison(programs: readonly ComparedProgram[], opti
       ),
     };
   });
-  // The figures of `propose` mean little beside etcd, which has no such method.
+  // `propose` is compared only between raftchart checkouts, because etcd has no equivalent.
   const hasOther = programs.filter(({ checkout }) => checkout !== null).length > 1;
   const all = hasOther ? [...rows, ...(await comparePropose(programs, options))] : rows;
   return { rounds, rows: all, leaderMemoryBytes: Object.fromEntries(memory) };

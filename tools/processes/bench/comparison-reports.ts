@@ -57,7 +57,7 @@ const titles = {
 } as const;
 
 const columns: readonly (readonly [figure: keyof Figures, title: string, decimals: number])[] = [
-  ['putsPerSecond', 'per second', 0],
+  ['putsPerSecond', 'requests/s', 0],
   ['p50Ms', 'p50 ms', 2],
   ['p99Ms', 'p99 ms', 1],
   ['leaderMicroseconds', 'leader µs', 1],
@@ -92,8 +92,8 @@ function linesOfRows(rounds: number, rows: readonly ComparisonRow[]): string[] {
   });
   const first = rows[0]?.programs[0]?.name;
   return [
-    `Three servers each, medians of ${rounds} rounds. µs: processor time of a server per request.`,
-    `×: the figure of ${first}, divided by that of the line in the same round.`,
+    `Three servers each, medians of ${rounds} rounds. µs: CPU time of a server per request.`,
+    `×: the result of ${first} divided by that of this row, within the same round.`,
     ...tables,
   ];
 }

@@ -88,7 +88,7 @@ function proposalsPerSecond(total: number, batch: number): number {
     for (let count = 0; count < total; count += batch) cluster.propose(commands);
   });
   if (cluster.answered === total) return figure;
-  throw new Error(`The result is invalid: ${total} proposals got ${cluster.answered} answers.`);
+  throw new Error(`The result is invalid: ${total} proposals got ${cluster.answered} responses.`);
 }
 
 export function benchCore() {
@@ -119,7 +119,9 @@ export function benchCore() {
   };
 }
 
-/** Writes are durable and entries are applied right after their step. All messages wait in one queue. */
+/**
+ * Writes become durable and entries are applied immediately after each step. All messages wait in one queue.
+ */
 class InstantEffects extends NoEffects {
   answered = 0;
   readonly #queue: { to: NodeId; message: ServerMessage }[];
@@ -144,7 +146,7 @@ class InstantEffects extends NoEffects {
     this.answered += answer.count;
   }
   override halt(brokenInvariant: BrokenInvariant): void {
-    throw new Error(`The benchmark broke ${brokenInvariant}.`);
+    throw new Error(`The benchmark violated ${brokenInvariant}.`);
   }
 }
 
@@ -168,7 +170,7 @@ class InProcessCluster {
     this.#deliverAll();
   }
 
-  /** Proposes at the leader and runs the cluster until every command is answered. */
+  /** Proposes at the leader and runs the cluster until every command has a response. */
   propose(commands: readonly Uint8Array[]): void {
     const leader = voters[0] as NodeId;
     this.#step(leader, { type: 'ClientProposal', token: this.#token, commands });
@@ -189,7 +191,7 @@ class InProcessCluster {
     this.#queue.length = 0;
   }
 
-  /** Gives a server an event, and then the confirmations of its writes and applied entries. */
+  /** Delivers an event to a server, followed by the resulting EntriesSaved and EntriesApplied events. */
   #step(id: NodeId, event: ServerEvent): void {
     const { server, effects } = this.#servers.get(id) as { server: Server; effects: InstantEffects };
     this.#record(id, event);

@@ -1,4 +1,4 @@
-/** A host of a benchmark in a process of its own, which is asked by messages. */
+/** A benchmark host in a child process, controlled over IPC. */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,9 +7,9 @@ interface Message {
   readonly kind: string;
 }
 
-export class ForkedHost<Order extends Message, Report extends Message> {
+export class ForkedHost<Request extends Message, Report extends Message> {
   readonly #path: string;
-  /** The process gets them as JSON. */
+  /** Passed to the process as a JSON argument. */
   readonly #options: object;
   #child: ChildProcess | null = null;
 
@@ -22,12 +22,12 @@ export class ForkedHost<Order extends Message, Report extends Message> {
     this.#child = fork(this.#path, [JSON.stringify(this.#options)]);
   }
 
-  tell(order: Order): void {
-    this.#child?.send(order);
+  send(request: Request): void {
+    this.#child?.send(request);
   }
 
-  ask<Kind extends Report['kind']>(order: Order, kind: Kind) {
-    this.tell(order);
+  request<Kind extends Report['kind']>(request: Request, kind: Kind) {
+    this.send(request);
     return this.next(kind);
   }
 

@@ -6,18 +6,18 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import { GROUPS_HOST } from '../../build/built-program.ts';
 import { ForkedHost } from './forked-host.ts';
-import type { GroupsHostOptions, GroupsOrder, GroupsReport } from './groups-messages.ts';
+import type { GroupsHostOptions, GroupsReport, GroupsRequest } from './groups-messages.ts';
 import { progress } from './progress.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 const IDLE_MS = 5000;
-/** Groups rest a few seconds after their last use. */
+/** Groups are quiesced a few seconds after their last use. */
 const SETTLE_MS = 5000;
 const BUSY_MS = 4000;
-/** Until then, Node.js compiles the code that is used often. With many groups that takes longer. */
+/** Time for the JIT to compile hot code, which takes longer with many groups. */
 const WARM_UP_MS = 8000;
 const CALLERS_PER_HOST = 100;
-/** The groups for the comparison with a single one. */
+/** The number of groups whose total throughput is compared with that of a single group. */
 const BUSY_GROUPS = 100;
 
 export type GroupsFigures = Awaited<ReturnType<typeof benchGroups>>;
@@ -28,17 +28,17 @@ export async function benchGroups(count: number) {
   progress(`puts into ${BUSY_GROUPS} groups`);
   const busy = await withHosts(BUSY_GROUPS, (hosts) => putsPerSecond(hosts));
   return await withHosts(count, async (hosts) => {
-    progress(`${count} groups that are not used`);
+    progress(`${count} idle groups`);
     await pause(SETTLE_MS);
-    const idle = await askAll(hosts, { kind: 'idle', forMs: IDLE_MS }, 'idle');
+    const idle = await requestAll(hosts, { kind: 'idle', forMs: IDLE_MS }, 'idle');
     const most = idle.reduce((best, { leads }, at) => (leads > (idle[best]?.leads ?? 0) ? at : best), 0);
     progress('a process is killed');
     const killed = hosts[most] as GroupsHost;
     await killed.kill();
     const beganMs = performance.now();
-    await (hosts.find((host) => host !== killed) as GroupsHost).ask({ kind: 'reach all' }, 'reach all');
+    await (hosts.find((host) => host !== killed) as GroupsHost).request({ kind: 'reach all' }, 'reach all');
     const takeoverSeconds = (performance.now() - beganMs) / 1000;
-    progress('it starts again');
+    progress('it restarts');
     const restarted = await killed.start();
     return {
       count,
@@ -56,14 +56,14 @@ export async function benchGroups(count: number) {
 export function linesOfGroups({ count, putsPerSecond: puts, idle, killed, restart }: GroupsFigures) {
   const ratio = (puts.busy / puts.alone).toFixed(2);
   return [
-    `puts a second: ${Math.round(puts.alone)} in one group, ${Math.round(puts.busy)} in ${puts.busyGroups} groups (${ratio}×)`,
-    `${count} groups that are not used: ${idle.cores.toFixed(3)} of a core, ${Math.round(idle.memoryBytes / 2 ** 20)} MiB in a process`,
+    `throughput in puts/s: ${Math.round(puts.alone)} in one group, ${Math.round(puts.busy)} in ${puts.busyGroups} groups (${ratio}×)`,
+    `${count} idle groups: ${idle.cores.toFixed(3)} of a core, ${Math.round(idle.memoryBytes / 2 ** 20)} MiB per process`,
     `a process with ${killed.leaders} leaders is killed: every group has accepted a put after ${killed.takeoverSeconds.toFixed(1)} s`,
-    `its restart: open after ${restart.opened.toFixed(1)} s, all leaders known after ${restart.settled.toFixed(1)} s`,
+    `restart: open after ${restart.opened.toFixed(1)} s, all leaders known after ${restart.settled.toFixed(1)} s`,
   ];
 }
 
-class GroupsHost extends ForkedHost<GroupsOrder, GroupsReport> {
+class GroupsHost extends ForkedHost<GroupsRequest, GroupsReport> {
   constructor(options: GroupsHostOptions) {
     super(GROUPS_HOST, options);
   }
@@ -94,17 +94,17 @@ async function withHosts<Result>(
   }
 }
 
-function askAll<Kind extends GroupsReport['kind']>(
+function requestAll<Kind extends GroupsReport['kind']>(
   hosts: readonly GroupsHost[],
-  order: GroupsOrder,
+  request: GroupsRequest,
   kind: Kind,
 ) {
-  return Promise.all(hosts.map((host) => host.ask(order, kind)));
+  return Promise.all(hosts.map((host) => host.request(request, kind)));
 }
 
 async function putsPerSecond(hosts: readonly GroupsHost[]): Promise<number> {
-  const order = { kind: 'puts', forMs: BUSY_MS, callers: CALLERS_PER_HOST } as const;
-  await askAll(hosts, { ...order, forMs: WARM_UP_MS }, 'puts');
-  const reports = await askAll(hosts, order, 'puts');
+  const request = { kind: 'puts', forMs: BUSY_MS, callers: CALLERS_PER_HOST } as const;
+  await requestAll(hosts, { ...request, forMs: WARM_UP_MS }, 'puts');
+  const reports = await requestAll(hosts, request, 'puts');
   return reports.reduce((sum, { perSecond }) => sum + perSecond, 0);
 }

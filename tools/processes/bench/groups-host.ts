@@ -1,23 +1,23 @@
-/** A host of the benchmark of many groups, in a process of its own. */
+/** The process of one host in the multi-group benchmark. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { openHost } from '../../../runtime/node/hosts/open-host.ts';
 import { RaftError } from '../../../runtime/raft/errors.ts';
 import type { StateMachine } from '../../../runtime/raft/state-machine.ts';
 import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
-import type { GroupsHostOptions, GroupsOrder, GroupsReport } from './groups-messages.ts';
+import type { GroupsHostOptions, GroupsReport, GroupsRequest } from './groups-messages.ts';
 
 const OPENED_AT_A_TIME = 50;
-const LOOK_EVERY_MS = 10;
+const POLL_INTERVAL_MS = 10;
 
 const { count, ...options }: GroupsHostOptions = JSON.parse(process.argv[2] ?? '');
 const report = (message: GroupsReport) => process.send?.(message);
-const answer = new Uint8Array(1);
+const response = new Uint8Array(1);
 const value = new Uint8Array(256).fill(120);
 
-const machine = (): StateMachine => ({ apply: () => answer, query: () => answer });
+const machine = (): StateMachine => ({ apply: () => response, query: () => response });
 
-const restingCount = () => host.groupNames.filter((name) => host.isResting(name)).length;
+const quiescedCount = () => host.groupNames.filter((name) => host.isResting(name)).length;
 const leads = (node: RaftNode) => node.status().leaderId === node.id;
 
 const host = await openHost({ ...options, clusterToken: 'bench' });
@@ -29,23 +29,23 @@ while (nodes.length < count) {
   nodes.push(...(await Promise.all(next)));
 }
 report({ kind: 'opened', seconds: process.uptime() });
-while (!nodes.every((node) => node.status().leaderId !== null)) await pause(LOOK_EVERY_MS);
+while (!nodes.every((node) => node.status().leaderId !== null)) await pause(POLL_INTERVAL_MS);
 report({ kind: 'settled', seconds: process.uptime() });
 
 async function idle(forMs: number): Promise<GroupsReport> {
-  const restingBefore = restingCount();
+  const quiescedBefore = quiescedCount();
   const before = process.cpuUsage();
   const beganMs = performance.now();
   await pause(forMs);
   const { user, system } = process.cpuUsage(before);
   const cores = (user + system) / 1000 / (performance.now() - beganMs);
-  const resting = Math.min(restingBefore, restingCount());
+  const resting = Math.min(quiescedBefore, quiescedCount());
   const memoryBytes = process.memoryUsage.rss();
   return { kind: 'idle', cores, memoryBytes, leads: nodes.filter(leads).length, resting };
 }
 
 /** False if the put was not acknowledged. On a busy machine, a leader may change meanwhile. */
-async function isPutInto(node: RaftNode): Promise<boolean> {
+async function tryPut(node: RaftNode): Promise<boolean> {
   try {
     await node.propose(value);
     return true;
@@ -56,7 +56,7 @@ async function isPutInto(node: RaftNode): Promise<boolean> {
 }
 
 async function reach(node: RaftNode): Promise<void> {
-  while (!(await isPutInto(node)));
+  while (!(await tryPut(node)));
 }
 
 async function puts(forMs: number, callers: number): Promise<GroupsReport> {
@@ -65,16 +65,16 @@ async function puts(forMs: number, callers: number): Promise<GroupsReport> {
   let done = 0;
   const call = async (caller: number) => {
     for (let next = caller; performance.now() - beganMs < forMs; next += callers) {
-      if (await isPutInto(led[next % led.length] as RaftNode)) done += 1;
+      if (await tryPut(led[next % led.length] as RaftNode)) done += 1;
     }
   };
   if (led.length > 0) await Promise.all(Array.from({ length: callers }, (_, caller) => call(caller)));
   return { kind: 'puts', perSecond: (done * 1000) / (performance.now() - beganMs) };
 }
 
-process.on('message', async (order: GroupsOrder) => {
-  if (order.kind === 'idle') report(await idle(order.forMs));
-  else if (order.kind === 'puts') report(await puts(order.forMs, order.callers));
+process.on('message', async (request: GroupsRequest) => {
+  if (request.kind === 'idle') report(await idle(request.forMs));
+  else if (request.kind === 'puts') report(await puts(request.forMs, request.callers));
   else {
     await Promise.all(nodes.map(reach));
     report({ kind: 'reach all' });

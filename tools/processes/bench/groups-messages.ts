@@ -1,4 +1,4 @@
-/** The messages between the benchmark of many groups and its hosts. */
+/** The messages between the multi-group benchmark and its hosts. */
 
 export interface GroupsHostOptions {
   readonly id: string;
@@ -8,8 +8,8 @@ export interface GroupsHostOptions {
   readonly count: number;
 }
 
-export type GroupsOrder =
-  /** Measures an idle time. */
+export type GroupsRequest =
+  /** Measures CPU and memory use while the groups are idle. */
   | { readonly kind: 'idle'; readonly forMs: number }
   /** Callers put values of 256 bytes into the groups that this host leads. */
   | { readonly kind: 'puts'; readonly forMs: number; readonly callers: number }
@@ -26,7 +26,7 @@ export type GroupsReport =
       readonly memoryBytes: number;
       /** The number of groups that this host leads. */
       readonly leads: number;
-      /** The number of groups that rest at the beginning or at the end, whichever is less. */
+      /** The number of quiesced groups at the start or at the end, whichever is smaller. */
       readonly resting: number;
     }
   | { readonly kind: 'puts'; readonly perSecond: number }

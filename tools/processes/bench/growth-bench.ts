@@ -1,4 +1,4 @@
-/** Measures what grows with the history and the number of keys: memory, and the time of a put. */
+/** Measures how memory grows with the number of revisions, and put latency with the number of keys. */
 
 import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import { type ComparedProgram, raftchart } from './compared-program.ts';
@@ -27,21 +27,21 @@ export async function benchMemory(programs: readonly ComparedProgram[], puts: nu
   return { puts, leaderMemoryBytes: memory };
 }
 
-/** Puts keys between those of the load, until there are `keys`. */
+/** Inserts keys between those of the load, until the store has `keys` keys. */
 async function fill(cluster: ComparedCluster, keys: number): Promise<void> {
   const leader = await cluster.leader();
-  const part = Math.ceil(Math.max(0, keys - KEYS) / FILLING_CONNECTIONS);
+  const keysPerConnection = Math.ceil(Math.max(0, keys - KEYS) / FILLING_CONNECTIONS);
   const connections = Array.from({ length: FILLING_CONNECTIONS }, async (_, connection) => {
     const caller = new GrpcCaller(leader);
     const nameOf = (key: number) =>
       Buffer.from(`bench/${String(key % KEYS).padStart(4, '0')}/${connection}/${Math.floor(key / KEYS)}`);
-    await putKeys(caller, part, { nameOf, valueBytes: VALUE_BYTES });
+    await putKeys(caller, keysPerConnection, { nameOf, valueBytes: VALUE_BYTES });
     caller.close();
   });
   await Promise.all(connections);
 }
 
-/** Puts of clusters with `keys` and with 10,000 keys. */
+/** Compares put performance between a cluster with `keys` keys and one with 10,000. */
 export async function benchKeys(keys: number, options: ComparisonOptions): Promise<readonly ComparisonRow[]> {
   const sizes = [keys, KEYS];
   const number = new Intl.NumberFormat('en-US');

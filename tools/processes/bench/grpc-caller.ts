@@ -29,8 +29,8 @@ export class GrpcCaller {
   }
 
   /**
-   * Receives the response as fast as possible, and ignores it. With `expectedBytes`, the call stays open until
-   * it has received so much, and is then cancelled.
+   * Receives the response as fast as possible, and ignores it. With `expectedBytes`, the call stays open
+   * until it has received that many bytes, and is then cancelled.
    */
   call<Schema extends DescMessage>(
     path: string,
@@ -65,7 +65,7 @@ export class GrpcCaller {
       method: 'POST',
       body: JSON.stringify(fields),
     });
-    if (!response.ok) throw new Error(`${path} was answered with ${response.status}.`);
+    if (!response.ok) throw new Error(`${path} failed with status ${response.status}.`);
     for await (const _ of response.body as ReadableStream<Uint8Array>);
   }
 

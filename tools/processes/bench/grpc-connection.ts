@@ -1,7 +1,6 @@
 /**
- * An HTTP/2 connection for many calls of one gRPC method. It only does what such calls need, and writes once
- * per turn of the event loop. A complete client would need more time than the server, and distort the
- * figures.
+ * A minimal HTTP/2 client for many calls of one gRPC method. It writes once per event-loop turn. A full gRPC
+ * client would use more CPU time than the server, and distort the results.
  */
 
 import { connect, type Socket } from 'node:net';
@@ -33,11 +32,11 @@ const [METHOD_POST, SCHEME_HTTP] = [INDEXED_FIELD | 3, INDEXED_FIELD | 6];
 const NEWEST_FIELD = 62;
 
 /** Called once. `failure` is null if the status of the response is OK. */
-export type OnAnswer = (failure: Error | null) => void;
+export type OnResponse = (failure: Error | null) => void;
 
 interface Call {
   readonly message: Buffer;
-  readonly onAnswer: OnAnswer;
+  readonly onResponse: OnResponse;
 }
 
 /**
@@ -67,13 +66,13 @@ export class GrpcConnection {
   readonly #trailers = new RepeatedBlock<string | null>(this.#decoder);
   readonly #receiveWindow = new ReceiveWindow(RECEIVE_WINDOW_BYTES);
   readonly #blocks: { readonly first: Buffer; readonly later: Buffer };
-  /** The calls in flight, by the number of their stream. */
-  readonly #calls = new Map<number, OnAnswer>();
-  /** Calls that wait until the server accepts more bytes. */
+  /** The calls in flight, by stream id. */
+  readonly #calls = new Map<number, OnResponse>();
+  /** Calls that are blocked by the connection's flow-control window. */
   #waiting: Call[] = [];
   #sendWindowBytes = DEFAULT_WINDOW_BYTES;
   #nextStreamId = 1;
-  /** The reason for which the connection has ended. */
+  /** Why the connection was closed. Null while it is open. */
   #failure: Error | null = null;
 
   /** @param path The method, such as `/etcdserverpb.KV/Put`. */
@@ -100,12 +99,12 @@ export class GrpcConnection {
   }
 
   /** Sends a request of at most 16 KiB, with the prefix that gRPC requires. */
-  send(message: Buffer, onAnswer: OnAnswer): void {
-    // Not at once, because clients that try again and again would block the event loop.
-    if (this.#failure !== null) return void setImmediate(onAnswer, this.#failure);
+  send(message: Buffer, onResponse: OnResponse): void {
+    // Fail asynchronously. Otherwise clients that retry immediately would block the event loop.
+    if (this.#failure !== null) return void setImmediate(onResponse, this.#failure);
     if (this.#waiting.length === 0 && message.length <= this.#sendWindowBytes)
-      return this.#write(message, onAnswer);
-    this.#waiting.push({ message, onAnswer });
+      return this.#write(message, onResponse);
+    this.#waiting.push({ message, onResponse });
   }
 
   close(): void {
@@ -114,19 +113,19 @@ export class GrpcConnection {
 
   #writeWaiting(): void {
     let written = 0;
-    for (const { message, onAnswer } of this.#waiting) {
+    for (const { message, onResponse } of this.#waiting) {
       if (message.length > this.#sendWindowBytes) break;
-      this.#write(message, onAnswer);
+      this.#write(message, onResponse);
       written += 1;
     }
     this.#waiting.splice(0, written);
   }
 
-  #write(message: Buffer, onAnswer: OnAnswer): void {
+  #write(message: Buffer, onResponse: OnResponse): void {
     const streamId = this.#nextStreamId;
     this.#nextStreamId += 2;
     this.#sendWindowBytes -= message.length;
-    this.#calls.set(streamId, onAnswer);
+    this.#calls.set(streamId, onResponse);
     const block = streamId === 1 ? this.#blocks.first : this.#blocks.later;
     const target = this.#output.reserve(2 * FRAME_HEADER_BYTES + block.length + message.length);
     const start = this.#output.position;
@@ -172,8 +171,8 @@ export class GrpcConnection {
       this.#writeWaiting();
     } else if (type === FrameType.settings || type === FrameType.ping) {
       if ((flags & Flag.acknowledgement) !== 0) return;
-      const answer = type === FrameType.ping ? payload : Buffer.alloc(0);
-      this.#output.send(frame({ type, flags: Flag.acknowledgement }, answer));
+      const reply = type === FrameType.ping ? payload : Buffer.alloc(0);
+      this.#output.send(frame({ type, flags: Flag.acknowledgement }, reply));
     } else if (type === FrameType.resetStream) {
       this.#finish(streamId, `reset with HTTP/2 error ${payload.readUInt32BE()}`);
     } else if (type === FrameType.goAway)
@@ -200,18 +199,18 @@ export class GrpcConnection {
   }
 
   #finish(streamId: number, failure: string | null): void {
-    const onAnswer = this.#calls.get(streamId);
+    const onResponse = this.#calls.get(streamId);
     this.#calls.delete(streamId);
-    onAnswer?.(failure === null ? null : new Error(`The call has failed: ${failure}.`));
+    onResponse?.(failure === null ? null : new Error(`The call has failed: ${failure}.`));
   }
 
   #fail(reason: Error): void {
     if (this.#failure !== null) return;
     this.#failure = reason;
     this.#socket.destroy();
-    const open = [...this.#calls.values(), ...this.#waiting.map(({ onAnswer }) => onAnswer)];
+    const open = [...this.#calls.values(), ...this.#waiting.map(({ onResponse }) => onResponse)];
     this.#calls.clear();
     this.#waiting = [];
-    for (const onAnswer of open) onAnswer(reason);
+    for (const onResponse of open) onResponse(reason);
   }
 }

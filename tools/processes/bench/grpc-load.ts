@@ -1,8 +1,8 @@
-/** Clients that put or read over gRPC. Each one waits for the answer before its next request. */
+/** Clients that put or read over gRPC. Each one waits for the response before its next request. */
 
 import { PutRequestSchema, RangeRequestSchema } from '../../../runtime/server/api/protocol/rpc_pb.ts';
 import { grpcMessage } from './grpc-caller.ts';
-import { GrpcConnection, type OnAnswer } from './grpc-connection.ts';
+import { GrpcConnection, type OnResponse } from './grpc-connection.ts';
 import { type LoadFigures, type LoadOptions, runLoad } from './load.ts';
 
 export const KEYS = 10_000;
@@ -11,13 +11,13 @@ const value = new Uint8Array(256).fill(120);
 
 const keys = Array.from({ length: KEYS }, (_, at) => Buffer.from(`bench/${String(at).padStart(4, '0')}`));
 
-/** The requests are encoded before the measurement, so that the client needs less time. */
+/** The requests are encoded before the measurement, so that the client uses less CPU time. */
 const operations = {
   put: {
     path: '/etcdserverpb.KV/Put',
     messages: keys.map((key) => grpcMessage(PutRequestSchema, { key, value })),
   },
-  /** Linearizable, as is the default of etcd's API. */
+  /** Linearizable, which is etcd's default. */
   read: {
     path: '/etcdserverpb.KV/Range',
     messages: keys.map((key) => grpcMessage(RangeRequestSchema, { key })),
@@ -42,9 +42,9 @@ export class GrpcLoad {
     );
   }
 
-  /** Without a promise for each request: the client needs processor time that the servers would use. */
+  /** Uses callbacks, because a promise per request would take CPU time away from the servers. */
   run(options: LoadOptions): Promise<LoadFigures> {
-    return runLoad(options, (client, onAnswer) => this.#send(client, onAnswer));
+    return runLoad(options, (client, onResponse) => this.#send(client, onResponse));
   }
 
   /** Sends `count` requests. By default, there is one for each key. */
@@ -63,9 +63,9 @@ export class GrpcLoad {
     for (const connection of this.#connections) connection.close();
   }
 
-  #send(client: number, onAnswer: OnAnswer): void {
+  #send(client: number, onResponse: OnResponse): void {
     const message = this.#messages[this.#sent % KEYS] as Buffer;
     this.#sent += 1;
-    (this.#connections[client % this.#connections.length] as GrpcConnection).send(message, onAnswer);
+    (this.#connections[client % this.#connections.length] as GrpcConnection).send(message, onResponse);
   }
 }

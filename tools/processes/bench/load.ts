@@ -21,12 +21,12 @@ function percentile(sorted: Float64Array, share: number): number {
   return toHundredths(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0);
 }
 
-/** Sends a request of a client, and calls `onAnswer` once. `failure` is null if the request succeeded. */
-type Send = (client: number, onAnswer: (failure: Error | null) => void) => void;
+/** Sends a request of a client, and calls `onResponse` once. `failure` is null if the request succeeded. */
+type Send = (client: number, onResponse: (failure: Error | null) => void) => void;
 
 /**
- * Each client sends a request when the last one is answered. Measures requests that end after the warm-up.
- * Those that began before count, too: otherwise the rate would be too low, by one request per client.
+ * Each client sends its next request when the previous one completes. A request counts if it completes after
+ * the warm-up, even if it started earlier. Otherwise throughput would be short by one request per client.
  */
 export function runLoad(options: LoadOptions, send: Send): Promise<LoadFigures> {
   const begin = performance.now() + options.warmupMs;
@@ -37,22 +37,22 @@ export function runLoad(options: LoadOptions, send: Send): Promise<LoadFigures> 
   return new Promise((resolve) => {
     const startClient = (client: number) => {
       let sentMs = performance.now();
-      const onAnswer = (failure: Error | null) => {
+      const onResponse = (failure: Error | null) => {
         const now = performance.now();
         if (failure !== null) failed += 1;
         else if (now >= begin && now <= end) latencies.push(now - sentMs);
         sentMs = now;
-        if (now < end) return send(client, onAnswer);
+        if (now < end) return send(client, onResponse);
         running -= 1;
         if (running === 0) resolve(figuresOf(options, latencies, failed));
       };
-      send(client, onAnswer);
+      send(client, onResponse);
     };
     for (let client = 0; client < options.clients; client += 1) startClient(client);
   });
 }
 
-/** `latencies`: of the requests that ended within the measured time, in milliseconds. */
+/** `latencies` are in milliseconds, and cover the requests that completed within the measured interval. */
 function figuresOf(options: LoadOptions, latencies: readonly number[], failed: number): LoadFigures {
   const sorted = Float64Array.from(latencies).sort();
   return {
@@ -64,16 +64,16 @@ function figuresOf(options: LoadOptions, latencies: readonly number[], failed: n
   };
 }
 
-/** With the processor time of the servers per request. */
+/** Load results, plus the servers' CPU time per request. */
 export interface MeasuredLoad extends LoadFigures {
-  /** Processor time of the leader per request, with all threads of the process. */
+  /** CPU time of the leader per request, summed over all its threads. */
   readonly leaderMicroseconds: number;
   /** The same for one follower, on average. */
   readonly followerMicroseconds: number;
 }
 
 /**
- * Runs the load twice: to warm up, and to measure. `processorMicroseconds` returns the processor time of each
+ * Runs the load twice: to warm up, and to measure. `processorMicroseconds` returns the CPU time of each
  * server since its start, the leader first.
  */
 export async function measureLoad(
@@ -93,7 +93,7 @@ export async function measureLoad(
   return { ...figures, leaderMicroseconds: leader, followerMicroseconds: ofFollowers / followers.length };
 }
 
-/** Returns the middle figure; 0 if there is none. */
+/** Returns the median, or 0 for an empty list. */
 export function median(figures: readonly number[]): number {
   return [...figures].sort((one, other) => one - other)[figures.length >> 1] ?? 0;
 }

@@ -6,18 +6,20 @@ import { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 export interface LongestBlock {
   /** The time between two turns of the event loop. */
   readonly milliseconds: number;
-  /** The same without the time in which the process waited for a free processor. Null: unknown. */
+  /** The same, minus the time spent waiting for a CPU. Null if the system does not report it. */
   readonly ownMs: number | null;
-  /** The part in which the event loop's thread was running. In the rest of `ownMs`, it waited for the disk. */
+  /**
+   * The time that the event loop's thread spent running. For the rest of `ownMs` it was waiting for the disk.
+   */
   readonly runningMs: number | null;
-  /** The part in which the process collected garbage. */
+  /** The time spent in garbage collection. */
   readonly garbageMs: number;
 }
 
 const TICK_MS = 1;
 const NO_BLOCK = { startMs: 0, milliseconds: 0, ownMs: 0, runningMs: 0 };
 
-/** Without the wait for a processor if it is known, because that depends on other processes. */
+/** Excludes the wait for a CPU where it is known, because that depends on other processes. */
 export const blockedMs = ({ milliseconds, ownMs }: LongestBlock): number => ownMs ?? milliseconds;
 
 /** Reads the clocks in every turn of the loop, at most once a millisecond. */
@@ -32,7 +34,7 @@ export class LoopMonitor {
     new PerformanceObserver((list) => this.#collections.push(...list.getEntries())).observe({ type: 'gc' });
   }
 
-  /** The longest block since the last call. */
+  /** The longest stall since the last call. */
   takeLongest(): LongestBlock {
     this.#measure();
     const { startMs, milliseconds, ownMs, runningMs } = this.#longest;
@@ -57,8 +59,8 @@ export class LoopMonitor {
 }
 
 /**
- * Returns a function for the total time, in milliseconds, that this thread was running, and that it was ready
- * but waited for a processor. Returns null if the system does not report these times.
+ * Returns a function for the total time, in milliseconds, that this thread was running, and that it was
+ * runnable but waiting for a CPU. Returns null if the system does not report these times.
  */
 function openThreadClock(): (() => { runningMs: number; waitedMs: number }) | null {
   try {

@@ -1,4 +1,4 @@
-/** `npm run bench`: measures the speed on this machine. */
+/** `npm run bench`: runs the benchmarks on this machine. */
 
 import { cpus, totalmem } from 'node:os';
 import { reportFailure } from '../../build/script-command.ts';
@@ -36,8 +36,8 @@ async function reportCatchUp(entries: number): Promise<Report> {
   const figures = await benchCatchUp(entries);
   const { away, catchingUp, after } = figures.putsPerSecond;
   const lines = [
-    line('entries that the follower lacked', figures.entriesBehind, 'entries'),
-    line('time until it had applied them', figures.seconds, 's'),
+    line('follower lag', figures.entriesBehind, 'entries'),
+    line('time to catch up', figures.seconds, 's'),
     line('64 clients while it caught up', catchingUp, 'puts/s'),
     line('64 clients while it was down', away, 'puts/s'),
     line('64 clients afterwards', after, 'puts/s'),
@@ -49,11 +49,11 @@ async function reportCatchUp(entries: number): Promise<Report> {
 async function reportRestart(entries: number): Promise<Report> {
   const figures = await benchRestart(entries);
   const lines = [
-    line('entries applied again after the start', figures.applied, 'entries'),
-    line('time until it takes part in the cluster', Math.round(figures.openSeconds * 1000), 'ms'),
-    line('time until it answers a read', Math.round(figures.seconds * 1000), 'ms'),
-    line('processor time until then', Math.round(figures.processorSeconds * 1000), 'ms'),
-    line('memory of the process then', figures.memoryBytes, 'bytes'),
+    line('entries replayed at startup', figures.applied, 'entries'),
+    line('time until it joins the cluster', Math.round(figures.openSeconds * 1000), 'ms'),
+    line('time until it serves a read', Math.round(figures.seconds * 1000), 'ms'),
+    line('CPU time until then', Math.round(figures.processorSeconds * 1000), 'ms'),
+    line('resident memory at that point', figures.memoryBytes, 'bytes'),
   ];
   return { figures, lines };
 }
@@ -65,21 +65,21 @@ async function reportPage(steps: number): Promise<Report> {
     line('steps in the trace', figures.steps, 'steps'),
     line('time until its beginning is shown', Math.round(figures.openMs), 'ms'),
     line('time until all of it is loaded', Math.round(figures.wholeMs), 'ms'),
-    line('processor time until then', Math.round(figures.processorMs), 'ms'),
-    ...frameLines('scrubbing in the view Now', figures.scrubbing.now),
-    ...frameLines('scrubbing in the view Time', figures.scrubbing.time),
-    ...frameLines('zooming in the view Time', figures.zooming),
-    line('memory of the page with this trace', figures.heapBytes, 'bytes'),
+    line('CPU time until then', Math.round(figures.processorMs), 'ms'),
+    ...frameLines('scrubbing in the Now view', figures.scrubbing.now),
+    ...frameLines('scrubbing in the Time view', figures.scrubbing.time),
+    ...frameLines('zooming in the Time view', figures.zooming),
+    line('inspector memory with this trace', figures.heapBytes, 'bytes'),
     line('moments in an hour of live traffic', figures.live.moments, 'moments'),
-    line('moments that the page still holds', figures.live.heldMoments, 'moments'),
-    line('memory of the page after this hour', figures.live.heapBytes, 'bytes'),
+    line('moments that the inspector retains', figures.live.heldMoments, 'moments'),
+    line('inspector memory after this hour', figures.live.heapBytes, 'bytes'),
   ];
   return { figures, lines };
 }
 
 const frameLines = (what: string, { perSecond, processorMs }: Frames) => [
   line(what, Math.round(perSecond), 'frames/s'),
-  line('processor time for each of these frames', Math.round(processorMs), 'ms'),
+  line('CPU time per frame', Math.round(processorMs), 'ms'),
 ];
 
 async function reportWatched(rounds: number): Promise<Report> {
@@ -89,8 +89,8 @@ async function reportWatched(rounds: number): Promise<Report> {
     line('64 clients, not watched', putsPerSecond.alone, 'puts/s'),
     line('64 clients, all three servers watched', putsPerSecond.watched, 'puts/s'),
     line('watched, compared with not watched', putsPerSecond.percent, '%'),
-    line('processor time of the servers, not watched', microsecondsPerPut.alone, 'µs/put'),
-    line('processor time of the servers, watched', microsecondsPerPut.watched, 'µs/put'),
+    line('CPU time of the servers, not watched', microsecondsPerPut.alone, 'µs/put'),
+    line('CPU time of the servers, watched', microsecondsPerPut.watched, 'µs/put'),
     line('watched, compared with not watched', microsecondsPerPut.percent, '%'),
   ];
   return { figures, lines };
@@ -105,8 +105,8 @@ async function reportBlocked(keys: number): Promise<Report> {
       const times = [ownMs, runningMs, garbageMs, milliseconds].map((time) => time?.toFixed(1) ?? '?');
       return name.padEnd(40) + cells(...times);
     });
-  const title = cells('own time', 'computing', 'garbage', 'with waiting');
-  return { figures, lines: ['longest block of the event loop, in ms'.padEnd(40) + title, ...rows] };
+  const title = cells('stall', 'CPU time', 'GC', 'wall time');
+  return { figures, lines: ['longest event-loop stall, in ms'.padEnd(40) + title, ...rows] };
 }
 
 async function reportGroups(count: number): Promise<Report> {
@@ -162,7 +162,7 @@ async function reportAll(isQuick: boolean): Promise<Report> {
   return { figures: { machine, core, cluster }, lines };
 }
 
-// Without a handler, a signal would end the process without its `exit` listeners, which end the servers.
+// Without a handler, a signal would skip the `exit` listeners, which kill the servers.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => process.exit(EXIT_INTERRUPTED));
 

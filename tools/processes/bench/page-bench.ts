@@ -1,4 +1,4 @@
-/** Measures the inspector's page with a long trace: download, loading, scrubbing and memory. */
+/** Measures the inspector with a long trace: download, loading, scrubbing and memory. */
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,13 +15,13 @@ import { progress } from './progress.ts';
 
 export interface Frames {
   readonly perSecond: number;
-  /** Processor time of the page's main thread. It depends less on the load of the machine. */
+  /** CPU time of the page's main thread. It depends less on the load of the machine. */
   readonly processorMs: number;
 }
 
 export async function benchPage(steps: number) {
   const folder = await mkdtemp(join(tmpdir(), 'raftchart-page-bench-'));
-  progress('building the page');
+  progress('building the inspector');
   await buildPage(join(folder, 'page'));
   progress(`making a trace of ${steps} steps`);
   const files = await writeTraces(folder, steps);
@@ -87,7 +87,7 @@ async function open(page: Page, files: readonly string[]) {
   return { openMs, wholeMs: await page.evaluate<number>(SINCE_CHOICE_SCRIPT) };
 }
 
-/** Returns a function that gives the processor time since this call. */
+/** Returns a function that gives the CPU time since this call. */
 async function processorTime(page: Page): Promise<() => Promise<number>> {
   const chromium = await page.context().newCDPSession(page);
   await chromium.send('Performance.enable', { timeDomain: 'threadTicks' });
@@ -109,21 +109,21 @@ async function benchFrames(page: Page) {
   return { scrubbing: { now, time }, zooming: await framesWhile(page, ZOOM_ACTION) };
 }
 
-/** Runs the action before each frame of five seconds. */
+/** Runs the action before each frame, for five seconds. */
 async function framesWhile(page: Page, action: string): Promise<Frames> {
   const spentMs = await processorTime(page);
   const { frames, seconds } = await page.evaluate<{ frames: number; seconds: number }>(FRAMES_SCRIPT(action));
   return { perSecond: frames / seconds, processorMs: (await spentMs()) / frames };
 }
 
-// Code for the page is text, because the types of the browser are not available here.
+// Browser code is kept in strings, because the DOM types are not available here.
 
 const MARK_CHOICE_SCRIPT = `document.querySelector('input[type=file]')
   .addEventListener('change', () => performance.mark('chosen'), { capture: true })`;
 
 const SINCE_CHOICE_SCRIPT = `performance.measure('open', { start: 'chosen', end: performance.now() }).duration`;
 
-/** `action` is a function of the part of the time that has passed. */
+/** `action` is the source of a function that takes the elapsed fraction of the time, from 0 to 1. */
 const FRAMES_SCRIPT = (action: string) => `(async () => {
   const act = ${action};
   const begin = performance.now();
@@ -137,25 +137,25 @@ const FRAMES_SCRIPT = (action: string) => `(async () => {
 })()`;
 
 /** Moves the slider from the beginning to the end. */
-const SCRUB_ACTION = `(part) => {
+const SCRUB_ACTION = `(fraction) => {
   const slider = document.querySelector('input[aria-label=Moment]');
-  slider.value = String(Math.floor(Number(slider.max) * part));
+  slider.value = String(Math.floor(Number(slider.max) * fraction));
   slider.dispatchEvent(new Event('input', { bubbles: true }));
 }`;
 
 /** Turns the wheel in one direction, and then back. */
-const ZOOM_ACTION = `(part) => {
+const ZOOM_ACTION = `(fraction) => {
   const area = (element) => element.clientWidth * element.clientHeight;
   const [diagram] = [...document.querySelectorAll('.time-view svg')].sort((one, other) => area(other) - area(one));
   const { left, top, width, height } = diagram.getBoundingClientRect();
-  const place = { clientX: left + width / 2, clientY: top + height / 2 };
-  const deltaY = part < 0.5 ? 100 : -100;
-  diagram.dispatchEvent(new WheelEvent('wheel', { deltaY, ...place, bubbles: true, cancelable: true }));
+  const position = { clientX: left + width / 2, clientY: top + height / 2 };
+  const deltaY = fraction < 0.5 ? 100 : -100;
+  diagram.dispatchEvent(new WheelEvent('wheel', { deltaY, ...position, bubbles: true, cancelable: true }));
 }`;
 
 const HEAP_SCRIPT = 'performance.memory.usedJSHeapSize';
 
-/** Measures the memory after hours of live traffic, sent as fast as possible. */
+/** Measures the memory after `minutes` of live traffic, sent as fast as possible. */
 async function benchLivePage(browser: Browser, address: string, minutes: number) {
   const page = await browser.newPage();
   const traffic = liveTraffic();
@@ -184,12 +184,12 @@ const LIVE_SERVER_SCRIPT = `({ beginning, cycle, rounds }) => {
       setTimeout(() => {
         this.onopen();
         for (const data of beginning) this.onmessage({ data });
-        this.tell(0);
+        this.emit(0);
       });
     }
-    tell(round) {
+    emit(round) {
       for (const data of cycle) this.onmessage({ data });
-      if (round < rounds) setTimeout(() => this.tell(round + 1));
+      if (round < rounds) setTimeout(() => this.emit(round + 1));
       else requestAnimationFrame(() => requestAnimationFrame(() => { window.isAllSent = true; }));
     }
     close() {}

@@ -1,4 +1,4 @@
-/** Says on standard error what is being measured. */
+/** Prints to stderr what is being measured. */
 export function progress(text: string): void {
   process.stderr.write(`measuring: ${text}\n`);
 }

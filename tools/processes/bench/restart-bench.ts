@@ -14,12 +14,12 @@ async function runServer(dataDir: string, entries: number): Promise<RestartRepor
   const [report] = await Promise.race([once(server, 'message'), ended]);
   await ended;
   if (typeof report === 'object' && report !== null) return report;
-  throw new Error(`The server ended with exit code ${report} before it answered a read.`);
+  throw new Error(`The server exited with code ${report} before it served a read.`);
 }
 
 const ROUNDS = 5;
 
-/** Starts the server several times. Returns the report with the median time until a read was answered. */
+/** Starts the server several times. Returns the report with the median time until a read was served. */
 export async function benchRestart(entries: number): Promise<RestartReport> {
   const dataDir = mkdtempSync(join(process.cwd(), '.bench-'));
   try {

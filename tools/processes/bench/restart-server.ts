@@ -1,6 +1,6 @@
 /**
- * The server of restart-bench, in a process of its own. It opens its data, reports the times, and can write
- * entries.
+ * The server process of the restart benchmark. It opens its data directory, reports how long that took, and
+ * optionally appends entries.
  */
 
 import { openNode } from '../../../runtime/node/open-node.ts';
@@ -11,7 +11,9 @@ export interface RestartReport {
   readonly applied: number;
   /** From the start of the process until the log was checked and the server took part in the cluster. */
   readonly openSeconds: number;
-  /** From the start of the process until the answer to a linearizable read, after election and applying. */
+  /**
+   * From process start until a linearizable read returned, which includes the election and the log replay.
+   */
   readonly seconds: number;
   readonly processorSeconds: number;
   /** The resident memory of the process. */
@@ -21,7 +23,7 @@ export interface RestartReport {
 const COMMAND_BYTES = 256;
 const BATCH_COMMANDS = 1000;
 
-const noAnswer = new Uint8Array();
+const emptyResponse = new Uint8Array();
 
 /** Only counts commands, so that the time of a state machine is not measured. It takes no snapshots. */
 class CountingMachine implements StateMachine {
@@ -29,11 +31,11 @@ class CountingMachine implements StateMachine {
 
   apply(): Uint8Array {
     this.applied += 1;
-    return noAnswer;
+    return emptyResponse;
   }
 
   query(): Uint8Array {
-    return noAnswer;
+    return emptyResponse;
   }
 }
 

@@ -1,4 +1,4 @@
-/** Measures how a split of a table disturbs the clients that write to it, with hosts in three processes. */
+/** Measures how a shard split affects clients that write to a table, with hosts in three processes. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,12 +7,12 @@ import { freePortRun } from '../../../runtime/server/command-line/start/cluster-
 import { TABLES_HOST } from '../../build/built-program.ts';
 import { ForkedHost } from './forked-host.ts';
 import { progress } from './progress.ts';
-import type { TablesHostOptions, TablesOrder, TablesReport } from './tables-messages.ts';
+import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
 
-type TablesHost = ForkedHost<TablesOrder, TablesReport>;
+type TablesHost = ForkedHost<TablesRequest, TablesReport>;
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
-/** On each host, so that there are a hundred. */
+/** The number of clients per host, 100 in total. */
 const CLIENTS = [34, 33, 33] as const;
 const WARM_UP_MS = 3000;
 const WRITE_MS = 5000;
@@ -31,13 +31,13 @@ export async function benchTables(keys: number) {
   try {
     for (const host of hosts) host.fork();
     await Promise.all(hosts.map((host) => host.next('opened')));
-    progress(`${keys} keys are set`);
-    await splitting.ask({ kind: 'fill', keys }, 'filled');
+    progress(`writing ${keys} keys`);
+    await splitting.request({ kind: 'fill', keys }, 'filled');
     await write(hosts, keys, () => pause(WARM_UP_MS));
     progress('clients write');
     const before = await write(hosts, keys, () => pause(WRITE_MS));
-    progress('the table is split meanwhile');
-    const split = () => splitting.ask({ kind: 'split', at: Math.floor(keys / 2) }, 'split');
+    progress('clients write during a split');
+    const split = () => splitting.request({ kind: 'split', at: Math.floor(keys / 2) }, 'split');
     return { keys, before, during: await write(hosts, keys, split) };
   } finally {
     await Promise.all(hosts.map((host) => host.kill()));
@@ -45,15 +45,15 @@ export async function benchTables(keys: number) {
   }
 }
 
-/** Clients write during the work, and not afterwards. */
+/** Runs the writing clients for as long as `work` takes. */
 async function write(hosts: readonly TablesHost[], keys: number, work: () => Promise<unknown>) {
   const beganMs = performance.now();
   const writing = hosts.map((host, at) =>
-    host.ask({ kind: 'write', keys, clients: CLIENTS[at] ?? 0 }, 'written'),
+    host.request({ kind: 'write', keys, clients: CLIENTS[at] ?? 0 }, 'written'),
   );
   await work();
   const forMs = performance.now() - beganMs;
-  for (const host of hosts) host.tell({ kind: 'stop' });
+  for (const host of hosts) host.send({ kind: 'stop' });
   const reports = await Promise.all(writing);
   const tookMs = reports.flatMap((report) => report.tookMs).sort((one, other) => one - other);
   return {
@@ -67,12 +67,12 @@ async function write(hosts: readonly TablesHost[], keys: number, work: () => Pro
 
 export function linesOfTables({ keys, before, during }: TablesFigures): readonly string[] {
   const line = (name: string, { perSecond, p99Ms, mostMs, failed }: typeof before) =>
-    `${name.padEnd(14)} ${Math.round(perSecond)} writes/s, the slowest hundredth from ${Math.round(p99Ms)} ms, ` +
-    `at most ${Math.round(mostMs)} ms, ${failed} failed`;
+    `${name.padEnd(14)} ${Math.round(perSecond)} writes/s, p99 latency ${Math.round(p99Ms)} ms, ` +
+    `max ${Math.round(mostMs)} ms, ${failed} failed`;
   return [
     `100 clients write to a table with ${keys} keys`,
     line('before', before),
     line('with a split', during),
-    `The split took ${Math.round(during.forMs)} ms. The slowest hundredth took ${Math.round(during.p99Ms - before.p99Ms)} ms longer.`,
+    `The split took ${Math.round(during.forMs)} ms. p99 latency rose by ${Math.round(during.p99Ms - before.p99Ms)} ms.`,
   ];
 }

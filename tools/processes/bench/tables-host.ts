@@ -1,9 +1,9 @@
-/** A host of the benchmark of tables, in a process of its own. */
+/** The process of one host in the table benchmark. */
 
 import { RaftError } from '../../../runtime/index.ts';
 import { openHost } from '../../../runtime/node/hosts/open-host.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
-import type { TablesHostOptions, TablesOrder, TablesReport } from './tables-messages.ts';
+import type { TablesHostOptions, TablesReport, TablesRequest } from './tables-messages.ts';
 
 const options: TablesHostOptions = JSON.parse(process.argv[2] ?? '');
 const report = (message: TablesReport) => process.send?.(message);
@@ -50,10 +50,10 @@ async function split(at: number): Promise<TablesReport> {
   return { kind: 'split', ms: performance.now() - beganMs };
 }
 
-process.on('message', async (order: TablesOrder) => {
-  if (order.kind === 'fill') report(await fill(order.keys));
-  else if (order.kind === 'write') report(await write(order.keys, order.clients));
-  else if (order.kind === 'split') report(await split(order.at));
+process.on('message', async (request: TablesRequest) => {
+  if (request.kind === 'fill') report(await fill(request.keys));
+  else if (request.kind === 'write') report(await write(request.keys, request.clients));
+  else if (request.kind === 'split') report(await split(request.at));
   else isWriting = false;
 });
 process.on('disconnect', () => process.exit());

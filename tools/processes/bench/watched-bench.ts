@@ -59,7 +59,7 @@ export async function benchWatched(rounds: number) {
   return {
     rounds,
     putsPerSecond: compare('putsPerSecond'),
-    /** The processor time of all three servers per put. */
+    /** The CPU time of all three servers per put. */
     microsecondsPerPut: compare('microsecondsPerPut'),
   };
 }

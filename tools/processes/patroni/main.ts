@@ -1,6 +1,6 @@
 /**
- * `npm run patroni`: three PostgreSQL servers that Patroni manages with a raftchart cluster. The leader of
- * raftchart and then the primary of PostgreSQL are killed. There must never be two primaries.
+ * `npm run patroni`: three PostgreSQL servers that Patroni manages with a raftchart cluster. It kills the
+ * raftchart leader, and then the PostgreSQL primary. There must never be two primaries.
  */
 
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
@@ -16,8 +16,8 @@ const SERVERS = 3;
 const SAMPLE_MS = 250;
 /** The time within which three servers must run with one primary. Patroni waits 20 s before a failover. */
 const READY_MS = 120_000;
-/** How long the primary must stay after raftchart has lost its leader: longer than Patroni's patience. */
-const STAYS_MS = 25_000;
+/** How long the primary must keep its role after the raftchart leader is killed. Exceeds Patroni's TTL. */
+const STABLE_MS = 25_000;
 
 const command = scriptCommand('patroni').option('--rounds <N>', 'how often both leaders are killed', '1');
 
@@ -42,14 +42,14 @@ class Experiment {
     }
   }
 
-  /** The primary must stay, because only Patroni's store has changed its leader. */
+  /** The primary must not change, because only Patroni's configuration store has failed over. */
   async #killLeader(): Promise<void> {
     const before = await this.#primary();
     const leader = this.#cluster.servers.find(({ name }) => name === this.#cluster.leader);
     if (leader === undefined) throw new Error('The raftchart cluster has no leader.');
     this.#print(`kill ${leader.name}, the leader of raftchart`);
     await leader.kill();
-    for (const end = performance.now() + STAYS_MS; performance.now() < end; await pause(SAMPLE_MS))
+    for (const end = performance.now() + STABLE_MS; performance.now() < end; await pause(SAMPLE_MS))
       if ((await this.#primary()) !== before) throw new Error(`${before} is no longer the primary.`);
     leader.start();
     await this.#untilReady();
@@ -82,14 +82,14 @@ class Experiment {
   }
 
   async #primary(): Promise<string | null> {
-    const place = (await this.#roles()).indexOf('primary');
-    return this.#databases[place]?.name ?? null;
+    const index = (await this.#roles()).indexOf('primary');
+    return this.#databases[index]?.name ?? null;
   }
 
   /** Fails if there are two primaries. */
   async #roles(): Promise<readonly Role[]> {
     const roles = await Promise.all(this.#databases.map((database) => database.role()));
-    const text = this.#databases.map(({ name }, place) => `${name} ${roles[place] ?? 'down'}`).join(', ');
+    const text = this.#databases.map(({ name }, index) => `${name} ${roles[index] ?? 'down'}`).join(', ');
     if (text !== this.#shown) this.#print(text);
     this.#shown = text;
     if (roles.filter((role) => role === 'primary').length > 1) throw new Error('There are two primaries.');
@@ -107,7 +107,7 @@ async function main(): Promise<void> {
   // PostgreSQL may run as another user, who must reach its own folder.
   chmodSync(directory, 0o711);
   const unexpected: string[] = [];
-  const onUnexpectedExit = (sentence: string) => unexpected.push(sentence);
+  const onUnexpectedExit = (message: string) => unexpected.push(message);
   const cluster = await TortureCluster.prepare({
     directory,
     serverCount: SERVERS,
@@ -116,9 +116,9 @@ async function main(): Promise<void> {
   });
   const port = await freePortRun(2 * SERVERS);
   const endpoints = cluster.endpoints.map((endpoint) => new URL(endpoint).host);
-  const databases = Array.from({ length: SERVERS }, (_, place) => {
-    const ports = { apiPort: port + 2 * place, databasePort: port + 2 * place + 1 };
-    return new PatroniServer({ name: `pg${place + 1}`, directory, ...ports, endpoints });
+  const databases = Array.from({ length: SERVERS }, (_, index) => {
+    const ports = { apiPort: port + 2 * index, databasePort: port + 2 * index + 1 };
+    return new PatroniServer({ name: `pg${index + 1}`, directory, ...ports, endpoints });
   });
   try {
     await new Experiment(cluster, databases).run(Number(rounds));

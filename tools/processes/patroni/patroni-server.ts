@@ -24,12 +24,12 @@ export interface PatroniOptions {
   readonly endpoints: readonly string[];
 }
 
-/** What Patroni reports about its server; null if it does not answer. */
+/** What Patroni reports about its server; null if it does not respond. */
 export type Role = 'primary' | 'replica' | 'starting' | null;
 
-/** The shortest times that Patroni allows, in seconds. */
+/** The shortest timeouts that Patroni allows, in seconds. */
 const TIMES = { ttl: 20, loop_wait: 2, retry_timeout: 4 };
-const ANSWER_MS = 1000;
+const REQUEST_TIMEOUT_MS = 1000;
 
 export class PatroniServer {
   readonly name: string;
@@ -61,11 +61,11 @@ export class PatroniServer {
     closeSync(log);
   }
 
-  /** The end of Patroni's log if it has ended by itself; otherwise null. */
+  /** An error message with Patroni's last log line if it exited unexpectedly. Otherwise null. */
   get failure(): string | null {
     if (this.#process === null || this.#process.exitCode === null) return null;
     const log = readFileSync(join(this.#folder, 'patroni.log'), 'utf8');
-    return `Patroni of ${this.name} has ended: ${log.trimEnd().split('\n').at(-1)}`;
+    return `Patroni of ${this.name} has exited: ${log.trimEnd().split('\n').at(-1)}`;
   }
 
   /** Kills Patroni and PostgreSQL at once, as a power failure would. */
@@ -79,7 +79,7 @@ export class PatroniServer {
   async role(): Promise<Role> {
     try {
       const url = `http://127.0.0.1:${this.#options.apiPort}/patroni`;
-      const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_MS) });
+      const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
       const { state, role } = (await response.json()) as { readonly state: string; readonly role: string };
       if (state !== 'running') return 'starting';
       return role === 'replica' ? 'replica' : 'primary';
@@ -137,7 +137,7 @@ const owner =
     ? { uid: Number(outputOf('id', '-u', 'postgres')), gid: Number(outputOf('id', '-g', 'postgres')) }
     : null;
 
-/** Debian keeps the programs of each version in a folder of its own. Elsewhere they are on the path. */
+/** Debian keeps the binaries of each version in a separate directory. Elsewhere they are on the PATH. */
 function binDir(): string {
   const versions = '/usr/lib/postgresql';
   if (!existsSync(versions)) return '';
@@ -151,7 +151,7 @@ function outputOf(program: string, ...words: string[]): string {
 
 const isRunning = (pid: number) => parentOf(pid) !== null;
 
-/** Null if the process has ended. */
+/** Null if the process has exited. */
 function parentOf(pid: number): number | null {
   try {
     return Number(/^PPid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);

@@ -6,12 +6,12 @@ import { issueCertificate } from '../../../runtime/node/tls/certificate.ts';
 
 const VALID_MS = 30 * 86_400_000;
 
-/** Writes the files of the servers. Returns their flags, and what a client needs. */
+/** Writes the servers' certificate files. Returns the server flags and the TLS options for clients. */
 export function issueCertificates(directory: string) {
   const notAfter = new Date(Date.now() + VALID_MS);
   const issuer = issueCertificate({ name: 'torture authority', hosts: [], notAfter });
   const server = issueCertificate({ name: 'server', hosts: ['127.0.0.1'], notAfter, issuer });
-  // The gateway must not take this name as the user of a call without a token.
+  // Named root to check that the gateway does not authenticate a call without a token by this common name.
   const { cert, key } = issueCertificate({ name: 'root', hosts: [], notAfter, issuer });
   const files = { 'cert-file': server.cert, 'key-file': server.key, 'trusted-ca-file': issuer.cert };
   const flags: Record<string, string> = { 'client-cert-auth': 'yes', 'peer-client-cert-auth': 'yes' };

@@ -1,5 +1,6 @@
 /**
- * Concurrent clients. They put, get and delete keys at random servers, and record every call and its answer.
+ * Concurrent clients. They put, get and delete keys at random servers, and record every call and its
+ * response.
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
@@ -20,11 +21,11 @@ export interface ClientsOptions {
   /** Clients only call endpoints for which this returns true. Default: all. */
   readonly isUp?: (endpoint: string) => boolean;
   readonly access?: Access;
-  /** A call without an answer after this time has an unknown outcome. */
+  /** A call without a response after this time has an unknown outcome. */
   readonly timeoutMs: number;
-  /** The longest pause of a client between two calls. It limits the growth of the log. */
+  /** The maximum think time between two calls of a client. It limits the growth of the log. */
   readonly maxThinkMs: number;
-  /** An injected bug: the share of gets, from 0 to 1, that return an old value. */
+  /** An injected bug: the fraction of gets, from 0 to 1, that return an stale value. */
   readonly staleShare: number;
 }
 
@@ -34,8 +35,8 @@ export interface ClientsOptions {
  */
 const CONCURRENT_KEYS = 6;
 /**
- * A key with more writes, or more unknown outcomes, is replaced by a new one, because judging it would take
- * long.
+ * A key that exceeds these numbers of writes or unknown outcomes is replaced by a new one, to keep the
+ * linearizability check fast.
  */
 const MAX_WRITES_PER_KEY = 300;
 const MAX_UNKNOWN_PER_KEY = 6;
@@ -51,8 +52,8 @@ export class Clients {
   readonly #options: ClientsOptions;
   /** The keys that are in use. */
   readonly #current: KeyHistory[];
-  /** The first answer to a get, for each key. `staleShare` returns it again. */
-  readonly #firstAnswers = new Map<string, StoredKey | null>();
+  /** The first response to a get, for each key. `staleShare` returns it again. */
+  readonly #firstResponses = new Map<string, StoredKey | null>();
   #lastValue = 0;
   #isRunning = false;
   #work: Promise<unknown> = Promise.resolve();
@@ -126,8 +127,8 @@ export class Clients {
       }
       const kind = await this.#call(`c${number}.${this.#round}.${unknownCalls}`, usable, random, readsOnly);
       this.counts[kind] += 1;
-      // The call may still take effect. A client of a history has one call at a time, so a new client
-      // continues.
+      // The call may still take effect. A client in a history has only one call in flight, so continue under
+      // a new client name.
       if (kind === 'unknown') unknownCalls += 1;
       await pause(1 + random.below(this.#options.maxThinkMs) + (kind === 'refused' ? 10 : 0));
     }
@@ -166,20 +167,20 @@ export class Clients {
   async #get(
     client: string,
     key: string,
-    ask: () => Promise<Outcome<StoredKey | null>>,
+    send: () => Promise<Outcome<StoredKey | null>>,
   ): Promise<OutcomeKind> {
     const input = { op: 'get', key } as const;
-    const outcome = await this.history.record(client, input, ask, (found) => {
+    const outcome = await this.history.record(client, input, send, (found) => {
       const value = found === null ? null : numberIn(found.value);
-      if (!this.#firstAnswers.has(key)) this.#firstAnswers.set(key, found);
+      if (!this.#firstResponses.has(key)) this.#firstResponses.set(key, found);
       return { value };
     });
     return outcome.kind;
   }
 
   async #maybeStale(endpoint: string, key: string, random: SeededRandom): Promise<Outcome<StoredKey | null>> {
-    if (random.chance(this.#options.staleShare) && this.#firstAnswers.has(key))
-      return { kind: 'ok', answer: this.#firstAnswers.get(key) ?? null };
+    if (random.chance(this.#options.staleShare) && this.#firstResponses.has(key))
+      return { kind: 'ok', answer: this.#firstResponses.get(key) ?? null };
     return this.gateway.get(endpoint, key);
   }
 
@@ -193,8 +194,8 @@ export class Clients {
     const value = paddedValue(this.#lastValue);
     keyHistory.writes += 1;
     const input = { op: 'put', key: keyHistory.key, value: String(this.#lastValue) } as const;
-    const ask = () => gateway.put(endpoint, keyHistory.key, value);
-    const outcome = await this.history.record(client, input, ask, () => ({}));
+    const send = () => gateway.put(endpoint, keyHistory.key, value);
+    const outcome = await this.history.record(client, input, send, () => ({}));
     if (outcome.kind === 'ok') {
       keyHistory.acknowledgePut(outcome.answer.revision, value);
       this.putBytes += value.length;
@@ -206,8 +207,8 @@ export class Clients {
   async #remove(client: string, endpoint: string, keyHistory: KeyHistory): Promise<OutcomeKind> {
     keyHistory.writes += 1;
     const input = { op: 'delete', key: keyHistory.key } as const;
-    const ask = () => this.gateway.remove(endpoint, keyHistory.key);
-    const outcome = await this.history.record(client, input, ask, ({ deleted }) => ({ deleted }));
+    const send = () => this.gateway.remove(endpoint, keyHistory.key);
+    const outcome = await this.history.record(client, input, send, ({ deleted }) => ({ deleted }));
     if (outcome.kind === 'ok' && outcome.answer.deleted > 0)
       keyHistory.acknowledgeRemoval(outcome.answer.revision);
     if (outcome.kind === 'unknown') keyHistory.recordUnknownRemoval();

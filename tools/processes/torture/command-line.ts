@@ -11,12 +11,8 @@ const LARGE_MB = 0.5;
 
 export function tortureCommand(): Command {
   return scriptCommand('torture')
-    .description('Injects faults into real server processes, and checks the answers that clients get.')
-    .option(
-      '--minutes <N>',
-      'how long faults are injected; the memory check takes a tenth of it in addition',
-      '1',
-    )
+    .description('Injects faults into real server processes, and checks the responses that clients get.')
+    .option('--minutes <N>', 'how long faults are injected; the memory check adds a tenth of that', '1')
     .option('--seed <N>', 'the seed of the fault schedule (default: random, and printed)')
     .option('--servers <N>', '3 or 5', '3')
     .option('--clients <N>', 'the number of concurrent clients', '8')
@@ -36,9 +32,9 @@ export function tortureCommand(): Command {
     .option('--auth', 'enable authentication, and change users and permissions while faults are injected')
     .option(
       '--leader-jobs <N>',
-      'instead, harm the leader and the holder of a lock while they do jobs, N times in each way',
+      'instead, inject each fault N times into the leader and a lock holder while they run jobs',
     )
-    .option('--tables', 'instead, split, unite and move the parts of a table while clients use it')
+    .option('--tables', 'instead, split, merge and move the shards of a table while clients use it')
     .option('--json', 'print one JSON object instead of text')
     .option('--keep', 'keep the directory even if no violation is found')
     .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp());
@@ -66,7 +62,7 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
   const injectedBug = flags.injectBug ?? flags.plant;
   const from = flags.from ?? null;
   if (from !== null && traces)
-    throw new Error('--traces replays only the present version. Leave out --traces or --from.');
+    throw new Error('--traces replays only the current version. Leave out --traces or --from.');
   if (from !== null && auth)
     throw new Error(
       '--auth raises the cluster version, which excludes earlier servers. Leave out --auth or --from.',
@@ -88,7 +84,7 @@ export function readCommandLine(given: readonly string[], randomSeed: number, co
     json,
     keep,
     tables,
-    /** Null: other checks. */
+    /** Null unless `--leader-jobs` was given. */
     leaderJobRounds:
       flags.leaderJobs === undefined ? null : wholeNumber('--leader-jobs', flags.leaderJobs, 1),
   };

@@ -1,6 +1,6 @@
 /**
- * The faults of one server's disk. The server reads them from a file, because a process that waits for its
- * disk handles no messages.
+ * The faults of one server's disk. The server reads them from a file, because a process that is blocked on
+ * its disk cannot handle IPC messages.
  */
 
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';

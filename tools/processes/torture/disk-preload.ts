@@ -70,8 +70,8 @@ function write(...given: WriteCall): void {
 }
 
 /**
- * `promisify` of the real function resolves with an object. Node marks its own functions for this in a
- * private way.
+ * `promisify(fs.write)` resolves with an object. Node arranges that through a private symbol, so the
+ * replacement needs its own promisified form.
  */
 Object.defineProperty(write, promisify.custom, {
   value: (...call: WriteArguments) =>
@@ -105,7 +105,8 @@ function fdatasync(file: number, done: (cause: Error | null) => void): void {
 const realSync = promisify(real.fdatasync);
 
 /**
- * Servers open lock files every second. If that saved all writes, a power failure would lose almost nothing.
+ * Servers open lock files every second. If that flushed all writes, a power failure would lose almost
+ * nothing.
  */
 const isLock = (path: fs.PathLike) => /lock-\d+$/.test(String(path));
 
@@ -122,7 +123,9 @@ function closeSync(file: number): void {
   real.closeSync(file);
 }
 
-/** Without a power failure, such calls see all writes, synced or not. */
+/**
+ * Flushes pending writes before the call, because without a power failure it must see them, synced or not.
+ */
 function afterSaving<Call extends (...given: never[]) => unknown>(call: Call): Call {
   return ((...given: Parameters<Call>) => {
     disk.saveAll();

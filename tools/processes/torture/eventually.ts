@@ -1,4 +1,4 @@
-/** Repeats a call that must succeed once the faults have ended. */
+/** Retries a call that must succeed once the faults have ended. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Outcome } from './gateway.ts';
@@ -10,11 +10,14 @@ const RETRY_MS = 200;
 /** A check has failed in a way that makes the later ones pointless. */
 export class Violation extends Error {}
 
-/** Resolves with the first answer. Rejects with a Violation that names `what` if there is none in time. */
-export async function eventually<Answer>(what: string, ask: () => Promise<Outcome<Answer>>): Promise<Answer> {
+/** Returns the first successful response. Rejects with a Violation that names `what` on timeout. */
+export async function eventually<Result>(
+  what: string,
+  send: () => Promise<Outcome<Result>>,
+): Promise<Result> {
   const endMs = performance.now() + PATIENCE_MS;
   for (;;) {
-    const outcome = await ask();
+    const outcome = await send();
     if (outcome.kind === 'ok') return outcome.answer;
     if (performance.now() > endMs)
       throw new Violation(
@@ -24,8 +27,8 @@ export async function eventually<Answer>(what: string, ask: () => Promise<Outcom
   }
 }
 
-/** For `catch`: reports a Violation, and throws any other error again. */
-export const reportedTo = (onViolation: (sentence: string) => void) => (thrown: unknown) => {
+/** For `catch`: reports a Violation, and rethrows any other error. */
+export const reportedTo = (onViolation: (message: string) => void) => (thrown: unknown) => {
   if (!(thrown instanceof Violation)) throw thrown;
   onViolation(thrown.message);
 };

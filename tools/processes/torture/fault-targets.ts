@@ -1,10 +1,10 @@
-/** Chooses the servers of a fault when it begins, because only then the leader is known. */
+/** Chooses the targets of a fault when it begins, because the leader is not known earlier. */
 
 import { SeededRandom } from '../../explore/seeded-random.ts';
 import type { Cut } from './network.ts';
 import type { ScheduledFault } from './schedule.ts';
 
-/** If a fault is meant for the leader and there is none, it gets a random server. */
+/** A fault that targets the leader hits a random server if there is no leader. */
 export function targetsOf(
   fault: ScheduledFault,
   names: readonly string[],

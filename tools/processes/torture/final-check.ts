@@ -8,7 +8,7 @@ import type { StoredKey, StoreHash } from './gateway.ts';
 
 /**
  * The time in which servers must accept writes after the last fault. A server notices a dead connection after
- * 5 s, connects again within 3 s, and needs up to 3 s for the handshake.
+ * 5 s, reconnects within 3 s, and needs up to 3 s for the handshake.
  */
 export const PROGRESS_MS = 20_000;
 const POLL_MS = 20;
@@ -32,7 +32,7 @@ const isBehind = (applied: Applied, goal: Applied) =>
   applied.revision < goal.revision || applied.compactRevision < goal.compactRevision;
 
 /**
- * Puts a key through each server until it succeeds. Returns the milliseconds that this took, or a sentence if
+ * Puts a key through each server until it succeeds. Returns the milliseconds that this took, or a message if
  * a server did not acknowledge a put in time.
  */
 export async function awaitProgress(
@@ -51,7 +51,7 @@ export async function awaitProgress(
 }
 
 /**
- * Compares the data of all servers with each other, and with the histories of the clients. Returns a sentence
+ * Compares the data of all servers with each other, and with the histories of the clients. Returns a message
  * per difference. No client may write at the same time. Each server has `maxMs` to catch up and respond.
  */
 export async function differences(

@@ -1,12 +1,12 @@
-/** Calls the JSON gateways of the servers, and tells from each answer whether the call took effect. */
+/** Calls the servers' JSON gateways, and classifies each response by whether the call took effect. */
 
 import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
 
-export type Outcome<Answer> =
-  | { readonly kind: 'ok'; readonly answer: Answer }
+export type Outcome<Result> =
+  | { readonly kind: 'ok'; readonly answer: Result }
   /** The call had no effect, and never will. */
   | { readonly kind: 'refused'; readonly reason: string }
   /** The call may have taken effect, or may still do so. */
@@ -28,7 +28,7 @@ export interface StoreHash {
   readonly compactRevision: number;
 }
 
-/** Every answer has the revision of the whole store. */
+/** Every response has the revision of the whole store. */
 interface WithRevision {
   readonly revision: number;
 }
@@ -45,32 +45,34 @@ export const REFUSALS: readonly string[] = [
 /** The errors for a client that is not authenticated, or lacks a permission. Its request had no effect. */
 export const DENIAL = /authentication failed|invalid auth token|permission denied|user name is empty/;
 
-/** What the clients of a cluster need to reach it. They share one object, which gets the token later. */
+/**
+ * The credentials of the clients. All share one object, whose token is set once authentication is enabled.
+ */
 export interface Access {
-  /** The trusted authority, and the certificate of the clients with its key. */
+  /** The trusted CA, and the client certificate with its key. */
   readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string };
   /** The auth token of root. */
   token?: string;
-  /** Called with a sentence if a server denies root a call, although its token never ends. */
-  readonly onDenied?: (sentence: string) => void;
+  /** Called with a message if a server denies a call by root, whose auth token outlasts the run. */
+  readonly onDenied?: (message: string) => void;
 }
 
 interface CallOptions {
-  /** Replaces the token of root. Null: the call has no token. */
+  /** Overrides root's auth token. Null sends no token. */
   readonly token?: string | null;
-  /** Replaces the timeout. */
+  /** Overrides the timeout. */
   readonly signal?: AbortSignal;
 }
 
-/** The fields of answers that are used here. grpc-gateway leaves out empty fields. */
-interface GatewayAnswer {
+/** The fields of responses that are used here. grpc-gateway leaves out empty fields. */
+interface GatewayResponse {
   readonly header?: { readonly revision?: string };
   readonly kvs?: readonly GatewayPair[];
   readonly deleted?: string;
   readonly succeeded?: boolean;
   readonly prev_kvs?: readonly GatewayPair[];
   readonly message?: string;
-  /** Of `maintenance/hashkv`. */
+  /** Returned by `maintenance/hashkv`. */
   readonly hash?: number;
   readonly compact_revision?: string;
 }
@@ -87,7 +89,7 @@ export class Gateway {
   readonly #timeoutMs: number;
   readonly #access: Access;
 
-  /** A call without an answer after `timeoutMs` has an unknown outcome. */
+  /** A call without a response after `timeoutMs` has an unknown outcome. */
   constructor(timeoutMs: number, access: Access = {}) {
     const options = { keepAlive: true, ...access.tls };
     this.#agent = access.tls === undefined ? new http.Agent(options) : new https.Agent(options);
@@ -143,7 +145,7 @@ export class Gateway {
     });
   }
 
-  /** Removes earlier versions, up to a revision. */
+  /** Compacts the store up to a revision. */
   async compact(endpoint: string, revision: number): Promise<void> {
     await this.call(endpoint, 'kv/compaction', { revision: `${revision}` });
   }
@@ -159,7 +161,7 @@ export class Gateway {
     return this.getRange(endpoint, prefix, `${prefix}\u{7f}`, serializable);
   }
 
-  /** Reads the keys from `from` up to, but without, `to`. */
+  /** Reads the keys from `from` (inclusive) to `to` (exclusive). */
   async getRange(
     endpoint: string,
     from: string,
@@ -188,13 +190,13 @@ export class Gateway {
     this.#agent.destroy();
   }
 
-  /** `path` is that of a method, such as `kv/put`, or that of a page, such as `/upgrade`. */
-  async call<Answer = GatewayAnswer>(
+  /** `path` is a method under /v3, such as `kv/put`, or an absolute path, such as `/upgrade`. */
+  async call<Result = GatewayResponse>(
     endpoint: string,
     path: string,
     body: object,
     options: CallOptions = {},
-  ): Promise<Outcome<Answer>> {
+  ): Promise<Outcome<Result>> {
     try {
       const response = await this.#post(endpoint, path, body, options);
       const answer = JSON.parse(await text(response));
@@ -211,8 +213,8 @@ export class Gateway {
   }
 
   /**
-   * Yields the responses of a stream. The server waits while none is taken. Rejects with the server's error,
-   * if the connection breaks, and if the server is silent for the timeout.
+   * Yields the responses of a stream, with backpressure. Rejects if the server returns an error, if the
+   * connection breaks, or if nothing arrives within the timeout.
    */
   async *stream<Result>(
     endpoint: string,
@@ -237,7 +239,7 @@ export class Gateway {
     const headers = token === null ? {} : { authorization: token };
     const { request } = url.protocol === 'https:' ? https : http;
     const call = request(url, { method: 'POST', agent: this.#agent, headers, signal });
-    call.setTimeout(this.#timeoutMs, () => call.destroy(new Error(`No answer for ${this.#timeoutMs} ms.`)));
+    call.setTimeout(this.#timeoutMs, () => call.destroy(new Error(`No response for ${this.#timeoutMs} ms.`)));
     // After the response has begun, reading it reports the error.
     call.on('error', () => undefined);
     call.end(JSON.stringify(body));
@@ -270,7 +272,7 @@ export function mapped<From, To>(outcome: Outcome<From>, map: (answer: From) => 
   return outcome.kind === 'ok' ? { kind: 'ok', answer: map(outcome.answer) } : outcome;
 }
 
-const revisionOf = ({ header }: GatewayAnswer) => Number(header?.revision ?? 0);
+const revisionOf = ({ header }: GatewayResponse) => Number(header?.revision ?? 0);
 
 function storedKey({ key, value, version, mod_revision }: GatewayPair): StoredKey {
   return {

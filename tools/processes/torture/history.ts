@@ -1,4 +1,6 @@
-/** The calls of clients: those of a whole run for the judge, and the acknowledged writes of each key. */
+/**
+ * Records client calls: the whole history for the linearizability check, and each key's acknowledged writes.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { HISTORY_FORMAT } from '../../judge/formats/ndjson-history.ts';
@@ -63,7 +65,7 @@ export class KeyHistory {
   }
 
   /**
-   * Compares the history with the key that a server stores at the end. Returns a sentence, or null if they
+   * Compares the history with the key that a server stores at the end. Returns a message, or null if they
    * agree.
    */
   difference(found: StoredKey | undefined): string | null {
@@ -97,7 +99,7 @@ export class KeyHistory {
 }
 
 export class History<State, Input, Output> {
-  /** Without refused calls, and reads without an answer: they do not restrict the possible orders. */
+  /** Omits rejected calls and reads without a response, because they do not constrain the order. */
   readonly calls: Operation<Input, Output>[] = [];
   readonly #model: Model<State, Input, Output>;
 
@@ -106,14 +108,14 @@ export class History<State, Input, Output> {
   }
 
   /** Makes a call and records it. In the history, a write with an unknown outcome never returns. */
-  async record<Answer>(
+  async record<Result>(
     client: string,
     input: Input,
-    ask: () => Promise<Outcome<Answer>>,
-    outputOf: (answer: Answer) => Output,
-  ): Promise<Outcome<Answer>> {
+    send: () => Promise<Outcome<Result>>,
+    outputOf: (answer: Result) => Output,
+  ): Promise<Outcome<Result>> {
     const call = performance.now();
-    const outcome = await ask();
+    const outcome = await send();
     if (outcome.kind === 'ok')
       this.calls.push({ client, input, output: outputOf(outcome.answer), call, return: performance.now() });
     if (outcome.kind === 'unknown' && this.#model.nature(input, UNKNOWN) !== 'observes')

@@ -9,7 +9,7 @@ type Follower = Pick<TortureServer, 'name' | 'isServing' | 'leaderId'>;
 export class LeaderGap {
   readonly #servers: readonly Follower[];
   readonly #polling = setInterval(() => this.#poll(), POLL_MS);
-  /** Null while a running server leads. */
+  /** When the current gap began. Null while a running server is the leader. */
   #beganMs: number | null = null;
   #longestMs = 0;
 
@@ -17,7 +17,7 @@ export class LeaderGap {
     this.#servers = servers;
   }
 
-  /** Ends the measurement, and returns the longest time in which no running server led. */
+  /** Ends the measurement, and returns the longest time in which no running server was the leader. */
   end(): number {
     clearInterval(this.#polling);
     this.#poll();

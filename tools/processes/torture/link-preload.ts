@@ -15,7 +15,7 @@ function connectToProxy(...given: Parameters<typeof connect>): net.Socket {
   return connect({ ...options, port: proxyPorts[options.port] ?? options.port }, ...rest);
 }
 
-/** TLS does not use the function above. */
+/** `tls.connect` does not go through `net.connect`. */
 function connectToProxyWithTls(options: tls.ConnectionOptions, ...rest: [() => void]): tls.TLSSocket {
   const { port = 0 } = options;
   return connectWithTls({ ...options, port: proxyPorts[port] ?? port }, ...rest);

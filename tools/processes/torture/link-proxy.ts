@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { BytePump } from './byte-pump.ts';
 
-/** As the server that dials sees it: what it sends is outbound. */
+/** Relative to the dialing server: what it sends is outbound. */
 export type Direction = 'outbound' | 'inbound';
 
 interface Connection {

@@ -1,4 +1,6 @@
-/** `npm run torture`: injects faults into real server processes, and checks the answers that clients get. */
+/**
+ * `npm run torture`: injects faults into real server processes, and checks the responses that clients get.
+ */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +16,7 @@ import { tortureTables } from './tables/torture-tables.ts';
 import { type TortureOptions, torture, writeEvidence } from './torture.ts';
 
 const EXIT_VIOLATION = 1;
-/** The run failed, or the judge met a limit before it could decide. */
+/** The run failed, or the judge reached a limit before it could decide. */
 const EXIT_UNKNOWN = 2;
 const EXIT_INTERRUPTED = 130;
 
@@ -59,7 +61,10 @@ async function runTables(settings: Settings): Promise<void> {
   conclude(settings, directory, result.violations, result.data.undecided);
 }
 
-/** Sets the exit code. Removes the directory and returns false, unless it is to be kept. */
+/**
+ * Sets the exit code. Removes the directory and returns false, unless `--keep` or a failure requires keeping
+ * it.
+ */
 function conclude(
   { keep }: Settings,
   directory: string,

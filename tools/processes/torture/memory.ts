@@ -30,7 +30,7 @@ export class RssSamples {
   }
 }
 
-/** Null if the process has ended, or if the system has no /proc. */
+/** Null if the process has exited, or if the system has no /proc. */
 function rssOf(pid: number): number | null {
   try {
     const [, kibibytes] = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
@@ -44,10 +44,10 @@ function rssOf(pid: number): number | null {
 export type MemoryCheck = Awaited<ReturnType<typeof checkMemory>>[number];
 
 /**
- * Memory may grow with the stored data, and with the log until the next snapshot. So a phase of reads may add
- * at most MAX_READ_GROWTH, and a restart may free at most a tenth and MAX_RESTART_SAVING, which allows for
- * the code that Node has compiled. The heap has a check of its own, because a restarted server keeps parts of
- * its log in buffers, and these could hide a leak.
+ * Memory may grow with the stored data, and with the log until the next snapshot. So a read-only phase may
+ * add at most MAX_READ_GROWTH, and a restart may free at most 10% plus MAX_RESTART_SAVING, which allows for
+ * JIT-compiled code. The heap is checked separately, because a restarted server keeps some of its log in
+ * buffers, which could mask a leak.
  */
 const MAX_READ_GROWTH = 4 * 1024 * 1024;
 const MAX_RESTART_SAVING = 8 * 1024 * 1024;
@@ -56,12 +56,12 @@ const MAX_RESTART_SAVING = 8 * 1024 * 1024;
 const RESTART_MS = 60_000;
 
 /**
- * A server reuses the buffers in which it encodes, up to 4 MiB each: one for the log, three in the store, and
- * two for each other server. Only large values make them grow so far.
+ * A server reuses its encoding buffers, up to 4 MiB each: one for the log, three in the store, and two for
+ * each other server. Only large values make them grow that large.
  */
 const reusedBytes = (serverCount: number) => 4 * 1024 * 1024 * (4 + 2 * (serverCount - 1));
 
-/** Returns a sentence for each sign of a memory leak. */
+/** Returns a message for each sign of a memory leak. */
 export function memoryViolations(servers: readonly MemoryCheck[], hadLargeValues = false): readonly string[] {
   const allowed = { heapBytes: 0, liveBytes: hadLargeValues ? reusedBytes(servers.length) : 0 };
   return servers.flatMap(({ server, beforeReads, afterReads, afterWrites, afterRestart }) => {
@@ -117,7 +117,9 @@ function memories(cluster: TortureCluster): Promise<readonly Memory[]> {
   return Promise.all(cluster.servers.map((server) => server.memory()));
 }
 
-/** Stops all servers in order, and starts them. Resolves when they have applied the whole log again. */
+/**
+ * Shuts all servers down gracefully, and restarts them. Resolves when they have applied the whole log again.
+ */
 export async function restart(cluster: TortureCluster, clients: Clients): Promise<void> {
   await Promise.all(cluster.servers.map((server) => server.stop()));
   for (const server of cluster.servers) server.start();

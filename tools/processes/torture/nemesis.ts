@@ -12,7 +12,7 @@ import type { TortureServer } from './torture-server.ts';
 /** A fault with its actual servers and start time. */
 export interface InjectedFault extends ScheduledFault {
   readonly servers: readonly string[];
-  /** Milliseconds since the first fault could begin. */
+  /** Milliseconds since the nemesis started. */
   readonly beganMs: number;
 }
 
@@ -30,7 +30,7 @@ export class Nemesis {
   readonly #signal: AbortSignal;
   readonly #active = new Set<string>();
   readonly #inject: Readonly<Record<FaultClass, Inject>>;
-  /** The time from which the first fault could begin. */
+  /** When the nemesis started. Scheduled times are relative to it. */
   #beganMs: number | undefined;
 
   constructor(cluster: TortureCluster, gateway: Gateway, signal: AbortSignal) {
@@ -91,8 +91,8 @@ function wait(milliseconds: number, signal: AbortSignal): Promise<void> {
 }
 
 /**
- * The disk loses unsynced writes from this time before a power failure. Syncs are slow meanwhile, so that
- * some are in progress when the power fails.
+ * How long before a power failure the disk starts to hold back unsynced writes. Syncs are slowed meanwhile,
+ * so that some are in flight when the power fails.
  */
 const BEFORE_POWER_LOSS = { milliseconds: 300, syncDelayMs: 10 } as const;
 
@@ -181,13 +181,13 @@ const pause: Inject = async (_, targets) => {
   };
 };
 
-/** The server stays with the other version until the next such fault. */
+/** The server keeps running the other version until the next such fault. */
 const changeVersion: Inject = async (_, targets) => {
   for (const target of targets) await target.changeVersion();
   return () => undefined;
 };
 
-/** While the server has another disk, it does not count for a majority. So there is one at a time. */
+/** A server with a replaced disk does not count towards a majority, so only one is affected at a time. */
 const replaceDisk =
   ({ servers }: TortureCluster): Inject =>
   async ({ kind }, [target]) => {

@@ -23,8 +23,8 @@ export class Network {
   }
 
   /**
-   * `peerPorts` are the ports on which the servers listen for each other, by their names. `firstPort` is the first
-   * of n * (n - 1) consecutive free ports for the proxies of n servers.
+   * `peerPorts` are the ports on which the servers listen for each other, by their names. `firstPort` is the
+   * first of n * (n - 1) consecutive free ports for the proxies of n servers.
    */
   static async open(peerPorts: ReadonlyMap<string, number>, firstPort: number): Promise<Network> {
     const names = [...peerPorts.keys()];
@@ -37,7 +37,7 @@ export class Network {
     return new Network(links);
   }
 
-  /** Chooses free ports for processes that use the library. `peers` is their option of that name. */
+  /** Chooses free ports for processes that use the library. `peers` is the value for their `peers` option. */
   static async between(names: readonly string[]) {
     const firstPort = await freePortRun(names.length ** 2);
     const ports = new Map(names.map((name, position) => [name, firstPort + position]));

@@ -10,7 +10,7 @@ interface Member {
   readonly peerURLs: readonly string[];
 }
 
-/** A pause between two requests, so that they do not load the servers. */
+/** The delay between retries, so that they do not overload the servers. */
 const RETRY_MS = 100;
 
 export class Operator {
@@ -24,7 +24,7 @@ export class Operator {
 
   /**
    * Asks the leader to transfer leadership to the server with this name. Does nothing if the leader does not
-   * answer.
+   * respond.
    */
   async transferLeadership(leaderEndpoint: string, name: string): Promise<void> {
     const members = await this.#members(leaderEndpoint);
@@ -33,7 +33,7 @@ export class Operator {
       await this.#gateway.call(leaderEndpoint, 'maintenance/transfer-leadership', { targetID: target.ID });
   }
 
-  /** Adds a member. Resolves with true when a server lists it, or with false after the signal. */
+  /** Adds a member. Resolves with true when a server lists it, or with false if `signal` aborts. */
   add(peerUrl: string, signal: AbortSignal): Promise<boolean> {
     return this.#until(signal, async (endpoint) => {
       const members = await this.#members(endpoint);
@@ -45,7 +45,7 @@ export class Operator {
   }
 
   /**
-   * Removes a member. Resolves with true when a server no longer lists it, or with false after the signal.
+   * Removes a member. Resolves with true when a server no longer lists it, or with false if `signal` aborts.
    */
   remove(peerUrl: string, signal: AbortSignal): Promise<boolean> {
     return this.#until(signal, async (endpoint) => {
@@ -58,9 +58,7 @@ export class Operator {
     });
   }
 
-  /**
-   * Saves the snapshot of a server. Resolves with true if the server has sent all of it, by its own account.
-   */
+  /** Downloads a snapshot from a server. Returns true if the stream ended without an error. */
   async backUp(endpoint: string, path: string): Promise<boolean> {
     await rm(path, { force: true });
     try {
@@ -85,7 +83,7 @@ export class Operator {
     return false;
   }
 
-  /** The members of the committed configuration. Null if there is no answer. */
+  /** The members of the committed configuration. Null if there is no response. */
   async #members(endpoint: string): Promise<readonly Member[] | null> {
     const outcome = await this.#gateway.call<{ members?: Member[] }>(endpoint, 'cluster/member/list', {
       linearizable: true,

@@ -1,4 +1,4 @@
-/** A process whose connections go through proxies. It can be killed, stopped and started again. */
+/** A process whose connections go through proxies. It can be killed, paused and restarted. */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,7 +8,7 @@ import { PROXY_PORTS, type ProxyPorts } from './proxy-ports.ts';
 
 export interface ProxiedProgram {
   readonly path: string;
-  /** The program gets them as JSON. */
+  /** Passed to the program as a JSON argument. */
   readonly options: object;
   readonly proxyPorts: ProxyPorts;
 }
@@ -39,7 +39,7 @@ export class ProxiedProcess {
     this.#child?.kill(signal);
   }
 
-  /** Resolves when the process has ended. */
+  /** Resolves when the process has exited. */
   async kill(): Promise<void> {
     const child = this.#child;
     this.#child = null;

@@ -1,4 +1,4 @@
-/** Builds programs of an earlier commit, so that servers of two versions can run in one cluster. */
+/** Builds the binaries of an earlier commit, so that servers of two versions can run in one cluster. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
@@ -44,7 +44,7 @@ export async function bundleProgram(directory: string, module: string): Promise<
 
 const SOURCES = ['package.json', 'generated', 'runtime', 'spec', 'tools'];
 
-/** Uses an index of its own, so that the repository does not change. */
+/** Uses a separate git index, so that the repository is left untouched. */
 function checkOut(commit: string, directory: string): void {
   const env = { ...process.env, GIT_INDEX_FILE: join(directory, 'index') };
   const git = (words: readonly string[], input = '') =>

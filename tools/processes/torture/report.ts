@@ -11,7 +11,7 @@ import type { TortureResult } from './torture.ts';
 
 type Report = ReturnType<typeof reportOf>;
 
-/** The number of keys and users for which the judge met a limit. */
+/** The number of keys and users for which the judge reached a limit. */
 export function undecidedIn({ verdict, data, auth }: TortureResult): number {
   const keys = verdict.verdict === 'undecided' ? verdict.undecidedKeys.length : 0;
   return keys + (data?.undecided ?? 0) + (auth?.undecided ?? 0);
@@ -58,8 +58,8 @@ export function textOfReport(report: Report): string {
   const lines = [
     `${report.servers} servers, ${report.clients} clients, ${report.minutes} minutes, seed ${report.seed}`,
     `faults: ${faults.join(', ') || 'none'}; servers stopped ${report.diskStops} times because of their disk, ` +
-      `and were refused ${report.refusedDisks} times because it was not the latest one`,
-    `calls: ${calls.ok} ok (${report.callsPerSecond} a second), ${calls.unknown} unknown, ` +
+      `and were rejected ${report.refusedDisks} times because of an empty or stale disk`,
+    `calls: ${calls.ok} ok (${report.callsPerSecond} calls/s), ${calls.unknown} unknown, ` +
       `${calls.refused} refused; ${inMiB(report.putBytes)} of values`,
     ...(data === null ? [] : [dataLine(data)]),
     ...(auth === null
@@ -67,7 +67,7 @@ export function textOfReport(report: Report): string {
       : [
           `users: ${auth.changes} changes; ${auth.accepted} calls accepted, ${auth.denied} denied, ${auth.unanswered} unanswered`,
         ]),
-    `backups: ${report.backups} complete ones were verified`,
+    `backups: ${report.backups} completed and verified`,
     `watchers: ${watches.revisions} revisions compared, ${watches.calls} connections, ` +
       `${watches.compactions} times behind a compaction`,
     report.progressMs === null
@@ -90,13 +90,14 @@ export function textOfReport(report: Report): string {
 const SHOWN_VIOLATIONS = 20;
 
 function verdictLines(violations: readonly string[], undecided = 0): readonly string[] {
-  if (violations.length === 0) return [undecided === 0 ? 'no violation' : 'undecided: the judge met a limit'];
-  const shown = violations.slice(0, SHOWN_VIOLATIONS).map((sentence) => `VIOLATION: ${sentence}`);
+  if (violations.length === 0)
+    return [undecided === 0 ? 'no violation' : 'undecided: the judge reached a limit'];
+  const shown = violations.slice(0, SHOWN_VIOLATIONS).map((message) => `VIOLATION: ${message}`);
   return [...shown, `${violations.length} violations`];
 }
 
 function dataLine({ ok, unknown, refused, scans, writtenBytes }: TortureTablesResult['data']): string {
-  return `awkward keys and all sizes: ${ok} calls ok (${scans} scans), ${unknown} unknown, ${refused} refused; ${inMiB(writtenBytes)} of values`;
+  return `edge-case keys and sizes: ${ok} calls ok (${scans} scans), ${unknown} unknown, ${refused} refused; ${inMiB(writtenBytes)} of values`;
 }
 
 function rssLine([name, { first, last, peak }]: [string, RssRange]): string {
@@ -109,7 +110,7 @@ function memoryLine({ server, writtenBytes, ...memory }: MemoryCheck): string {
   const { beforeReads, afterReads, afterWrites, afterRestart } = memory;
   const slope = (afterWrites.liveBytes - afterReads.liveBytes) / writtenBytes;
   return (
-    `${server} memory (of it heap): ${memoryText(beforeReads)}, after reads ${memoryText(afterReads)}, ` +
+    `${server} memory (heap): ${memoryText(beforeReads)}, after reads ${memoryText(afterReads)}, ` +
     `after ${inMiB(writtenBytes)} of writes ${memoryText(afterWrites)}: ${slope.toFixed(2)} bytes per byte, ` +
     `after a restart ${memoryText(afterRestart)}`
   );
@@ -124,9 +125,9 @@ export function textOfTables(result: TortureTablesResult): string {
   const seconds = (share: number) => ((tookMs[Math.floor(tookMs.length * share)] ?? 0) / 1000).toFixed(1);
   return [
     dataLine(data),
-    `changes of parts: ${handovers}. Clients saw the end of ${split} splits, ${merge} merges and ${move} moves`,
-    `  half of them took less than ${seconds(0.5)} s, 9 of 10 less than ${seconds(0.9)} s; at most ${most} at a time`,
-    `faults: ${faults.kill} kills, ${faults.close} orderly restarts, ${faults.stop} pauses, ${faults.cut} cuts`,
+    `migrations: ${handovers}. Clients completed ${split} splits, ${merge} merges and ${move} moves`,
+    `  duration: p50 ${seconds(0.5)} s, p90 ${seconds(0.9)} s; at most ${most} at a time`,
+    `faults: ${faults.kill} kills, ${faults.close} graceful restarts, ${faults.stop} pauses, ${faults.cut} partitions`,
     ...(memory?.hosts ?? []).map(
       ({ name, replicas, beforeBytes, afterBytes }) =>
         `${name} memory: ${inMiB(beforeBytes)}, after overwrites ${inMiB(afterBytes)}; ` +
@@ -140,11 +141,11 @@ export function textOfTables(result: TortureTablesResult): string {
 export function textOfLeaderJobs(result: LeaderJobsResult): string {
   const { delaysMs, doneCount, refusedCount, violations } = result;
   return [
-    'The time until another process had the leadership, in election timeouts:',
+    'Leadership failover time, in election timeouts:',
     ...delayLines(delaysMs.leadership),
-    'The time until another process had the lock:',
+    'Lock failover time, in election timeouts:',
     ...delayLines(delaysMs.lock),
-    `${doneCount} jobs were done; the resources refused ${refusedCount} others because of old tokens.`,
+    `${doneCount} jobs were done; the resources rejected ${refusedCount} others because of stale fencing tokens.`,
     ...verdictLines(violations),
   ].join('\n');
 }

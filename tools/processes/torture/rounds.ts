@@ -24,7 +24,7 @@ export interface RoundsOptions {
   readonly compareServers: () => Promise<void>;
 }
 
-/** The least and the most puts before a fault. */
+/** The minimum and maximum number of puts before a fault. */
 const PUTS_BEFORE = [20, 120] as const;
 const PUTS_DURING = 30;
 const PUTS_AFTER = 10;

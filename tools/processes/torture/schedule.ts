@@ -57,7 +57,7 @@ export const faultGroups: readonly (readonly FaultClass[])[] = [
   ['hand-over', 'new-member', 'backup'],
 ];
 
-/** The shortest and the longest time between two faults of a group, and duration of a fault. */
+/** The ranges of the pause between two faults of a group, and of the duration of a fault. */
 const PAUSE_MS = [1000, 8000] as const;
 const FAULT_MS = [300, 6000] as const;
 /** A new member has to catch up before it votes, and a server with another disk has to start. */

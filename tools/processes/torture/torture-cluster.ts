@@ -19,17 +19,17 @@ export interface ClusterOptions {
   readonly usesTls?: boolean;
   /** If true, the run is going to enable authentication. */
   readonly usesAuth?: boolean;
-  /** The program `raftchart`. Default: the one in dist/. */
+  /** The `raftchart` binary. Default: the one in dist/. */
   readonly program?: string;
   /** As in TortureServerOptions. */
   readonly releasedProgram?: string | null;
-  /** Called with a sentence if a server exits by itself although its disk works. */
-  readonly onUnexpectedExit: (sentence: string) => void;
-  /** Called with a sentence if a server denies root a call, or sends a damaged backup. */
-  readonly onViolation?: (sentence: string) => void;
+  /** Called with a message if a server exits unexpectedly although its disk works. */
+  readonly onUnexpectedExit: (message: string) => void;
+  /** Called with a message if a server denies root a call, or sends a corrupt backup. */
+  readonly onViolation?: (message: string) => void;
 }
 
-/** Tokens outlast the run, so only a change of its user can end one. */
+/** Auth tokens outlast the run, so only a change to its user can invalidate one. */
 const LASTING_TOKENS = { 'auth-token-ttl': `${30 * 86_400}` };
 
 export class TortureCluster {
@@ -113,7 +113,7 @@ export class TortureCluster {
     return this.servers.filter(({ name }) => names.includes(name));
   }
 
-  /** The leader that most servers name. Null if no server names one. */
+  /** The leader that most servers report. Null if none reports one. */
   get leader(): string | null {
     const votes = new Map<string, number>();
     for (const { isServing, leaderId } of this.servers)

@@ -33,12 +33,12 @@ export interface TortureServerOptions {
   readonly joinsLater: boolean;
   /** If true, the server writes a trace of its steps. */
   readonly traces: boolean;
-  /** The program `raftchart` of the present version. */
+  /** The `raftchart` binary of the current version. */
   readonly program: string;
-  /** The program of an earlier version, with which the server starts. Null: only the present version runs. */
+  /** The binary of an older version, with which the server starts. Null: only the current version runs. */
   readonly releasedProgram: string | null;
-  /** Called with a sentence if the process exits by itself although its disk works. */
-  readonly onUnexpectedExit: (sentence: string) => void;
+  /** Called with a message if the process exits unexpectedly although its disk works. */
+  readonly onUnexpectedExit: (message: string) => void;
 }
 
 /** The disk faults of each source stay until the same source changes them. */
@@ -47,7 +47,7 @@ export type DiskFaultSource = 'injectedBug' | 'disk' | 'power';
 /** Frequent snapshots, so that a server that was down for long needs one. */
 const SNAPSHOT_FLAGS = { 'snapshot-count': '1000', 'snapshot-catchup-entries': '100' } as const;
 
-/** The pause before a restart, because a server that cannot start would otherwise load the machine. */
+/** The pause before a restart, because a server that cannot start would otherwise spin. */
 const RESTART_DELAY_MS = 100;
 
 export class TortureServer extends LocalServer {
@@ -60,18 +60,18 @@ export class TortureServer extends LocalServer {
   readonly #faults: Record<DiskFaultSource, Partial<DiskFaults>> = { injectedBug: {}, disk: {}, power: {} };
   #program: string;
   #generation = 0;
-  /** True while an empty directory, or an older copy, replaces the latest one. The others must refuse it. */
+  /** True while an empty directory, or an older copy, replaces the latest one. The others must reject it. */
   #hasOtherDisk = false;
   /** True if the disk was full or failing at any time since the process started. */
   #hadDiskFault = false;
   /** How often the server stopped itself because of its disk, with a clear message. */
   stops = 0;
-  /** How often the others refused a lost disk, or an older copy. */
+  /** How often the others rejected an empty or stale disk. */
   refusals = 0;
   /** The number of disks that the server has had. */
   #disks = 1;
   readonly #tracePaths = new Set<string>();
-  /** Called with the answer to `memory`, or with null if the process has ended before. */
+  /** Called with the response to `memory`, or with null if the process has exited before. */
   #onMemory: (memory: Memory | null) => void = () => {};
 
   constructor(options: TortureServerOptions) {
@@ -122,8 +122,8 @@ export class TortureServer extends LocalServer {
 
   /**
    * Starts the server with an empty directory (`lost-disk`), or with a copy of its directory that was made at
-   * the end of the last such fault (`old-disk`). All others must know that it is not the latest directory:
-   * against servers that do not, no protocol can help. Otherwise the server only restarts.
+   * the end of the last such fault (`old-disk`). This is done only if every other server can detect that the
+   * directory is stale, because no protocol is safe otherwise. If one cannot, the server merely restarts.
    */
   async replaceDisk(kind: 'lost-disk' | 'old-disk', others: readonly TortureServer[]): Promise<void> {
     await this.kill();
@@ -230,7 +230,7 @@ export class TortureServer extends LocalServer {
     return { trace: path };
   }
 
-  /** It is started again unless it was killed or stopped. */
+  /** Returns the restart delay, or null if the server was killed or stopped, or runs on a replaced disk. */
   protected override noticeExit(exit: ServerExit): number | null {
     this.#onMemory(null);
     if (!this.shouldRun) return null;
@@ -257,10 +257,10 @@ export class TortureServer extends LocalServer {
   }
 }
 
-/** From the code that `npm run torture` loads into the server. */
+/** Sent by disk-preload.ts, which runs inside the server. */
 type MemoryReport = { readonly kind: 'memory' } & Memory;
 
-/** What the server has written about its disk and those of others. Null if there is no such directory. */
+/** The server's record of its own disk and its peers' disks. Null if it cannot be read. */
 function disksIn(dataDir: string): DiskFileContent | null {
   try {
     return JSON.parse(readFileSync(join(dataDir, 'disks.json'), 'utf8')) as DiskFileContent;

@@ -41,8 +41,8 @@ export interface TortureOptions {
   /** If true, the schedule runs as in rounds.ts. Not with `largeBytesPerSecond` or `usesAuth`. */
   readonly inRounds?: boolean;
   /**
-   * For a machine of unknown speed: replaces the time in which servers must recover from a fault, and the
-   * timeouts of expensive calls, which would otherwise be aborted and repeated without end.
+   * For machines of unknown speed. Overrides the deadline for recovering from a fault, and the timeout of
+   * expensive calls, which would otherwise be aborted and retried forever.
    */
   readonly patienceMs?: number;
   /** The number of successful calls before the first fault, and again after the last one. */
@@ -58,9 +58,9 @@ export interface TortureOptions {
   readonly usesAuth?: boolean;
   /** As in DataClientsOptions. If it is absent, none of those clients run. */
   readonly largeBytesPerSecond?: number;
-  /** The program `raftchart`. Default: the one in dist/. */
+  /** The `raftchart` binary. Default: the one in dist/. */
   readonly program?: string;
-  /** The commit of an earlier version, with which all servers start. Null: only the present version runs. */
+  /** The commit of an earlier version, with which all servers start. Null: only the current version runs. */
   readonly from?: string | null;
   /** For data, server logs and the files that explain a failure. It is created if necessary. */
   readonly directory: string;
@@ -82,17 +82,17 @@ const POLL_MS = 20;
 const SAMPLE_MS = 500;
 const SAMPLES_PER_PROGRESS_LINE = 10;
 const JUDGE_MS = 120_000;
-/** An election begins after at most two timeouts. The third is for the votes. */
+/** An election starts after at most two election timeouts. The third allows for the votes. */
 const LONGEST_ELECTION_MS = 3 * defaultTimers.electionTimeoutMs;
 
 export async function torture(options: TortureOptions) {
   mkdirSync(options.directory, { recursive: true });
   const violations: string[] = [];
-  const onViolation = (sentence: string) => {
-    // A server that cannot start is started again and again, and always gives the same reason.
-    if (violations.includes(sentence)) return;
-    violations.push(sentence);
-    options.printProgress(`VIOLATION: ${sentence}`);
+  const onViolation = (message: string) => {
+    // A server that cannot start is restarted repeatedly, and reports the same error each time.
+    if (violations.includes(message)) return;
+    violations.push(message);
+    options.printProgress(`VIOLATION: ${message}`);
   };
   const { from = null, directory } = options;
   const releasedProgram = from && (await buildReleasedProgram(from, join(directory, 'released')));
@@ -119,12 +119,12 @@ class Run {
   readonly #longGateway: Gateway;
   readonly #data: DataClients | null;
   readonly #auth: AuthClients | null;
-  readonly #onViolation: (sentence: string) => void;
+  readonly #onViolation: (message: string) => void;
   readonly #progressMs: number;
   #beganMs = performance.now();
   #samples = 0;
 
-  constructor(options: TortureOptions, cluster: TortureCluster, onViolation: (sentence: string) => void) {
+  constructor(options: TortureOptions, cluster: TortureCluster, onViolation: (message: string) => void) {
     const { servers, access } = cluster;
     const { seed, usesAuth, largeBytesPerSecond } = options;
     this.#options = options;
@@ -197,7 +197,7 @@ class Run {
     const isAvailable = typeof progress === 'number';
     if (isAvailable) await this.#data?.checkLimits().catch(reportedTo(this.#onViolation));
     else this.#onViolation(progress);
-    for (const sentence of await this.#watches.finish()) this.#onViolation(sentence);
+    for (const message of await this.#watches.finish()) this.#onViolation(message);
     await this.#compareServers();
     const leaderGapMs = this.#options.from ? await this.#upgrade() : null;
     const memory = isAvailable && !signal.aborted ? await this.#checkMemory() : [];
@@ -212,9 +212,9 @@ class Run {
       data: this.#data?.counts ?? null,
       auth: this.#auth?.counts ?? null,
       backups: this.#cluster.backups,
-      /** How often a server stopped itself because of its disk, as it should. */
+      /** How often a server stopped itself because of its disk, as expected. */
       diskStops: this.#cluster.servers.reduce((sum, { stops }) => sum + stops, 0),
-      /** How often a server with an empty disk or an older copy was refused, as it should. */
+      /** How often a server with an empty disk or an older copy was rejected, as expected. */
       refusedDisks: this.#cluster.servers.reduce((sum, { refusals }) => sum + refusals, 0),
       /** From the last fault until a put through every server. Null if a server took too long. */
       progressMs: typeof progress === 'string' ? null : progress,
@@ -266,8 +266,8 @@ class Run {
 
   async #compareServers(): Promise<void> {
     this.#options.printProgress('Comparing the data of all servers.');
-    for (const sentence of await differences(this.#cluster, this.#clients, this.#progressMs))
-      this.#onViolation(sentence);
+    for (const message of await differences(this.#cluster, this.#clients, this.#progressMs))
+      this.#onViolation(message);
   }
 
   /** The memory check ends with a restart, so no other one is needed after it. */
@@ -280,8 +280,8 @@ class Run {
   }
 
   /**
-   * Replaces one server at a time while clients write, as an operator does: first all by the earlier version,
-   * then all by the present one. Returns the longest time without a leader.
+   * Performs a rolling downgrade to the older version and then a rolling upgrade to the current one, while
+   * clients write. Returns the longest time without a leader.
    */
   async #upgrade(): Promise<number> {
     const { servers } = this.#cluster;
@@ -303,14 +303,14 @@ class Run {
   }
 
   async #replace(server: TortureServer): Promise<void> {
-    const version = server.isReleased ? 'present' : 'earlier';
+    const version = server.isReleased ? 'current' : 'earlier';
     this.#options.printProgress(`Starting the ${version} version of ${server.name}.`);
     await server.changeVersion();
     const progress = await awaitProgress(this.#cluster, this.#clients, this.#progressMs);
     if (typeof progress === 'string') this.#onViolation(progress);
   }
 
-  /** From here on, all servers refuse the earlier version. */
+  /** From here on, all servers reject the older version. */
   async #raiseVersion(): Promise<void> {
     this.#options.printProgress('Raising the version of the cluster.');
     const [first = ''] = this.#cluster.endpoints;
@@ -325,7 +325,7 @@ class Run {
     if (memoryCheckMs === 0) return [];
     printProgress(`Measuring memory for ${Math.round(memoryCheckMs / 1000)} s.`);
     const memory = await checkMemory(this.#cluster, this.#clients, memoryCheckMs);
-    for (const sentence of memoryViolations(memory, largeBytesPerSecond > 0)) this.#onViolation(sentence);
+    for (const message of memoryViolations(memory, largeBytesPerSecond > 0)) this.#onViolation(message);
     return memory;
   }
 
@@ -337,7 +337,7 @@ class Run {
     const verdict = history.judge(JUDGE_MS, ({ keysDone, keys }) => {
       if (performance.now() < nextMs) return;
       nextMs = performance.now() + 2000;
-      printProgress(`${keysDone} of ${keys} keys are judged.`);
+      printProgress(`${keysDone} of ${keys} keys checked.`);
     });
     if (verdict.verdict === 'illegal')
       this.#onViolation(`The history of key ${verdict.key} is not linearizable.`);

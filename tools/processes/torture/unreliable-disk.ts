@@ -25,8 +25,8 @@ export class UnreliableDisk {
 
   /**
    * Returns how many bytes of a write fit on the disk, and throws ENOSPC if there is no room. A write is cut
-   * at the end of a sector, because file systems allocate whole blocks. If `isDelayed`, the caller gives the
-   * write to `delay`, not to the file.
+   * at the end of a sector, because file systems allocate whole blocks. If `isDelayed`, the caller must pass
+   * the write to `delay` instead of the file.
    */
   admit(length: number, position: number): { readonly length: number; readonly isDelayed: boolean } {
     const { generation, roomBytes, losesUnsynced } = this.#faults();

@@ -31,7 +31,8 @@ const isAuthorized: Rule = (account, password) =>
   account.hasRole && account.isPermitted && isAuthenticated(account, password);
 
 /**
- * No password is set twice, so a token is valid exactly while the password of its login is the current one.
+ * No password is set twice, so an auth token is valid if and only if the password that obtained it is
+ * current.
  */
 const probes = {
   authenticate: isAuthenticated,
@@ -50,7 +51,7 @@ const rules: Readonly<Record<AccountChange | AccountProbe, Rule>> = { ...changes
 export interface AccountCall {
   readonly op: AccountChange | AccountProbe;
   readonly user: string;
-  /** The one that is set or tried, or the one with which the token was obtained. */
+  /** The password that is set or tried, or with which the auth token was obtained. */
   readonly password: string;
 }
 

@@ -16,7 +16,7 @@ export interface AuthClientsOptions {
   /** A call without a response after this time has an unknown outcome. */
   readonly timeoutMs: number;
   readonly random: SeededRandom;
-  readonly onViolation: (sentence: string) => void;
+  readonly onViolation: (message: string) => void;
 }
 
 interface Server {
@@ -33,10 +33,10 @@ interface Login {
 interface User {
   /** Also the name of its role, and the key that the role may read and write. */
   readonly name: string;
-  /** Those that may have been set, and the tokens that were obtained. The latest ones come first. */
+  /** The passwords that may have been set, and the auth tokens that were obtained, newest first. */
   readonly passwords: string[];
   readonly logins: Login[];
-  /** The first changes, which give it access. The others are random. */
+  /** The initial changes, which grant the user access. Later changes are random. */
   readonly planned: AccountChange[];
   unknownChanges: number;
 }
@@ -54,7 +54,7 @@ const CHANGES: readonly AccountChange[] = [
   'revokePermission',
 ];
 const WITH_TOKEN = ['get', 'serializableGet', 'put', 'watch', 'getUser', 'listMembers'] as const;
-/** The errors for a change that does not fit the state of the user. */
+/** The errors for a change that conflicts with the state of the user. */
 const REJECTION = /user name (already exists|not found)|is not granted/;
 
 export class AuthClients {
@@ -72,16 +72,17 @@ export class AuthClients {
     this.#gateway = new Gateway(options.timeoutMs, options.access);
   }
 
-  /** Enables authentication, gives all clients the token of root, and plans the first users. */
+  /** Enables authentication, gives all clients root's auth token, and plans the first users. */
   async enable(): Promise<void> {
     const root = { name: 'root', password: 'torture' };
-    // An attempt without an answer may have succeeded. The next one then gets this error.
-    const insist = (path: string, body: object, ifRepeated: RegExp) =>
+    // An attempt without a response may have succeeded. The next one then gets this error.
+    const retry = (path: string, body: object, ifRepeated: RegExp) =>
       eventually(path, async () => decided(await this.#callAny(path, body, { token: null }), ifRepeated));
-    await insist('auth/user/add', root, REJECTION);
-    await insist('auth/user/grant', { user: 'root', role: 'root' }, REJECTION);
-    await insist('auth/enable', {}, DENIAL);
-    // A server that has not heard of users yet may answer without them. After a login it has.
+    await retry('auth/user/add', root, REJECTION);
+    await retry('auth/user/grant', { user: 'root', role: 'root' }, REJECTION);
+    await retry('auth/enable', {}, DENIAL);
+    // A lagging server may still serve requests without authentication. Once a login has succeeded on it, it
+    // has applied the change.
     for (const { endpoint } of this.#options.servers) {
       const login = () =>
         this.#gateway.call<{ token: string }>(endpoint, 'auth/authenticate', root, { token: null });
@@ -102,7 +103,7 @@ export class AuthClients {
     await this.#work;
   }
 
-  /** Without faults, tries the latest users once more at every server, and judges the history. */
+  /** After the faults, probes the latest users once more on every server, and checks the history. */
   async finish(): Promise<void> {
     for (const user of this.#users)
       for (const server of this.#options.servers) {
@@ -154,8 +155,8 @@ export class AuthClients {
   async #change({ name, endpoint }: Server, user: User, op: AccountChange): Promise<void> {
     const password = setsPassword(op) ? this.#unique('pässword') : '';
     const [path, body] = requestFor(op, user.name, password);
-    const ask = async () => decided(await this.#gateway.call(endpoint, path, body), REJECTION);
-    const outcome = await this.#history.record(name, { op, user: user.name, password }, ask, Boolean);
+    const send = async () => decided(await this.#gateway.call(endpoint, path, body), REJECTION);
+    const outcome = await this.#history.record(name, { op, user: user.name, password }, send, Boolean);
     const mayHaveEffect = outcome.kind === 'ok' ? outcome.answer : outcome.kind === 'unknown';
     if (mayHaveEffect && setsPassword(op)) user.passwords.unshift(password);
     if (outcome.kind === 'unknown') user.unknownChanges += 1;
@@ -191,7 +192,7 @@ export class AuthClients {
   #useToken(server: Server, user: User, op: (typeof WITH_TOKEN)[number], { password, token }: Login) {
     const key = base64(user.name);
     const call = (path: string, body: object) => this.#gateway.call(server.endpoint, path, body, { token });
-    const asks = {
+    const requests = {
       get: () => call('kv/range', { key }),
       serializableGet: () => call('kv/range', { key, serializable: true }),
       put: () => call('kv/put', { key, value: key }),
@@ -199,18 +200,18 @@ export class AuthClients {
       getUser: () => call('auth/user/get', { name: user.name }),
       watch: () => this.#createWatch(server, key, token),
     };
-    return this.#record(server, { op, user: user.name, password }, asks[op]);
+    return this.#record(server, { op, user: user.name, password }, requests[op]);
   }
 
   async #createWatch({ endpoint }: Server, key: string, token: string | null): Promise<Outcome<unknown>> {
-    const answers = this.#gateway.stream<{ cancel_reason?: string }>(
+    const responses = this.#gateway.stream<{ cancel_reason?: string }>(
       endpoint,
       'watch',
       { create_request: { key } },
       { token },
     );
     try {
-      for await (const { cancel_reason: reason } of answers)
+      for await (const { cancel_reason: reason } of responses)
         return reason === undefined ? { kind: 'ok', answer: null } : { kind: 'refused', reason };
       return { kind: 'unknown', reason: 'the stream has ended' };
     } catch (thrown) {
@@ -218,11 +219,11 @@ export class AuthClients {
     }
   }
 
-  async #record(server: Server, input: AccountCall, ask: () => Promise<Outcome<unknown>>) {
+  async #record(server: Server, input: AccountCall, send: () => Promise<Outcome<unknown>>) {
     const outcome = await this.#history.record(
       server.name,
       input,
-      async () => decided(await ask(), DENIAL),
+      async () => decided(await send(), DENIAL),
       Boolean,
     );
     if (outcome.kind === 'ok') this.counts[outcome.answer ? 'accepted' : 'denied'] += 1;

@@ -1,4 +1,4 @@
-/** The jobs for one holding, as the checking process sees them. */
+/** Checks the jobs that run under one kind of exclusive right: leadership, or a lock. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Holding } from './worker-messages.ts';
@@ -10,9 +10,9 @@ interface Holder {
 }
 
 export class JobCheck {
-  /** It gets every job, and refuses those with old tokens. */
+  /** Receives every job, and rejects those with a stale fencing token. */
   readonly resource = new FencedResource();
-  /** The last worker that has begun. */
+  /** The worker that most recently became the holder. */
   holder: Holder | null = null;
   readonly #holding: Holding;
   readonly #logPath: string;
@@ -33,25 +33,25 @@ export class JobCheck {
 
   get violations(): readonly string[] {
     const held = heldJobViolations(readFileSync(this.#logPath, 'utf8'));
-    return [...this.resource.violations, ...held].map((sentence) => `${this.#holding}: ${sentence}`);
+    return [...this.resource.violations, ...held].map((message) => `${this.#holding}: ${message}`);
   }
 }
 
-/** A resource that checks tokens: it refuses jobs of holders that have been replaced. */
+/** A resource that checks fencing tokens: it rejects jobs from holders that have been superseded. */
 export class FencedResource {
-  /** The greatest token that has begun. */
+  /** The highest fencing token seen so far. */
   #token = 0;
   #lastJob = 0;
   readonly #done = new Set<number>();
   readonly violations: string[] = [];
-  /** The number of jobs that came with an old token. */
+  /** The number of jobs that were rejected for a stale fencing token. */
   refusedCount = 0;
 
   get doneCount(): number {
     return this.#done.size;
   }
 
-  /** Returns the last job that is done. From now on, smaller tokens are refused. */
+  /** Returns the last completed job. From now on, lower fencing tokens are rejected. */
   begin(token: number): number {
     if (token <= this.#token)
       this.violations.push(`A run has begun with token ${token}, after one with token ${this.#token}.`);
@@ -72,8 +72,8 @@ export class FencedResource {
 }
 
 /**
- * Checks the jobs that were done only because `isHeld()` was true, at a resource that checks no token. `log` has
- * a line for each job, in the order in which they were done: worker, token, job.
+ * Checks the jobs that were guarded only by `isHeld()`, at a resource without fencing. `log` has one line per
+ * job, in execution order: worker, fencing token, job.
  */
 export function heldJobViolations(log: string): string[] {
   const violations: string[] = [];

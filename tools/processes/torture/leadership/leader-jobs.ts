@@ -1,7 +1,6 @@
 /**
- * Three processes have the same jobs. `whileLeading` lets one of them do the first, and a lock lets one of
- * them do the second. Each round harms the process that does a job, and measures how soon another one
- * continues.
+ * Three processes compete for two recurring jobs: one is guarded by `whileLeading`, the other by a lock. Each
+ * round injects a fault into the process that runs a job, and measures how soon another one takes over.
  */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -20,20 +19,20 @@ export interface LeaderJobsOptions {
   /** The number of rounds with each fault, for each job. */
   readonly rounds: number;
   readonly jobMs: number;
-  /** The time in which another process must continue. Default: 20 s. */
+  /** The time in which another process must take over. Default: 20 s. */
   readonly takeOverMs?: number;
   readonly printProgress: (line: string) => void;
 }
 
 export type LeaderJobsResult = Awaited<ReturnType<typeof tortureLeaderJobs>>;
 
-/** For each fault, the milliseconds until another process had begun, in the order of the rounds. */
+/** For each fault, the milliseconds until another process took over, in the order of the rounds. */
 export type DelaysMs = Readonly<Record<HolderFault, readonly number[]>>;
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
-/** The clocks are as wrong as leadership and locks allow. */
+/** The maximum clock drift that leadership and locks tolerate. */
 const CLOCK_RATES = { n1: 1.05, n2: 0.95, n3: 1 } as const;
-/** Only time in which every process could run counts, because on a busy machine all of them are slow. */
+/** Counts only time in which every process was scheduled, because a busy machine slows all of them. */
 const TAKE_OVER_MS = 20_000;
 
 export async function tortureLeaderJobs(options: LeaderJobsOptions) {
@@ -54,9 +53,9 @@ class LeaderJobsRun {
   readonly #workers: readonly WorkerProcess[];
   readonly #checks: Readonly<Record<Holding, JobCheck>>;
   readonly #leaders = new Map<string, string | null>();
-  /** Null if no fault is active. */
-  #harmed: WorkerProcess | null = null;
-  /** By worker: the time in which it could run, since the current step began. */
+  /** The target of the current fault. Null if there is none. */
+  #victim: WorkerProcess | null = null;
+  /** How long each worker has been able to run since the current wait began. */
   readonly #ranMs = new Map<WorkerProcess, number>();
   /** Called after each report of a worker. */
   #onReport: () => void = () => {};
@@ -81,7 +80,7 @@ class LeaderJobsRun {
       const dataDir = join(directory, id);
       const clockRate = CLOCK_RATES[id];
       const onCrash = () => {
-        this.#crashed = `${id} has ended by itself`;
+        this.#crashed = `${id} exited unexpectedly`;
         this.#onFailure(this.#crashed);
       };
       const events = { onReport, onCrash };
@@ -96,10 +95,10 @@ class LeaderJobsRun {
     for (let round = 1; round <= this.#options.rounds; round += 1) {
       for (const holding of holdings) {
         for (const fault of holderFaults) {
-          const delayMs = await this.#harm(fault, holding);
+          const delayMs = await this.#measureTakeover(fault, holding);
           delaysMs[holding][fault].push(delayMs);
           this.#options.printProgress(
-            `${round} ${holding} ${fault}: the next process began after ${Math.round(delayMs)} ms`,
+            `${round} ${holding} ${fault}: the next process took over after ${Math.round(delayMs)} ms`,
           );
         }
       }
@@ -108,7 +107,7 @@ class LeaderJobsRun {
     return {
       delaysMs,
       doneCount: checks.reduce((sum, { resource }) => sum + resource.doneCount, 0),
-      /** Jobs that a resource refused because of an old token. */
+      /** Jobs that a resource rejected because of a stale fencing token. */
       refusedCount: checks.reduce((sum, { resource }) => sum + resource.refusedCount, 0),
       violations: checks.flatMap(({ violations }) => violations),
     };
@@ -118,14 +117,14 @@ class LeaderJobsRun {
     await Promise.all(this.#workers.map((worker) => worker.kill()));
   }
 
-  /** Returns the milliseconds until another worker has begun. */
-  async #harm(fault: HolderFault, holding: Holding): Promise<number> {
+  /** Returns the milliseconds until another worker has taken over. */
+  async #measureTakeover(fault: HolderFault, holding: Holding): Promise<number> {
     const check = this.#checks[holding];
     const { worker, token } = check.holder as NonNullable<JobCheck['holder']>;
     // Only a restarted worker is sure to report its leader again. A deposed one may have done so already.
     if (fault === 'kill') this.#leaders.delete(worker.id);
     const beganMs = performance.now();
-    this.#harmed = worker;
+    this.#victim = worker;
     const heal = await this.#inject(fault, worker);
     await this.#until(`another process continues after ${fault} of ${worker.id}`, () => {
       return check.holder !== null && check.holder.token > token && check.holder.worker !== worker;
@@ -133,7 +132,7 @@ class LeaderJobsRun {
     const delayMs = performance.now() - beganMs;
     await this.#untilWorkIsDone([check]);
     heal();
-    this.#harmed = null;
+    this.#victim = null;
     await this.#until('all workers have a leader, and it works', () => this.#isSettled());
     await this.#untilWorkIsDone(Object.values(this.#checks));
     return delayMs;
@@ -187,7 +186,7 @@ class LeaderJobsRun {
   #countTick(worker: WorkerProcess): void {
     this.#ranMs.set(worker, (this.#ranMs.get(worker) ?? 0) + TICK_MS);
     const { takeOverMs = TAKE_OVER_MS } = this.#options;
-    const others = this.#workers.filter((each) => each !== this.#harmed);
+    const others = this.#workers.filter((each) => each !== this.#victim);
     if (others.every((each) => (this.#ranMs.get(each) ?? 0) >= takeOverMs))
       this.#onFailure(`the processes could run for ${takeOverMs} ms`);
   }
@@ -196,7 +195,7 @@ class LeaderJobsRun {
   #until(what: string, isTrue: () => boolean): Promise<void> {
     this.#ranMs.clear();
     return new Promise((resolve, reject) => {
-      this.#onFailure = (reason) => reject(new Error(`It has not happened that ${what}: ${reason}.`));
+      this.#onFailure = (reason) => reject(new Error(`Gave up waiting until ${what}: ${reason}.`));
       if (this.#crashed !== null) this.#onFailure(this.#crashed);
       this.#onReport = () => {
         if (!isTrue()) return;

@@ -1,4 +1,4 @@
-/** The messages between the processes that have jobs and the process that checks them. */
+/** The messages between the workers that run jobs and the process that checks them. */
 
 /** What a process must hold to do a job. Each has its own jobs. */
 export const holdings = ['leadership', 'lock'] as const;
@@ -11,26 +11,26 @@ export interface WorkerOptions {
   readonly peers: Readonly<Record<string, string>>;
   /** How fast the clock of the worker runs. */
   readonly clockRate: number;
-  /** The time between two jobs. Job n is due at the wall-clock time n * jobMs. */
+  /** The time between two jobs. Job n is due at wall-clock time n * jobMs. */
   readonly jobMs: number;
   /** The worker appends a line for each job that it does because `isHeld()` is true. */
   readonly logPaths: Readonly<Record<Holding, string>>;
 }
 
 export type WorkerReport =
-  /** The worker knows this leader. */
+  /** The leader that the worker currently knows. */
   | { readonly kind: 'leader'; readonly leaderId: string | null }
   /** The worker has become the holder, and asks for the first job that is not done. */
   | { readonly kind: 'begin'; readonly holding: Holding; readonly token: number }
-  /** The worker does a job, without asking `isHeld()`. */
+  /** The worker does a job, without checking `isHeld()`. */
   | { readonly kind: 'job'; readonly holding: Holding; readonly token: number; readonly job: number }
-  /** For the last `TICK_MS`, the worker had as much processor time as it needed. */
+  /** For the last `TICK_MS`, the worker had as much CPU time as it needed. */
   | { readonly kind: 'tick' };
 
 export const TICK_MS = 100;
 
-export type WorkerOrder =
-  /** The answer to `begin`: no earlier job may be done again. */
+export type WorkerRequest =
+  /** The response to `begin`: no earlier job may be done again. */
   | {
       readonly kind: 'continue';
       readonly holding: Holding;

@@ -1,14 +1,14 @@
-/** A worker as the checking process sees it. It can be killed, stopped, blocked and started again. */
+/** A handle to a worker process, which can be killed, paused, blocked and restarted. */
 
 import { LEADER_JOB_WORKER } from '../../../build/built-program.ts';
 import { ProxiedProcess } from '../proxied-process.ts';
 import type { ProxyPorts } from '../proxy-ports.ts';
-import type { WorkerOptions, WorkerOrder, WorkerReport } from './worker-messages.ts';
+import type { WorkerOptions, WorkerReport, WorkerRequest } from './worker-messages.ts';
 
 export interface WorkerProcessOptions extends WorkerOptions {
   readonly proxyPorts: ProxyPorts;
   readonly onReport: (worker: WorkerProcess, report: WorkerReport) => void;
-  /** The process has ended, but was not killed. */
+  /** Called if the process exits without having been killed. */
   readonly onCrash: (worker: WorkerProcess) => void;
 }
 
@@ -30,8 +30,8 @@ export class WorkerProcess extends ProxiedProcess {
     child.on('exit', () => this.child === child && onCrash(this));
   }
 
-  send(order: WorkerOrder): void {
-    // A worker that was killed does not need the order any more.
-    this.child?.send(order, () => {});
+  send(request: WorkerRequest): void {
+    // Ignore send errors: a killed worker no longer needs the request.
+    this.child?.send(request, () => {});
   }
 }

@@ -1,4 +1,7 @@
-/** A process that has a job for its leader, and one for the holder of a lock, as a program of a user. */
+/**
+ * A worker that uses the library as an application would: it runs one job while it is the leader, and another
+ * while it holds a lock.
+ */
 
 import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -8,8 +11,8 @@ import {
   type Holding,
   TICK_MS,
   type WorkerOptions,
-  type WorkerOrder,
   type WorkerReport,
+  type WorkerRequest,
 } from './worker-messages.ts';
 
 const options: WorkerOptions = JSON.parse(process.argv[2] ?? '');
@@ -20,15 +23,16 @@ performance.now = () => now() * clockRate;
 
 const report = (message: WorkerReport) => process.send?.(message);
 
-/** A blocked worker looks so often whether it may continue. */
+/** How often a blocked worker checks whether it may continue. */
 const BLOCK_MS = 20;
 
-/** By holding and token: called with the last job that is done. */
+/** Callbacks that receive the last completed job, by holding and fencing token. */
 const beginnings = new Map<string, (after: number) => void>();
 
-process.on('message', (order: WorkerOrder) => {
-  if (order.kind === 'continue') beginnings.get(`${order.holding} ${order.token}`)?.(order.after);
-  else while (existsSync(order.file)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCK_MS);
+process.on('message', (request: WorkerRequest) => {
+  if (request.kind === 'continue') beginnings.get(`${request.holding} ${request.token}`)?.(request.after);
+  else
+    while (existsSync(request.file)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCK_MS);
 });
 
 let lastTickMs = now();
@@ -38,21 +42,21 @@ setInterval(() => {
   if (isOnTime) report({ kind: 'tick' });
 }, TICK_MS);
 
-/** The checking process has ended, so this one must not remain. */
+/** Exit with the parent process, so that no orphan remains. */
 process.on('disconnect', () => process.exit());
 if (!process.connected) process.exit();
 
 const work =
   (holding: Holding) =>
   async ({ token, signal, isHeld }: Leadership): Promise<void> => {
-    const answer = new Promise<number>((resolve) => beginnings.set(`${holding} ${token}`, resolve));
+    const lastDone = new Promise<number>((resolve) => beginnings.set(`${holding} ${token}`, resolve));
     report({ kind: 'begin', holding, token });
-    for (let done = await answer; !signal.aborted; ) {
+    for (let done = await lastDone; !signal.aborted; ) {
       const job = Math.max(done + 1, Math.ceil(Date.now() / jobMs));
       await pause(job * jobMs - Date.now());
       if (isHeld()) appendFileSync(logPaths[holding], `${id} ${token} ${job}\n`);
-      // Last, because the next fault may follow this report, and a process that stops between the check and
-      // the write does the job later. The resource refuses old tokens, so it needs no check.
+      // Report last, because the next fault may follow this report: a process paused between `isHeld()` and
+      // the write would do the job late. The fenced resource rejects stale tokens, so it needs no such check.
       report({ kind: 'job', holding, token, job });
       done = job;
     }
@@ -63,7 +67,7 @@ const LOCK_TTL_MS = 1200;
 
 const node = await openNode({ id, dataDir, peers, clusterToken: 'leader jobs' });
 
-/** Asks for the lock again whenever it was lost, or could not be requested. */
+/** Requests the lock again whenever it is lost or the request fails. */
 async function workWithLock(): Promise<never> {
   for (;;) {
     try {

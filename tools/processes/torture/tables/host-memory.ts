@@ -7,19 +7,19 @@ import type { TableWorker } from './table-worker.ts';
 import type { HostMemory } from './worker-messages.ts';
 
 const MIB = 1024 * 1024;
-/** For the code, and the buffers of connections. */
+/** The allowance for code and connection buffers. */
 const HOST_BYTES = 64 * MIB;
-/** What one replica may keep in earlier versions and in its log. */
+/** The allowance per replica, for old revisions and the log. */
 const REPLICA_BYTES = 128 * MIB;
 /** The store, a snapshot that is being written, and the overhead of both. */
 const BYTES_PER_LIVE_BYTE = 4;
-/** Together they are twice what a replica may keep. */
+/** The total size is twice the allowance of a replica. */
 const OVERWRITES = { count: 256, bytes: MIB } as const;
 
 export async function checkHostMemory(
   workers: readonly TableWorker[],
   clients: DataClients,
-  onViolation: (sentence: string) => void,
+  onViolation: (message: string) => void,
 ) {
   const measure = (worker: TableWorker) =>
     eventually(`measuring ${worker.name}`, () => worker.call<HostMemory>({ op: 'memory' }));
@@ -35,7 +35,7 @@ export async function checkHostMemory(
     const needs = `${name} needs ${inMiB(afterBytes)} for ${inMiB(dataBytes)} of data in ${replicas} replicas`;
     if (afterBytes > HOST_BYTES + BYTES_PER_LIVE_BYTE * dataBytes + replicas * REPLICA_BYTES)
       onViolation(`${needs}.`);
-    // The bound above is wide with many replicas, but the overwrites go to one of them.
+    // The bound above is loose with many replicas, but the overwrites go to one of them.
     else if (afterBytes > beforeBytes + REPLICA_BYTES)
       onViolation(
         `${needs}, and needed ${inMiB(beforeBytes)} before one value was overwritten ${OVERWRITES.count} times.`,

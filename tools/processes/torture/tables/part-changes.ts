@@ -1,27 +1,27 @@
-/** Begins a change of the parts every second, also while earlier ones are under way. */
+/** Starts a shard split, merge or move every second, even while earlier migrations are in progress. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import type { TableWorker } from './table-worker.ts';
-import type { PartChange } from './worker-messages.ts';
+import type { ShardChange } from './worker-messages.ts';
 
 const CHANGE_MS = 1000;
-const COPIES = 3;
-const REFUSED_MS = 20;
-/** On a busy machine, changes would otherwise pile up. */
-const MAX_UNDER_WAY = 6;
-/** The clients keep using new keys, so the parts would otherwise become more and more. */
-const MAX_PARTS = 12;
+const REPLICAS = 3;
+const RETRY_MS = 20;
+/** Without this limit, migrations would pile up on a busy machine. */
+const MAX_CONCURRENT = 6;
+/** The clients keep using new keys, so the number of shards would otherwise grow without bound. */
+const MAX_SHARDS = 12;
 
-export class PartChanges {
+export class ShardChanges {
   readonly counts = { split: 0, merge: 0, move: 0 };
-  /** The most that were under way at the same time. */
+  /** The maximum number of concurrent migrations. */
   most = 0;
-  /** The time that each has taken. */
+  /** The duration of each completed migration. */
   readonly tookMs: number[] = [];
   readonly #workers: readonly TableWorker[];
   readonly #random: SeededRandom;
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #inProgress = new Set<Promise<void>>();
   readonly #anyKey: () => string;
   #timer: NodeJS.Timeout | undefined;
 
@@ -38,31 +38,31 @@ export class PartChanges {
 
   start(): void {
     this.#timer = setInterval(() => {
-      if (this.#underWay.size >= MAX_UNDER_WAY) return;
-      const change = this.#changeAny().finally(() => this.#underWay.delete(change));
-      this.#underWay.add(change);
-      this.most = Math.max(this.most, this.#underWay.size);
+      if (this.#inProgress.size >= MAX_CONCURRENT) return;
+      const change = this.#changeAny().finally(() => this.#inProgress.delete(change));
+      this.#inProgress.add(change);
+      this.most = Math.max(this.most, this.#inProgress.size);
     }, CHANGE_MS);
   }
 
-  /** Resolves when the last change has ended. */
+  /** Resolves when the last migration has finished. */
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     this.#timer = undefined;
-    await Promise.all(this.#underWay);
+    await Promise.all(this.#inProgress);
   }
 
   /**
-   * Tries another change if a part begins at the key already and cannot be split there, and if the host does
-   * not run or has refused the change.
+   * Picks another migration if the key is already a shard boundary and cannot be split at, or if the host is
+   * down or rejects the request.
    */
   async #changeAny(): Promise<void> {
     const beginMs = performance.now();
-    for (; this.#timer !== undefined; await pause(REFUSED_MS)) {
+    for (; this.#timer !== undefined; await pause(RETRY_MS)) {
       const worker = this.#random.pick(this.#workers);
-      const parts = await worker.call<readonly string[]>({ op: 'parts' });
-      if (parts.kind !== 'ok') continue;
-      const change = this.#anyChange(parts.answer);
+      const shards = await worker.call<readonly string[]>({ op: 'parts' });
+      if (shards.kind !== 'ok') continue;
+      const change = this.#anyChange(shards.answer);
       const outcome = await worker.call<boolean>(change);
       if (outcome.kind === 'unknown') return;
       if (outcome.kind === 'refused' || !outcome.answer) continue;
@@ -72,15 +72,15 @@ export class PartChanges {
     }
   }
 
-  /** `parts` has the first key of each part. */
-  #anyChange(parts: readonly string[]): PartChange {
+  /** `shards` holds the first key of each shard. */
+  #anyChange(shards: readonly string[]): ShardChange {
     const op = this.#random.pick(['split', 'split', 'merge', 'move'] as const);
-    if (op === 'merge' || parts.length > MAX_PARTS)
-      return { op: 'merge', key: this.#random.pick(parts) || this.#anyKey() };
+    if (op === 'merge' || shards.length > MAX_SHARDS)
+      return { op: 'merge', key: this.#random.pick(shards) || this.#anyKey() };
     const key = this.#anyKey();
     if (op === 'split') return { op, key };
     const hosts = this.#workers.map(({ name }) => name);
-    while (hosts.length > COPIES) hosts.splice(this.#random.below(hosts.length), 1);
+    while (hosts.length > REPLICAS) hosts.splice(this.#random.below(hosts.length), 1);
     return { op, key, hosts };
   }
 }

@@ -1,12 +1,11 @@
-/** Finds parts that answer for the same places at the same moment. */
+/** Detects shards that own overlapping key ranges at the same time. */
 
 import type { SharedStore } from '../../../../runtime/shared/shared-store.ts';
 import { readState, stateIn } from '../../../../runtime/tables/part-state.ts';
 
 /**
- * The first place that two of the parts answer for, if there is one. Each part is read twice. A part that has
- * not changed between the readings had its places all the time, and the number of the handover in the state
- * never returns.
+ * Returns the first shard key that two shards own, or null. Each shard is read twice. Epochs never repeat, so
+ * a shard with the same epoch in both reads owned its range for the whole time in between.
  */
 export async function sharedPlace(stores: readonly SharedStore[]): Promise<string | null> {
   const read = () => Promise.all(stores.map(async (store) => stateIn(await store.read(readState))));

@@ -1,4 +1,4 @@
-/** A host of the table as the checking process sees it. It can be killed, stopped and started again. */
+/** A handle to a host process of the table, which can be killed, paused and restarted. */
 
 import { TABLE_WORKER } from '../../../build/built-program.ts';
 import type { Outcome } from '../gateway.ts';
@@ -9,23 +9,23 @@ import type { TableCall, TableReport, TableWorkerOptions } from './worker-messag
 
 export class TableWorker extends ProxiedProcess implements Store {
   readonly name: string;
-  readonly #onViolation: (sentence: string) => void;
+  readonly #onViolation: (message: string) => void;
   /** True while the table is open. */
   #isOpen = false;
   readonly #calls = new Map<number, (outcome: Outcome<unknown>) => void>();
   #lastId = 0;
 
-  constructor(options: TableWorkerOptions, proxyPorts: ProxyPorts, onViolation: (sentence: string) => void) {
+  constructor(options: TableWorkerOptions, proxyPorts: ProxyPorts, onViolation: (message: string) => void) {
     super({ path: TABLE_WORKER, options, proxyPorts });
     this.name = options.id;
     this.#onViolation = onViolation;
   }
 
-  /** Resolves when the table is open, or the process has ended. */
+  /** Resolves when the table is open, or the process has exited. */
   async start(): Promise<void> {
     const child = this.fork();
     child.once('exit', () => {
-      if (this.child === child) this.#onViolation(`${this.name} has ended by itself.`);
+      if (this.child === child) this.#onViolation(`${this.name} exited unexpectedly.`);
       this.#loseAll();
     });
     await new Promise<void>((resolve) => {
@@ -39,7 +39,7 @@ export class TableWorker extends ProxiedProcess implements Store {
     });
   }
 
-  /** Closes the host in order, and ends the process. */
+  /** Closes the host gracefully, and then kills the process. */
   async stop(): Promise<void> {
     const closed = this.call({ op: 'close' });
     this.#isOpen = false;
@@ -59,16 +59,16 @@ export class TableWorker extends ProxiedProcess implements Store {
     return this.call<readonly Entry[]>({ op: 'scan', range });
   }
 
-  /** The call is refused at once while the table is not open. */
-  async call<Answer>(call: TableCall): Promise<Outcome<Answer>> {
+  /** The call is rejected immediately while the table is not open. */
+  async call<Result>(call: TableCall): Promise<Outcome<Result>> {
     const { child } = this;
     if (!this.#isOpen || child === null || !child.connected)
       return { kind: 'refused', reason: 'the table is not open' };
     this.#lastId += 1;
     const id = this.#lastId;
     return await new Promise((resolve) => {
-      this.#calls.set(id, (outcome) => resolve(outcome as Outcome<Answer>));
-      // The answer of a process that is killed now is unknown.
+      this.#calls.set(id, (outcome) => resolve(outcome as Outcome<Result>));
+      // Ignore send errors: if the process is killed now, `#loseAll` reports an unknown outcome.
       child.send({ id, call }, () => {});
     });
   }

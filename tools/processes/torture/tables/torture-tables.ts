@@ -1,7 +1,7 @@
 /**
- * Four hosts have a table. Every second one of its parts is split, united or moved, while clients use it and
- * hosts are killed, stopped and cut off. The history of each key must be linearizable, whichever parts it
- * was in, and no two parts may answer for the same place.
+ * Four hosts serve a table. Every second a shard is split, merged or moved, while clients use the table and
+ * hosts are killed, paused and partitioned. The history of each key must be linearizable across migrations,
+ * and no two shards may own the same key.
  */
 
 import { mkdirSync } from 'node:fs';
@@ -13,13 +13,13 @@ import { Network } from '../network.ts';
 import { DataClients } from '../workload/data-clients.ts';
 import type { Guarantees } from '../workload/store.ts';
 import { checkHostMemory } from './host-memory.ts';
-import { PartChanges } from './part-changes.ts';
+import { ShardChanges } from './part-changes.ts';
 import { TableWorker } from './table-worker.ts';
 
 export interface TortureTablesOptions {
   /** For the data of the hosts. It is created if necessary. */
   readonly directory: string;
-  /** Faults continue after this time until a change of the shards has completed. */
+  /** Faults continue after this time until a migration has completed. */
   readonly forMs: number;
   /** As in DataClientsOptions. */
   readonly largeBytesPerSecond: number;
@@ -36,10 +36,10 @@ const CLIENTS = 12;
 const PAUSE_MS = 4000;
 const FAULT_MS = 3000;
 const CHECK_MS = 500;
-/** A step may repeat a call for PATIENCE_MS, and then reports a more precise reason itself. */
+/** A step may retry a call for PATIENCE_MS, and then reports a more precise reason itself. */
 const STEP_MS = 3 * PATIENCE_MS;
 
-/** The limits in the manual of tables. */
+/** The limits that the manual documents for tables. */
 const guarantees: Guarantees = {
   valueBytes: {
     accepted: 3_999_900,
@@ -68,10 +68,10 @@ class TablesRun {
   readonly #network: Network;
   readonly #workers: readonly TableWorker[];
   readonly #clients: DataClients;
-  readonly #changes: PartChanges;
+  readonly #changes: ShardChanges;
   readonly #faults = { kill: 0, close: 0, stop: 0, cut: 0 };
   readonly #violations: string[] = [];
-  #handovers = 0;
+  #migrations = 0;
   #memory: Awaited<ReturnType<typeof checkHostMemory>> | null = null;
   #isOver = false;
 
@@ -92,7 +92,7 @@ class TablesRun {
       random: random.fork('clients'),
       onViolation,
     });
-    this.#changes = new PartChanges(this.#workers, () => this.#clients.anyKey(), random.fork('changes'));
+    this.#changes = new ShardChanges(this.#workers, () => this.#clients.anyKey(), random.fork('changes'));
   }
 
   /** Ends after the first violation: with a host that has failed, later checks would only wait. */
@@ -106,13 +106,13 @@ class TablesRun {
     while (!isDone() && this.#violations.length === 0) await this.#injectFault();
     this.#isOver = true;
     const stopped = Promise.all([this.#clients.stop(), this.#changes.stop(), checking]);
-    await this.#step('Waiting for all calls and changes of parts', () => stopped);
+    await this.#step('Waiting for all calls and migrations', () => stopped);
     await this.#checkWithoutFaults();
     const { counts, most, tookMs } = this.#changes;
     return {
       data: this.#clients.counts,
       changes: { ...counts, most, tookMs: tookMs.toSorted((one, other) => one - other) },
-      handovers: this.#handovers,
+      handovers: this.#migrations,
       faults: this.#faults,
       memory: this.#memory,
       violations: [...this.#violations],
@@ -124,11 +124,11 @@ class TablesRun {
   }
 
   async #checkWithoutFaults(): Promise<void> {
-    await this.#step('Waiting for the last handovers', async () => {
-      this.#handovers = await eventually<number>('ending all handovers', async () => {
+    await this.#step('Waiting for the last migrations', async () => {
+      this.#migrations = await eventually<number>('finishing all migrations', async () => {
         const outcome = await this.#anyWorker().call<number>({ op: 'handovers' });
         return outcome.kind === 'ok' && outcome.answer === null
-          ? { kind: 'unknown', reason: 'some are under way' }
+          ? { kind: 'unknown', reason: 'some are in progress' }
           : outcome;
       });
     });
@@ -143,7 +143,10 @@ class TablesRun {
     await this.#step('Comparing all data after the restart', () => this.#clients.compareAll());
   }
 
-  /** Does nothing after a violation. A call of a table has no timeout here, so a step that hangs is one. */
+  /**
+   * Does nothing after a violation. Table calls have no timeout here, so a step that hangs is itself a
+   * violation.
+   */
   async #step(title: string, work: () => Promise<unknown>): Promise<void> {
     if (this.#violations.length > 0) return;
     this.#options.printProgress(`${title}.`);
@@ -159,15 +162,15 @@ class TablesRun {
     while (!this.#isOver) {
       const outcome = await this.#anyWorker().call<string | null>({ op: 'sharedPlace' });
       if (outcome.kind === 'ok' && outcome.answer !== null)
-        this.#violate(`Two parts answer for the place ${JSON.stringify(outcome.answer)}.`);
+        this.#violate(`Two shards own the shard key ${JSON.stringify(outcome.answer)}.`);
       await pause(CHECK_MS);
     }
   }
 
-  readonly #violate = (sentence: string): void => {
-    if (this.#violations.includes(sentence)) return;
-    this.#violations.push(sentence);
-    this.#options.printProgress(`VIOLATION: ${sentence}`);
+  readonly #violate = (message: string): void => {
+    if (this.#violations.includes(message)) return;
+    this.#violations.push(message);
+    this.#options.printProgress(`VIOLATION: ${message}`);
   };
 
   #onAll(act: (worker: TableWorker) => Promise<void>): Promise<unknown> {
@@ -184,7 +187,7 @@ class TablesRun {
     const worker = this.#anyWorker();
     const fault = random.pick(['kill', 'close', 'stop', 'stop', 'cut', 'cut'] as const);
     const forMs = FAULT_MS * random.fraction();
-    const title = `After ${this.#clients.counts.ok} calls and ${this.#changes.count} changes of parts: ${fault} ${worker.name}`;
+    const title = `After ${this.#clients.counts.ok} calls and ${this.#changes.count} migrations: ${fault} ${worker.name}`;
     await this.#step(title, async () => {
       this.#faults[fault] += 1;
       if (fault === 'kill') await worker.kill();

@@ -10,7 +10,7 @@ export interface TableWorkerOptions {
   readonly peers: Readonly<Record<string, string>>;
 }
 
-export type PartChange =
+export type ShardChange =
   | { readonly op: 'split' | 'merge'; readonly key: string }
   | { readonly op: 'move'; readonly key: string; readonly hosts: readonly string[] };
 
@@ -18,25 +18,25 @@ export type TableCall =
   | { readonly op: 'read'; readonly key: string }
   | { readonly op: 'change'; readonly change: Change }
   | { readonly op: 'scan'; readonly range: KeyRange }
-  | PartChange
-  /** The answer is the first key of each part. */
+  | ShardChange
+  /** Returns the first key of each shard. */
   | { readonly op: 'parts' }
-  /** The answer is a place that two parts answer for, or null. */
+  /** Returns a shard key that two shards own, or null. */
   | { readonly op: 'sharedPlace' }
-  /** The answer is the number of handovers that were begun, or null while some are under way. */
+  /** Returns the number of migrations started so far, or null while any is in progress. */
   | { readonly op: 'handovers' }
   | { readonly op: 'memory' }
-  /** Closes the host in order. */
+  /** Closes the host gracefully. */
   | { readonly op: 'close' };
 
-/** The answer to `memory`. */
+/** The response to `memory`. */
 export interface HostMemory {
   readonly liveBytes: number;
   /** The number of groups that the host has a replica of. */
   readonly replicas: number;
 }
 
-export interface TableOrder {
+export interface TableRequest {
   readonly id: number;
   readonly call: TableCall;
 }

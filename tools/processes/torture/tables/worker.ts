@@ -1,4 +1,4 @@
-/** A host with a table. It carries out the calls of the checking process. */
+/** The process of one host with a table. It executes the calls of the checking process. */
 
 import { InvalidOptionsError, RaftError } from '../../../../runtime/index.ts';
 import { openHost } from '../../../../runtime/node/hosts/open-host.ts';
@@ -10,16 +10,16 @@ import { measureMemory } from '../process-memory.ts';
 import { DELIMITER } from '../workload/registers.ts';
 import { type Change, type Entry, type Label, labelOf, valueWith } from '../workload/store.ts';
 import { sharedPlace } from './part-owners.ts';
-import type { TableCall, TableOrder, TableReport, TableWorkerOptions } from './worker-messages.ts';
+import type { TableCall, TableReport, TableRequest, TableWorkerOptions } from './worker-messages.ts';
 
 const { id, dataDir, peers }: TableWorkerOptions = JSON.parse(process.argv[2] ?? '');
 const report = (message: TableReport) => process.send?.(message);
 
 const NAME = 'registers';
-/** Small enough that the large values make parts split by themselves. */
-const PART_BYTES = 16 * 1024 * 1024;
+/** Small enough that the large values trigger automatic splits. */
+const SHARD_BYTES = 16 * 1024 * 1024;
 
-/** The checking process has ended, so this one must not remain. */
+/** Exit with the parent process, so that no orphan remains. */
 process.on('disconnect', () => process.exit());
 if (!process.connected) process.exit();
 
@@ -42,7 +42,7 @@ async function untilOpened() {
         splitBy: 'range',
         keepTogether: DELIMITER,
         copies: 3,
-        partBytes: PART_BYTES,
+        partBytes: SHARD_BYTES,
       });
     } catch (cause) {
       if (!(cause instanceof RaftError)) throw cause;
@@ -68,7 +68,7 @@ async function change({ keys, label, expected }: Change): Promise<boolean> {
   return true;
 }
 
-async function carryOut(call: TableCall): Promise<unknown> {
+async function execute(call: TableCall): Promise<unknown> {
   switch (call.op) {
     case 'read': {
       const value = await table.get(call.key);
@@ -102,15 +102,15 @@ async function carryOut(call: TableCall): Promise<unknown> {
   }
 }
 
-/** Any other error than a RaftError is a bug. */
+/** Any error other than a RaftError is a bug. */
 function outcomeOf(cause: unknown): Outcome<never> {
   if (!(cause instanceof RaftError)) throw cause;
   const isRefused = cause.outcome === 'refused' || cause instanceof InvalidOptionsError;
   return { kind: isRefused ? 'refused' : 'unknown', reason: `${cause}` };
 }
 
-process.on('message', async ({ id, call }: TableOrder) => {
-  const outcome = await carryOut(call).then((answer) => ({ kind: 'ok', answer }) as const, outcomeOf);
+process.on('message', async ({ id, call }: TableRequest) => {
+  const outcome = await execute(call).then((answer) => ({ kind: 'ok', answer }) as const, outcomeOf);
   report({ kind: 'done', id, outcome });
 });
 report({ kind: 'opened' });

@@ -32,13 +32,13 @@ export class WatchRun {
     this.#writer = new MultiKeyWriter({ ...options, random: random.fork('writer'), history });
   }
 
-  /** `compactions`: how often a watcher was so late that the store was compacted. */
+  /** `compactions` counts how often a watcher fell behind a compaction. */
   get counts() {
     const { callCount: calls, compactedCount: compactions } = this.#watchers;
     return { revisions: this.#history.comparedCount, calls, compactions };
   }
 
-  /** The cluster must work. */
+  /** The cluster must be available. */
   async start(): Promise<void> {
     this.#watchers.start((await this.#revision()) + 1);
     this.#writer.start();
@@ -51,16 +51,14 @@ export class WatchRun {
     this.#writer.start();
   }
 
-  /**
-   * Call it when all faults have ended and no other client writes. Returns a sentence for each violation.
-   */
+  /** Call it when all faults have ended and no other client writes. Returns a message for each violation. */
   async finish(): Promise<readonly string[]> {
     await this.#writer.stop();
     const late = await this.#watchers.finish(await this.#revision(), this.#options.progressMs);
     return [...this.#history.violations, ...late];
   }
 
-  /** The present revision of the store; 0 if no server tells it in time. */
+  /** The current revision of the store, or 0 if no server responds in time. */
   async #revision(): Promise<number> {
     const { endpoints, gateway, progressMs } = this.#options;
     for (const endMs = performance.now() + progressMs; performance.now() < endMs; await pause(POLL_MS)) {
@@ -76,9 +74,9 @@ export class WatchRun {
 const PREFIX = 'together/';
 const KEYS = ['a', 'b', 'c'].map((name) => PREFIX + name);
 /** In milliseconds, between two writes. */
-const MOST_PAUSE = 60;
+const MAX_PAUSE_MS = 60;
 const COMPACTION_CHANCE = 0.1;
-/** Only watchers that are late miss revisions because of a compaction. */
+/** Only lagging watchers miss revisions because of a compaction. */
 const KEPT_REVISIONS = 3;
 
 interface MultiKeyWriterOptions {
@@ -89,7 +87,8 @@ interface MultiKeyWriterOptions {
 }
 
 /**
- * Writes several keys at one revision, so that a watcher can receive a part of them. Also compacts the store.
+ * Writes several keys at one revision, to detect a watcher that receives only some of them. Also compacts the
+ * store.
  */
 class MultiKeyWriter {
   readonly #options: MultiKeyWriterOptions;
@@ -118,7 +117,7 @@ class MultiKeyWriter {
       const revision = random.chance(0.3) ? await this.#remove(endpoint) : await this.#put(endpoint);
       if (revision > KEPT_REVISIONS && random.chance(COMPACTION_CHANCE))
         await this.#compact(endpoint, revision - KEPT_REVISIONS);
-      await pause(random.below(MOST_PAUSE));
+      await pause(random.below(MAX_PAUSE_MS));
     }
   }
 

@@ -1,6 +1,6 @@
 /**
  * Checks what watchers of the whole store receive: every revision once, in order, with all its events in one
- * answer, and the same on every server.
+ * response, and the same on every server.
  */
 
 /** An event as the gateway sends it, with key and value decoded. */
@@ -11,7 +11,7 @@ export interface WatchedEvent {
   readonly value: string | null;
 }
 
-/** The beginning of a value is different in each put. */
+/** A prefix of this length identifies the put that wrote a value. */
 const COMPARED_LENGTH = 40;
 
 export class WatchedHistory {
@@ -32,7 +32,10 @@ export class WatchedHistory {
     this.#compacted = Math.max(this.#compacted, revision);
   }
 
-  /** Takes one answer. `next` is the first revision that the watcher has not received. Returns the new one. */
+  /**
+   * Checks one watch response. `next` is the first revision that the watcher has not received. Returns the
+   * new value of `next`.
+   */
   take(watcher: string, next: number, events: readonly WatchedEvent[]): number {
     let due = next;
     for (const group of byRevision(events)) {
@@ -65,8 +68,8 @@ export class WatchedHistory {
       this.#fail(`${reader} has for revision ${revision}: ${text}. Others have: ${known}.`);
   }
 
-  #fail(sentence: string): void {
-    this.violations.push(sentence);
+  #fail(message: string): void {
+    this.violations.push(message);
   }
 }
 
@@ -74,7 +77,7 @@ function textOf({ key, value }: WatchedEvent): string {
   return value === null ? `${key} deleted` : `${key} = ${value.slice(0, COMPARED_LENGTH)}`;
 }
 
-/** Groups neighbours with the same revision. */
+/** Groups consecutive events with the same revision. */
 function byRevision(events: readonly WatchedEvent[]): readonly (readonly WatchedEvent[])[] {
   const groups: WatchedEvent[][] = [];
   for (const event of events) {

@@ -1,4 +1,4 @@
-/** Clients that watch the whole store. They read slowly at times, and continue on other servers. */
+/** Clients that watch the whole store. They read slowly at times, and fail over to other servers. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
@@ -7,8 +7,8 @@ import type { WatchedEvent, WatchedHistory } from './watched-history.ts';
 
 const COUNT = 4;
 /** Shorter than the timeout of the gateway, after which a silent stream ends. */
-const MOST_SLOWNESS_MS = 500;
-const MOST_ABSENCE_MS = 4000;
+const MAX_READ_DELAY_MS = 500;
+const MAX_RECONNECT_DELAY_MS = 4000;
 const POLL_MS = 20;
 
 export interface WatchersOptions {
@@ -16,7 +16,7 @@ export interface WatchersOptions {
   readonly gateway: Gateway;
   readonly random: SeededRandom;
   readonly history: WatchedHistory;
-  /** An injected bug: the share of answers, from 0 to 1, that are lost. */
+  /** An injected bug: the fraction of responses, from 0 to 1, that are lost. */
   readonly lostShare: number;
 }
 
@@ -30,7 +30,7 @@ interface Watcher {
 export class Watchers {
   /** How often a watcher has connected to a server. */
   callCount = 0;
-  /** How often a watcher was late and the store was compacted. */
+  /** How often a watcher fell behind a compaction. */
   compactedCount = 0;
   readonly #options: WatchersOptions;
   readonly #watchers: readonly Watcher[];
@@ -51,28 +51,28 @@ export class Watchers {
   }
 
   /**
-   * Waits until all watchers have received everything up to a revision, and ends them. Returns a sentence for
+   * Waits until all watchers have received everything up to a revision, and ends them. Returns a message for
    * each one that takes too long.
    */
   async finish(revision: number, maxMs: number): Promise<readonly string[]> {
     const endMs = performance.now() + maxMs;
     const late = () => this.#watchers.filter(({ next }) => next <= revision);
     while (late().length > 0 && performance.now() < endMs) await pause(POLL_MS);
-    const sentences = late().map(
+    const messages = late().map(
       ({ name, next }) => `${name} did not receive revisions ${next} to ${revision} within ${maxMs} ms.`,
     );
     this.#end.abort();
     await this.#work;
-    return sentences;
+    return messages;
   }
 
   async #run(watcher: Watcher): Promise<void> {
     const { signal } = this.#end;
     while (!signal.aborted) {
-      // The server may have ended, or may not answer: the watcher continues on another one.
+      // The server may be down or unresponsive. The watcher then resumes on another one.
       await this.#watch(watcher).catch(() => undefined);
-      const absenceMs = watcher.random.below(watcher.random.chance(0.1) ? MOST_ABSENCE_MS : POLL_MS);
-      await pause(absenceMs, undefined, { signal }).catch(() => undefined);
+      const delayMs = watcher.random.below(watcher.random.chance(0.1) ? MAX_RECONNECT_DELAY_MS : POLL_MS);
+      await pause(delayMs, undefined, { signal }).catch(() => undefined);
     }
   }
 
@@ -82,14 +82,14 @@ export class Watchers {
     const { random, name } = watcher;
     const { signal } = this.#end;
     const create_request = { key: ALL_KEYS, range_end: ALL_KEYS, start_revision: `${watcher.next}` };
-    const answers = gateway.stream<WatchAnswer>(
+    const responses = gateway.stream<WatchResponse>(
       random.pick(endpoints),
       'watch',
       { create_request },
       { signal },
     );
     this.callCount += 1;
-    for await (const { compact_revision = 0, events = [] } of answers) {
+    for await (const { compact_revision = 0, events = [] } of responses) {
       if (Number(compact_revision) > 0) {
         this.compactedCount += 1;
         watcher.next = history.skip(name, watcher.next, Number(compact_revision));
@@ -97,18 +97,18 @@ export class Watchers {
       }
       if (!random.chance(lostShare)) watcher.next = history.take(name, watcher.next, events.map(eventOf));
       if (random.chance(0.01)) return;
-      if (random.chance(0.02)) await pause(random.below(MOST_SLOWNESS_MS));
+      if (random.chance(0.02)) await pause(random.below(MAX_READ_DELAY_MS));
     }
   }
 }
 
 /** A zero byte, in base64: as key and range end it stands for all keys. */
 const ALL_KEYS = 'AA==';
-/** The history keeps the beginning of each value, and a slice of a string would keep all of it in memory. */
+/** Decode only a prefix. The history keeps a slice of each value, and a slice retains the whole string. */
 const DECODED_LENGTH = 64;
 
 /** The fields that are used here. The gateway leaves out empty fields. */
-interface WatchAnswer {
+interface WatchResponse {
   /** The first revision that can be watched, if the watcher was canceled because of a compaction. */
   readonly compact_revision?: string;
   readonly events?: readonly GatewayEvent[];

@@ -1,5 +1,5 @@
 /**
- * Clients with awkward keys, multi-key changes, scans, and values of all sizes. They work with tables and
+ * Clients with edge-case keys, multi-key changes, scans, and values of all sizes. They work with tables and
  * with etcd's API.
  */
 
@@ -19,10 +19,10 @@ export interface DataClientsOptions {
   /** The average rate of the client with large values. 0: there is no such client. */
   readonly largeBytesPerSecond: number;
   readonly random: SeededRandom;
-  readonly onViolation: (sentence: string) => void;
+  readonly onViolation: (message: string) => void;
 }
 
-/** The clients then use other keys, because a long history takes too long to judge. */
+/** After each round the clients switch to new keys, because a long history takes too long to check. */
 const ROUND_MS = 60_000;
 /** The longest pause between two calls of a client, which leaves time for the servers. */
 const PAUSE_MS = 100;
@@ -78,7 +78,8 @@ export class DataClients {
   }
 
   /**
-   * Without faults, each store must accept calls at the limits, and refuse those past them with the limit.
+   * Without faults, each store must accept calls at the limits, and reject those past them with an error that
+   * names the limit.
    */
   async checkLimits(): Promise<void> {
     const { stores, guarantees, largeBytesPerSecond } = this.#options;
@@ -92,16 +93,16 @@ export class DataClients {
           return isRight ? { kind: 'ok', answer: null } : outcome;
         });
       if (largeBytesPerSecond > 0)
-        await this.#insist(store, burst[0] as Register, guarantees.valueBytes.accepted);
+        await this.#writeEventually(store, burst[0] as Register, guarantees.valueBytes.accepted);
     }
     for (const register of usual.filter(staysTogether))
-      await this.#insist(this.#random.pick(stores), register, 1);
+      await this.#writeEventually(this.#random.pick(stores), register, 1);
   }
 
   /** Without faults, overwrites one key with values of this size. */
   async overwrite(times: number, bytes: number): Promise<void> {
     for (let done = 0; done < times; done += 1)
-      await this.#insist(this.#anyStore(), this.#registers.burst[1] as Register, bytes);
+      await this.#writeEventually(this.#anyStore(), this.#registers.burst[1] as Register, bytes);
   }
 
   /** Without faults, reads all data through each store, and compares it with the history. */
@@ -160,7 +161,7 @@ export class DataClients {
     this.#nextLargeMs = beganMs + (1000 * bytes) / this.#options.largeBytesPerSecond;
   }
 
-  /** Resolves with the bytes that the calls cost. Those that are only read or refused count in part. */
+  /** Returns the cost of the calls in bytes. Bytes that are only read or rejected count at a discount. */
   async #anyLargeCalls(store: Store): Promise<number> {
     const random = this.#random;
     const { accepted, refused } = this.#options.guarantees.valueBytes;
@@ -193,7 +194,7 @@ export class DataClients {
     }
   }
 
-  /** The keys are in no register, so a scan reports them if such a change takes effect. */
+  /** These keys belong to no register, so a scan reports them if such a change takes effect. */
   #pastLimits(): readonly (readonly [Limit, Change])[] {
     const { valueBytes, keysPerChange, keyBytes } = this.#options.guarantees;
     const name = `${this.#round}/past`;
@@ -217,13 +218,13 @@ export class DataClients {
     return outcome;
   }
 
-  #insist(store: Store, register: Register, bytes: number): Promise<unknown> {
+  #writeEventually(store: Store, register: Register, bytes: number): Promise<unknown> {
     const what = `writing ${bytes} bytes to ${JSON.stringify(register.slice(0, 4))} at ${store.name}`;
     return eventually(what, () => this.#change(store, register, this.#label(bytes)));
   }
 
   async #change(store: Store, register: Register, label: Label, condition: Pick<Change, 'expected'> = {}) {
-    // A table finds the shard by one of the keys, so each of them comes first at times.
+    // A table routes a change by one of its keys, so rotate them to let each come first sometimes.
     const first = this.#random.below(register.length);
     const keys = [...register.slice(first), ...register.slice(0, first)];
     const outcome = await this.#history.change(store, { keys, label, ...condition });
@@ -237,8 +238,8 @@ export class DataClients {
   }
 
   /** Every order of magnitude is equally likely. */
-  #anySize(most: number): number {
-    return Math.floor(most ** this.#random.fraction());
+  #anySize(max: number): number {
+    return Math.floor(max ** this.#random.fraction());
   }
 
   #anyStore(): Store {

@@ -1,4 +1,4 @@
-/** A server with etcd's API, as a store. */
+/** Adapts a server with the etcd API to the `Store` interface. */
 
 import { type Gateway, mapped } from '../gateway.ts';
 import { type Entry, type Guarantees, labelOf, type Store, valueWith } from './store.ts';

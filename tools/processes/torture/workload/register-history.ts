@@ -1,4 +1,4 @@
-/** Reads, writes and scans registers, and checks the answers. */
+/** Reads, writes and scans registers, and checks the responses. */
 
 import { casRegister } from '../../../judge/models/register.ts';
 import { UNKNOWN } from '../../../judge/operation.ts';
@@ -11,14 +11,14 @@ const JUDGE_MS = 30_000;
 
 export class RegisterHistory {
   readonly counts = { ok: 0, unknown: 0, refused: 0, scans: 0, undecided: 0 };
-  /** The value that each register was last seen with. It may be outdated. */
+  /** The value that each register was last seen with. It may be stale. */
   readonly latest = new Map<Register, Label>();
   readonly #byKey = new Map<string, Register>();
   readonly #hasAtomicScans: boolean;
-  readonly #onViolation: (sentence: string) => void;
+  readonly #onViolation: (message: string) => void;
   #history = new History(casRegister());
 
-  constructor(hasAtomicScans: boolean, onViolation: (sentence: string) => void) {
+  constructor(hasAtomicScans: boolean, onViolation: (message: string) => void) {
     this.#hasAtomicScans = hasAtomicScans;
     this.#onViolation = onViolation;
   }
@@ -31,9 +31,9 @@ export class RegisterHistory {
   async read(store: Store, key: string): Promise<Outcome<Label>> {
     const [name] = this.#byKey.get(key) as Register;
     const client = `${store.name} get ${JSON.stringify(key)}`;
-    const ask = () => store.read(key);
+    const send = () => store.read(key);
     return this.#counted(
-      await this.#history.record(client, { op: 'read', key: name }, ask, (value) => ({ value })),
+      await this.#history.record(client, { op: 'read', key: name }, send, (value) => ({ value })),
     );
   }
 
@@ -46,13 +46,13 @@ export class RegisterHistory {
       expected === undefined
         ? ({ op: 'write', key, value: label } as const)
         : ({ op: 'cas', key, from: expected, to: label } as const);
-    const ask = () => store.change(change);
-    const outcome = await this.#history.record(store.name, input, ask, (succeeded) => ({ succeeded }));
+    const send = () => store.change(change);
+    const outcome = await this.#history.record(store.name, input, send, (succeeded) => ({ succeeded }));
     if (outcome.kind === 'ok' && outcome.answer) this.latest.set(register, label);
     return this.#counted(outcome);
   }
 
-  /** A scan counts as a read of every key in its range, also of those that it does not return. */
+  /** A scan counts as a read of every key in its range, including those that it does not return. */
   async scan(store: Store, range: KeyRange): Promise<Outcome<readonly Entry[]>> {
     const call = performance.now();
     const outcome = await store.scan(range);
@@ -119,7 +119,7 @@ export class RegisterHistory {
     }
   }
 
-  #counted<Answer>(outcome: Outcome<Answer>): Outcome<Answer> {
+  #counted<Result>(outcome: Outcome<Result>): Outcome<Result> {
     this.counts[outcome.kind] += 1;
     return outcome;
   }

@@ -9,12 +9,12 @@ import type { Guarantees } from './store.ts';
  */
 export type Register = readonly [string, ...string[]];
 
-/** A table keeps keys together that are equal before it. */
+/** Keys with the same prefix before this delimiter stay in one shard. */
 export const DELIMITER = ':';
 
 /**
- * Prefixes of each other, followed by characters before and after the delimiter. The last two have another
- * order in UTF-8 than in JavaScript's strings.
+ * Names that are prefixes of each other, continued by characters that sort before and after the delimiter.
+ * The last two sort differently in UTF-8 than in JavaScript's UTF-16.
  */
 const NAMES = ['user', 'user1', 'user1!', 'user10', 'user1;', 'üser', '\uffee', '😀'];
 const ENDINGS = ['', ':', ':\0', ':cart', ':cart:ü'];
@@ -23,7 +23,7 @@ const LONG_KEY_BYTES = 1024;
 
 export function registersOf(round: number, limits: Guarantees, random: SeededRandom) {
   const prefix = `${round}/`;
-  const awkward = NAMES.flatMap((name): Register[] => {
+  const edgeCases = NAMES.flatMap((name): Register[] => {
     const keys = ENDINGS.map((ending) => prefix + name + ending);
     const [alone] = keys.splice(random.below(keys.length), 1);
     return [[alone as string], keys as unknown as Register];
@@ -31,8 +31,10 @@ export function registersOf(round: number, limits: Guarantees, random: SeededRan
   const longest: Register = [`${prefix}long`.padEnd(limits.keyBytes?.accepted ?? LONG_KEY_BYTES, '-')];
   const widest = numberedKeys(`${prefix}wide`, limits.keysPerChange.accepted);
   return {
-    usual: [...awkward, longest, widest],
-    /** They are in one shard, and before the usual keys, so that scans between those stay small. */
+    usual: [...edgeCases, longest, widest],
+    /**
+     * These keys are in one shard, and sort before the usual keys, so that scans between those stay small.
+     */
     burst: numberedKeys(`${prefix}burst`, BURST_KEYS).map((key): Register => [key]),
   };
 }
@@ -45,6 +47,6 @@ export function numberedKeys(name: string, count: number): Register {
   return Array.from({ length: count }, (_, at) => `${name}${DELIMITER}${at}`) as unknown as Register;
 }
 
-/** The order of keys is that of their bytes in UTF-8. */
+/** Compares keys by their UTF-8 bytes. */
 export const compareKeys = (one: string, other: string): number =>
   Buffer.compare(Buffer.from(one), Buffer.from(other));

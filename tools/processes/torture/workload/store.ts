@@ -1,4 +1,4 @@
-/** What the clients in this folder need of a server or host. They use labels in place of values. */
+/** The interface through which these clients use a server or a host. Short labels stand in for the values. */
 
 import type { Outcome } from '../gateway.ts';
 
@@ -6,7 +6,7 @@ import type { Outcome } from '../gateway.ts';
 export type Label = string | null;
 
 export interface Change {
-  /** All get the same value, or none does. */
+  /** All keys are set to the same value, atomically. */
   readonly keys: readonly string[];
   readonly label: Label;
   /** If present, the change takes effect only if the last key has this value. */
@@ -24,12 +24,12 @@ export type Entry = readonly [key: string, label: string];
 export interface Store {
   readonly name: string;
   read(key: string): Promise<Outcome<Label>>;
-  /** The answer is false if the key did not have the expected value. */
+  /** Returns false if the key did not have the expected value. */
   change(change: Change): Promise<Outcome<boolean>>;
   scan(range: KeyRange): Promise<Outcome<readonly Entry[]>>;
 }
 
-/** Up to `accepted`, a call must succeed. From `refused` on, it must be refused with this error. */
+/** Up to `accepted`, a call must succeed. From `refused` on, it must be rejected with this error. */
 export interface Limit {
   readonly accepted: number;
   readonly refused: number;
@@ -38,14 +38,14 @@ export interface Limit {
 
 export interface Guarantees {
   /**
-   * For the value of one key. The limit is that of the whole request, so both outcomes are right just below
-   * it.
+   * The size limit for one value. The actual limit applies to the whole request, so either outcome is valid
+   * just below it.
    */
   readonly valueBytes: Limit;
   readonly keysPerChange: Limit;
   /** Absent if only the size of the request limits a key. */
   readonly keyBytes?: Limit;
-  /** True if a scan reads all keys at one moment. */
+  /** True if a scan reads all keys atomically. */
   readonly hasAtomicScans: boolean;
 }
 
@@ -54,7 +54,7 @@ export const sizeOf = (label: Label): number => Number(label?.split('/')[1] ?? 0
 /** The label is repeated, so that bytes of another value, or at another offset, are noticed. */
 export const valueWith = (label: string): string => `${label} `.padEnd(sizeOf(label), `${label} `);
 
-/** A damaged value gets a label that no client has written. */
+/** A corrupt value gets a label that no client has written. */
 export function labelOf(value: string): string {
   // A slice of the value would keep all of it in memory.
   const [label = ''] = Buffer.from(value.slice(0, 40)).toString().split(' ');

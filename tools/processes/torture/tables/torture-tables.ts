@@ -13,7 +13,7 @@ import { Network } from '../network.ts';
 import { DataClients } from '../workload/data-clients.ts';
 import type { Guarantees } from '../workload/store.ts';
 import { checkHostMemory } from './host-memory.ts';
-import { ShardChanges } from './part-changes.ts';
+import { ShardChanges } from './shard-changes.ts';
 import { TableWorker } from './table-worker.ts';
 
 export interface TortureTablesOptions {

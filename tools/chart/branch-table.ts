@@ -1,4 +1,4 @@
-/** The transitions of a compiled chart, with their numbers in the generated table of branches. */
+/** Maps the XState transitions of a chart to their numbers in the generated branch table. */
 
 import type {
   AnyMachineSnapshot,
@@ -12,7 +12,7 @@ import { timerOf } from './chart-oracle.ts';
 import { addressOf } from './child-and-timer-names.ts';
 import { type Guard, guardText, readGuard } from './guard.ts';
 
-/** A transition of XState, with its number in the generated table. */
+/** An XState transition, with its number in the generated table. */
 export interface ChartBranch extends Pick<Branch, 'number' | 'state' | 'on'> {
   /** The position among the branches of this state for this event, from 0. XState tries them in order. */
   readonly position: number;
@@ -28,11 +28,11 @@ export class BranchTable {
   readonly #numbers: ReadonlyMap<AnyTransitionDefinition, number>;
   /** By state and event. */
   readonly #lists: ReadonlyMap<string, readonly ChartBranch[]>;
-  /** The branches of a node of a machine for each type of event that was asked for. */
-  readonly #asked = new WeakMap<AnyStateNode, Map<string, readonly ChartBranch[]>>();
+  /** Caches the branches of each state node, by event type. */
+  readonly #cache = new WeakMap<AnyStateNode, Map<string, readonly ChartBranch[]>>();
   readonly #children: ReadonlyMap<string, BranchTable>;
 
-  /** `children` has the tables of the child charts, by the name of one child, such as 'follower'. */
+  /** `children` holds the tables of the child charts, by child name, such as 'follower'. */
   constructor(
     machine: AnyStateMachine,
     rows: readonly Branch[],
@@ -57,14 +57,14 @@ export class BranchTable {
     return -1;
   };
 
-  /** The table of a kind of child charts. Undefined if the machine has no such children. */
+  /** The table of the child chart with this name, or undefined if the machine has none. */
   child(name: string): BranchTable | undefined {
     return this.#children.get(name);
   }
 
   /**
-   * The title of the branch in a `took` order. `given` is the number of the branch; for a child chart, the
-   * name of the child and its id come first.
+   * The title of the branch that a `took` call reports. `given` holds the branch number, preceded for a child
+   * chart by the child's name and id.
    */
   titleOfOrder(given: readonly unknown[]): string {
     if (given.length === 1) return this.titleOf(given[0] as number);
@@ -73,8 +73,8 @@ export class BranchTable {
   }
 
   /**
-   * The branches that XState tries for an event, in order: first those of the active state, then of its
-   * parents. For null, those without an event.
+   * The branches that XState tries for an event, in order: those of the active state, then those of its
+   * ancestors. A null event selects the eventless branches.
    */
   candidates(snapshot: AnyMachineSnapshot, event: EventObject | null): readonly ChartBranch[] {
     const branches: ChartBranch[] = [];
@@ -84,15 +84,15 @@ export class BranchTable {
   }
 
   #branchesOf(node: AnyStateNode, type: string): readonly ChartBranch[] {
-    const known = this.#asked.get(node)?.get(type);
+    const known = this.#cache.get(node)?.get(type);
     if (known !== undefined) return known;
     const branches = this.#findBranches(node, type);
-    this.#asked.set(node, (this.#asked.get(node) ?? new Map()).set(type, branches));
+    this.#cache.set(node, (this.#cache.get(node) ?? new Map()).set(type, branches));
     return branches;
   }
 
   #findBranches(node: AnyStateNode, type: string): readonly ChartBranch[] {
-    // Nested states may wait for timers of the same name. Only the one that expired is relevant.
+    // Nested states may have timers with the same name. Only the one that fired is relevant.
     if (timerOf(type) !== undefined && !node.transitions.has(type)) return [];
     return this.#lists.get(keyOf(node.path.join('.'), triggerOf(type))) ?? [];
   }
@@ -107,9 +107,9 @@ export class BranchTable {
     const { state, on, position, guard } = branch;
     const name = state === '' ? this.machine.id : state;
     const list = on.startsWith('after ') ? `after.${on.slice('after '.length)}` : `on.${on}`;
-    const place = [name, on === 'always' ? on : list].join('.');
+    const location = [name, on === 'always' ? on : list].join('.');
     const guarded = guard === undefined ? '' : ` [${guardText(guard)}]`;
-    return `${name} × ${on}${guarded} (${this.machine.id} chart: ${place}[${position}])`;
+    return `${name} × ${on}${guarded} (${this.machine.id} chart: ${location}[${position}])`;
   }
 }
 
@@ -143,7 +143,7 @@ const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
   ...Object.values(node.states).flatMap(nodesOf),
 ];
 
-/** The name that the generated table gives to the type of an event; '' stands for no event. */
+/** The name of an event type in the generated table. The empty type stands for an eventless transition. */
 export function triggerOf(type: string): string {
   const timer = timerOf(type);
   if (timer !== undefined) return `after ${timer}`;

@@ -1,6 +1,6 @@
 /**
- * Runs a chart in XState and records the orders of each step. Tests and tools compare them with the orders of
- * the generated code.
+ * Runs a chart in XState and records the effect calls of each step. Tests and tools use them as the expected
+ * output of the generated code.
  */
 
 import {
@@ -16,7 +16,7 @@ import { roleOfValue } from '../../spec/machines/role-path.ts';
 import type { Order } from './order.ts';
 import { limitMicrosteps, recordingScope } from './xstate-scope.ts';
 
-/** The snapshot of a machine after a step, and the orders of this step. */
+/** The snapshot of a machine after a step, and the effect calls that the step made. */
 export interface ChartStep {
   readonly snapshot: AnyMachineSnapshot;
   readonly trace: readonly Order[];
@@ -36,7 +36,7 @@ export class ChartOracle {
   #trace: Order[] = [];
   /** The snapshot before the current microstep. Undefined during the boot, which is not observed. */
   #before: AnyMachineSnapshot | undefined;
-  /** The position in the trace of the first order of the current microstep. */
+  /** The index in the trace at which the current microstep begins. */
   #microstepStart = 0;
 
   constructor(
@@ -62,7 +62,7 @@ export class ChartOracle {
     return this.#record(entryOrders, () => this.machine.getInitialSnapshot(this.#scope, input));
   }
 
-  /** A machine in a final state ignores every event, as an actor does. `transition` alone would handle it. */
+  /** Like an XState actor, ignores all events in a final state. `transition` itself would handle them. */
   step(snapshot: AnyMachineSnapshot, event: EventObject): ChartStep {
     if (snapshot.status !== 'active') return { snapshot, trace: [] };
     this.#before = snapshot;
@@ -77,7 +77,7 @@ export class ChartOracle {
     return { snapshot, trace: this.#trace };
   }
 
-  /** XState reports a microstep after its actions, so its branch is inserted before their orders. */
+  /** XState reports a microstep after its actions, so its branches are inserted before their effect calls. */
   #inspect(inspected: InspectionEvent): void {
     if (inspected.type !== '@xstate.microstep') return;
     const { event, _transitions: transitions } = inspected;
@@ -91,7 +91,7 @@ export class ChartOracle {
     if (this.#before.status === 'active') this.#observe(this.#before, null);
   }
 
-  /** A child chart reports a branch as a transition of XState. Replaces the transition by its number. */
+  /** A child chart reports a branch as an XState transition. Replaces it with the branch number. */
   #numbered({ type, given }: Order): Order {
     if (type !== 'took') return { type, given };
     const [child, id, transition] = given;
@@ -118,7 +118,7 @@ export function timerOf(type: string): string | undefined {
   return type.startsWith('xstate.after.') ? type.split('.')[2] : undefined;
 }
 
-/** The event of a timer that an active state has started. XState names it after that state. */
+/** The event that fires this timer, or null if no active state has it. XState names it after the state. */
 export function timeoutIn(snapshot: AnyMachineSnapshot, timer: string): EventObject | null {
   const types = snapshot._nodes.flatMap((node) => [...node.transitions.keys()]);
   const type = types.find((each) => timerOf(each) === timer);

@@ -6,14 +6,14 @@ export function addressOf(child: string, id: string, server?: string): string {
 }
 
 /**
- * 'electionTimeout' for a timer of the server, 'probeRetry/n2' for a timer of a child chart. `given` are the
- * arguments of `startTimer`.
+ * 'electionTimeout' for a timer of the server, 'probeRetry/n2' for a timer of a child chart. `given` holds
+ * the arguments of `startTimer`.
  */
 export function timerKey(given: readonly unknown[]): string {
   return given.join('/');
 }
 
-/** The key of the timer that has expired with this event. Undefined if the event is no timeout. */
+/** The key of the timer that fired this event, or undefined if the event is not a timeout. */
 export function timerKeyOf(event: { readonly type: string }): string | undefined {
   const { timer, id } = event as { readonly timer?: string; readonly id?: string };
   if (!event.type.endsWith('Timeout') || timer === undefined) return undefined;

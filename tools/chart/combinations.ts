@@ -1,20 +1,20 @@
-/** Chooses a few of all combinations of values. */
+/** Pairwise (all-pairs) selection of test inputs. */
 
-/** Lists whose combinations are tried one by one have at most this many. */
-const mostCombinations = 8192;
+/** The maximum number of combinations that are enumerated. */
+const maxCombinations = 8192;
 
-/** Up to this number, all combinations are given. */
+/** Up to this many combinations, all are returned. */
 const fewCombinations = 32;
 
-/** One value of each list, by its place in the list. */
-type Places = readonly number[];
+/** A combination, as one index into each list. */
+type Indexes = readonly number[];
 
 /**
- * Gives combinations with one value of each list: all of them if there are few. Otherwise every two values of
- * different lists occur together in at least one of them, if a combination with both is allowed.
+ * Returns combinations of one value from each list: all of them if there are few. Otherwise every pair of
+ * values from different lists occurs in at least one combination, provided that an allowed one contains it.
  *
- * Where there are too many combinations to try, the shortest lists first keep their first value. Their other
- * values are then tried in the chosen combinations. So no list loses a value, however many lists there are.
+ * If there are too many combinations to enumerate, the shortest lists are pinned to their first value. Their
+ * other values are then substituted into the chosen combinations, so every value is still covered.
  */
 export function pairwise<Value>(
   lists: readonly (readonly Value[])[],
@@ -24,74 +24,74 @@ export function pairwise<Value>(
   const isFew = productOf(lengths) <= fewCombinations;
   const tried = withFewCombinations(lengths);
   const seen = new Set<number>();
-  const chosen: Places[] = [];
-  const valuesAt = (places: Places) => places.map((place, list) => lists[list]?.[place] as Value);
+  const chosen: Indexes[] = [];
+  const valuesAt = (indexes: Indexes) => indexes.map((index, list) => lists[list]?.[index] as Value);
 
-  /** True if the combination is one of the chosen now. */
-  function choose(places: Places): boolean {
-    if (!isFew && !hasOtherPair(places, seen)) return false;
-    if (!isAllowed(valuesAt(places))) return false;
-    for (const pair of pairsOf(places)) seen.add(pair);
-    chosen.push(places);
+  /** Returns true if the combination was added to `chosen`. */
+  function choose(indexes: Indexes): boolean {
+    if (!isFew && !hasOtherPair(indexes, seen)) return false;
+    if (!isAllowed(valuesAt(indexes))) return false;
+    for (const pair of pairsOf(indexes)) seen.add(pair);
+    chosen.push(indexes);
     return true;
   }
 
-  for (const places of combinationsOf(tried)) choose(places);
+  for (const indexes of combinationsOf(tried)) choose(indexes);
   for (const [list, length] of lengths.entries()) {
-    for (let place = tried[list] ?? 0; place < length; place += 1) {
-      const added = chosen.slice().filter((places) => choose(places.with(list, place)));
+    for (let index = tried[list] ?? 0; index < length; index += 1) {
+      const added = chosen.slice().filter((indexes) => choose(indexes.with(list, index)));
       if (added.length > 0) continue;
-      // This value needs other values beside it than the first one does.
-      for (const places of combinationsOf(tried)) choose(places.with(list, place));
+      // None of the chosen combinations accepts this value, so search all of them.
+      for (const indexes of combinationsOf(tried)) choose(indexes.with(list, index));
     }
   }
   return chosen.map(valuesAt);
 }
 
-/** The same lengths, but 1 for the shortest lists, until there are few enough combinations. */
+/** Reduces the shortest lengths to 1 until the combinations can be enumerated. */
 function withFewCombinations(lengths: readonly number[]): readonly number[] {
   const tried = lengths.slice();
-  while (productOf(tried) > mostCombinations) {
+  while (productOf(tried) > maxCombinations) {
     const shortest = Math.min(...tried.filter((length) => length > 1));
     tried[tried.lastIndexOf(shortest)] = 1;
   }
   return tried;
 }
 
-/** All combinations. Neighbours differ in many values, so the first few of them have most pairs. */
-function* combinationsOf(lengths: readonly number[]): Iterable<Places> {
+/** Enumerates all combinations. Consecutive ones differ in many values, so the first few cover most pairs. */
+function* combinationsOf(lengths: readonly number[]): Iterable<Indexes> {
   const count = productOf(lengths);
   const stride = strideFor(count);
   for (let step = 0, number = 0; step < count; step += 1, number = (number + stride) % count)
-    yield placesOf(number, lengths);
+    yield indexesOf(number, lengths);
 }
 
-function hasOtherPair(places: Places, seen: ReadonlySet<number>): boolean {
-  for (const pair of pairsOf(places)) if (!seen.has(pair)) return true;
+function hasOtherPair(indexes: Indexes, seen: ReadonlySet<number>): boolean {
+  for (const pair of pairsOf(indexes)) if (!seen.has(pair)) return true;
   return false;
 }
 
-/** A different number for each pair of values. There are fewer than 1,000 lists. */
-function* pairsOf(places: Places): Iterable<number> {
-  for (const [list, place] of places.entries()) {
+/** Encodes each pair of values as a unique number. Assumes fewer than 1,000 lists. */
+function* pairsOf(indexes: Indexes): Iterable<number> {
+  for (const [list, index] of indexes.entries()) {
     for (let other = 0; other < list; other += 1)
-      yield ((list * mostCombinations + place) * 1000 + other) * mostCombinations + (places[other] ?? 0);
+      yield ((list * maxCombinations + index) * 1000 + other) * maxCombinations + (indexes[other] ?? 0);
   }
 }
 
 const productOf = (lengths: readonly number[]) => lengths.reduce((product, length) => product * length, 1);
 
-/** The combination with this number. */
-function placesOf(number: number, lengths: readonly number[]): Places {
+/** Decodes a mixed-radix number into a combination. */
+function indexesOf(number: number, lengths: readonly number[]): Indexes {
   let rest = number;
   return lengths.map((length) => {
-    const place = rest % length;
+    const index = rest % length;
     rest = Math.floor(rest / length);
-    return place;
+    return index;
   });
 }
 
-/** About 0.38 of the count, without a common divisor, so that the steps reach every number. */
+/** About 0.38 of the count, and coprime to it, so that the stride visits every number. */
 function strideFor(count: number): number {
   let stride = Math.max(1, Math.round(count * 0.382));
   while (greatestCommonDivisor(stride, count) !== 1) stride += 1;

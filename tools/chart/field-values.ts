@@ -1,4 +1,4 @@
-/** A few values for a field of an event, relative to the state of the server that handles the event. */
+/** Sample values for the fields of an event, chosen relative to the state of the receiving server. */
 
 import type { Fields, FieldType } from '../../generated/event-fields.ts';
 import {
@@ -13,7 +13,7 @@ import {
 } from '../../generated/vocabulary.ts';
 import { pairwise } from './combinations.ts';
 
-export interface Surroundings {
+export interface SampleContext {
   /** The server that handles the event. */
   readonly state: Readonly<ServerState>;
   /** All servers of the cluster. */
@@ -24,40 +24,40 @@ export interface Surroundings {
   readonly mayContradict: boolean;
 }
 
-/** No tool gives this number to a request of its own. */
+/** A request token that no tool uses for its own requests. */
 const unusedToken = 1_000_000;
 
 /** The most important values come first, because `pairwise` may leave out the last ones. */
-export function valuesOf(name: string, type: FieldType, around: Surroundings): readonly unknown[] {
-  const known = knownValue(name, type, around);
-  if (known !== undefined && !around.mayContradict) return [known];
-  const others = typicalValues(name, type, around);
+export function valuesOf(name: string, type: FieldType, context: SampleContext): readonly unknown[] {
+  const known = knownValue(name, type, context);
+  if (known !== undefined && !context.mayContradict) return [known];
+  const others = typicalValues(name, type, context);
   return known === undefined ? others : [...new Set([known, ...others])];
 }
 
-/** The objects with these fields, for a few combinations of their values. */
+/** Builds objects with these fields, from pairwise combinations of their sample values. */
 export function objectsWith(
   fields: Fields,
-  around: Surroundings,
+  context: SampleContext,
   isAllowed: (object: object) => boolean = () => true,
 ): readonly object[] {
   const names = Object.keys(fields);
   const objectOf = (values: readonly unknown[]) => {
     const object: Record<string, unknown> = {};
-    for (const [place, value] of values.entries())
-      if (value !== undefined) object[names[place] ?? ''] = value;
+    for (const [position, value] of values.entries())
+      if (value !== undefined) object[names[position] ?? ''] = value;
     return object;
   };
-  const lists = Object.entries(fields).map(([name, type]) => valuesOf(name, type, around));
+  const lists = Object.entries(fields).map(([name, type]) => valuesOf(name, type, context));
   return pairwise(lists, (values) => isAllowed(objectOf(values))).map(objectOf);
 }
 
 /**
- * The value of the field with the same name in the server's state, or in its view of the sender; undefined if
- * there is none of this type.
+ * The value of the field with the same name in the server's state, or in its progress for the sender.
+ * Undefined if there is no such field of this type.
  */
-function knownValue(name: string, type: FieldType, { state, from }: Surroundings): unknown {
-  // A message names its sender, and `id` in an event is another server.
+function knownValue(name: string, type: FieldType, { state, from }: SampleContext): unknown {
+  // A node id in a message refers to the sender, and `id` in an event to another server.
   if (isNodeId(type) && (from !== null || name === 'id')) return undefined;
   const progress = from === null ? undefined : state.followers.get(from);
   const value: unknown = name in state ? Reflect.get(state, name) : progress && Reflect.get(progress, name);
@@ -68,19 +68,19 @@ function isNodeId(type: FieldType): boolean {
   return 'item' in type ? isNodeId(type.item) : type.kind === 'string' && type.name === 'NodeId';
 }
 
-/** Objects and lists never fit: in the state they can have other fields. */
+/** Objects and lists never match, because their counterparts in the state may have other fields. */
 function fits(type: FieldType, value: unknown): boolean {
   if (type.kind === 'nullable') return value === null || fits(type.item, value);
   return type.kind === 'optional' ? fits(type.item, value) : type.kind === typeof value;
 }
 
-function typicalValues(name: string, type: FieldType, around: Surroundings): readonly unknown[] {
-  const { servers, from, state, mayContradict } = around;
+function typicalValues(name: string, type: FieldType, context: SampleContext): readonly unknown[] {
+  const { servers, from, state, mayContradict } = context;
   switch (type.kind) {
     case 'boolean':
       return [true, false];
     case 'number':
-      return numbersFor(name, type.name, around).filter((number) => number >= (type.minimum ?? 0));
+      return numbersFor(name, type.name, context).filter((number) => number >= (type.minimum ?? 0));
     case 'string':
       if (type.name !== 'NodeId') return mayContradict ? ['x', ''] : ['x'];
       if (from === null) return servers;
@@ -90,22 +90,22 @@ function typicalValues(name: string, type: FieldType, around: Surroundings): rea
     case 'choice':
       return type.values;
     case 'nullable':
-      return [...valuesOf(name, type.item, around), null];
+      return [...valuesOf(name, type.item, context), null];
     case 'optional':
-      return [...valuesOf(name, type.item, around), undefined];
+      return [...valuesOf(name, type.item, context), undefined];
     case 'list': {
-      const items = valuesOf('', type.item, around);
+      const items = valuesOf('', type.item, context);
       const single = items.map((item) => [item]);
       const lists = mayContradict ? [...single, [], items.slice(0, 2)] : single;
       return lists.filter(({ length }) => length >= (type.minItems ?? 0));
     }
     case 'record':
-      return objectsOfLog(type.name, around) ?? objectsWith(type.fields, around);
+      return objectsOfLog(type.name, context) ?? objectsWith(type.fields, context);
   }
 }
 
-function numbersFor(name: string, kind: string | undefined, around: Surroundings): readonly number[] {
-  const { state, mayContradict } = around;
+function numbersFor(name: string, kind: string | undefined, context: SampleContext): readonly number[] {
+  const { state, mayContradict } = context;
   const { currentTerm, commitIndex } = state;
   const last = lastLogIndex(state);
   if (kind === 'LogIndex')
@@ -116,17 +116,17 @@ function numbersFor(name: string, kind: string | undefined, around: Surroundings
     return distinct(name === 'term' ? ofSender : [termAt(state, last), currentTerm, currentTerm + 1, 0]);
   }
   if (name === 'token') return [unusedToken];
-  const known = knownValue(name, { kind: 'number' }, around);
+  const known = knownValue(name, { kind: 'number' }, context);
   if (typeof known === 'number') return distinct([known + 1, known - 1]);
   return mayContradict ? [1, 2, 0] : [1, 2];
 }
 
 const distinct = (numbers: readonly number[]) => [...new Set(numbers)].filter((number) => number >= 0);
 
-/** Objects whose fields depend on each other; undefined for every other type. */
+/** Samples of the record types whose fields depend on each other. Undefined for all other types. */
 function objectsOfLog(
   name: string | undefined,
-  { state, servers }: Surroundings,
+  { state, servers }: SampleContext,
 ): readonly object[] | undefined {
   const term = Math.max(1, state.currentTerm) as LogEntry['term'];
   const configuration: Configuration =

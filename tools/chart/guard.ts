@@ -16,7 +16,7 @@ export function readGuard(guard: unknown): Guard | undefined {
   return { kind, parts: guards.map((part) => readGuard(part) as Guard) };
 }
 
-/** Recognised by their functions, because a bundler may have removed the names of the functions. */
+/** Identified by function identity, because a bundler may have stripped the function names. */
 const combinators = [
   { kind: 'and', check: checkOf(and([])) },
   { kind: 'or', check: checkOf(or([])) },
@@ -27,13 +27,13 @@ function checkOf(guard: unknown): unknown {
   return (guard as { readonly check: unknown }).check;
 }
 
-/** The names in a guard, each once, in order. */
+/** The distinct rule names in a guard, in order. */
 export function atomsOf(guard: Guard | undefined): readonly string[] {
   if (guard === undefined) return [];
   return guard.kind === 'atom' ? [guard.name] : [...new Set(guard.parts.flatMap(atomsOf))];
 }
 
-/** 'termIsCurrent && !(logMatches || diskIsFull)'; `atom` says how a name is written. */
+/** Formats a guard: 'termIsCurrent && !(logMatches || diskIsFull)'. `atom` formats each name. */
 export function guardText(guard: Guard, atom: (name: string) => string = (name) => name): string {
   if (guard.kind === 'atom') return atom(guard.name);
   const texts = guard.parts.map((part) => {
@@ -53,7 +53,7 @@ export function holds(guard: Guard, atoms: ReadonlyMap<string, boolean>): boolea
   return guard.kind === 'and' ? all : !all;
 }
 
-/** True if the guard would have the opposite result with the opposite value of this atom. */
+/** True if negating this atom changes the result of the guard. */
 export function decides(guard: Guard, atoms: Map<string, boolean>, name: string): boolean {
   const value = atoms.get(name) === true;
   const result = holds(guard, atoms);

@@ -1,13 +1,13 @@
-/** The orders of a step, as data: effects, timers, and the branches that the step took. */
+/** Records the output of a step as data: its effects, timer operations and the branches that it took. */
 
-/** One call of a method of the effects. `took`, `startTimer` and `cancelTimer` are such methods, too. */
+/** One call on the effects object. This includes `took`, `startTimer` and `cancelTimer`. */
 export interface Order {
   readonly type: string;
   /** The arguments of the call. */
   readonly given: readonly unknown[];
 }
 
-/** Makes the effects of any machine. Every call of a method is recorded as an order. */
+/** Creates an effects object for any machine, which passes every method call to `record`. */
 export function recordOrders<Effects extends object>(record: (order: Order) => void): Effects {
   const methods = new Map<string | symbol, (...given: unknown[]) => void>();
   const find = (connected: object, name: string | symbol) => {
@@ -23,8 +23,8 @@ export function recordOrders<Effects extends object>(record: (order: Order) => v
 }
 
 /**
- * The numbers of the branches that the server took, in order. If `child` is the name of a kind of child
- * charts, the numbers of the branches that these took.
+ * The numbers of the branches that the server took, in order. With `child`, those taken by the child charts
+ * of that name instead.
  */
 export function branchesTaken(trace: readonly Order[], child?: string): readonly number[] {
   const isCounted = ({ type, given }: Order) =>

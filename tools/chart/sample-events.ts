@@ -1,6 +1,6 @@
 /**
- * Creates events and messages from their types. So a new one in spec/events.ts or spec/messages.ts reaches
- * the tools without an edit of the tools.
+ * Generates events and messages from their types, so that the tools pick up additions to spec/events.ts and
+ * spec/messages.ts without being edited.
  */
 
 import { chartEvents, eventFields, messageTypes } from '../../generated/event-fields.ts';
@@ -19,10 +19,10 @@ export interface Receiver {
 }
 
 /**
- * Events of one type for path tests and for the fuzzer: each server, older, current and newer terms, indexes
- * from 0 to one after the last entry, every literal, both booleans, small numbers. All combinations, or every
- * pair of values if there are many; usually 10 to 100 events. Some contradict the state of the server.
- * Messages are well formed and come from other servers.
+ * Generates events of one type for the path tests and the fuzzer. The samples cover each server; older,
+ * current and newer terms; indexes from 0 to one past the last entry; every literal; both booleans; and small
+ * numbers. They are combined exhaustively, or pairwise if there are many, which usually gives 10 to 100
+ * events. Some contradict the server's state. Messages are well formed and come from other servers.
  *
  * ```ts
  * sampleEvents('RequestVoteResponse', { state, servers }) // from n2 and n3, in three terms, granted or not
@@ -38,17 +38,17 @@ export function sampleEvents<Type extends AnyEvent['type']>(
     return objectsWith(fields, { state, servers, from: null, mayContradict: true }).map(eventOf);
   const senders = servers.filter((id) => id !== state.id);
   return senders.flatMap((from) => {
-    const around = { state, servers, from, mayContradict: true };
-    return objectsWith(fields, around, (values) => refusePeerMessage(eventOf(values)) === null).map(eventOf);
+    const context = { state, servers, from, mayContradict: true };
+    return objectsWith(fields, context, (values) => refusePeerMessage(eventOf(values)) === null).map(eventOf);
   });
 }
 
 /**
- * Events for simulators and explorers, which must not tell a server anything wrong. They are of those types
- * for which the tools have no rule of their own, so each may happen at any time, as a client's wish does.
- * Fields with the name of a field of the state have its value, and names of servers are those of the cluster.
- * Messages are not included, because servers send them. The list is empty until spec/events.ts has a new
- * event.
+ * Generates events for the simulator and the model checker, which must be consistent with the server's state.
+ * It covers the types that these tools do not model themselves, and assumes that each can occur at any time,
+ * like a client request. A field that is named after a state field takes its value, and server ids are those
+ * of the cluster. Messages are excluded, because only servers send them. The result is empty unless an event
+ * has been added to spec/events.ts.
  */
 export function otherLocalEvents({ state, servers }: Receiver): readonly ServerEvent[] {
   return otherLocalTypes.flatMap((type) =>
@@ -59,8 +59,8 @@ export function otherLocalEvents({ state, servers }: Receiver): readonly ServerE
 }
 
 /**
- * Events that the simulator and the explorer offer by rules of their own: most report a fact about the disk,
- * the state machine, a timer or a connection, and would be wrong at any other time.
+ * Events that the simulator and the model checker model explicitly. Most report a fact about the disk, the
+ * state machine, a timer or a connection, and would be invalid at an arbitrary time.
  */
 const typesWithRules: ReadonlySet<string> = new Set<ServerEvent['type']>([
   'ClientProposal',

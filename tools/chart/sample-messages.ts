@@ -40,7 +40,7 @@ const state = bootServerState({
 
 const lengthOf = (message: PeerMessage) => JSON.stringify(message).length;
 
-/** Of each type, the shortest message and the longest one. */
+/** The shortest and the longest message of each type. */
 export const sampleMessages: readonly PeerMessage[] = messageTypes.flatMap((type) => {
   const samples = sampleEvents(type as PeerMessage['type'], { state, servers });
   const byLength = samples.toSorted((one, other) => lengthOf(one) - lengthOf(other));

@@ -1,4 +1,4 @@
-/** The scope in which a chart runs step by step: XState reports its actions, and nothing carries them out. */
+/** An actor scope for stepping through a chart: XState reports the actions, but they are not executed. */
 
 import type { AnyActorScope, AnyStateMachine, ExecutableActionObject, InspectionEvent } from 'xstate';
 import { createEmptyActor } from 'xstate/actors';
@@ -8,10 +8,10 @@ export interface ScopeListeners {
   readonly onInspection: (inspected: InspectionEvent) => void;
 }
 
-/** A step with more microsteps has an endless loop of eventless transitions. */
+/** A step with more microsteps is assumed to be an infinite loop of eventless transitions. */
 const MAX_MICROSTEPS = 1000;
 
-/** With an endless loop, XState throws an error where a step would otherwise run for ever. */
+/** Makes XState throw on an infinite loop instead of hanging. */
 export function limitMicrosteps(machine: AnyStateMachine): void {
   machine.options = { ...machine.options, maxIterations: MAX_MICROSTEPS };
 }

@@ -1,4 +1,4 @@
-/** The machine of a child inside the actions of its parent, and how the oracle calls what it does. */
+/** Child charts that run inside their parent's actions, and how the oracle records their steps. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
@@ -32,7 +32,7 @@ function flash(own: Lamp): void {
   own.flashes += 1;
 }
 
-/** It stops flashing when `mayStop` says so. */
+/** With `mayStop`, it stops after three flashes. */
 function lampChart(mayStop: boolean): ChildChart {
   const mayFlash = (own: Lamp) => !mayStop || own.flashes < 3;
   const lift = liftChildRules<Lamp, Panel, Lit, object>(() => ({}));
@@ -138,7 +138,7 @@ describe('the oracle of a parent', () => {
   });
 });
 
-it('a child is called by its server, its kind and its id, and its timers by their name and its id', () => {
+it('a child is named by server, kind and id, and its timers by timer name and id', () => {
   expect(addressOf('follower', 'n2')).toBe('follower:n2');
   expect(addressOf('follower', 'n2', 'n1')).toBe('n1/follower:n2');
   expect(timerKey(['probeRetry', 'n2'])).toBe('probeRetry/n2');

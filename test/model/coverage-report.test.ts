@@ -38,7 +38,7 @@ test('the report has the number of edges for each transition, and why others are
   ]);
 });
 
-test('the page escapes every text, and links the picture to the transition with the fewest edges', () => {
+test('the page escapes every string, and links the diagram to the transition with the fewest edges', () => {
   const [opened, locked, burnt] = rowsAfter(1);
   if (opened === undefined || locked === undefined || burnt === undefined)
     throw new Error('There are three.');

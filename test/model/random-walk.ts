@@ -1,4 +1,4 @@
-/** Walks that are drawn at random: longer than a graph can be deep, and shrunk when they fail. */
+/** Random walks, which go deeper than the bounded graphs and are shrunk when they fail. */
 
 import fc from 'fast-check';
 import type { EventObject } from 'xstate';
@@ -7,14 +7,14 @@ import { eventsFrom, type Model } from '../../tools/paths/explore.ts';
 import type { Edge } from '../../tools/paths/lockstep.ts';
 import { beforeBoot, type Traced, take } from '../../tools/paths/traced-chart.ts';
 
-/** True for an event of an undisturbed run. Random walks prefer these, to reach distant states. */
+/** True for an event of normal operation. Random walks prefer these, to reach distant states. */
 export type IsRoutine<State> = (role: string, state: State, event: EventObject) => boolean;
 
-/** Each pick chooses among the events that the model offers there, so every list of picks is a walk. */
+/** Each pick selects one of the events that the model offers, so every list of picks is a valid walk. */
 export type Picks = readonly number[];
 
-/** One pick in ten may be an event that is not calm. */
-const unrest = 10;
+/** One pick in this many may select an event that is not routine. */
+const faultInterval = 10;
 
 export function* walkOf<State, Image>(
   model: Model<State, Image>,
@@ -32,10 +32,7 @@ export function* walkOf<State, Image>(
   }
 }
 
-/**
- * First the type of the event, then which one: an event with a hundred variants is not a hundred times as
- * likely.
- */
+/** Picks the event type first and then a variant, so that types with many variants do not dominate. */
 function eventFor<State, Image>(
   model: Model<State, Image>,
   before: Traced,
@@ -45,21 +42,21 @@ function eventFor<State, Image>(
   const { at, role } = before;
   const isCalm = (event: EventObject) => at === null || isRoutine(role, at.context as State, event);
   const offered = eventsFrom(model, before);
-  const events = pick % unrest === unrest - 1 ? offered : offered.filter(isCalm);
+  const events = pick % faultInterval === faultInterval - 1 ? offered : offered.filter(isCalm);
   const types = [...new Set(events.map(({ type }) => type))];
-  const type = types[Math.floor(pick / unrest) % types.length];
+  const type = types[Math.floor(pick / faultInterval) % types.length];
   const variants = events.filter((event) => event.type === type);
-  return variants[Math.floor(pick / unrest / types.length) % variants.length];
+  return variants[Math.floor(pick / faultInterval / types.length) % variants.length];
 }
 
-/** Where to begin: WALK_SEED and WALK_PATH repeat a run that failed. */
+/** The parameters of a random test. WALK_SEED and WALK_PATH replay a failed run. */
 export interface WalkPlan {
   readonly seed: number;
-  /** Where fast-check had got to when it had shrunk a walk; undefined to begin from the start. */
+  /** The fast-check path of a shrunk counterexample, or undefined for a fresh run. */
   readonly path: string | undefined;
   readonly walkCount: number;
   readonly stepCount: number;
-  /** What to type to see a failure again, without the seed and the path. */
+  /** The command that replays a failure, without the seed and the path. */
   readonly command: string;
 }
 
@@ -74,12 +71,12 @@ export function planFrom(
 const picksFor = ({ stepCount }: WalkPlan) =>
   fc.array(fc.nat({ max: 999_999 }), { minLength: 1, maxLength: stepCount, size: 'max' });
 
-/** The walks of a plan, from its start. */
+/** Generates all walks of a plan. */
 export function drawWalks(plan: WalkPlan): readonly Picks[] {
   return fc.sample(picksFor(plan), { seed: plan.seed, numRuns: plan.walkCount });
 }
 
-/** The report of the shortest walk that fails, with the line that repeats it; null if none does. */
+/** Reports the shrunk failing walk, with a command that replays it. Null if no walk fails. */
 export function findFailingWalk(plan: WalkPlan, compare: (picks: Picks) => string | null): string | null {
   const { seed, path, walkCount: numRuns } = plan;
   const property = fc.property(picksFor(plan), (drawn) => compare(drawn) === null);
@@ -87,7 +84,7 @@ export function findFailingWalk(plan: WalkPlan, compare: (picks: Picks) => strin
   if (!found.failed) return null;
   const [shrunk = []] = found.counterexample ?? [];
   return [
-    compare(shrunk) ?? 'The walk fails no more when it is repeated: something is kept outside the state.',
+    compare(shrunk) ?? 'The walk passes when replayed: some data is kept outside the state.',
     `  seed      ${found.seed}, picks ${JSON.stringify(shrunk)}`,
     `  replay    WALK_SEED=${found.seed} WALK_PATH=${found.counterexamplePath} ${plan.command}`,
   ].join('\n');

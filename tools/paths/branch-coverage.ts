@@ -1,9 +1,9 @@
-/** Which transitions were taken, against those that can be taken. */
+/** Transition coverage: compares the transitions that were taken with those that are reachable. */
 
 import type { Order } from '../chart/order.ts';
 import { keysTaken, type Transition } from './transitions.ts';
 
-/** Something that cannot happen, and why; the title is that of the report. */
+/** A transition or guard outcome that is declared unreachable. `title` is the one in the report. */
 export interface Impossible {
   readonly title: string;
   readonly reason: string;
@@ -31,7 +31,7 @@ export class BranchCoverage {
     return this.#transitions.filter((transition) => this.countOf(transition) === 0);
   }
 
-  /** A line for each transition that should have been taken or should not; empty if all is as declared. */
+  /** One line for each transition that was unexpectedly missed or taken. Empty if coverage is as declared. */
   complaints(impossible: readonly Impossible[]): readonly string[] {
     const titles = new Map(this.#transitions.map(({ key, title }) => [key, title]));
     const taken = new Set([...this.#counts.keys()].map((key) => titles.get(key) ?? 'a branch of the chart'));
@@ -39,22 +39,22 @@ export class BranchCoverage {
   }
 }
 
-/** The same words for transitions and for guards. */
+/** Shared by transition coverage and guard coverage. */
 export function complaintsAbout(
   expected: readonly string[],
   seen: ReadonlySet<string>,
   impossible: readonly Impossible[],
 ): readonly string[] {
-  const excused = new Set(impossible.map(({ title }) => title));
+  const declared = new Set(impossible.map(({ title }) => title));
   const known = new Set(expected);
   return [
-    ...expected.filter((title) => !seen.has(title) && !excused.has(title)).map((title) => `never: ${title}`),
+    ...expected.filter((title) => !seen.has(title) && !declared.has(title)).map((title) => `never: ${title}`),
     ...[...seen].filter((title) => !known.has(title)).map((title) => `not in the generated table: ${title}`),
     ...impossible
       .filter(({ title }) => seen.has(title))
       .map(({ title, reason }) => `happened: ${title}, although ${reason}`),
     ...impossible
       .filter(({ title }) => !known.has(title))
-      .map(({ title }) => `excused, but not in the chart: ${title}`),
+      .map(({ title }) => `declared impossible, but not in the chart: ${title}`),
   ];
 }

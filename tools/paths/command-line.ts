@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { scriptCommand } from '../build/script-command.ts';
 
 export interface Settings {
-  /** The state or transition to which a path is shown; null for the report of all transitions. */
+  /** The state or transition to show a path to, or null for the coverage report. */
   readonly to: string | null;
   readonly trace: string;
   readonly page: string | null;
@@ -21,11 +21,11 @@ Examples:
 
 export function pathsCommand(): Command {
   return scriptCommand('paths')
-    .description('Shows which transitions of the charts the path tests take, and how to get to each of them.')
+    .description('Shows which transitions of the charts the path tests take, and a path to each.')
     .option('--to <name>', 'show a shortest path to this state or transition')
     .option('--trace <file>', 'the file for the trace of that path', 'path-trace.ndjson')
     .option('--page <file>', 'write the report as an HTML page')
-    .option('--inspector <url>', 'where the page plays paths: `npm run inspect`', 'http://127.0.0.1:2390')
+    .option('--inspector <url>', 'URL of `npm run inspect`, for links in the page', 'http://127.0.0.1:2390')
     .addHelpText('after', examples);
 }
 

@@ -1,4 +1,4 @@
-/** The paths of `@xstate/test` through a model. */
+/** Derives the `@xstate/test` paths of a model. */
 
 import { TestModel } from '@xstate/test';
 import { ChartOracle } from '../chart/chart-oracle.ts';
@@ -8,7 +8,7 @@ import type { Path } from './shortest-paths.ts';
 import { tracedLogic } from './traced-chart.ts';
 import { keysTaken } from './transitions.ts';
 
-/** Without those that are the beginning of another one. `path.testSync` takes one step by step. */
+/** Omits paths that are a prefix of another. `path.testSync` executes a path step by step. */
 export function derivePaths<State, Image>(
   { machine, table }: Pick<Model<State, Image>, 'machine' | 'table'>,
   found: readonly Path<Image>[],
@@ -22,8 +22,8 @@ export function derivePaths<State, Image>(
 
 export type TestPath<Image> = ReturnType<typeof derivePaths<unknown, Image>>[number];
 
-/** For each transition, the shortest beginning of a path that takes it. */
-export function shortestBeginnings<Image>(
+/** For each transition, the shortest path prefix that takes it. */
+export function shortestPrefixes<Image>(
   paths: readonly Pick<Path<Image>, 'steps'>[],
 ): ReadonlyMap<string, Pick<Path<Image>, 'steps'>> {
   const shortest = new Map<string, Pick<Path<Image>, 'steps'>>();

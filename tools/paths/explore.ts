@@ -1,4 +1,4 @@
-/** A bounded graph of a machine: every state that its model reaches, every event that it offers there. */
+/** Enumerates the bounded state graph of a machine: every reachable state, with every event of its model. */
 
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { BranchTable } from '../chart/branch-table.ts';
@@ -6,25 +6,25 @@ import { ChartOracle, type Observer, timerOf } from '../chart/chart-oracle.ts';
 import type { Edge } from './lockstep.ts';
 import { beforeBoot, type Traced, take, type WalkEvent } from './traced-chart.ts';
 
-/** A machine together with what may happen to it. */
+/** A machine, with the inputs and events to test it with. */
 export interface Model<State, Image> {
   readonly machine: AnyStateMachine;
   readonly table: BranchTable;
-  /** The inputs with which the machine can start: for a server, what its disk holds. */
+  /** The inputs with which the machine can start. For a server, these are the contents of its disk. */
   readonly images: readonly Image[];
-  /** Everything but timeouts: those are read from the chart. */
+  /** All events except timeouts, which are derived from the chart. */
   eventsIn(role: string, state: State): readonly EventObject[];
-  /** The same for two states that need not be told apart. */
+  /** Returns the same key for equivalent states. */
   keyOf(role: string, state: State): string;
 }
 
-/** Where exploring ends. */
+/** The bounds of an exploration. */
 export interface Bounds<State> {
-  /** States whose events are not tried any more. */
+  /** True for states that are not expanded. */
   isBeyond(state: State): boolean;
-  /** In how many states of a role events are tried at most, the nearest to a boot first. */
+  /** The maximum number of states to expand per role. Those closest to boot come first. */
   statesIn(role: string): number;
-  /** States that are left at once, and count for nothing: what they lead to is as near as they are. */
+  /** True for transient states, which count towards neither the depth nor `statesIn`. */
   isPassing?(state: State): boolean;
 }
 
@@ -35,18 +35,18 @@ export interface Graph<State, Image> {
   readonly bounds: Bounds<State>;
 }
 
-/** An edge as it is found. */
+/** An edge, with its position in the search. */
 export interface FoundEdge<Image> extends Edge<Image> {
-  /** The first edge to a state whose events are tried. These edges make the shortest walks. */
+  /** True for the first edge to a state that is expanded. These edges form the shortest-path tree. */
   readonly isFirst: boolean;
-  /** The number of steps from the beginning, without those into passing states. */
+  /** The number of steps from the start, not counting those into transient states. */
   readonly depth: number;
 }
 
 /**
- * Every edge, breadth first, as it is found, so that a caller can stop early. `getAdjacencyMap` of
- * `xstate/graph` gives the same graph, but only as a whole, and its queue makes it quadratic from some 20,000
- * edges on.
+ * Yields every edge lazily and breadth first, so that a caller can stop early. `getAdjacencyMap` of
+ * `xstate/graph` builds the same graph, but only as a whole, and its queue makes it quadratic beyond about
+ * 20,000 edges.
  */
 export function* explore<State, Image>(
   model: Model<State, Image>,
@@ -63,9 +63,9 @@ export function* explore<State, Image>(
   };
   const open: Traced[] = [beforeBoot];
   const depths = new Map<Traced, number>();
-  let place = 0;
+  let index = 0;
   for (const before of open) {
-    place += 1;
+    index += 1;
     for (const event of events(before)) {
       const after = take(oracle, before, event);
       // Most states are beyond the bounds, and only their keys are kept.
@@ -74,7 +74,7 @@ export function* explore<State, Image>(
       const depth = (depths.get(before) ?? 0) + (isPassing ? 0 : 1);
       if (isFirst) {
         depths.set(after, depth);
-        if (isPassing) open.splice(place, 0, after);
+        if (isPassing) open.splice(index, 0, after);
         else open.push(after);
       }
       yield { before, event, after, isFirst, depth };
@@ -82,7 +82,7 @@ export function* explore<State, Image>(
   }
 }
 
-/** The options of `xstate/graph`; a wrong name among them would be ignored in silence. */
+/** The traversal options for `xstate/graph`, which silently ignores misspelled ones. */
 export function traversalOf<State, Image>(model: Model<State, Image>, bounds: Bounds<State>) {
   let eventNumber = 0;
   const expanded = new Map<string, number>();
@@ -98,7 +98,7 @@ export function traversalOf<State, Image>(model: Model<State, Image>, bounds: Bo
       return count > bounds.statesIn(role);
     },
     serializeState: ({ at, role }: Traced) => (at === null ? '' : model.keyOf(role, at.context as State)),
-    /** Every event that a model offers in a state is an edge of its own, so a number is enough. */
+    /** Every event in a state is a separate edge, so a counter is enough. */
     serializeEvent: () => {
       eventNumber += 1;
       return String(eventNumber);
@@ -106,7 +106,7 @@ export function traversalOf<State, Image>(model: Model<State, Image>, bounds: Bo
   };
 }
 
-/** Everything that may happen next, the boots included. */
+/** All events that may occur next. Before the start, these are the boot events. */
 export function eventsFrom<State, Image>(
   model: Model<State, Image>,
   { at, role }: Traced,
@@ -115,7 +115,7 @@ export function eventsFrom<State, Image>(
   return [...model.eventsIn(role, at.context as State), ...timeoutsIn(at)];
 }
 
-/** Of every timer of the chart: those of active states run, the others must be ignored. */
+/** A timeout for every timer of the chart. Those of inactive states are included, and must be ignored. */
 function timeoutsIn(snapshot: AnyMachineSnapshot): readonly EventObject[] {
   const active = new Set(snapshot._nodes.flatMap((node) => node.after.map(({ eventType }) => eventType)));
   const running = new Set([...active].map(timerOf));

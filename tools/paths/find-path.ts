@@ -1,4 +1,4 @@
-/** Looks for a shortest path to a state or a transition, through several graphs. */
+/** Searches several graphs for a shortest path to a state or a transition. */
 
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { closestName } from '../../runtime/raft/closest-name.ts';
@@ -13,7 +13,7 @@ export interface FoundPath<State, Image> {
   readonly path: Path<Image>;
 }
 
-/** Explores all graphs side by side, the nearest edges first. Null if `isReached` holds for no edge. */
+/** Explores all graphs in parallel, in order of depth. Returns null if no edge satisfies `isReached`. */
 export function findPath<State, Image>(
   graphs: readonly Graph<State, Image>[],
   isReached: (edge: Edge<Image>) => boolean,
@@ -40,7 +40,7 @@ class Search<State, Image> {
     this.#next = this.#read();
   }
 
-  /** Of the next edge; 0 if there is none, so that the search is found to be over. */
+  /** The depth of the next edge, or 0 if there is none, so that a finished search is picked and removed. */
   get depth(): number {
     return this.#next?.depth ?? 0;
   }
@@ -59,7 +59,7 @@ class Search<State, Image> {
   }
 }
 
-/** The machine, those of its children, and the transitions of all of them. */
+/** A machine and its child machines, with all their transitions. */
 export interface Charts {
   readonly machines: readonly AnyStateMachine[];
   readonly transitions: readonly Transition[];
@@ -68,9 +68,9 @@ export interface Charts {
 export type IsReached = (edge: Pick<Edge<unknown>, 'before' | 'after'>) => boolean;
 
 /**
- * `text` is 'leader', 'follower AppendEntriesRequest', 'follower AppendEntriesRequest 2', or a line in which
- * a test names a transition. A state takes the transitions of its parents, too. Throws an Error with the
- * nearest names.
+ * Parses a target: 'leader', 'follower AppendEntriesRequest', 'follower AppendEntriesRequest 2', or a line of
+ * test output that ends with a transition's title. A state inherits the transitions of its ancestors. For an
+ * unknown name, throws an Error that suggests similar ones.
  */
 export function targetNamed(text: string, charts: Charts): IsReached {
   const reported = charts.transitions.find(({ title }) => text.endsWith(title));
@@ -98,7 +98,7 @@ function takes(wanted: readonly Transition[]): IsReached {
   return ({ after }) => keysTaken(after.trace).some((key) => keys.has(key));
 }
 
-/** The chart rests in the state, or leaves it at once by an eventless transition. */
+/** Matches steps that end in the state, or pass through it by an eventless transition. */
 function isIn(node: AnyStateNode, charts: Charts): IsReached {
   const path = pathOf(node);
   const inside = withStates(node).flatMap((one) => declaredBy(one, charts));
@@ -106,7 +106,7 @@ function isIn(node: AnyStateNode, charts: Charts): IsReached {
   return (edge) => rolesIn(edge.after, node).some((role) => isWithin(role, path)) || isLeftAtOnce(edge);
 }
 
-/** Where the machine is, or where each of its children is: the one to which the state belongs. */
+/** The active state of the machine or, if the node belongs to a child chart, that of each child. */
 function rolesIn({ at, role }: Edge<unknown>['after'], { machine }: AnyStateNode): readonly string[] {
   const { childOf } = (machine.root.meta ?? {}) as { readonly childOf?: ChildOf };
   if (at === null || childOf === undefined) return at === null ? [] : [role];
@@ -121,7 +121,7 @@ function stateNamed(name: string, machines: readonly AnyStateMachine[]): AnyStat
   const names = nodes.map(nameOf);
   const nearest = closestName(name, names);
   const advice = nearest === null ? '' : ` Did you mean ${nearest}?`;
-  throw new Error(`No state is called "${name}".${advice} There are: ${names.join(', ')}.`);
+  throw new Error(`No state is named "${name}".${advice} There are: ${names.join(', ')}.`);
 }
 
 const withStates = (node: AnyStateNode): readonly AnyStateNode[] => [

@@ -1,6 +1,4 @@
-/**
- * Takes the same step with chart and generated code, and reports a difference with state, event and place.
- */
+/** Takes the same step in the chart and in the generated code, and reports where they differ. */
 
 import type { EventObject } from 'xstate';
 import { triggerOf } from '../chart/branch-table.ts';
@@ -45,7 +43,7 @@ export class Lockstep<State extends object, Event, Effects extends object, Image
     this.#subject = subject;
   }
 
-  /** Both start in the chart's state before the edge. */
+  /** Runs the generated code from the chart's state before the edge. Returns the difference, or null. */
   compareEdge(edge: Edge<Image>): string | null {
     return this.compareStep(this.#liveIn(edge.before), edge).difference;
   }
@@ -75,7 +73,7 @@ export class Lockstep<State extends object, Event, Effects extends object, Image
   }
 }
 
-/** XState has an event for each timer of a state, and generated code has one for all. */
+/** XState has a separate event type for each timer. Generated code has a single `Timeout` event. */
 export function eventForCode<Event>(event: EventObject): Event {
   const timer = timerOf(event.type);
   return (timer === undefined ? event : { type: 'Timeout', timer }) as Event;
@@ -88,7 +86,9 @@ function difference<State>(after: Traced, { live, trace }: Run<State>): string |
   return stateDifference(after.at.context, live) ?? traceDifference(after.trace, trace);
 }
 
-/** Generated code stores the role beside the other fields. It is separated only to report a difference. */
+/**
+ * Generated code stores the role among the state fields. To avoid a copy, it is stripped only on a mismatch.
+ */
 function stateDifference(chart: Readonly<Record<string, unknown>>, live: object): string | null {
   const fields = live as Readonly<Record<string, unknown>>;
   let fieldCount = 0;
@@ -109,8 +109,8 @@ function traceDifference(chart: readonly Order[], generated: readonly Order[]): 
     const one = chart[position];
     const other = generated[position];
     if (one !== undefined && other !== undefined && firstDifference(one, other) === null) continue;
-    const place = `order ${position + 1}`;
-    return `${place}: ${showOrder(one)} in the chart, ${showOrder(other)} in generated code`;
+    const location = `effect ${position + 1}`;
+    return `${location}: ${showOrder(one)} in the chart, ${showOrder(other)} in generated code`;
   }
   return null;
 }

@@ -43,7 +43,7 @@ function showCoverage({ page, inspector }: Settings): void {
   const graphs: Surveyed[] = [];
   for (const surveyed of survey.all()) {
     graphs.push(surveyed);
-    console.error(`${counted(surveyed.edgeCount)} edges about ${surveyed.graph.name}`);
+    console.error(`${counted(surveyed.edgeCount)} edges in the graph: ${surveyed.graph.name}`);
   }
   const rows = coverageRows(serverTransitions, survey.transitions, impossibleTransitions);
   if (page !== null) writeFileSync(page, serverPage(rows, graphs, inspector));

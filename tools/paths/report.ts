@@ -7,7 +7,7 @@ export interface CoverageRow {
   readonly transition: Transition;
   /** The number of edges that take it. */
   readonly edgeCount: number;
-  /** Why no edge takes it; null if one does, or if nothing explains it. */
+  /** Why it is unreachable. Null if it was taken, or is not declared unreachable. */
   readonly reason: string | null;
 }
 
@@ -32,8 +32,8 @@ const COUNT_COLUMNS = 8;
 
 /** One line for each transition, with a blank one between states. */
 export function reportOf(rows: readonly CoverageRow[]): string {
-  const lines = rows.flatMap((row, place) => {
-    const isFirst = place > 0 && row.transition.state !== rows[place - 1]?.transition.state;
+  const lines = rows.flatMap((row, index) => {
+    const isFirst = index > 0 && row.transition.state !== rows[index - 1]?.transition.state;
     return [...(isFirst ? [''] : []), lineOf(row)];
   });
   return [`${'edges'.padStart(COUNT_COLUMNS)}  transition`, '', ...lines, '', summaryOf(rows)].join('\n');

@@ -9,8 +9,8 @@ import { keysTaken } from './transitions.ts';
 export type Path<Image> = StatePath<Traced, WalkEvent<Image>>;
 
 /**
- * One path for each transition that is taken anywhere; `@xstate/test` leaves out those that are the beginning of
- * others. Edges come breadth first, so the first one to a transition is a nearest one.
+ * Collects one path for each transition taken; `@xstate/test` later drops those that are a prefix of another.
+ * Edges arrive breadth first, so the first edge that takes a transition ends a shortest path.
  */
 export class ShortestPaths<Image> {
   readonly paths: Path<Image>[] = [];

@@ -1,13 +1,13 @@
 /**
- * A chart in the form that `@xstate/test` and `xstate/graph` can explore. ChartOracle runs it in XState, and
- * says what the generated code should do.
+ * Wraps a chart as actor logic that `@xstate/test` and `xstate/graph` can explore. ChartOracle runs it in
+ * XState, which gives the expected behaviour of the generated code.
  */
 
 import type { ActorLogic, AnyMachineSnapshot, EventObject } from 'xstate';
 import { type ChartOracle, type ChartStep, roleOf } from '../chart/chart-oracle.ts';
 import type { Order } from '../chart/order.ts';
 
-/** The first event of every path. `image` is the input of the machine: for a server, what its disk holds. */
+/** The first event of every path. `image` is the machine's input: for a server, the contents of its disk. */
 export interface Booted<Image> {
   readonly type: 'Booted';
   readonly image: Image;
@@ -66,7 +66,7 @@ function tracedOf(at: AnyMachineSnapshot | null, role: string, trace: readonly O
   return snapshot;
 }
 
-/** Titles of `@xstate/test` are made of JSON: the role is what a reader wants to see there. */
+/** `@xstate/test` builds its titles from JSON. Showing only the role keeps them readable. */
 function toJSON(this: Traced): string {
   return this.role;
 }

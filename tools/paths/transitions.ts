@@ -1,4 +1,4 @@
-/** The transitions of a machine and of its children, under the names that people use for them. */
+/** Lists the transitions of a machine and of its child charts, with human-readable names. */
 
 import type { Branch } from '../../generated/branch.ts';
 import type { BranchTable } from '../chart/branch-table.ts';
@@ -7,11 +7,11 @@ import type { Order } from '../chart/order.ts';
 export interface Transition extends Branch {
   /** 'leader ClientProposal 2': state, event, and the position if the state has several for this event. */
   readonly name: string;
-  /** As the tests report it, with guard and place. */
+  /** The title in test reports, with guard and location. */
   readonly title: string;
   /** Identifies it among the transitions of all charts. */
   readonly key: string;
-  /** The kind of child that takes it, 'follower'; '' for the machine itself. */
+  /** The name of the child chart, such as 'follower', or '' for the machine itself. */
   readonly child: string;
 }
 

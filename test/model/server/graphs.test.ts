@@ -35,7 +35,7 @@ describe('the graphs together', () => {
     graphs = [...survey.all()];
   });
 
-  test('agree with generated code also where events are made from their types', () => {
+  test('agree with generated code on events that are generated from their types', () => {
     expect(graphs.filter(({ difference }) => difference !== null)).toEqual([]);
   });
 
@@ -83,7 +83,7 @@ describe('the paths that are derived from the graphs', () => {
     };
 
     expect(replayAll).toThrow(
-      /× \w+: order \d+: apply\(.*\) in the chart, .* in generated code[\s\S]*Path:[\s\S]*State: /,
+      /× \w+: effect \d+: apply\(.*\) in the chart, .* in generated code[\s\S]*Path:[\s\S]*State: /,
     );
   });
 });

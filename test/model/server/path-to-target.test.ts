@@ -9,7 +9,7 @@ import { keysTaken } from '../../../tools/paths/transitions.ts';
 import { validateTraces } from '../../../tools/trace/validate-traces.ts';
 import { drawn, traceFiles } from '../../terminal/drawn-trace.ts';
 
-test('a path to a state ends there, and its trace is legal and can be drawn', async () => {
+test('a path to a state ends there, and its trace is valid and can be drawn', async () => {
   const path = pathToTarget('leader.supported.transferring');
 
   const files = traceFiles(traceOf(path ?? { steps: [] }));
@@ -44,7 +44,7 @@ test.each([
   expect(path?.steps.length).toBe(name.includes('hearing') ? 3 : 2);
 });
 
-test('a state in which the chart never rests is reached when it is left', () => {
+test('a transient state counts as reached when it is left', () => {
   const path = pathToTarget('probe.asking');
 
   expect(path?.state.role).toBe('leader.supported.heartbeat');
@@ -58,7 +58,7 @@ test("a state of a follower's chart is reached when the leader sees a follower i
 });
 
 test.each([
-  ['leader.suported', /^No state is called "leader.suported". Did you mean leader.supported\? There are: /],
+  ['leader.suported', /^No state is named "leader.suported". Did you mean leader.supported\? There are: /],
   [
     'leader ClientPropsal',
     /^leader has no transition "ClientPropsal". The nearest are: leader ClientProposal 1, /,
@@ -68,6 +68,6 @@ test.each([
     /The nearest are: follower AppendEntriesRequest 1, .*AppendEntriesRequest 5/,
   ],
   ['halted Coup', /^halted has no transition "Coup". Its events are: /],
-])('a wrong name is refused with the nearest ones: %s', (name, complaint) => {
+])('an unknown name is rejected with suggestions: %s', (name, complaint) => {
   expect(() => pathToTarget(name)).toThrow(complaint);
 });

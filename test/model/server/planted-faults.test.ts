@@ -31,8 +31,8 @@ function breakState(
   });
 }
 
-/** The message with one changed number. */
-function withOtherPlace(order: Order): Order {
+/** Changes prevLogIndex in a sent message. */
+function withOtherPrevLogIndex(order: Order): Order {
   const [to, message] = order.given as [unknown, { readonly prevLogIndex?: number }];
   if (order.type !== 'send' || message.prevLogIndex !== 1) return order;
   return { type: order.type, given: [to, { ...message, prevLogIndex: 0 }] };
@@ -49,32 +49,32 @@ const faults: readonly (readonly [string, ServerSubject, RegExp])[] = [
   [
     'an effect that is missing',
     breakStep((orders) => withoutFirst(orders, 'saveTermAndVote')),
-    new RegExp(`^follower.silent × \\w+: order \\d+: saveTermAndVote\\(.*\\)${differs}`),
+    new RegExp(`^follower.silent × \\w+: effect \\d+: saveTermAndVote\\(.*\\)${differs}`),
   ],
   [
-    'an effect that comes twice',
+    'an effect that is duplicated',
     breakStep((orders) => orders.flatMap((order) => (order.type === 'answer' ? [order, order] : [order]))),
-    /^follower.silent × ClientProposal: order 3: nothing in the chart, answer\(.*\)/,
+    /^follower.silent × ClientProposal: effect 3: nothing in the chart, answer\(.*\)/,
   ],
   [
     'a vote that is sent before it is saved',
     breakStep((orders) => exchanged(orders, 'saveTermAndVote', 'send')),
-    /^follower.silent × \w+: order \d+: saveTermAndVote\(.*\) in the chart, send\(/,
+    /^follower.silent × \w+: effect \d+: saveTermAndVote\(.*\) in the chart, send\(/,
   ],
   [
     'a timer that is not started',
     breakStep((orders) => withoutFirst(orders, 'startTimer')),
-    new RegExp(`^follower.silent × \\w+: order \\d+: startTimer\\("electionTimeout"\\)${differs}`),
+    new RegExp(`^follower.silent × \\w+: effect \\d+: startTimer\\("electionTimeout"\\)${differs}`),
   ],
   [
     'a timer that is not stopped',
     breakStep((orders) => withoutFirst(orders, 'cancelTimer')),
-    new RegExp(`^follower.silent × \\w+: order \\d+: cancelTimer\\("\\w+"\\)${differs}`),
+    new RegExp(`^follower.silent × \\w+: effect \\d+: cancelTimer\\("\\w+"\\)${differs}`),
   ],
   [
     'a timer that is not started at the boot',
     breakStart((orders) => withoutFirst(orders, 'startTimer')),
-    new RegExp(`^before boot × Booted: order 1: startTimer\\("electionTimeout"\\)${differs}`),
+    new RegExp(`^before boot × Booted: effect 1: startTimer\\("electionTimeout"\\)${differs}`),
   ],
   [
     'a branch with a wrong number',
@@ -82,7 +82,7 @@ const faults: readonly (readonly [string, ServerSubject, RegExp])[] = [
       orders.map((order) => (order.given[0] === stands ? { ...order, given: [stands + 1] } : order)),
     ),
     new RegExp(
-      `^follower.silent × after electionTimeout: order 1: took\\(${stands}\\) in the chart, took\\(${stands + 1}\\) in generated code`,
+      `^follower.silent × after electionTimeout: effect 1: took\\(${stands}\\) in the chart, took\\(${stands + 1}\\) in generated code`,
     ),
   ],
   [
@@ -98,9 +98,9 @@ const faults: readonly (readonly [string, ServerSubject, RegExp])[] = [
     /^follower.silent × after electionTimeout: state.votesGranted: \["n1"\] in the chart, \[\] in generated code/,
   ],
   [
-    'a payload that is wrong inside',
-    breakStep((orders) => orders.map(withOtherPlace)),
-    new RegExp(`^\\S+ × \\w+: order \\d+: send\\(.*"prevLogIndex":1.*\\)${differs}`),
+    'a wrong field in a message',
+    breakStep((orders) => orders.map(withOtherPrevLogIndex)),
+    new RegExp(`^\\S+ × \\w+: effect \\d+: send\\(.*"prevLogIndex":1.*\\)${differs}`),
   ],
   [
     'an exception',
@@ -112,14 +112,14 @@ const faults: readonly (readonly [string, ServerSubject, RegExp])[] = [
 ];
 
 describe('the comparison of generated code and chart', () => {
-  test.each(faults)('reports %s with state, event and place', (_, subject, report) => {
+  test.each(faults)('reports %s with state, event and location', (_, subject, report) => {
     const difference = compareEdges(serverLockstep(subject), edgesOfThree());
 
     expect(difference).toMatch(report);
     expect(difference).toMatch(/\n {2}event {5}\{.*\n {2}state {5}.*\n {2}chart {5}to /);
   });
 
-  test('finds on a walk a fault that no single edge shows: data outside the state', () => {
+  test('finds hidden state on a walk, although no single edge shows it', () => {
     let stepCount = 0;
     const remembering: ServerSubject = {
       start: (state, effects) => {
@@ -182,7 +182,7 @@ describe('the coverage report', () => {
 
     const complaints = coverage.complaints([{ title: 'leader × Coup', reason: 'not part of Raft' }]);
 
-    expect(complaints).toContain('excused, but not in the chart: leader × Coup');
+    expect(complaints).toContain('declared impossible, but not in the chart: leader × Coup');
   });
 
   test('names a transition that the generated table lacks', () => {

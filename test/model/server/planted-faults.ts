@@ -17,7 +17,7 @@ export function breakStep(
         event,
         recordOrders<StepEffects>((order) => orders.push(order)),
       );
-      for (const order of tamper(orders, live as Server)) carryOut(order, effects);
+      for (const order of tamper(orders, live as Server)) execute(order, effects);
     },
   };
 }
@@ -31,14 +31,14 @@ export function breakStart(tamper: (orders: readonly Order[]) => readonly Order[
         state,
         recordOrders<StepEffects>((order) => orders.push(order)),
       );
-      for (const order of tamper(orders)) carryOut(order, effects);
+      for (const order of tamper(orders)) execute(order, effects);
       return live;
     },
     step: generatedServer.step,
   };
 }
 
-function carryOut({ type, given }: Order, effects: StepEffects): void {
+function execute({ type, given }: Order, effects: StepEffects): void {
   const methods = effects as unknown as Record<string, (...given: readonly unknown[]) => void>;
   methods[type]?.(...given);
 }

@@ -1,7 +1,4 @@
-/**
- * Random walks of chart and generated code. A failing one is shortened, and printed with the command that
- * repeats it.
- */
+/** Random walks of chart and generated code. A failing walk is shrunk, and printed with a replay command. */
 
 import { expect, test } from 'vitest';
 import { mainGraphs, otherClusters, type ServerGraph } from '../../../tools/paths/server/graphs.ts';
@@ -50,7 +47,7 @@ test('random walks reach leaders with committed entries, and longer logs than th
   expect(walks.some(isDeep)).toBe(true);
 });
 
-test('a failing random walk is shortened, and the report ends with the command that repeats it', () => {
+test('a failing random walk is shrunk, and the report ends with a replay command', () => {
   const plan: WalkPlan = { ...usual, path: undefined };
   const silent = breakStep((orders) => orders.filter((order) => order.type !== 'answer'));
   const compare = compareWith(silent, serverModel(3));
@@ -58,7 +55,7 @@ test('a failing random walk is shortened, and the report ends with the command t
   const failure = findFailingWalk(plan, compare);
 
   expect(failure).toMatch(
-    /× ClientProposal: order \d+: answer\(.*\) in the chart, nothing in generated code/,
+    /× ClientProposal: effect \d+: answer\(.*\) in the chart, nothing in generated code/,
   );
   const [, seed, path] = /replay {4}WALK_SEED=(\S+) WALK_PATH=(\S+) npx vitest run/.exec(failure ?? '') ?? [];
   const again = findFailingWalk(planFrom({ WALK_SEED: seed, WALK_PATH: path }, plan), compare);

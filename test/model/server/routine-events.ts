@@ -11,8 +11,8 @@ import type { ServerState } from '../../../spec/state.ts';
 import { timerOf } from '../../../tools/chart/chart-oracle.ts';
 
 /**
- * True for an event of an undisturbed run: no full disk, lost connection, refusal or unexpected response, one
- * term and one leader, and no new requests. Work in progress comes to its end.
+ * True for an event of normal operation: no full disk, lost connection, rejection or unexpected response, one
+ * term and one leader, and no new requests. Work in progress completes.
  */
 export function isRoutine(role: string, state: ServerState, event: EventObject): boolean {
   if (timerOf(event.type) !== undefined) return timerIsRoutine(role, state, event.type);

@@ -1,4 +1,4 @@
-/** Events that the lists of the path tests lack are made from their types. */
+/** Events that the path tests do not list are generated from their types. */
 
 import { expect, test } from 'vitest';
 import { type BootImage, bootServerState } from '../../../spec/boot.ts';
@@ -32,7 +32,7 @@ test('a transition that a graph does not take is taken with samples of its event
   expect(after.length).toBeLessThan(before.length);
 });
 
-test('an event gets the fields that its list does not know', () => {
+test('missing fields of an event are filled in', () => {
   const draft = { type: 'RequestVoteRequest', from, candidateId: from, term: 3 as Term } as const;
 
   const [request] = completed([draft], state);
@@ -40,7 +40,7 @@ test('an event gets the fields that its list does not know', () => {
   expect(request).toEqual({ ...draft, lastLogIndex: 1, lastLogTerm: 1, mayDisruptLeader: true });
 });
 
-test('a message that no server sends is left out', () => {
+test('a malformed message is dropped', () => {
   const vote = { type: 'RequestVoteResponse', from, voteGranted: true } as const;
 
   const events = completed(

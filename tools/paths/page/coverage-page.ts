@@ -1,6 +1,6 @@
 /**
- * The coverage as one HTML file: a list of all transitions with a path to each, and the pictures of the
- * charts, which link to the list. It loads nothing.
+ * Renders the coverage report as a self-contained HTML file: all transitions with a path to each, and the
+ * chart diagrams, which link to that list.
  */
 
 import { readFileSync } from 'node:fs';
@@ -19,14 +19,14 @@ export interface PageRow extends CoverageRow {
 export interface ChartOfPage {
   readonly name: string;
   readonly rows: readonly PageRow[];
-  /** The generated picture, as SVG. */
+  /** The generated diagram, as SVG. */
   readonly picture: string;
 }
 
-/** Transitions with fewer edges are marked, because few states and events test them. */
+/** Transitions with fewer edges are highlighted as weakly tested. */
 const MANY_EDGES = 100;
 
-/** The pictures are wider than their place, and begin in the middle. */
+/** The diagrams are wider than their container, so scroll to their centre. */
 const showMiddle = new Markup(
   "const pictures = document.querySelector('.pictures');" +
     'pictures.scrollLeft = (pictures.scrollWidth - pictures.clientWidth) / 2;',
@@ -101,7 +101,7 @@ function levelOf({ edgeCount }: CoverageRow): string {
 
 const anchorOf = ({ transition }: CoverageRow) => `transition-${transition.key.replace('/', '-')}`;
 
-/** Each group of the picture has the numbers of its branches. It links to the one with the fewest edges. */
+/** Each SVG group lists its branch numbers. Links the group to the branch with the fewest edges. */
 function pictureOf({ rows, picture }: ChartOfPage): Markup {
   const byNumber = new Map(rows.map((row) => [String(row.transition.number), row]));
   const linked = picture.replace(/<g data-branch="([^"]*)">.*?<\/g>/gs, (group, numbers: string) => {

@@ -1,4 +1,4 @@
-/** Builds HTML. Every text is escaped; only other markup is inserted as it is. */
+/** Builds HTML. Strings are escaped, and only `Markup` is inserted verbatim. */
 
 export class Markup {
   readonly html: string;
@@ -10,7 +10,7 @@ export class Markup {
 
 type Value = string | number | Markup | readonly Markup[] | null;
 
-/** `html`<b>${text}</b>``: null leaves the place empty. */
+/** A template tag for HTML. A null value inserts nothing. */
 export function html(parts: TemplateStringsArray, ...values: readonly Value[]): Markup {
   return new Markup(String.raw({ raw: parts }, ...values.map(textOf)));
 }

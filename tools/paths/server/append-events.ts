@@ -1,4 +1,4 @@
-/** Messages about the log that a server can receive in a given state. */
+/** The AppendEntries messages that a server can receive in a given state. */
 
 import type { AppendEntriesRequest, AppendEntriesResponse } from '../../../spec/messages.ts';
 import { lastLogIndex, termAt } from '../../../spec/rules/log.ts';
@@ -6,16 +6,16 @@ import type { ServerState } from '../../../spec/state.ts';
 import type { LogEntry, LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
 import type { Draft } from './event-draft.ts';
 import { entryAt } from './images.ts';
-import { stranger, termsAround } from './vote-events.ts';
+import { nonMember, termsAround } from './vote-events.ts';
 
 export function appendEvents(role: string, state: ServerState, peers: readonly NodeId[]): readonly Draft[] {
   const leads = role.startsWith('leader');
   return [
     ...peers.flatMap((from) => [
       ...appendRequests(state, from, !leads),
-      ...(leads ? answersToLeader(state, from) : answersToNobody(state, from)),
+      ...(leads ? responsesToLeader(state, from) : strayResponses(state, from)),
     ]),
-    ...answersToNobody(state, stranger),
+    ...strayResponses(state, nonMember),
   ];
 }
 
@@ -52,7 +52,7 @@ function appendRequests(
 
 type Position = readonly [prevLogIndex: number, prevLogTerm: number];
 
-/** Every index up to one beyond the log, with the term of its entry and with another one. */
+/** Every index up to one past the end of the log, with a matching and a conflicting term. */
 function positionsIn(state: ServerState): readonly Position[] {
   const last = lastLogIndex(state);
   const positions: Position[] = [[0, 0]];
@@ -73,7 +73,7 @@ function otherTermAt(state: ServerState, index: number): number {
   return term > 1 ? term - 1 : term + 1;
 }
 
-/** No entries, known ones, one and two new ones, and one of an older leader. */
+/** Batches: empty, already stored, with one or two new entries, and with an entry from an older term. */
 function batchesAfter(
   state: ServerState,
   prevLogIndex: number,
@@ -100,45 +100,56 @@ function commitsFor(state: ServerState, verified: number): readonly number[] {
 /**
  * Every success up to one index beyond the log, and rejections near the follower's matchIndex and nextIndex.
  */
-function answersToLeader(state: ServerState, from: NodeId): readonly Draft<AppendEntriesResponse>[] {
+function responsesToLeader(state: ServerState, from: NodeId): readonly Draft<AppendEntriesResponse>[] {
   const last = lastLogIndex(state);
   const { matchIndex, nextIndex } = state.followers.get(from) ?? { matchIndex: 0, nextIndex: 1 };
-  const successes = Array.from({ length: last + 2 }, (_, index) => answer(state, from, index, true));
-  const places = new Set([matchIndex, matchIndex + 1, nextIndex - 1, nextIndex]);
-  const refusals = [...places].flatMap((place) => [
-    { ...answer(state, from, place, false), conflictIndex: 1 as LogIndex },
-    { ...answer(state, from, place, false), conflictIndex: Math.max(1, place) as LogIndex },
-    { ...answer(state, from, place, false), conflictIndex: 1 as LogIndex, conflictTerm: 1 as Term },
+  const successes = Array.from({ length: last + 2 }, (_, index) => appendResponse(state, from, index, true));
+  const indexes = new Set([matchIndex, matchIndex + 1, nextIndex - 1, nextIndex]);
+  const rejections = [...indexes].flatMap((prevIndex) => [
+    { ...appendResponse(state, from, prevIndex, false), conflictIndex: 1 as LogIndex },
+    { ...appendResponse(state, from, prevIndex, false), conflictIndex: Math.max(1, prevIndex) as LogIndex },
+    {
+      ...appendResponse(state, from, prevIndex, false),
+      conflictIndex: 1 as LogIndex,
+      conflictTerm: 1 as Term,
+    },
   ]);
-  const overtaken = [...refusals, ...successes.slice(-2, -1)].map((message) => ({
+  const olderTerm = [...rejections, ...successes.slice(-2, -1)].map((message) => ({
     ...message,
     term: (state.currentTerm - 1) as Term,
   }));
-  const late = [...successes.slice(0, 1), ...refusals.slice(0, 1)].map((message) => ({
+  const late = [...successes.slice(0, 1), ...rejections.slice(0, 1)].map((message) => ({
     ...message,
     readRound: Math.max(0, state.readRound - 1),
   }));
-  // An answer to an earlier session, and a refusal.
-  const estranged = [...successes.slice(-2, -1), ...refusals.slice(0, 1)].map((message) => ({
+  // A success and a rejection from another replication session.
+  const otherSession = [...successes.slice(-2, -1), ...rejections.slice(0, 1)].map((message) => ({
     ...message,
     session: message.session + 1,
   }));
-  return [...successes, ...refusals, ...overtaken, ...late, ...estranged, ...answersToNobody(state, from)];
+  return [
+    ...successes,
+    ...rejections,
+    ...olderTerm,
+    ...late,
+    ...otherSession,
+    ...strayResponses(state, from),
+  ];
 }
 
-/** Responses of other terms, and a success. */
-function answersToNobody(state: ServerState, from: NodeId): readonly Draft<AppendEntriesResponse>[] {
-  return termsAround(state).map((term) => ({ ...answer(state, from, 0, true), term }));
+/** A successful response in an older, the current and a newer term. */
+function strayResponses(state: ServerState, from: NodeId): readonly Draft<AppendEntriesResponse>[] {
+  return termsAround(state).map((term) => ({ ...appendResponse(state, from, 0, true), term }));
 }
 
-function answer(state: ServerState, from: NodeId, place: number, success: boolean) {
+function appendResponse(state: ServerState, from: NodeId, prevIndex: number, success: boolean) {
   return {
     type: 'AppendEntriesResponse' as const,
     from,
     term: state.currentTerm,
     success,
-    prevLogIndex: place as LogIndex,
-    matchIndex: (success ? place : 0) as LogIndex,
+    prevLogIndex: prevIndex as LogIndex,
+    matchIndex: (success ? prevIndex : 0) as LogIndex,
     conflictTerm: 0 as Term,
     conflictIndex: 0 as LogIndex,
     readRound: state.readRound,

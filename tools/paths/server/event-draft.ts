@@ -1,6 +1,6 @@
 /**
- * The lists in this folder need not know a field that an edit of the specification adds. It is filled in from
- * its type.
+ * Fills in missing event fields from their types, so that the event lists in this folder keep working when a
+ * field is added to the spec.
  */
 
 import { eventFields } from '../../../generated/event-fields.ts';
@@ -18,7 +18,7 @@ export type Draft<Event extends ServerEvent = ServerEvent> = Event extends unkno
 
 export type Drafts = (role: string, state: ServerState) => readonly Draft[];
 
-/** The events with all fields, without messages that no server sends. */
+/** Completes the drafts, and drops malformed messages. */
 export function completed(drafts: readonly Draft[], state: ServerState): readonly ServerEvent[] {
   const events = drafts.map((draft) => complete(draft, state));
   return events.filter((event) => !('from' in event) || refusePeerMessage(event) === null);
@@ -34,8 +34,8 @@ function complete(draft: Draft, state: ServerState): ServerEvent {
   const missing = neededFields.get(draft.type)?.filter(([name]) => !(name in draft)) ?? [];
   if (missing.length === 0) return draft as ServerEvent;
   const from = 'from' in draft ? (draft.from as NodeId) : null;
-  const around = { state, servers: serversOf(state), from, mayContradict: false };
-  const values = missing.map(([name, type]) => [name, valuesOf(name, type, around)[0]]);
+  const context = { state, servers: serversOf(state), from, mayContradict: false };
+  const values = missing.map(([name, type]) => [name, valuesOf(name, type, context)[0]]);
   return { ...draft, ...Object.fromEntries(values) } as ServerEvent;
 }
 

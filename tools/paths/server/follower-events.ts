@@ -1,4 +1,4 @@
-/** A leader and its followers: the events that lead through every state of the chart for a follower. */
+/** Events that take a leader through every state of the follower progress chart. */
 
 import { delays } from '../../../generated/delays.ts';
 import type { BootImage } from '../../../spec/boot.ts';
@@ -7,15 +7,15 @@ import { lastLogIndex } from '../../../spec/rules/log.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
+import { allSaved, appendResponse } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
-import { allSaved, answer } from './few-events.ts';
 import { entryAt, voters } from './images.ts';
 
 const [own, other, third, learner] = voters(4) as [NodeId, NodeId, NodeId, NodeId];
 const configuration = simpleConfiguration([own, other]);
 const ofThree = simpleConfiguration([own, other, third]);
 
-/** Two pieces. */
+/** A snapshot of two chunks. */
 const mark = { lastIncludedIndex: 2 as LogIndex, lastIncludedTerm: 1 as Term, configuration, bytes: 3 };
 
 const common = {
@@ -39,7 +39,7 @@ export const learnerImages: readonly BootImage[] = [
 
 const followerTimers = Object.keys(delays.followerProgress) as FollowerTimer[];
 
-/** The shortest way to a leader, and then all events of n2. */
+/** The shortest route to leadership, and then all events that concern n2. */
 export function followerEvents(role: string, state: ServerState): readonly Draft[] {
   const { currentTerm, durableIndex } = state;
   const index = lastLogIndex(state);
@@ -57,26 +57,30 @@ export function followerEvents(role: string, state: ServerState): readonly Draft
     { type: 'CompactionRequested' },
     ...(state.takingSnapshot === null ? [] : [snapshotSaved(state)]),
     ...followerTimers.map((timer) => ({ type: 'FollowerTimeout', id: other, timer }) as const),
-    ...answers(state),
-    ...answersToPieces(state),
+    ...responses(state),
+    ...chunkResponses(state),
   ];
 }
 
 /**
- * Of three servers, n3 needs a snapshot, and n2 is enough to commit. A learner joins, and reads are
- * confirmed. There are few events, so the graph is deep.
+ * Three servers, where n3 needs a snapshot and n2 suffices for a quorum. A learner joins, and reads are
+ * confirmed. Few events keep the graph narrow and deep.
  */
 export function learnerEvents(role: string, state: ServerState): readonly Draft[] {
   if (!role.startsWith('leader')) return followerEvents(role, state);
   const { readRound, durableIndex } = state;
   const index = lastLogIndex(state);
-  const said = answer(state, other, 0);
-  const refused = { ...answer(state, third, 0), success: false, prevLogIndex: (index - 1) as LogIndex };
+  const base = appendResponse(state, other, 0);
+  const rejection = {
+    ...appendResponse(state, third, 0),
+    success: false,
+    prevLogIndex: (index - 1) as LogIndex,
+  };
   return [
     ...(durableIndex < index ? [allSaved(state)] : []),
     { type: 'EntriesApplied', index: state.applyingIndex },
-    { ...said, success: true, prevLogIndex: index, matchIndex: index, readRound },
-    { ...refused, matchIndex: 0 as LogIndex, conflictIndex: 1 as LogIndex },
+    { ...base, success: true, prevLogIndex: index, matchIndex: index, readRound },
+    { ...rejection, matchIndex: 0 as LogIndex, conflictIndex: 1 as LogIndex },
     { type: 'ClientRead', token: 200, count: 1 },
     {
       type: 'ReconfigurationRequested',
@@ -93,18 +97,18 @@ function snapshotSaved({ takingSnapshot, currentTerm }: ServerState): Draft {
   return { type: 'SnapshotSaved', snapshot: { ...mark, lastIncludedIndex, lastIncludedTerm: currentTerm } };
 }
 
-function answers(state: ServerState): readonly Draft[] {
+function responses(state: ServerState): readonly Draft[] {
   const progress = state.followers.get(other);
   if (progress === undefined) return [];
   const { nextIndex, matchIndex } = progress;
-  const said = answer(state, other, 0);
+  const base = appendResponse(state, other, 0);
   const successes = Array.from({ length: lastLogIndex(state) + 2 }, (_, index) => index as LogIndex);
   const places = [matchIndex, nextIndex - 1, nextIndex] as LogIndex[];
   return [
-    ...successes.map((index) => ({ ...said, success: true, prevLogIndex: index, matchIndex: index })),
+    ...successes.map((index) => ({ ...base, success: true, prevLogIndex: index, matchIndex: index })),
     ...places.flatMap((prevLogIndex) =>
       [0, 1, nextIndex - 1].map((conflictIndex) => ({
-        ...said,
+        ...base,
         success: false,
         prevLogIndex,
         matchIndex: 0 as LogIndex,
@@ -114,9 +118,9 @@ function answers(state: ServerState): readonly Draft[] {
   ];
 }
 
-function answersToPieces(state: ServerState): readonly Draft[] {
+function chunkResponses(state: ServerState): readonly Draft[] {
   const session = state.followers.get(other)?.session ?? 0;
-  const said = {
+  const base = {
     type: 'InstallSnapshotResponse',
     from: other,
     term: state.currentTerm,
@@ -125,9 +129,9 @@ function answersToPieces(state: ServerState): readonly Draft[] {
   } as const;
   const index = state.snapshot?.lastIncludedIndex ?? (2 as LogIndex);
   return [
-    ...[0, 2, 3].map((offset) => ({ ...said, lastIncludedIndex: index, offset, installed: false })),
-    { ...said, lastIncludedIndex: 1 as LogIndex, offset: 2, installed: false },
-    { ...said, lastIncludedIndex: index, offset: 3, installed: true },
-    { ...said, lastIncludedIndex: (lastLogIndex(state) + 9) as LogIndex, offset: 3, installed: true },
+    ...[0, 2, 3].map((offset) => ({ ...base, lastIncludedIndex: index, offset, installed: false })),
+    { ...base, lastIncludedIndex: 1 as LogIndex, offset: 2, installed: false },
+    { ...base, lastIncludedIndex: index, offset: 3, installed: true },
+    { ...base, lastIncludedIndex: (lastLogIndex(state) + 9) as LogIndex, offset: 3, installed: true },
   ];
 }

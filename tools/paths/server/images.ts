@@ -1,4 +1,4 @@
-/** The disks that servers start from in the model: empty ones, and ones with a history. */
+/** The boot images of the model: empty disks, and disks with a term, a vote and a log. */
 
 import type { BootImage } from '../../../spec/boot.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
@@ -6,7 +6,7 @@ import type { LogEntry, LogIndex, NodeId, Term } from '../../../spec/vocabulary.
 
 const made = new Map<string, LogEntry>();
 
-/** All servers share the entries: there is one object for each term and index. */
+/** Returns a shared object for each term and index. */
 export function entryAt(term: number, index: number): LogEntry {
   const key = `${term}/${index}`;
   const known = made.get(key);
@@ -24,7 +24,7 @@ export function entryAt(term: number, index: number): LogEntry {
   return entry;
 }
 
-/** n1, whose machine it is, and the others. */
+/** n1, which is the server under test, and its peers. */
 export function voters(clusterSize: number): readonly NodeId[] {
   return Array.from({ length: clusterSize }, (_, position) => `n${position + 1}` as NodeId);
 }
@@ -49,13 +49,13 @@ const batchLimits = { maxBatchBytes: 3, maxBatchEntries: 2 };
 /** A window that holds one message, and a backlog that holds one byte. */
 const flowLimits = { maxInFlightMessages: 1, maxInFlightBytes: 100, maxUncommittedBytes: 1 };
 
-/** The same with room for all entries of a graph. */
+/** The same limits, with a backlog large enough for all entries of a graph. */
 export const roomyLimits = { ...flowLimits, maxUncommittedBytes: 100 };
 
-/** No graph applies so much that a snapshot is due by itself, unless it is about snapshots. */
+/** High enough that no snapshot is triggered automatically. The snapshot graph sets its own limits. */
 const compactionLimits = { maxEntries: 100, maxBytes: 1000, keptEntries: 0, pieceBytes: 2 };
 
-/** An empty disk of n1, apart from what is given. */
+/** An empty disk of n1, with the given overrides. */
 export function imageWith(given: Pick<BootImage, 'configuration'> & Partial<BootImage>): BootImage {
   return {
     id: 'n1' as NodeId,

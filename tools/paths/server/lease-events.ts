@@ -1,12 +1,12 @@
-/** A server of three with leases. */
+/** One server of a three-server cluster with leader leases. */
 
 import type { BootImage } from '../../../spec/boot.ts';
 import { lastLogIndex } from '../../../spec/rules/log.ts';
 import { configurationWith } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
+import { basicEvents } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
-import { fewEvents } from './few-events.ts';
 import { bootImages } from './images.ts';
 import { termsAround, voteEvents } from './vote-events.ts';
 
@@ -17,7 +17,7 @@ const leaseLimits = { minimumElectionTimeoutMs: 10, clockDrift: 0.2 };
 
 const images = bootImages(3);
 
-/** The last one does not vote. */
+/** An image in which the server is a learner. */
 const learning = images
   .slice(0, 1)
   .map((image) => ({ ...image, configuration: configurationWith(['n2', 'n3'] as NodeId[], [image.id], []) }));
@@ -30,9 +30,9 @@ export const leaseImages: readonly BootImage[] = [...images, ...learning].map((i
 export function leaseEvents(role: string, state: ServerState): readonly Draft[] {
   return [
     ...reads(state),
-    ...fewEvents(role, state),
+    ...basicEvents(role, state),
     ...voteEvents(state, [n2]),
-    ...answers(state),
+    ...responses(state),
     { type: 'TransferRequested', token: 400 + lastLogIndex(state), target: n2 },
     { type: 'HeartbeatRequested' },
   ];
@@ -46,19 +46,19 @@ function reads(state: ServerState): readonly Draft[] {
   return [untimed, ...[began, began + 6, began + 7].map((atMs) => ({ ...untimed, atMs }))];
 }
 
-/** Responses of all terms; in the current one, also to the last round of reads. */
-function answers(state: ServerState): readonly Draft[] {
+/** Responses in all terms, both to read round 0 and to the latest round. */
+function responses(state: ServerState): readonly Draft[] {
   const session = state.followers.get(n2)?.session ?? 1;
   const index = lastLogIndex(state);
   const terms = termsAround(state).filter((term) => term > 0);
   return [0, state.readRound].flatMap((readRound) =>
     terms.flatMap((term): readonly Draft[] => {
-      const said = { from: n2, term, readRound, session };
-      const place = { prevLogIndex: index, matchIndex: index, conflictIndex: 0 as LogIndex };
-      const piece = { lastIncludedIndex: 1 as LogIndex, offset: 0, installed: false };
+      const base = { from: n2, term, readRound, session };
+      const position = { prevLogIndex: index, matchIndex: index, conflictIndex: 0 as LogIndex };
+      const chunk = { lastIncludedIndex: 1 as LogIndex, offset: 0, installed: false };
       return [
-        { type: 'AppendEntriesResponse', ...said, ...place, success: true, conflictTerm: 0 as Term },
-        { type: 'InstallSnapshotResponse', ...said, ...piece },
+        { type: 'AppendEntriesResponse', ...base, ...position, success: true, conflictTerm: 0 as Term },
+        { type: 'InstallSnapshotResponse', ...base, ...chunk },
       ];
     }),
   );

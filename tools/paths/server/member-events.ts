@@ -1,4 +1,4 @@
-/** A server whose cluster changes: its members, and who leads them. */
+/** Events of membership changes and leadership transfers. */
 
 import type { BootImage } from '../../../spec/boot.ts';
 import type { MemberChange } from '../../../spec/events.ts';
@@ -6,17 +6,17 @@ import { lastLogIndex } from '../../../spec/rules/log.ts';
 import { configurationWith } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { Configuration, LogEntry, LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
+import { append, basicEvents } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
-import { append, fewEvents } from './few-events.ts';
 import { entryAt, imageWith, roomyLimits, voters } from './images.ts';
-import { stranger, termsAround } from './vote-events.ts';
+import { nonMember, termsAround } from './vote-events.ts';
 
 const [n1, n2, n3, n4] = voters(4) as [NodeId, NodeId, NodeId, NodeId];
 
 const of = (voting: readonly NodeId[], learners: readonly NodeId[] = []) =>
   configurationWith(voting, learners, []);
 
-/** n4 takes the place of n3. */
+/** n4 replaces n3. */
 const joint: Configuration = {
   ...configurationWith([n1, n2, n3, n4], [], []),
   voters: [n1, n2, n4],
@@ -24,8 +24,8 @@ const joint: Configuration = {
 };
 
 function configurationAt(term: number, index: number, configuration: Configuration): LogEntry {
-  const place = { term: term as Term, index: index as LogIndex };
-  return { ...place, kind: 'configuration', configuration, command: new Uint8Array(0) };
+  const position = { term: term as Term, index: index as LogIndex };
+  return { ...position, kind: 'configuration', configuration, command: new Uint8Array(0) };
 }
 
 function image(currentTerm: number, configuration: Configuration, log: readonly LogEntry[]): BootImage {
@@ -33,8 +33,8 @@ function image(currentTerm: number, configuration: Configuration, log: readonly 
 }
 
 /**
- * A single voter with a learner, where changes end soonest; a change in progress; and a server without a
- * vote.
+ * A single voter with a learner, where changes complete fastest; two voters; changes in progress; and a
+ * learner.
  */
 export const memberImages: readonly BootImage[] = [
   image(0, of([n1], [n2]), []),
@@ -46,10 +46,10 @@ export const memberImages: readonly BootImage[] = [
 
 export function memberEvents(role: string, state: ServerState): readonly Draft[] {
   return [
-    ...fewEvents(role, state),
+    ...basicEvents(role, state),
     ...changes(state),
     ...transfers(state),
-    ...wordsToTarget(state),
+    ...timeoutNowRequests(state),
     ...(role.startsWith('leader') ? [] : newMembers(state)),
     { type: 'HeartbeatRequested' },
   ];
@@ -65,7 +65,7 @@ const changeLists: readonly (readonly [MemberChange['kind'], NodeId][])[] = [
     ['remove', n1],
   ],
   [['remove', n1]],
-  [['remove', stranger]],
+  [['remove', nonMember]],
 ];
 
 function changes(state: ServerState): readonly Draft[] {
@@ -78,11 +78,11 @@ function changes(state: ServerState): readonly Draft[] {
 
 function transfers(state: ServerState): readonly Draft[] {
   const token = 400 + lastLogIndex(state);
-  return [null, n2, stranger].map((target) => ({ type: 'TransferRequested', token, target }));
+  return [null, n2, nonMember].map((target) => ({ type: 'TransferRequested', token, target }));
 }
 
 /** TimeoutNow of all terms, with a known last index and with a later one. */
-function wordsToTarget(state: ServerState): readonly Draft[] {
+function timeoutNowRequests(state: ServerState): readonly Draft[] {
   const last = lastLogIndex(state);
   return termsAround(state).flatMap((term) =>
     [last, last + 1].map((lastLogIndexThere) => ({

@@ -5,7 +5,7 @@ import type { ServerState } from '../../../spec/state.ts';
 import type { LogIndex, Term } from '../../../spec/vocabulary.ts';
 import { appliedEntries } from './application-events.ts';
 import type { Draft } from './event-draft.ts';
-import { stranger } from './vote-events.ts';
+import { nonMember } from './vote-events.ts';
 
 export function ownEvents(state: ServerState): readonly Draft[] {
   return [
@@ -25,7 +25,7 @@ const oneCommand = [new Uint8Array([7])];
 const twoCommands = [new Uint8Array([8, 8]), new Uint8Array([9])];
 const emptyCommand = [new Uint8Array(0)];
 
-/** One command, two, and an empty one. Tokens differ from indexes, so that confusing them is found. */
+/** One command, two commands, and an empty one. Tokens differ from indexes, so that a mix-up is detected. */
 function proposals(state: ServerState): readonly Draft[] {
   const token = 100 + lastLogIndex(state);
   return [oneCommand, twoCommands, emptyCommand].map((commands) => ({
@@ -36,7 +36,7 @@ function proposals(state: ServerState): readonly Draft[] {
 }
 
 /**
- * Writes of all entries, of the next one, of none new, of a replaced or removed entry, and from another term.
+ * EntriesSaved for all entries, the next one, no new one, a replaced or truncated entry, and an older term.
  */
 function savedWrites(state: ServerState): readonly Draft[] {
   const { currentTerm, durableIndex } = state;
@@ -50,18 +50,18 @@ function savedWrites(state: ServerState): readonly Draft[] {
     [last + 1, currentTerm, currentTerm],
     [last, lastLogTerm(state), currentTerm - 1],
   ] as const;
-  return writes.map(([index, term, orderedIn]) => ({
+  return writes.map(([index, term, requestedIn]) => ({
     type: 'EntriesSaved',
     index: index as LogIndex,
     term: term as Term,
-    currentTerm: orderedIn as Term,
+    currentTerm: requestedIn as Term,
   }));
 }
 
 /** A known server, if there is one, and an unknown one. */
 function aboutFollowers({ followers }: ServerState): readonly Draft[] {
-  const [known = stranger] = followers.keys();
-  return [...new Set([known, stranger])].flatMap((peer): readonly Draft[] => [
+  const [known = nonMember] = followers.keys();
+  return [...new Set([known, nonMember])].flatMap((peer): readonly Draft[] => [
     { type: 'PeerUnreachable', peer },
     { type: 'FollowerTimeout', id: peer, timer: 'probeRetry' },
   ]);

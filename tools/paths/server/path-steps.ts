@@ -57,7 +57,7 @@ function stateText(role: string, state: ServerState): string {
   return `${role}, term ${currentTerm}${vote}, log [${terms}], commit ${commitIndex}${children.join('')}`;
 }
 
-/** Takes the path again with the generated code, which writes each step. `time` is the number of the step. */
+/** Replays the path on the generated code with tracing enabled. Each step's number is used as its time. */
 export function traceOf({ steps }: Pick<Path<BootImage>, 'steps'>): readonly string[] {
   const lines: string[] = [];
   let step = 0;
@@ -80,7 +80,7 @@ export function traceOf({ steps }: Pick<Path<BootImage>, 'steps'>): readonly str
   return lines;
 }
 
-/** The link has the whole trace. `inspector` is the address of the inspector's page. */
+/** A link that embeds the whole trace. `inspector` is the inspector's URL. */
 export function linkTo(path: Pick<Path<BootImage>, 'steps'>, inspector: string): string {
   const packed = deflateRawSync(traceOf(path).join('\n')).toString('base64url');
   return `${inspector}/#trace=${packed}`;

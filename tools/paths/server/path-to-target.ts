@@ -10,7 +10,7 @@ import { serverTransitions } from './server-model.ts';
 
 const charts = { machines: [serverMachine, followerProgressMachine], transitions: serverTransitions };
 
-/** Null if there is none in the graphs. Throws an Error with the nearest names if the name is wrong. */
+/** Returns null if the graphs have no such path. For an unknown name, throws an Error with suggestions. */
 export function pathToTarget(name: string): TestPath<BootImage> | null {
   const found = findPath(mainGraphs, targetNamed(name, charts));
   if (found === null) return null;

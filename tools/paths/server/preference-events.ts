@@ -5,13 +5,13 @@ import { lastLogIndex } from '../../../spec/rules/log.ts';
 import { configurationWith } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { LogIndex, NodeId } from '../../../spec/vocabulary.ts';
+import { allSaved, append, appendResponse, grants } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
-import { allSaved, answer, append, grants } from './few-events.ts';
 import { bootImages, voters } from './images.ts';
 
 const [n1, n2, n3] = voters(3) as [NodeId, NodeId, NodeId];
 
-/** Two servers, of which the other one has the higher priority. So few steps reach every outcome. */
+/** Two servers, of which the peer has the higher priority, so that few steps reach every outcome. */
 export const preferenceImages: readonly BootImage[] = bootImages(2).map((image) => ({
   ...image,
   configuration: configurationWith([n1, n2], [], []),
@@ -23,22 +23,22 @@ export const preferenceImages: readonly BootImage[] = bootImages(2).map((image) 
 
 export function preferenceEvents(role: string, state: ServerState): readonly Draft[] {
   const saved = allSaved(state);
-  if (role.startsWith('leader')) return [saved, ...askedOfLeader(state)];
+  if (role.startsWith('leader')) return [saved, ...leaderEvents(state)];
   if (role.startsWith('candidate')) return [saved, ...grants(state, n2)];
-  const words =
+  const requests =
     state.currentTerm === 0 ? [] : [append(state, n2, lastLogIndex(state), []), ...nominations(state)];
-  return [saved, { type: 'ElectionRequested' }, ...words];
+  return [saved, { type: 'ElectionRequested' }, ...requests];
 }
 
-/** The preferred server answers, or a client starts another change first. */
-function askedOfLeader(state: ServerState): readonly Draft[] {
+/** The preferred server responds, or a client starts another change first. */
+function leaderEvents(state: ServerState): readonly Draft[] {
   const token = 400 + lastLogIndex(state);
   const matchIndex = state.followers.get(n2)?.matchIndex ?? 0;
-  // One entry is enough to lag behind; with more of them the graph would not get far enough in time.
+  // One entry is enough to make the follower lag. With more, the graph would not get deep enough.
   const proposal: Draft = { type: 'ClientProposal', token, commands: [new Uint8Array([7])] };
   return [
-    answer(state, n2, lastLogIndex(state)),
-    answer(state, n2, matchIndex),
+    appendResponse(state, n2, lastLogIndex(state)),
+    appendResponse(state, n2, matchIndex),
     ...(state.log.length > 2 ? [] : [proposal]),
     { type: 'DiskFilled' },
     { type: 'HeartbeatRequested' },
@@ -47,7 +47,7 @@ function askedOfLeader(state: ServerState): readonly Draft[] {
   ];
 }
 
-/** TimeoutNow because of a client's request, and because of a low and a high priority. */
+/** TimeoutNow for a requested transfer, and for a transfer with a low and with a high priority. */
 function nominations(state: ServerState): readonly Draft[] {
   const last = Math.max(1, lastLogIndex(state)) as LogIndex;
   return [0, 1, 2].map((priority) => ({

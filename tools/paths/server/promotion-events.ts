@@ -5,8 +5,8 @@ import { lastLogIndex } from '../../../spec/rules/log.ts';
 import { configurationWith } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { NodeId, Term } from '../../../spec/vocabulary.ts';
+import { allSaved, append, appendResponse, grants } from './basic-events.ts';
 import type { Draft } from './event-draft.ts';
-import { allSaved, answer, append, grants } from './few-events.ts';
 import { bootImages, entryAt, voters } from './images.ts';
 
 const [n1, n2, n3, n4] = voters(4) as [NodeId, NodeId, NodeId, NodeId];
@@ -23,18 +23,18 @@ export const promotionImages: readonly BootImage[] = bootImages(2)
 
 export function promotionEvents(role: string, state: ServerState): readonly Draft[] {
   const saved = allSaved(state);
-  if (role.startsWith('leader')) return [saved, ...askedOfLeader(state)];
+  if (role.startsWith('leader')) return [saved, ...leaderEvents(state)];
   if (role.startsWith('candidate')) return [saved, ...grants(state, n2)];
   return [saved, { type: 'ElectionRequested' }, append(state, n2, lastLogIndex(state), [])];
 }
 
 /** The voter has the whole log, or nothing new; the learner has the whole log. */
-function askedOfLeader(state: ServerState): readonly Draft[] {
+function leaderEvents(state: ServerState): readonly Draft[] {
   const token = 400 + lastLogIndex(state);
   return [
-    answer(state, n3, lastLogIndex(state)),
-    answer(state, n2, state.followers.get(n2)?.matchIndex ?? 0),
-    answer(state, n2, lastLogIndex(state)),
+    appendResponse(state, n3, lastLogIndex(state)),
+    appendResponse(state, n2, state.followers.get(n2)?.matchIndex ?? 0),
+    appendResponse(state, n2, lastLogIndex(state)),
     { type: 'TransferRequested', token, target: n2 },
     { type: 'ReconfigurationRequested', token, changes: [{ kind: 'addLearner', id: n4, address: '' }] },
   ];

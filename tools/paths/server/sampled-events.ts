@@ -1,6 +1,6 @@
 /**
- * Events that are made from their types, for everything that the lists in this folder do not reach. So a new
- * message needs no list of its own.
+ * Events generated from their types, to cover whatever the lists in this folder miss. A new message type
+ * therefore needs no list.
  */
 
 import { chartEvents } from '../../../generated/event-fields.ts';
@@ -14,22 +14,40 @@ type EventType = ServerEvent['type'];
 
 const allTypes = chartEvents.server as readonly EventType[];
 
-/** The types of which the lists have events. */
+/** The event types that the lists cover. */
 const listedTypes: ReadonlySet<EventType> = new Set<EventType>([
-  ...(['PreVoteRequest', 'PreVoteResponse', 'RequestVoteRequest', 'RequestVoteResponse'] as const),
-  ...(['AppendEntriesRequest', 'AppendEntriesResponse', 'TimeoutNowRequest'] as const),
-  ...(['InstallSnapshotRequest', 'InstallSnapshotResponse', 'SnapshotSaved', 'SnapshotFailed'] as const),
-  ...(['ClientProposal', 'ClientRead', 'ReconfigurationRequested', 'TransferRequested'] as const),
-  ...(['EntriesSaved', 'EntriesApplied', 'DiskFilled', 'DiskFreed', 'CompactionRequested'] as const),
-  ...(['ElectionRequested', 'HeartbeatRequested', 'PeerUnreachable', 'FollowerTimeout'] as const),
+  'PreVoteRequest',
+  'PreVoteResponse',
+  'RequestVoteRequest',
+  'RequestVoteResponse',
+  'AppendEntriesRequest',
+  'AppendEntriesResponse',
+  'TimeoutNowRequest',
+  'InstallSnapshotRequest',
+  'InstallSnapshotResponse',
+  'SnapshotSaved',
+  'SnapshotFailed',
+  'ClientProposal',
+  'ClientRead',
+  'ReconfigurationRequested',
+  'TransferRequested',
+  'EntriesSaved',
+  'EntriesApplied',
+  'DiskFilled',
+  'DiskFreed',
+  'CompactionRequested',
+  'ElectionRequested',
+  'HeartbeatRequested',
+  'PeerUnreachable',
+  'FollowerTimeout',
 ]);
 
 /** Types that an edit of the specification has added. */
 export const newTypes = allTypes.filter((type) => !listedTypes.has(type));
 
 /**
- * The types that may lead to transitions on these events. Timeouts and eventless transitions have no type: if
- * there is no new one to blame, any type may lead there.
+ * The event types that may trigger transitions on these events. Timeouts and eventless transitions have no
+ * type, so if no other type matches and none is new, all types are tried.
  */
 export function typesFor(events: readonly string[]): readonly EventType[] {
   const types = allTypes.filter((type) => events.includes(type) || newTypes.includes(type));

@@ -1,4 +1,4 @@
-/** What the comparison of chart and generated code needs to know about a server. */
+/** The model of a server, for comparing the chart with the generated code. */
 
 import type { StepEffects, Timeout } from '../../../generated/server/role.ts';
 import { start, step } from '../../../generated/server/step.ts';
@@ -16,7 +16,7 @@ import { finishApplyingFirst } from './application-events.ts';
 import { completed, type Draft, type Drafts } from './event-draft.ts';
 import { bootImages } from './images.ts';
 import { ownEvents } from './own-events.ts';
-import { keyOfServer, peersToHear } from './symmetry.ts';
+import { keyOfServer, relevantPeers } from './symmetry.ts';
 import { voteEvents } from './vote-events.ts';
 
 export type ServerSubject = Subject<ServerState, ServerEvent | Timeout, StepEffects>;
@@ -24,7 +24,7 @@ export type ServerSubject = Subject<ServerState, ServerEvent | Timeout, StepEffe
 /** The generated code in the repository. */
 export const generatedServer = { start, step } as ServerSubject;
 
-/** The transitions of both charts: that of a server, and that of a follower as its leader sees it. */
+/** The transitions of the server chart and of the follower progress chart. */
 export const serverTransitions: readonly Transition[] = [
   ...transitionsOf(serverTable),
   ...transitionsOf(followerTable, 'follower'),
@@ -41,7 +41,7 @@ export function serverLockstep(subject: ServerSubject = generatedServer) {
 export function serverModel(clusterSize: number): Model<ServerState, BootImage> {
   const isReduced = clusterSize > 3;
   const drafts = finishApplyingFirst((role, state) =>
-    serverEvents(role, state, peersToHear(state, isReduced)),
+    serverEvents(role, state, relevantPeers(state, isReduced)),
   );
   return {
     machine: serverMachine,
@@ -56,7 +56,7 @@ export function serverEvents(role: string, state: ServerState, peers: readonly N
   return [...voteEvents(state, peers), ...appendEvents(role, state, peers), ...ownEvents(state)];
 }
 
-/** A model for one topic, with its own disks at the start (`images`) and its own events. */
+/** A model for one topic, with its own boot images and events. */
 export function modelWith(images: readonly BootImage[], drafts: Drafts): Model<ServerState, BootImage> {
   const eventsIn = (role: string, state: ServerState) => completed(drafts(role, state), state);
   const keyOf = (role: string, state: ServerState) => keyOfServer(role, state, false);

@@ -1,4 +1,4 @@
-/** The page about the charts of a server. */
+/** The coverage page for the server's charts. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import type { BootImage } from '../../../spec/boot.ts';
 import { followerProgressMachine } from '../../../spec/machines/follower-progress.machine.ts';
 import { serverMachine } from '../../../spec/machines/server.machine.ts';
 import { repository } from '../../build/repository.ts';
-import { derivePaths, shortestBeginnings } from '../derive-paths.ts';
+import { derivePaths, shortestPrefixes } from '../derive-paths.ts';
 import { coveragePage, type PageRow } from '../page/coverage-page.ts';
 import type { CoverageRow } from '../report.ts';
 import type { Path } from '../shortest-paths.ts';
@@ -20,7 +20,7 @@ export function serverPage(
   inspector: string,
 ): string {
   const paths = graphs.flatMap(({ graph, paths: found }) => derivePaths(graph.model, found));
-  const shortest = shortestBeginnings(paths);
+  const shortest = shortestPrefixes(paths);
   const charts = [serverMachine, followerProgressMachine].map(({ id, root }) => ({
     name: id,
     rows: rows

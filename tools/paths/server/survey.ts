@@ -1,4 +1,4 @@
-/** Explores the graphs of a server, and keeps what all of them together have reached. */
+/** Explores the graphs of a server, and accumulates their coverage. */
 
 import type { BootImage } from '../../../spec/boot.ts';
 import { followers } from '../../../spec/machines/server-setup.ts';
@@ -13,7 +13,7 @@ import { typesFor, withSamples } from './sampled-events.ts';
 import { serverLockstep, serverTransitions } from './server-model.ts';
 
 /** Only graphs with samples of many events are larger. */
-const mostEdges = 80_000;
+const maxEdges = 80_000;
 
 export interface Surveyed {
   readonly graph: ServerGraph;
@@ -31,12 +31,14 @@ export class Survey {
   readonly #isChecking: boolean;
   readonly #surveyed = new Map<string, Surveyed>();
 
-  /** With `isChecking`, generated code takes every edge, too, and the conditions of guards are observed. */
+  /**
+   * With `isChecking`, every edge is also compared with the generated code, and guard coverage is recorded.
+   */
   constructor({ isChecking }: { readonly isChecking: boolean }) {
     this.#isChecking = isChecking;
   }
 
-  /** Explores the graph when it is first asked for. */
+  /** Explores the graph on first use, and caches the result. */
   of(graph: ServerGraph): Surveyed {
     const known = this.#surveyed.get(graph.name);
     if (known !== undefined) return known;
@@ -51,8 +53,8 @@ export class Survey {
   }
 
   /**
-   * Explores the main graphs, and yields each when it is done. If they leave something out, it is looked for
-   * with events that are made from their types.
+   * Explores the main graphs, yielding each when it is done. If coverage is incomplete, continues with events
+   * that are generated from their types.
    */
   *all(): Generator<Surveyed> {
     for (const graph of mainGraphs) yield this.of(graph);
@@ -76,15 +78,15 @@ export class Survey {
       shortest.record(edge);
       states.add(edge.before);
       edgeCount += 1;
-      if (edgeCount === mostEdges) break;
+      if (edgeCount === maxEdges) break;
     }
     return { graph, edgeCount, stateCount: states.size, paths: shortest.paths, difference };
   }
 
-  /** The events of all that was never taken or never decisive, although it is possible. */
+  /** The events of the reachable transitions and guard outcomes that are not covered yet. */
   #missingEvents(): readonly string[] {
-    const excused = new Set(impossibleTransitions.map(({ title }) => title));
-    const transitions = this.transitions.missing.filter(({ title }) => !excused.has(title));
+    const declared = new Set(impossibleTransitions.map(({ title }) => title));
+    const transitions = this.transitions.missing.filter(({ title }) => !declared.has(title));
     const conditions = this.#isChecking ? this.guards.missingEvents(impossibleDecisions) : [];
     return [...transitions.map(({ on }) => on), ...conditions];
   }

@@ -4,11 +4,11 @@ import { membersOf } from '../../../spec/rules/membership.ts';
 import type { ServerState } from '../../../spec/state.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { show } from '../difference.ts';
-import { stranger } from './vote-events.ts';
+import { nonMember } from './vote-events.ts';
 
-/** Equal for equal states; with `reduced`, also for states that differ only in the names of other servers. */
+/** Equal for equal states. With `isReduced`, also for states that differ only in the names of peers. */
 export function keyOfServer(role: string, state: ServerState, isReduced: boolean): string {
-  const seen = [...peersOf(state), stranger].map((peer) => viewOf(state, peer));
+  const seen = [...peersOf(state), nonMember].map((peer) => viewOf(state, peer));
   if (isReduced) seen.sort();
   const { currentTerm, commitIndex, lastApplied, applyingIndex, durableIndex, diskCheckIndex, readRound } =
     state;
@@ -35,23 +35,66 @@ export function keyOfServer(role: string, state: ServerState, isReduced: boolean
   return [role, ...numbers, log, pending, reads.join(' '), own, ...rest].join('|');
 }
 
-/** Fields that the key describes, or that follow from others or from the image. */
+/**
+ * The fields that the key covers, directly or because they follow from other fields or from the boot image.
+ */
 const stateFields: ReadonlySet<string> = new Set<keyof ServerState>([
-  ...(['id', 'batchLimits', 'flowLimits', 'compactionLimits', 'priorities', 'leaseLimits'] as const),
-  ...(['currentTerm', 'votedFor', 'snapshot', 'logStart', 'log', 'configuration', 'configurations'] as const),
-  ...(['takingSnapshot', 'incomingSnapshot', 'appliedSinceSnapshot', 'mayHaveGrantedLease'] as const),
-  ...(['commitIndex', 'lastApplied', 'applyingIndex', 'durableIndex', 'diskIsFull', 'leaderId'] as const),
-  ...(['receivedTransfer', 'transferBackoff', 'votesGranted', 'followers', 'recentlyActive'] as const),
-  ...(['diskCheckIndex', 'pendingProposals', 'uncommittedBytes', 'pendingChange', 'transfer'] as const),
-  ...(['transferDelay', 'pendingReads', 'readRound', 'roundBeganMs', 'leaseIsRevoked'] as const),
+  'id',
+  'batchLimits',
+  'flowLimits',
+  'compactionLimits',
+  'priorities',
+  'leaseLimits',
+  'currentTerm',
+  'votedFor',
+  'snapshot',
+  'logStart',
+  'log',
+  'configuration',
+  'configurations',
+  'takingSnapshot',
+  'incomingSnapshot',
+  'appliedSinceSnapshot',
+  'mayHaveGrantedLease',
+  'commitIndex',
+  'lastApplied',
+  'applyingIndex',
+  'durableIndex',
+  'diskIsFull',
+  'leaderId',
+  'receivedTransfer',
+  'transferBackoff',
+  'votesGranted',
+  'followers',
+  'recentlyActive',
+  'diskCheckIndex',
+  'pendingProposals',
+  'uncommittedBytes',
+  'pendingChange',
+  'transfer',
+  'transferDelay',
+  'pendingReads',
+  'readRound',
+  'roundBeganMs',
+  'leaseIsRevoked',
 ]);
 
 const progressFields: ReadonlySet<string> = new Set<keyof Progress>([
-  ...(['id', 'role', 'nextIndex', 'matchIndex', 'confirmedRound', 'session', 'inFlight'] as const),
-  ...(['inFlightBytes', 'snapshotIndex', 'snapshotOffset', 'catchUpTargetIndex', 'isCaughtUp'] as const),
+  'id',
+  'role',
+  'nextIndex',
+  'matchIndex',
+  'confirmedRound',
+  'session',
+  'inFlight',
+  'inFlightBytes',
+  'snapshotIndex',
+  'snapshotOffset',
+  'catchUpTargetIndex',
+  'isCaughtUp',
 ]);
 
-/** Fields that an edit of the specification has added: two states that differ there are told apart. */
+/** Covers fields that were added to the spec, so that states that differ in them get different keys. */
 function keyOfOthers(fields: object, described: ReadonlySet<string>): string {
   let key = '';
   for (const name in fields) if (!described.has(name)) key += `${name}=${show(Reflect.get(fields, name))};`;
@@ -69,12 +112,12 @@ function keyOfSnapshots(state: ServerState): string {
 }
 
 /**
- * The servers whose messages matter: with `reduced`, one of several equivalent ones; in a cluster of one, an
- * unknown server.
+ * The peers to receive messages from. With `isReduced`, one of each set of equivalent peers. In a
+ * single-server cluster, a non-member.
  */
-export function peersToHear(state: ServerState, isReduced: boolean): readonly NodeId[] {
+export function relevantPeers(state: ServerState, isReduced: boolean): readonly NodeId[] {
   const peers = peersOf(state);
-  if (peers.length === 0) return [stranger];
+  if (peers.length === 0) return [nonMember];
   if (!isReduced) return peers;
   const byView = new Map<string, NodeId>();
   for (const peer of peers) if (!byView.has(viewOf(state, peer))) byView.set(viewOf(state, peer), peer);
@@ -85,11 +128,11 @@ function peersOf(state: ServerState): readonly NodeId[] {
   return membersOf(state.configuration).filter((member) => member !== state.id);
 }
 
-/** The state that a server has about another one. */
+/** A key for everything that the server knows about a peer. */
 function viewOf(state: ServerState, peer: NodeId): string {
   const { votedFor, leaderId, votesGranted, recentlyActive, followers } = state;
   const { voters, oldVoters, learners, futureVoters } = state.configuration;
-  const places = bitsOf([voters, oldVoters, learners, futureVoters].map((list) => list.includes(peer)));
+  const memberships = bitsOf([voters, oldVoters, learners, futureVoters].map((list) => list.includes(peer)));
   const flags = bitsOf([
     votedFor === peer,
     leaderId === peer,
@@ -97,7 +140,7 @@ function viewOf(state: ServerState, peer: NodeId): string {
     recentlyActive.has(peer),
   ]);
   const progress = followers.get(peer);
-  return `${flags},${places}${progress === undefined ? '' : keyOfProgress(progress)}`;
+  return `${flags},${memberships}${progress === undefined ? '' : keyOfProgress(progress)}`;
 }
 
 const bitsOf = (flags: readonly boolean[]) => flags.reduce((bits, flag) => 2 * bits + Number(flag), 0);

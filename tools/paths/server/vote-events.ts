@@ -6,13 +6,13 @@ import type { LogIndex, NodeId, Term } from '../../../spec/vocabulary.ts';
 import type { Draft } from './event-draft.ts';
 
 /** A server that is not a member. */
-export const stranger = 'n9' as NodeId;
+export const nonMember = 'n9' as NodeId;
 
 export function voteEvents(state: ServerState, peers: readonly NodeId[]): readonly Draft[] {
   return [
     ...peers.flatMap((from) => [...voteRequests(state, from), ...voteResponses(state, from)]),
-    ...voteRequests(state, stranger).slice(-1),
-    ...voteResponses(state, stranger).filter((message) => 'voteGranted' in message && message.voteGranted),
+    ...voteRequests(state, nonMember).slice(-1),
+    ...voteResponses(state, nonMember).filter((message) => 'voteGranted' in message && message.voteGranted),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** The basic events of a cluster. The graph of each special topic adds its own. */
+/** The basic events of a cluster. Each topic graph adds its own. */
 
 import type { AppendEntriesRequest, AppendEntriesResponse } from '../../../spec/messages.ts';
 import { lastLogIndex, lastLogTerm, termAt } from '../../../spec/rules/log.ts';
@@ -12,14 +12,14 @@ export function othersIn(state: ServerState): readonly NodeId[] {
   return membersOf(state.configuration).filter((member) => member !== state.id);
 }
 
-export function fewEvents(role: string, state: ServerState): readonly Draft[] {
+export function basicEvents(role: string, state: ServerState): readonly Draft[] {
   const others = othersIn(state);
   return [
     ...ownEvents(state),
     ...(role.startsWith('preCandidate') || role.startsWith('candidate')
       ? others.flatMap((from) => grants(state, from))
       : []),
-    ...(role.startsWith('leader') ? others.flatMap((from) => answers(state, from)) : leaderSpeaks(state)),
+    ...(role.startsWith('leader') ? others.flatMap((from) => responses(state, from)) : leaderRequests(state)),
   ];
 }
 
@@ -31,7 +31,7 @@ function ownEvents(state: ServerState): readonly Draft[] {
     allSaved(state),
     { type: 'DiskFilled' },
     { type: 'DiskFreed' },
-    // A candidate of a newer term whose election the leader requested.
+    // A vote request of a newer term, as sent during a leadership transfer.
     { ...ballot(state, 'n2' as NodeId), type: 'RequestVoteRequest', mayDisruptLeader: true },
   ];
 }
@@ -56,8 +56,8 @@ export function grants(state: ServerState, from: NodeId): readonly Draft[] {
   ];
 }
 
-/** A leader's next entry, its commits, and an entry that replaces the last uncommitted one. */
-function leaderSpeaks(state: ServerState): readonly Draft[] {
+/** Requests from a leader: the next entry, a heartbeat that commits, and a conflict with the last entry. */
+function leaderRequests(state: ServerState): readonly Draft[] {
   if (state.currentTerm === 0) return [];
   const last = lastLogIndex(state);
   const from = state.leaderId ?? ('n2' as NodeId);
@@ -76,25 +76,33 @@ export function append(
 ): Draft<AppendEntriesRequest> {
   const index = prevLogIndex as LogIndex;
   const leaderCommit = (prevLogIndex + entries.length) as LogIndex;
-  const place = { prevLogIndex: index, prevLogTerm: termAt(state, index), entries, leaderCommit };
+  const position = { prevLogIndex: index, prevLogTerm: termAt(state, index), entries, leaderCommit };
   const { currentTerm: term } = state;
-  return { type: 'AppendEntriesRequest', from, term, leaderId: from, ...place, readRound: 0, session: 3 };
+  return { type: 'AppendEntriesRequest', from, term, leaderId: from, ...position, readRound: 0, session: 3 };
 }
 
 /** A success for the whole log, one without progress, and a rejection for an empty log. */
-function answers(state: ServerState, from: NodeId): readonly Draft[] {
+function responses(state: ServerState, from: NodeId): readonly Draft[] {
   const progress = state.followers.get(from);
   const matchIndex = progress?.matchIndex ?? 0;
   const nextIndex = progress?.nextIndex ?? 1;
-  const refusal = { ...answer(state, from, 0), success: false, prevLogIndex: (nextIndex - 1) as LogIndex };
+  const rejection = {
+    ...appendResponse(state, from, 0),
+    success: false,
+    prevLogIndex: (nextIndex - 1) as LogIndex,
+  };
   return [
-    answer(state, from, lastLogIndex(state)),
-    answer(state, from, matchIndex),
-    { ...refusal, conflictIndex: 1 as LogIndex },
+    appendResponse(state, from, lastLogIndex(state)),
+    appendResponse(state, from, matchIndex),
+    { ...rejection, conflictIndex: 1 as LogIndex },
   ];
 }
 
-export function answer(state: ServerState, from: NodeId, matchIndex: number): Draft<AppendEntriesResponse> {
+export function appendResponse(
+  state: ServerState,
+  from: NodeId,
+  matchIndex: number,
+): Draft<AppendEntriesResponse> {
   return {
     type: 'AppendEntriesResponse',
     from,

@@ -18,8 +18,8 @@ interface GenerateFlags {
 export function generateCommand(end: (exitCode: number) => void): Command {
   return new Command('generate')
     .description(
-      'Compile spec/**/*.machine.ts to plain TypeScript in generated/. Exit code 1: a chart was refused, or with ' +
-        '--check, generated/ is outdated.',
+      'Compile spec/**/*.machine.ts to plain TypeScript in generated/. ' +
+        'Exit code 1: a chart was rejected, or --check found generated/ out of date.',
     )
     .option('--check', 'write nothing, and compare generated/ with spec/')
     .option('--stately', 'also write each chart to stately/, as one file for the editor of stately.ai')
@@ -56,7 +56,7 @@ function report({ files, refusals, missing, changed, stale }: GenerateResult, ch
   return check && lines.length > 0 ? 1 : 0;
 }
 
-/** Each run has a process of its own, because Node.js never reads an imported module again. */
+/** Each run needs a new process, because Node.js never reloads an imported module. */
 function generateInAnotherProcess(): Promise<void> {
   const program = process.argv[1] as string;
   const child = spawn(process.execPath, [program, 'generate'], { stdio: 'inherit' });

@@ -17,11 +17,11 @@ const DEFAULT_PORT = 2390;
 export function inspectCommand(): Command {
   return new Command('inspect')
     .description(
-      'Show a run in the browser, or without a file the charts. Programs with XState can be watched, too: ' +
-        `createWebSocketInspector({ url: 'ws://127.0.0.1:${DEFAULT_PORT}' }) of @statelyai/inspect.`,
+      'Show a trace in the browser, or the charts if no file is given. A running XState program can connect with ' +
+        `createWebSocketInspector({ url: 'ws://127.0.0.1:${DEFAULT_PORT}' }) from @statelyai/inspect.`,
     )
-    .argument('[file]', 'a run that verify, explore or simulate has written')
-    .option('--port <number>', 'port of the page; 0 takes a free one', portIn, DEFAULT_PORT)
+    .argument('[file]', 'a trace written by verify, explore or simulate')
+    .option('--port <number>', 'port of the inspector; 0 picks a free one', portIn, DEFAULT_PORT)
     .action(async (file: string | undefined, { port }: { readonly port: number }) => {
       const server = file === undefined ? await showCharts(port) : await showRun(file, port);
       console.log(`${file === undefined ? 'The charts are' : `${file} is`} shown at ${server.url}`);
@@ -39,15 +39,15 @@ function portIn(text: string): number {
 async function showRun(file: string, port: number): Promise<InspectorServer> {
   if (!existsSync(file))
     throw new CommandRefusedError(
-      `Cannot show ${file}: there is no such file. verify writes one if it finds harm.`,
+      `Cannot show ${file}: there is no such file. verify writes one when it finds a violation.`,
     );
   if (readFileSync(file, 'utf8').startsWith('{"type":"@xstate.actor"')) return openServer(port, [file]);
   throw new CommandRefusedError(
-    `Cannot show ${file}: it is no run that verify, explore or simulate has written.`,
+    `Cannot show ${file}: it is not a trace written by verify, explore or simulate.`,
   );
 }
 
-/** The page shows the actors like a program that is connected, so the connection stays open. */
+/** The inspector shows the actors as a connected program, so the connection must stay open. */
 async function showCharts(port: number): Promise<InspectorServer> {
   const given = await loadSystem(process.cwd());
   const server = await openServer(port, []);

@@ -1,4 +1,4 @@
-/** Loads the system of the current project from its TypeScript. */
+/** Loads `system.ts` of the current project. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -7,12 +7,12 @@ import { register } from 'tsx/esm/api';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
 import type { System } from '../system/index.ts';
 
-/** From here on, this process can import TypeScript, in every version of Node. */
+/** Lets this process import TypeScript, on every supported version of Node. */
 export function acceptTypeScript(): void {
   register({ tsconfig: false });
 }
 
-/** Rejects with CommandRefusedError if the project has none, or if it cannot be loaded. */
+/** Rejects with CommandRefusedError if the project has no system, or if it fails to load. */
 export async function loadSystem(folder: string): Promise<System> {
   const path = join(folder, 'system.ts');
   if (!existsSync(path))
@@ -22,7 +22,7 @@ export async function loadSystem(folder: string): Promise<System> {
     );
   if (!isModule(folder))
     throw new CommandRefusedError(
-      'Cannot load system.ts: this project has no ES modules. Run this, and try again: npm pkg set type=module',
+      'Cannot load system.ts: this project does not use ES modules. Run this, and try again: npm pkg set type=module',
     );
   const module = await import(pathToFileURL(path).href).catch((cause: unknown) => {
     throw new CommandRefusedError(`Cannot load system.ts: ${describe(cause, folder)}`, { cause });
@@ -36,11 +36,11 @@ function isModule(folder: string): boolean {
   return existsSync(path) && JSON.parse(readFileSync(path, 'utf8')).type === 'module';
 }
 
-/** The message, and the first place in the project that the error names. */
+/** The error message, with the first source location in the stack that belongs to the project. */
 function describe(cause: unknown, folder: string): string {
   if (!(cause instanceof Error)) return String(cause);
-  const places = [...(cause.stack ?? '').matchAll(/(\/[^\s?():]+\.[cm]?[jt]s)(?:\?[^:\s]*)?:(\d+)/g)];
-  const own = places.find(([, path = '']) => path.startsWith(folder) && !path.includes('/node_modules/'));
+  const locations = [...(cause.stack ?? '').matchAll(/(\/[^\s?():]+\.[cm]?[jt]s)(?:\?[^:\s]*)?:(\d+)/g)];
+  const own = locations.find(([, path = '']) => path.startsWith(folder) && !path.includes('/node_modules/'));
   return own === undefined
     ? cause.message
     : `${cause.message} (${relative(folder, own[1] as string)}:${own[2]})`;

@@ -1,4 +1,4 @@
-/** The commands of a project with charts of its own. The program `raftchart` passes them on to the kit. */
+/** The commands for projects with their own charts. The `raftchart` binary delegates them to the kit. */
 
 import { Command, CommanderError } from 'commander';
 import { CommandRefusedError, EXIT_USAGE, say } from '../../runtime/server/command-line/command-errors.ts';
@@ -9,13 +9,13 @@ import { startOwnRaft } from './raft/start-own-raft.ts';
 export interface ProjectInvocation {
   /** The name of the command, and its arguments. */
   readonly words: readonly string[];
-  /** The folder of the package raftchart, which a new project gets, too. */
+  /** The folder of the raftchart package, which is packed into new projects. */
   readonly raftchart: string;
   /** The project was created with `--from raft`. */
   readonly hasOwnRaft: boolean;
 }
 
-/** The command could not do its work, so there is no verdict. */
+/** The command itself failed, so there is no verdict. */
 const EXIT_FAILED = 2;
 
 /** Resolves with the exit code. */
@@ -40,13 +40,13 @@ export async function runProjectCommand({
     return exitCode;
   } catch (thrown) {
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : EXIT_USAGE;
-    if (!isMistake(thrown)) throw thrown;
+    if (!isUserError(thrown)) throw thrown;
     say(thrown.message);
     return EXIT_FAILED;
   }
 }
 
-/** Loaded only if needed: XState and the compiler take a second. */
+/** Imported lazily, because XState and the compiler take a second to load. */
 async function addProjectCommands(program: Command, end: (exitCode: number) => void): Promise<void> {
   const { exploreCommand, simulateCommand } = await import('./explore-command.ts');
   const { generateCommand } = await import('./generate-command.ts');
@@ -58,7 +58,9 @@ async function addProjectCommands(program: Command, end: (exitCode: number) => v
   for (const command of make) program.addCommand(command(end).exitOverride());
 }
 
-/** An error whose message says what to do. Those of files name the path and the reason. */
-const isMistake = (thrown: unknown): thrown is Error =>
+/**
+ * Errors that are printed without a stack, because their message is enough. This includes system call errors.
+ */
+const isUserError = (thrown: unknown): thrown is Error =>
   thrown instanceof CommandRefusedError ||
   (thrown instanceof Error && (thrown.name === 'SystemMistake' || 'syscall' in thrown));

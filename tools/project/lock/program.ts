@@ -13,7 +13,7 @@ const file = 'lock.json';
 
 const lock = createActor(server, {
   input: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {},
-  /** Answers leave when this is done. */
+  /** Responses are held back until this resolves, so a crash cannot cause a token to be issued twice. */
   save: async ({ token, written }) => {
     await writeFile(`${file}.new`, JSON.stringify({ token, written }));
     await rename(`${file}.new`, file);
@@ -24,9 +24,9 @@ const clients = {
   bob: createActor(client),
 };
 
-lock.on('*', ({ to, ...answer }) => {
-  console.log('server →', to, answer);
-  clients[to as keyof typeof clients].send({ ...answer, from: 'server' });
+lock.on('*', ({ to, ...response }) => {
+  console.log('server →', to, response);
+  clients[to as keyof typeof clients].send({ ...response, from: 'server' });
 });
 for (const [name, actor] of Object.entries(clients))
   actor.on('*', ({ to, ...request }) => {

@@ -1,4 +1,4 @@
-/** Three clients and a server, what may go wrong between them, and what must hold. */
+/** Three clients and a server, their faults, and the properties to check. */
 
 import { system } from '../../system/index.ts';
 import { client } from './spec/client.machine.ts';
@@ -23,6 +23,6 @@ export default system({
     ],
   },
 
-  /** Two holders are enough to explore. */
+  /** Bounds the state space: two successive holders are enough. */
   until: ({ server }) => server.context.token > 2,
 });

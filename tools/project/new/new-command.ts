@@ -9,18 +9,16 @@ import { StatusLine } from '../../terminal/status-line.ts';
 import { installPackages, packPackages } from './npm.ts';
 import { writeProject } from './template.ts';
 
-/** `raftchart` is the folder of that package. */
+/** `raftchart` is the folder in which the raftchart package is installed. */
 export function newCommand({ raftchart }: { readonly raftchart: string }): Command {
   return new Command('new')
-    .description(
-      'Create a project with an example: a server that lends a lock, its clients, and what must hold.',
-    )
+    .description('Create a project with an example: a lock server, its clients, and the properties to check.')
     .argument('<folder>', 'the folder of the project, which must be empty or not exist')
-    .addOption(new Option('--from <protocol>', 'begin with the Raft protocol instead').choices(['raft']))
+    .addOption(new Option('--from <protocol>', 'start from the Raft protocol instead').choices(['raft']))
     .action(async (given: string, { from = 'lock' }: { readonly from?: keyof typeof nextSteps }) => {
       const folder = resolve(given);
       const name = packageName(given, folder);
-      refuseFullFolder(given, folder);
+      assertEmptyFolder(given, folder);
       const status = new StatusLine();
       status.show('packing raftchart and raftchart-kit');
       const packages = await packPackages(folder, [raftchart, repository]);
@@ -32,7 +30,7 @@ export function newCommand({ raftchart }: { readonly raftchart: string }): Comma
     });
 }
 
-/** The rules of npm for names, without scopes. */
+/** npm's rules for unscoped package names. */
 const validName = /^[a-z0-9][a-z0-9._-]{0,213}$/;
 
 function packageName(given: string, folder: string): string {
@@ -44,13 +42,13 @@ function packageName(given: string, folder: string): string {
     .replace(/^[^a-z0-9]+|-+$/g, '');
   const example = validName.test(suggestion) ? suggestion : 'my-protocol';
   throw new CommandRefusedError(
-    `Cannot create a project in ${given}: "${name}" cannot be the name of a package. Use small letters, digits ` +
+    `Cannot create a project in ${given}: "${name}" cannot be the name of a package. Use lowercase letters, digits ` +
       `and hyphens: raftchart new ${example}`,
   );
 }
 
-/** A new folder may be a git repository already. */
-function refuseFullFolder(given: string, folder: string): void {
+/** A folder that contains only `.git` counts as empty. */
+function assertEmptyFolder(given: string, folder: string): void {
   const present = existsSync(folder) ? readdirSync(folder).filter((name) => name !== '.git') : [];
   if (present.length === 0) return;
   throw new CommandRefusedError(
@@ -63,15 +61,15 @@ const nextSteps = {
   lock: (folder: string) => `Created a project in ${folder}. Next:
 
   cd ${folder}
-  npm run verify     is the lock safe? follows all orders of messages, timeouts and crashes
+  npm run verify     checks every interleaving of messages, timeouts and crashes
   npm start          runs the compiled charts in a program
 
-README.md says which file does what. To see how a mistake is found, replace
-\`token >= context.written\` in spec/server.machine.ts by \`true\`, and verify again.`,
+README.md describes the files. To see a counterexample, replace
+\`token >= context.written\` in spec/server.machine.ts with \`true\`, and verify again.`,
   raft: (folder: string) => `Created a project with the Raft protocol in ${folder}. Next:
 
   cd ${folder}
   git init && git add . && git commit -m "Raft, unchanged"
   npm start          runs a cluster of three with this protocol
-  npm run verify     after an edit of spec/: does it do harm, and what does it do differently?`,
+  npm run verify     after editing spec/: searches for a counterexample, and reports changed behaviour`,
 };

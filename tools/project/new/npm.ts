@@ -5,25 +5,26 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
 
-/** What npm and Node print if a registry cannot be reached. */
+/** Error codes that indicate an unreachable registry. */
 const offline =
   /\b(ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ENETUNREACH|EHOSTUNREACH|ETIMEDOUT|ENOTCACHED)\b/;
-/** The lines of npm's output that are shown. */
+/** How many lines of npm's output to show. */
 const SHOWN_LINES = 12;
 
-/** The name of a package, and what a package.json says to install it. */
+/** Maps package names to their dependency specifiers in package.json. */
 export type PackageSources = Readonly<Record<string, string>>;
 
 /**
- * Packs installed packages into the project. They are on no registry, and the archives from which they were
- * installed may be gone tomorrow, so each project keeps its own.
+ * Packs the installed packages into the project. They are not on a registry, and the tarballs from which they
+ * were installed may be deleted later, so each project keeps its own copies.
  */
 export async function packPackages(project: string, installed: readonly string[]): Promise<PackageSources> {
   const folder = join(project, 'packages');
   mkdirSync(folder, { recursive: true });
   const packing = ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder];
-  const { isDone, output } = await npm([...packing, ...installed], project);
-  if (!isDone) throw new CommandRefusedError(`Cannot pack raftchart for the project. npm says:\n${output}`);
+  const { succeeded, output } = await npm([...packing, ...installed], project);
+  if (!succeeded)
+    throw new CommandRefusedError(`Cannot pack raftchart for the project. npm says:\n${output}`);
   return Object.fromEntries(
     installed.map((path) => {
       const { name, version } = JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'));
@@ -34,35 +35,35 @@ export async function packPackages(project: string, installed: readonly string[]
 
 /** `shown` is the folder as the user wrote it. */
 export async function installPackages(project: string, shown: string): Promise<void> {
-  const { isDone, output } = await npm(['install', '--no-audit', '--no-fund'], project);
-  if (isDone) return;
+  const { succeeded, output } = await npm(['install', '--no-audit', '--no-fund'], project);
+  if (succeeded) return;
   const reason = offline.test(output)
-    ? 'npm cannot reach its registry. Check the connection to the network'
-    : `npm has failed:\n${output}\nCorrect this`;
+    ? 'npm cannot reach its registry. Check the network connection'
+    : `npm failed:\n${output}\nCorrect this`;
   throw new CommandRefusedError(
     `Created the project in ${shown}, but cannot install its packages: ${reason}, and then run: cd ${shown} && npm install`,
   );
 }
 
 interface NpmResult {
-  readonly isDone: boolean;
+  readonly succeeded: boolean;
   /** The last lines of standard output and standard error. */
   readonly output: string;
 }
 
-function npm(words: readonly string[], cwd: string): Promise<NpmResult> {
+function npm(args: readonly string[], cwd: string): Promise<NpmResult> {
   return new Promise((resolve, reject) => {
-    const child = spawn('npm', words, { cwd, shell: process.platform === 'win32' });
+    const child = spawn('npm', args, { cwd, shell: process.platform === 'win32' });
     const chunks: Buffer[] = [];
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk: Buffer) => chunks.push(chunk));
     child.once('error', (cause) => reject(new CommandRefusedError(noNpm(cause), { cause })));
     child.once('close', (code) => {
       const lines = Buffer.concat(chunks).toString('utf8').trim().split('\n');
-      resolve({ isDone: code === 0, output: lines.slice(-SHOWN_LINES).join('\n') });
+      resolve({ succeeded: code === 0, output: lines.slice(-SHOWN_LINES).join('\n') });
     });
   });
 }
 
 const noNpm = ({ message }: Error) =>
-  `Cannot run npm: ${message}. It is a part of Node.js: install it, or add its folder to PATH.`;
+  `Cannot run npm: ${message}. It ships with Node.js: install it, or add its folder to PATH.`;

@@ -15,7 +15,7 @@ export interface NewProject {
 
 export function writeProject({ template, folder, name, packages }: NewProject): void {
   cpSync(template, folder, { recursive: true });
-  // npm leaves .gitignore out of every package.
+  // npm omits .gitignore from packages, so the template stores it under another name.
   renameSync(join(folder, 'gitignore'), join(folder, '.gitignore'));
   const path = join(folder, 'package.json');
   const manifest = JSON.parse(readFileSync(path, 'utf8'));

@@ -1,7 +1,7 @@
 /**
- * Runs the tools of this repository on the Raft protocol of a project. They need sources beside `spec/`, so
- * the kit contains them, and unpacks them once into `.raftchart/` of the project. There, `spec/`, `generated/`
- * and the packages are links to the folders of the project.
+ * Runs this repository's tools on a project's copy of the Raft spec. The tools need their sources next to
+ * `spec/`, so the kit ships them and unpacks them once into the project's `.raftchart/`. There, `spec/`,
+ * `generated/` and `node_modules/` are symlinks into the project.
  */
 
 import { spawn } from 'node:child_process';
@@ -19,12 +19,12 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { repository } from '../../build/repository.ts';
 
-/** The texts of all files, by their paths. */
+/** A gzipped JSON object that maps paths to file contents. */
 const SOURCES = 'raft-sources.json.gz';
 /** Folders that belong to the project. `verify` writes its traces into the last one. */
 const owned = ['spec', 'generated', 'node_modules', '.cache/verify'];
 
-/** The programs behind the commands, as in the scripts of the repository. */
+/** The entry point of each command, as in the repository's npm scripts. */
 const programs = {
   generate: ['tools/generate/main.ts'],
   verify: ['tools/edit/verify/main.ts'],
@@ -45,12 +45,12 @@ export function prepareTools(project: string): string {
   const copied = join(folder, SOURCES);
   if (!existsSync(copied) || !archive.equals(readFileSync(copied))) {
     rmSync(folder, { recursive: true, force: true });
-    for (const [path, text] of Object.entries(textsIn(archive))) {
+    for (const [path, text] of Object.entries(filesIn(archive))) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text);
     }
     linkFolders(project, folder);
-    // Last, so that an interrupted copy is repeated.
+    // Written last, so that an interrupted unpacking starts over on the next run.
     writeFileSync(copied, archive);
   }
   if (existsSync(join(project, 'test')))
@@ -58,7 +58,7 @@ export function prepareTools(project: string): string {
   return folder;
 }
 
-const textsIn = (archive: Buffer): Readonly<Record<string, string>> =>
+const filesIn = (archive: Buffer): Readonly<Record<string, string>> =>
   JSON.parse(gunzipSync(archive).toString('utf8'));
 
 function linkFolders(project: string, folder: string): void {
@@ -68,25 +68,25 @@ function linkFolders(project: string, folder: string): void {
   symlinkSync(join(repository, 'dist/inspect'), join(folder, 'dist/inspect'), 'junction');
 }
 
-/** Resolves with the exit code. `words` are the arguments after the name of the command. */
+/** Resolves with the exit code. `args` are the arguments after the name of the command. */
 export async function runRaftTool(
   project: string,
   command: RaftCommand,
-  words: readonly string[],
+  args: readonly string[],
 ): Promise<number> {
   const folder = prepareTools(project);
-  const given = words.map((word) =>
+  const given = args.map((word) =>
     word !== '' && existsSync(join(project, word)) ? resolve(project, word) : word,
   );
   const code = await runProgram(folder, ['--import', 'tsx', ...programs[command], ...given]);
-  if (words.includes('--accept')) keepAcceptedDifferences(project, folder);
+  if (args.includes('--accept')) keepAcceptedDifferences(project, folder);
   return code;
 }
 
 /** Runs Node with these arguments. Resolves with the exit code. */
-export async function runProgram(cwd: string, words: readonly string[]): Promise<number> {
-  const child = spawn(process.execPath, words, { cwd, stdio: 'inherit' });
-  // Ctrl-C reaches both processes. This one waits for the other, and passes on what only it gets.
+export async function runProgram(cwd: string, args: readonly string[]): Promise<number> {
+  const child = spawn(process.execPath, args, { cwd, stdio: 'inherit' });
+  // Ctrl-C reaches both processes, so just wait for the child. SIGTERM reaches only this one: forward it.
   process.on('SIGINT', () => {});
   process.on('SIGTERM', () => child.kill());
   return new Promise((resolve, reject) => {
@@ -95,9 +95,9 @@ export async function runProgram(cwd: string, words: readonly string[]): Promise
   });
 }
 
-/** Tests that `verify --accept` has changed belong to the project from then on. */
+/** Copies the tests that `verify --accept` changed into the project, where they override the shipped ones. */
 function keepAcceptedDifferences(project: string, folder: string): void {
-  const unchanged = textsIn(readFileSync(join(folder, SOURCES)));
+  const unchanged = filesIn(readFileSync(join(folder, SOURCES)));
   const files = readdirSync(join(folder, 'test'), { recursive: true, withFileTypes: true });
   for (const file of files.filter((entry) => entry.isFile())) {
     const path = relative(folder, join(file.parentPath, file.name)).replaceAll('\\', '/');

@@ -1,13 +1,13 @@
-/** `raftchart start` in a project made from Raft: a cluster that runs the protocol of the project. */
+/** `raftchart start` in a project created with `--from raft`: runs a cluster with the project's spec. */
 
 import { build } from 'esbuild';
 import { prepareTools, runProgram } from './raft-tools.ts';
 
-/** Where the program would be in dist/ of the repository, because it looks for the page beside itself. */
+/** The same path as in the repository, because the binary locates the inspector relative to itself. */
 const PROGRAM = 'dist/tools/command-line/main.js';
 
 /** Resolves with the exit code when the cluster has stopped. */
-export async function startOwnRaft(project: string, words: readonly string[]): Promise<number> {
+export async function startOwnRaft(project: string, args: readonly string[]): Promise<number> {
   const folder = prepareTools(project);
   await build({
     absWorkingDir: folder,
@@ -19,5 +19,5 @@ export async function startOwnRaft(project: string, words: readonly string[]): P
     packages: 'external',
     logLevel: 'warning',
   });
-  return runProgram(project, [`.raftchart/${PROGRAM}`, 'start', ...words]);
+  return runProgram(project, [`.raftchart/${PROGRAM}`, 'start', ...args]);
 }

@@ -62,12 +62,12 @@ function lentAfterLease({ context }: Server, effects: ServerEffects): Server {
 function lentOnAcquire(server: Server, event: On<'Acquire'>, effects: ServerEffects): Server {
   const { context } = server;
   if (isHolder(context, event.from)) {
-    // The answer was lost. The lease goes on.
+    // The response was lost. The lease is not extended.
     effects.took(5);
     effects.emit({ type: 'Granted', to: event.from, token: context.token });
     return server;
   }
-  // The client asks again later.
+  // The client will retry.
   effects.took(6);
   return server;
 }
@@ -78,7 +78,7 @@ function lentOnRelease(server: Server, event: On<'Release'>, effects: ServerEffe
     effects.took(7);
     return { value: 'free', context: exitLent(context, effects) };
   }
-  // An earlier holder gives back what it no longer has.
+  // A stale release from a former holder.
   effects.took(8);
   return server;
 }

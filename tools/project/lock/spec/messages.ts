@@ -1,4 +1,4 @@
-/** What clients and the server tell each other. */
+/** The messages between the clients and the server. */
 
 export type Request =
   | { type: 'Acquire' }

@@ -1,13 +1,13 @@
-/** Lends a lock to one client at a time, and keeps the file that only the holder may write. */
+/** Grants a lock to one client at a time, and guards a file that only the holder may write. */
 
 import { assign, emit, setup } from 'xstate';
 import type { Answer, Request } from './messages.ts';
 
 export interface Lock {
   holder: string | null;
-  /** Of the last holder. Each holder gets a greater one than all before. */
+  /** The fencing token of the latest holder. It increases with every grant. */
   token: number;
-  /** Of the last write. */
+  /** The fencing token of the last write. */
   written: number;
 }
 
@@ -36,7 +36,7 @@ export const server = setup({
           target: 'lent',
           actions: assign({ holder: ({ event }) => event.from, token: ({ context }) => context.token + 1 }),
         },
-        Release: { description: 'The lease has ended before.' },
+        Release: { description: 'The lease has already expired.' },
       },
     },
     lent: {
@@ -46,7 +46,7 @@ export const server = setup({
       on: {
         Acquire: [
           {
-            description: 'The answer was lost. The lease goes on.',
+            description: 'The response was lost. The lease is not extended.',
             guard: { type: 'isHolder', params: ({ event }) => event.from },
             actions: emit(({ context, event }) => ({
               type: 'Granted',
@@ -54,11 +54,11 @@ export const server = setup({
               token: context.token,
             })),
           },
-          { description: 'The client asks again later.' },
+          { description: 'The client will retry.' },
         ],
         Release: [
           { guard: { type: 'tokenIsCurrent', params: ({ event }) => event.token }, target: 'free' },
-          { description: 'An earlier holder gives back what it no longer has.' },
+          { description: 'A stale release from a former holder.' },
         ],
       },
     },

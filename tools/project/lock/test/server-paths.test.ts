@@ -1,4 +1,4 @@
-/** The compiled server answers as the chart says, on a shortest path to each transition. */
+/** The compiled server responds like the chart, along a shortest path to each transition. */
 
 import { expect, test, vi } from 'vitest';
 import { paths } from '../../../system/index.ts';
@@ -9,15 +9,15 @@ import locks from '../system.ts';
 vi.useFakeTimers();
 
 test.each(paths(locks, 'server'))('$title', ({ steps }) => {
-  const answers: unknown[] = [];
+  const responses: unknown[] = [];
   const actor = createActor(server, { input: {} });
-  actor.on('*', (answer) => answers.push(answer));
+  actor.on('*', (response) => responses.push(response));
   actor.start();
 
   for (const { event, waitMs, emits } of steps) {
     if (event === null) vi.advanceTimersByTime(waitMs);
     else actor.send(event);
 
-    expect(answers.splice(0)).toEqual(emits);
+    expect(responses.splice(0)).toEqual(emits);
   }
 });

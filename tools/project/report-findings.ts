@@ -1,4 +1,4 @@
-/** Explores and simulates a system for the commands: prints progress, the verdict, and how to see the run. */
+/** Runs the model checker or the simulator, and prints progress, the verdict and how to view the trace. */
 
 import { writeFileSync } from 'node:fs';
 import { InvalidArgumentError } from 'commander';
@@ -9,13 +9,13 @@ import type { System } from '../system/system.ts';
 import { traceOfExploration } from '../system/trace-of-run.ts';
 import { StatusLine } from '../terminal/status-line.ts';
 
-/** By verdict. 2 means that there is none. */
+/** The exit code of each verdict. `open` means inconclusive. */
 export const exitCodes = { safe: 0, unsafe: 1, open: 2 } as const;
 
-/** The run to a violation, in the current folder. */
+/** The counterexample trace, written to the current folder. */
 const RUN_FILE = 'unsafe.ndjson';
 
-export function exploreAndTell(given: System, maxStates: number): SystemExploration {
+export function exploreAndReport(given: System, maxStates: number): SystemExploration {
   const status = new StatusLine();
   const onProgress = ({ distinct, waiting }: { readonly distinct: number; readonly waiting: number }) =>
     status.show(
@@ -25,30 +25,30 @@ export function exploreAndTell(given: System, maxStates: number): SystemExplorat
   const found = exploreSystem(given, { maxStates, onProgress });
   status.clear();
   console.log(textOfExploration(given, found));
-  keepRun(given, found);
+  writeTrace(given, found);
   return found;
 }
 
-export function simulateAndTell(given: System, limits: SimulationLimits): SystemSimulation {
+export function simulateAndReport(given: System, limits: SimulationLimits): SystemSimulation {
   const status = new StatusLine();
   status.show(`simulating ${limits.runs} runs`);
   const found = simulateSystem(given, limits);
   status.clear();
   console.log(textOfSimulation(given, found));
-  keepRun(given, found);
+  writeTrace(given, found);
   return found;
 }
 
-function keepRun(given: System, found: SystemExploration | SystemSimulation): void {
+function writeTrace(given: System, found: SystemExploration | SystemSimulation): void {
   const lines = traceOfExploration(given, found);
   if (lines.length === 0) return;
   writeFileSync(RUN_FILE, `${lines.join('\n')}\n`);
   console.log(`See it in the browser:  npx raftchart inspect ${RUN_FILE}`);
 }
 
-/** The value of an option. */
-export function wholeNumber(text: string): number {
+/** Parses an option value as a positive integer. */
+export function positiveInteger(text: string): number {
   const number = Number(text);
   if (Number.isSafeInteger(number) && number > 0) return number;
-  throw new InvalidArgumentError(`"${text}" is not a whole number above 0.`);
+  throw new InvalidArgumentError(`"${text}" is not a positive integer.`);
 }

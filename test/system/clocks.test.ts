@@ -25,7 +25,7 @@ const server = setup({
   },
 });
 
-/** Counts from its question, because the server counts from a later moment. */
+/** Measures the lease from its request, so it expires before the server's, which starts later. */
 const client = setup({
   types: {
     events: {} as { type: 'Granted'; from: string } | { type: 'Wanted' },
@@ -56,9 +56,9 @@ const given = system({
 });
 
 it.each([
-  ['timers may end at any time, so two clients hold the lock', undefined, 'unsafe'],
+  ['timers may fire at any time, so two clients hold the lock', undefined, 'unsafe'],
   ['with equal clocks, only one does', { drift: 0 }, 'safe'],
-  ['so it is with clocks that differ a little', { drift: 0.05 }, 'safe'],
+  ['the same holds with a small clock drift', { drift: 0.05 }, 'safe'],
   ['but not if a clock is much faster than another', { drift: 0.2 }, 'unsafe'],
 ])('%s', (_title, clocks, verdict) => {
   const found = exploreSystem(system({ ...given, ...(clocks && { clocks }) }), { maxStates: 100_000 });

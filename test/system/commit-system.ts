@@ -1,4 +1,4 @@
-/** Two-phase commit: either all participants do their part of a transaction, or none of them does. */
+/** Two-phase commit: either all participants commit a transaction, or none does. */
 
 import { assign, emit, enqueueActions, setup } from 'xstate';
 import { system } from '../../tools/system/index.ts';

@@ -5,7 +5,7 @@ import { textOfExploration } from '../../tools/system/report.ts';
 import { commit } from './commit-system.ts';
 
 describe('two-phase commit', () => {
-  it('has one outcome, also if a coordinator or a participant crashes', () => {
+  it('has one outcome, even if a coordinator or a participant crashes', () => {
     const found = exploreSystem(commit, { maxStates: 100_000 });
 
     expect(found.verdict).toBe('safe');
@@ -17,6 +17,6 @@ describe('two-phase commit', () => {
     const found = exploreSystem(given, { maxStates: 100_000 });
 
     expect(found.violation).toMatchObject({ kind: 'agree', title: 'the outcome of the transaction' });
-    expect(textOfExploration(given, found)).toContain('Two values differ that must agree: the outcome');
+    expect(textOfExploration(given, found)).toContain('Two values that must agree differ: the outcome');
   });
 });

@@ -1,4 +1,4 @@
-/** The compiled charts of the example do in every explored step what XState does. */
+/** The example's compiled charts behave like XState in every explored step. */
 
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { lock } from './lock-system.ts';
 const workshop = new Workshop();
 afterAll(() => workshop.remove());
 
-it('compares every step, also those after a crash, and notices a chart that does something else', async () => {
+it('compares every step, including those after a crash, and detects a chart that differs', async () => {
   cpSync(join(import.meta.dirname, '../../tools/project/lock/spec'), join(workshop.root, 'spec'), {
     recursive: true,
   });

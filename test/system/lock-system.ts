@@ -1,4 +1,4 @@
-/** The example of a project: a lock with leases, in a correct and in two wrong versions. */
+/** The example project, a lock with leases: the correct version and two buggy ones. */
 
 import { createMachine } from 'xstate';
 import { client } from '../../tools/project/lock/spec/client.machine.ts';
@@ -26,7 +26,7 @@ export const lock = system({
 /** The server accepts every write. */
 export const careless = server.provide({ guards: { tokenIsNewest: () => true } });
 
-/** The lease of the server never ends. */
+/** The server's lease never expires. */
 export const patient = withoutLease(server);
 
 function withoutLease(machine: typeof server): typeof server {

@@ -6,7 +6,7 @@ import { careless, lock, patient } from './lock-system.ts';
 
 const limits = { maxStates: 100_000 };
 
-/** Without the time, and without what is being edited now. */
+/** Removes what varies between runs: the statistics and the uncommitted edits. */
 const steadily = (text: string) =>
   text
     .replace(/[\d.,]+ states were explored in [\d.]+ s/, 'N states')
@@ -19,7 +19,7 @@ describe('a lock with leases', () => {
     expect(found).toMatchObject({ verdict: 'safe', violation: null });
   });
 
-  it('without the check of the token, an old holder overwrites the file of a new one, in 9 steps', () => {
+  it('without the fencing check, a former holder overwrites a newer write, in 9 steps', () => {
     const given = system({ ...lock, actors: { ...lock.actors, server: careless } });
 
     const found = exploreSystem(given, limits);
@@ -41,36 +41,36 @@ describe('a lock with leases', () => {
       Step 9 took this transition:
         server × Write [tokenIsNewest]   tools/project/lock/spec/server.machine.ts:68
 
-      No shorter run does this. N states."
+      This is a shortest counterexample. N states."
     `);
   });
 
-  it('without the end of the lease, a client waits for ever after a crash of the holder', () => {
+  it('without lease expiry, a client waits forever after the holder crashes', () => {
     const given = system({ ...lock, actors: { ...lock.actors, server: patient } });
 
     const found = exploreSystem(given, limits);
 
     expect(steadily(textOfExploration(given, found))).toMatchInlineSnapshot(`
-      "UNSAFE. This does not always come true: a waiting client gets the lock.
+      "UNSAFE. A liveness property is violated: a waiting client gets the lock.
 
          step  server  ann     bob
             1  │       │       ◆  Wanted  ⇒ waiting
             2  │       ◆       │  Wanted  ⇒ waiting
-            3  │       │       ■  crashes and starts again  ⇒ idle
-               From here on, nothing fails.
+            3  │       │       ■  crashes and restarts  ⇒ idle
+               No faults from here on.
             4  ◀───────┼───────┤  Acquire  ⇒ lent, holder bob, token 1
-            5  ◀───────┤       │  Acquire  (ignored: The client asks again later.)
+            5  ◀───────┤       │  Acquire  (ignored: The client will retry.)
             6  ├───────┼───────▶  Granted token 1  (ignored: The client has given up.)
             7  │       ●       │  retry
-            8  ◀───────┤       │  Acquire  (ignored: The client asks again later.)
+            8  ◀───────┤       │  Acquire  (ignored: The client will retry.)
 
-      This repeats itself for ever. The last states:
+      This cycle repeats forever. The last states:
         server   lent, holder bob, token 1, written 0
         ann      waiting, token 0
         bob      idle, token 0
         eve      idle, token 0
 
-      No shorter run does this. N states."
+      This is a shortest counterexample. N states."
     `);
   });
 });

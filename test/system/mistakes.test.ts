@@ -1,4 +1,4 @@
-/** Mistakes in a description or a chart: the message says what is wrong, why, and what to do. */
+/** Errors in a system definition or a chart: the message says what is wrong, why, and what to do. */
 
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createActor, createMachine, emit, sendTo, setup } from 'xstate';
@@ -10,7 +10,7 @@ import { lock } from './lock-system.ts';
 
 const described = (given: object) => () => system(given as System);
 
-describe('a description is refused:', () => {
+describe('an invalid definition is rejected:', () => {
   const { server } = lock.actors;
 
   it.each([
@@ -19,22 +19,22 @@ describe('a description is refused:', () => {
     [{ actors: { server: undefined } }, "The actor 'server' is not an XState machine, but undefined."],
     [
       { actors: { server: createActor(server, { input: {} }) } },
-      'Fix: Give its machine, and not the result of createActor().',
+      'Fix: Pass its machine, not the result of createActor().',
     ],
-    [{ actors: { server }, crashes: -1 }, 'crashes is -1.\n  Fix: Write a whole number from 0 to 15.'],
-    [{ actors: { server }, network: { delayMs: 5 } }, 'network.delayMs is 5, which is no range of times.'],
+    [{ actors: { server }, crashes: -1 }, 'crashes is -1.\n  Fix: Write an integer from 0 to 15.'],
+    [{ actors: { server }, network: { delayMs: 5 } }, 'network.delayMs is 5, which is not a valid range.'],
     [{ actors: { server }, network: { loss: 5 } }, 'network.loss is 5.\n  Fix: Write a number from 0 to 1.'],
     [{ actors: { server }, disk: { sever: [] } }, "`disk` names 'sever', but there is no such actor."],
     [{ actors: { server }, disk: { server: ['tokn'] } }, "Fix: Did you mean 'token'?"],
     [{ actors: { server }, outside: { server: [{ type: 'Wrote' }] } }, "Fix: Did you mean 'Write'?"],
     [{ actors: { server }, never: { 'it fails': true } }, "The condition 'it fails' is not a function."],
-    [{ actors: { server }, leadsTo: { 'it ends': [() => true] } }, 'Fix: Give two functions'],
+    [{ actors: { server }, leadsTo: { 'it ends': [() => true] } }, 'Fix: Pass two functions'],
   ])('%#', (given, text) => {
     expect(described(given)).toThrow(text);
   });
 });
 
-/** Gets `Go` at any time. */
+/** Explores a single actor that may receive `Go` at any time. */
 const explored =
   (machine: AnyStateMachine, more: Partial<System> = {}) =>
   (): string => {
@@ -44,7 +44,7 @@ const explored =
 
 const on = (actions: unknown) => createMachine({ context: { count: 0 }, on: { Go: { actions } } } as never);
 
-describe('an exploration is refused:', () => {
+describe('model checking rejects:', () => {
   it.each([
     [
       'a message to an unknown actor',
@@ -69,12 +69,12 @@ describe('an exploration is refused:', () => {
     [
       'a function in a context',
       explored(on(assign({ list: () => [() => 1] }))),
-      'one.context.list[0] is a function, which is no data.',
+      'one.context.list[0] is a function, which is not plain data.',
     ],
     [
-      'chance in a chart',
+      'randomness in a chart',
       explored(on(assign({ count: () => Math.random() }))),
-      "'one' does not always do the same after 'Go': its chart uses the time or chance.",
+      "'one' is not deterministic on 'Go': its chart uses the clock or randomness.",
     ],
     [
       'a condition that throws',
@@ -84,7 +84,7 @@ describe('an exploration is refused:', () => {
     [
       'a misspelt state in a condition',
       explored(on([]), { never: { 'it is over': (now) => now.one?.matches('ovr') === true } }),
-      "The condition 'it is over' asks for the state 'ovr', which the chart does not have.",
+      "The condition 'it is over' refers to the state 'ovr', which the chart does not have.",
     ],
     [
       'a machine that needs an input',
@@ -94,7 +94,7 @@ describe('an exploration is refused:', () => {
           on: { Go: {} },
         }),
       ),
-      "'one' cannot start with the input {}: Cannot read properties of undefined (reading 'name')\n  Fix: Name what it needs in `input: { one: { … } }`",
+      "'one' cannot start with the input {}: Cannot read properties of undefined (reading 'name')\n  Fix: Provide what it needs in `input: { one: { … } }`",
     ],
     [
       'timers without a common unit',
@@ -106,17 +106,17 @@ describe('an exploration is refused:', () => {
   });
 });
 
-it('a space without an end is not closed, and the number that grows is named', () => {
+it('an infinite state space is reported as open, with the field that grows', () => {
   const text = explored(on(assign({ count: ({ context }) => context.count + 1 })))();
 
-  expect(text).toContain('OPEN. Nothing is violated, but 1 found states were not explored.');
+  expect(text).toContain('OPEN. No violation was found, but 1 queued states were not explored.');
   expect(text).toContain(
-    'one.context.count grows without end.\n  Fix: Add until: ({ one }) => one.context.count > 2\n',
+    'one.context.count grows without bound.\n  Fix: Add until: ({ one }) => one.context.count > 2\n',
   );
-  expect(text).toContain('a mistake that needs a greater one stays hidden');
+  expect(text).toContain('a bug that needs a higher value stays hidden');
 });
 
-it('the advice for a number that begins high leaves room for some steps', () => {
+it('the suggested bound for a counter that starts high allows a few steps', () => {
   const sells = createMachine({
     context: { sold: 100 },
     on: { Go: { actions: assign({ sold: ({ context }) => context.sold + 10 }) } },
@@ -174,11 +174,11 @@ describe('the report says what was not checked:', () => {
     const never: System['never'] = { 'it is 2': ({ one }) => one?.context.count === 2 };
     const until: System['until'] = ({ one }) => one?.context.count === 1;
 
-    expect(explored(counts, { never, until })()).toContain('This is so up to `until`');
+    expect(explored(counts, { never, until })()).toContain('This holds up to `until`');
     expect(explored(counts, { never })()).not.toContain('until');
   });
 
-  it('a condition of `leadsTo` that is never due', () => {
+  it('a `leadsTo` property that is vacuously true', () => {
     const leadsTo: System['leadsTo'] = { 'it ends': [() => false, () => false] };
 
     expect(explored(counts, { leadsTo })()).toContain('its first condition never holds: it ends.');

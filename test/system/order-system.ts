@@ -1,4 +1,4 @@
-/** An order in a shop: one chart that calls services and waits for a customer, as people draw it. */
+/** An order in a shop: a typical single chart that calls services and waits for a customer. */
 
 import { assign, fromPromise, setup } from 'xstate';
 import { system } from '../../tools/system/index.ts';

@@ -16,7 +16,7 @@ function forgetful(): typeof order {
 }
 
 describe('an order with payment and cancellation', () => {
-  it('keeps its promises, whatever the customer and the services do', () => {
+  it('satisfies its properties, whatever the customer and the services do', () => {
     const found = exploreSystem(shop, { maxStates: 10_000 });
 
     expect(found).toMatchObject({ verdict: 'safe', violation: null });

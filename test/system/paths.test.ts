@@ -1,4 +1,4 @@
-/** XState's own interpreter does on each path what the path says. */
+/** XState's interpreter emits the expected events along each path. */
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine } from 'xstate';
@@ -22,19 +22,19 @@ it('there is a path to each transition, and it is a shortest one', () => {
     [
       "1 free × Acquire → lent",
       "2 lent × after lease → free",
-      "2 lent × Acquire: The client asks again later.",
-      "2 lent × Acquire [isHolder]: The answer was lost. The lease goes on.",
+      "2 lent × Acquire: The client will retry.",
+      "2 lent × Acquire [isHolder]: The response was lost. The lease is not extended.",
       "2 server × Write [tokenIsNewest]",
       "2 lent × Release [tokenIsCurrent] → free",
-      "3 free × Release: The lease has ended before.",
-      "4 lent × Release: An earlier holder gives back what it no longer has.",
+      "3 free × Release: The lease has already expired.",
+      "4 lent × Release: A stale release from a former holder.",
       "5 server × Write",
     ]
   `);
   expect(ofClient).toHaveLength(10);
 });
 
-it('other timers go on while one of them begins again', () => {
+it('other timers keep running when one is restarted', () => {
   const blinker = createMachine({
     initial: 'on',
     after: { 5000: '.off' },

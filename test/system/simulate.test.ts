@@ -14,7 +14,7 @@ describe('random runs of a lock with leases', () => {
     expect(found.steps).toBeGreaterThan(5_000);
   });
 
-  it('find the missing check of the token, and the same seed finds it again', () => {
+  it('find the missing fencing check, and the seed reproduces it', () => {
     const given = system({ ...lock, actors: { ...lock.actors, server: careless } });
 
     const found = simulateSystem(given, limits);
@@ -25,7 +25,7 @@ describe('random runs of a lock with leases', () => {
     expect(textOfSimulation(given, found)).toContain(`npx raftchart simulate --seed ${found.seed}`);
   });
 
-  it('find the missing end of the lease', () => {
+  it('find the missing lease expiry', () => {
     const given = system({ ...lock, actors: { ...lock.actors, server: patient } });
 
     const found = simulateSystem(given, limits);

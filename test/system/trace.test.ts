@@ -23,7 +23,7 @@ it('the inspector opens the run to a violation, with all actors, messages and st
   expect(moments[8]).toMatchObject({ actor: 'server', from: 'ann', event: { type: 'Write', token: 1 } });
   expect(timeline.snapshotAt('server', 8)).toMatchObject({ value: 'lent', context: { written: 1 } });
   expect(timeline.violations).toEqual([9]);
-  // Ann writes because she got the lock for which she had asked. Meanwhile, the server did other things.
+  // The causal chain: Ann writes because she was granted the lock that she requested.
   expect(pathTo(timeline, new Explainer(timeline), 8)).toEqual([8, 5, 2, 0]);
   expect(timeline.snapshotAt('server', 8)?.taken).toEqual([' Write 0']);
 });

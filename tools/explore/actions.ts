@@ -1,37 +1,35 @@
-/**
- * Computes the result of an event for one actor once, and then only looks it up: actors are deterministic.
- */
+/** Memoizes the result of each event in each local state, which is valid because actors are deterministic. */
 
 import type { Behaviour, LocalStep, Pace, SlowerPace } from './behaviour.ts';
 import { PairMap } from './pair-map.ts';
 import type { Addressed, StateSpace } from './state-space.ts';
 
-/** A step within an action, with the numbers of its states. The properties are checked after each of them. */
+/** One step of an action, with the ids of its interned states. Properties are checked after each step. */
 export type ActionStep<Step> = Step & { readonly before: number; readonly afterNumber: number };
 
 export interface Action<Step = unknown> {
   readonly number: number;
-  /** The position of the actor in `StateSpace.actors`. */
+  /** The index of the actor in `StateSpace.actors`. */
   readonly actor: number;
   readonly steps: readonly ActionStep<Step>[];
   readonly before: number;
   readonly after: number;
-  /** The numbers of the sent messages, ascending. */
+  /** The ids of the sent messages, in ascending order. */
   readonly sent: Int32Array;
-  /** False: the event had no effect at all. */
+  /** False if the event had no effect at all. */
   readonly changes: boolean;
-  /** True: the state is as before and nothing was sent. But there may have been another effect. */
-  readonly leavesNoTrace: boolean;
+  /** True if the state is unchanged and nothing was sent. There may still have been another effect. */
+  readonly isSelfLoop: boolean;
   readonly isBeyond: boolean;
   readonly isCrash: boolean;
-  /** Empty if the action is a slower one itself. */
+  /** The slower variants of this action. Empty if it is such a variant itself. */
   readonly slower: readonly SlowerPace[];
 }
 
-/** An `EnabledEvent` in which numbers stand for the event and the limit. */
+/** An `EnabledEvent` with an interned event, and −1 in place of null. */
 export interface NumberedEvent {
   readonly event: number;
-  /** −1 if the event is not limited. */
+  /** −1 if the event has no budget. */
   readonly spends: number;
   /** −1 if it does not depend on earlier events. */
   readonly onlyIfSpent: number;
@@ -40,11 +38,11 @@ export interface NumberedEvent {
 const paces = 4;
 const firstPartSlow: Pace = 1;
 
-/** What the search needs of the actions, whatever the types of the system. */
+/** The view of `Actions` that the search needs, independent of the system's types. */
 export interface AnyActions<Step> {
   readonly list: readonly Action<Step>[];
   readonly usualPace: Pace;
-  /** False: time is not counted. */
+  /** False if time is not modelled. */
   readonly hasTime: boolean;
   starts(): readonly Action<Step>[];
   ofTime(local: number): Action<Step> | null;
@@ -90,14 +88,14 @@ export class Actions<Local, Message extends Addressed, Event, Step extends Local
     return this.#add(local, this.#behaviour.eventOf(this.#space.messages.valueOf(message)), { key, pace });
   }
 
-  /** The first start of each actor. */
+  /** The initial start action of each actor. */
   starts(): readonly Action<Step>[] {
     const { unstarted, start } = this.#behaviour;
     const locals = unstarted.map((local) => this.#space.locals.numberOf(local));
     return locals.map((local) => this.ofEvent(local, this.#numberOf(start), 0));
   }
 
-  /** The action for another event than a message. */
+  /** The action for an event that is not a message. */
   ofEvent(local: number, event: number, pace: Pace): Action<Step> {
     const key = -1 - (paces * event + pace);
     const known = this.#known.get(local, key);
@@ -105,14 +103,14 @@ export class Actions<Local, Message extends Addressed, Event, Step extends Local
     return this.#add(local, this.#events[event] as Event, { key, pace });
   }
 
-  /** The passing of time; null if it cannot pass in this state. */
+  /** The action for one clock tick, or null if time cannot pass in this state. */
   ofTime(local: number): Action<Step> | null {
     const { timePasses } = this.#behaviour;
     if (timePasses === null || !this.#behaviour.mayTimePass(this.#space.locals.valueOf(local))) return null;
     return this.ofEvent(local, this.#numberOf(timePasses), 0);
   }
 
-  /** True if the message would change its receiver or be answered. The action is not kept. */
+  /** True if the message would change its receiver or cause a response. Does not store the action. */
   wouldChange(local: number, message: number): boolean {
     const action = this.#known.get(local, paces * message);
     const slower = action >= 0 ? action : this.#known.get(local, paces * message + firstPartSlow);
@@ -156,7 +154,7 @@ export class Actions<Local, Message extends Addressed, Event, Step extends Local
       after: last.afterNumber,
       sent: Int32Array.from(sent).sort(),
       changes: steps.length > 1 || last.afterNumber !== local || this.#hasEffect(last),
-      leavesNoTrace: last.afterNumber === local && sent.length === 0,
+      isSelfLoop: last.afterNumber === local && sent.length === 0,
       isBeyond: behaviour.isBeyond(last.after),
       isCrash: behaviour.isCrash(event),
       slower: pace === behaviour.usualPace ? behaviour.slowerPacesOf(steps) : [],

@@ -1,8 +1,8 @@
-/** What the actors of a system do. The explorer knows nothing else about them. */
+/** The interface through which the model checker runs the actors of a system. */
 
 /**
- * The parts of an actor that are slow, as bits: 0 to 3. Usually an event includes everything that it begins.
- * With a slow part, the rest is an event of its own.
+ * A bit mask, 0 to 3, of an actor's components that are slow. Normally an action includes all the work that
+ * its event starts. If a component is slow, its work completes in a separate event.
  */
 export type Pace = number;
 
@@ -16,43 +16,43 @@ export interface LocalStep<Local, Message> {
 /** An event that may happen to an actor, other than the arrival of a message. */
 export interface EnabledEvent<Event> {
   readonly event: Event;
-  /** The position of its limit in `Spending`; null if it is not limited. */
+  /** The index of the budget in `Spending` that it counts against, or null if it has none. */
   readonly spends: number | null;
-  /** It may only happen after exactly this number of events of the same limit; null: at any time. */
+  /** If set, the event is enabled only when exactly this much of its budget has been spent. */
   readonly onlyIfSpent: number | null;
 }
 
-/** A slower way to take an action. */
+/** A variant of an action in which some components are slow. */
 export interface SlowerPace {
   readonly pace: Pace;
-  /** The positions of the limits that it counts towards. */
+  /** The indexes of the budgets that it counts against. */
   readonly spends: readonly number[];
 }
 
 /** Deterministic: equal states and events give equal steps. */
 export interface Behaviour<Local, Message, Event, Step extends LocalStep<Local, Message>> {
-  /** The pace if no slow part is counted. */
+  /** The pace that is charged to no budget. */
   readonly usualPace: Pace;
   /** The actors before their first start. */
   readonly unstarted: readonly Local[];
   /** The event with which an actor starts. */
   readonly start: Event;
-  /** One unit of time passes for all actors at once. Null: time is not counted. */
+  /** The event that advances time by one unit for all actors at once. Null if time is not modelled. */
   readonly timePasses: Event | null;
-  /** False: something must happen to the actor first. */
+  /** False if the actor must handle an event, such as an expired timer, before time advances. */
   mayTimePass(local: Local): boolean;
-  /** The event that a message is for its receiver. */
+  /** The event that delivers a message to its receiver. */
   eventOf(message: Message): Event;
-  /** False: the event would have no effect at all. */
+  /** False if the event would have no effect at all. */
   wouldChange(before: Local, event: Event): boolean;
-  /** The event, and what follows from it at once. At least one step. */
+  /** The step for the event, followed by any steps that it triggers immediately. */
   stepsOf(before: Local, event: Event, pace: Pace): readonly Step[];
-  /** The slower ways to take an action that had these steps at the usual pace. */
+  /** The slower variants of an action that had these steps at the usual pace. */
   slowerPacesOf(steps: readonly Step[]): readonly SlowerPace[];
   eventsIn(local: Local): readonly EnabledEvent<Event>[];
   /** True if the step had an effect other than a new state and messages, such as an error. */
   hasOtherEffect(step: Step): boolean;
   isCrash(event: Event): boolean;
-  /** True: the state is checked, but not explored further. */
+  /** True if the state is out of bounds: it is checked, but its successors are not explored. */
   isBeyond(local: Local): boolean;
 }

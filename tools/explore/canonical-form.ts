@@ -1,17 +1,17 @@
 /**
- * Converts values to text, and renames the actors in them. Both work on any value, so a new field of a state
- * or a message needs no code here. The order of maps and sets does not matter.
+ * Serializes values canonically, and renames the actors in them. Both work on any value, so a new field in a
+ * state or a message needs no code here. The order of maps and sets is ignored.
  */
 
 /**
- * New names of actors by their old ones. Actors that are missing here keep their names. Lists whose items it
- * `has` are sorted by name everywhere, so they are compared like sets.
+ * Maps old actor names to new ones; other names are kept. A list is treated as a set, and sorted by name, if
+ * `has` is true for all its items.
  */
 export type Names = ReadonlyMap<string, string>;
 
 const noNames: Names = new Map();
 
-/** Two values have the same text if and only if they are equal. */
+/** Two values have the same canonical form if and only if they are equal. */
 export function canonicalForm(value: unknown, names: Names = noNames): string {
   if (typeof value === 'string') return names.get(value) ?? value;
   if (typeof value !== 'object' || value === null) return String(value);
@@ -77,12 +77,12 @@ function nameOf(one: unknown): string {
 
 const byName = (one: unknown, other: unknown) => (nameOf(one) < nameOf(other) ? -1 : 1);
 
-/** The text does not depend on the names of the actors: they only count as `self` and `other`. */
+/** A canonical form that is independent of actor names, which become `self` and `other`. */
 export function namelessForm(value: unknown, self: string, actors: readonly string[]): string {
   return canonicalForm(value, new Map(actors.map((id) => [id, id === self ? 'self' : 'other'])));
 }
 
-/** Compares two values field by field. Shared parts count as equal without a look inside. */
+/** Deep equality, with a fast path for identical references. */
 export function isSameValue(one: unknown, other: unknown): boolean {
   if (one === other) return true;
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return false;

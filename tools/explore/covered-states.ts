@@ -1,6 +1,7 @@
 /**
- * Leaves out states that another one covers: it is equal, but has more messages in flight. A message need
- * never arrive, so every run from the smaller state also begins in the larger one.
+ * Subsumption: skips a state if another one covers it, that is, differs only by having more messages in
+ * flight. A message need never be delivered, so every run from the smaller state is also possible from the
+ * larger one.
  */
 
 import { localsAt } from './packed-state.ts';
@@ -10,38 +11,38 @@ import { type OpenStates, StateQueue } from './visited-states.ts';
 /** The messages in flight of a state. */
 interface Flight {
   readonly messages: Int32Array;
-  /** A bit for each message, by the last digits of its number. Compared first. */
+  /** A 32-bit Bloom filter of the message ids, for a fast subset test. */
   readonly bits: number;
 }
 
 export class CoveredStates {
   readonly #messagesAt: number;
-  /** Gives a number to all that a state has beside its messages. */
+  /** Interns the part of a state that precedes its messages. */
   readonly #chains = new PairMap();
   #chainCount = 0;
-  /** By that number, the states that no other one covers. */
+  /** For each such prefix, the maximal sets of messages. */
   readonly #largest: Flight[][] = [];
 
   constructor(actors: number) {
     this.#messagesAt = localsAt + actors;
   }
 
-  /** False: a known state covers this one, or is equal. */
+  /** Returns false if a known state covers or equals this one. */
   add(state: Int32Array, length: number): boolean {
     const number = this.#chainOf(state);
     const known = this.#largest[number] ?? [];
     const added = this.#flightOf(state, length);
-    for (const flight of known) if (isPart(added, flight)) return false;
-    this.#largest[number] = [...known.filter((flight) => !isPart(flight, added)), added];
+    for (const flight of known) if (isSubset(added, flight)) return false;
+    this.#largest[number] = [...known.filter((flight) => !isSubset(flight, added)), added];
     return true;
   }
 
-  /** False: a state that was added later covers this one. */
+  /** False if a state that was added later covers this one. */
   isLargest(state: Int32Array, length: number): boolean {
     const searched = this.#flightOf(state, length);
     const known = this.#largest[this.#chainOf(state)] ?? [];
     return known.some(
-      (flight) => flight.messages.length === searched.messages.length && isPart(searched, flight),
+      (flight) => flight.messages.length === searched.messages.length && isSubset(searched, flight),
     );
   }
 
@@ -69,8 +70,8 @@ export class CoveredStates {
   }
 }
 
-/** True if `other` has all messages of the first one. Both lists are ascending. */
-function isPart({ messages, bits }: Flight, other: Flight): boolean {
+/** True if `other` contains all messages of the first argument. Both lists are sorted. */
+function isSubset({ messages, bits }: Flight, other: Flight): boolean {
   if ((bits & ~other.bits) !== 0 || messages.length > other.messages.length) return false;
   let at = 0;
   for (const message of messages) {
@@ -81,11 +82,11 @@ function isPart({ messages, bits }: Flight, other: Flight): boolean {
   return true;
 }
 
-/** Gives the states with the most messages first, because they cover many others. */
-export class FullestFirst implements OpenStates {
+/** Returns the states with the most messages first, because they cover many others. */
+export class MostMessagesFirst implements OpenStates {
   lastNumber = -1;
   size = 0;
-  /** By the length of the states. */
+  /** Indexed by state length. */
   readonly #queues: StateQueue[] = [];
   readonly #numbers: number[][] = [];
 

@@ -1,13 +1,15 @@
 /**
- * Finds dead messages, which the exploration may forget. A message is dead in a local state if neither this
- * state nor any state that follows from it would change or answer because of the message. Only the
- * transitions that were found so far are known, so the result must be confirmed at the end.
+ * Finds dead messages, which the search may drop. A message is dead in a local state if it would cause no
+ * change and no response there or in any state reachable from it. This is computed from the transitions found
+ * so far, so it must be confirmed at the end.
  */
 
 import type { Action, AnyActions } from './actions.ts';
 import type { StateSpace } from './state-space.ts';
 
-/** For each message to the first actor of a kind, a bit for each local state in which it is dead. */
+/**
+ * For each message to the first actor of a symmetry class, a bit set of the local states in which it is dead.
+ */
 type DeadBits = (Uint8Array | undefined)[];
 
 const mayCrash = 0;
@@ -18,13 +20,13 @@ export class DeadMessages {
   readonly #actions: AnyActions<unknown>;
   readonly #crash: number;
   /**
-   * For each actor, a permutation that makes it the first one of its kind. Dead messages are computed only
-   * for that one.
+   * For each actor, a permutation that maps it to the first actor of its symmetry class. Dead messages are
+   * computed only for that one.
    */
   readonly #toFirst: readonly number[];
-  /** While an actor may still crash, and afterwards: then more messages are dead. */
+  /** Indexed by phase: while a crash is still possible, and afterwards, when more messages are dead. */
   #dead: readonly DeadBits[] = [[], []];
-  /** The answers that the exploration has used since they were computed. */
+  /** The entries of `#dead` that the search has relied on since they were computed. */
   #relied: readonly DeadBits[] = [[], []];
 
   constructor(space: StateSpace, actions: AnyActions<unknown>) {
@@ -32,16 +34,16 @@ export class DeadMessages {
     this.#actions = actions;
     this.#crash = space.faults.crash;
     this.#toFirst = space.firstOfKind.map((first, actor) =>
-      space.permutations.findIndex(({ places }) => places[actor] === first),
+      space.permutations.findIndex(({ indexes }) => indexes[actor] === first),
     );
   }
 
-  /** Dead messages depend on whether an actor may still crash. Returns the index of that case. */
+  /** Returns the phase, which says whether an actor may still crash. */
   phaseOf(spent: number): number {
     return this.#space.spending.canSpend(spent, this.#crash) ? mayCrash : crashesNoMore;
   }
 
-  /** True if the message seems to be dead in this local state of its receiver. */
+  /** True if the message is assumed to be dead in this local state of its receiver. */
   isDead(message: number, local: number, phase: number): boolean {
     const dead = this.#dead[phase] as DeadBits;
     if (dead.length === 0) return false;
@@ -49,14 +51,15 @@ export class DeadMessages {
     const first = this.#space.messages.renamed(message, permutation);
     const bits = dead[first];
     if (bits === undefined) return false;
-    const place = this.#space.locals.renamed(local, permutation);
-    if (place >>> 3 >= bits.length || !hasBit(bits, place)) return false;
-    setBit((this.#relied[phase] as DeadBits)[first] as Uint8Array, place);
+    const bit = this.#space.locals.renamed(local, permutation);
+    if (bit >>> 3 >= bits.length || !hasBit(bits, bit)) return false;
+    setBit((this.#relied[phase] as DeadBits)[first] as Uint8Array, bit);
     return true;
   }
 
   /**
-   * Computes the dead messages from all known local states. True if the answers that were used are confirmed.
+   * Recomputes the dead messages from all known local states. Returns true if every assumption that the
+   * search relied on still holds.
    */
   learn(): boolean {
     const relied = this.#relied;
@@ -92,31 +95,27 @@ export class DeadMessages {
   }
 }
 
-const hasBit = (bits: Uint8Array, place: number) =>
-  (((bits[place >>> 3] as number) >>> (place & 7)) & 1) === 1;
+const hasBit = (bits: Uint8Array, bit: number) => (((bits[bit >>> 3] as number) >>> (bit & 7)) & 1) === 1;
 
-function setBit(bits: Uint8Array, place: number): void {
-  bits[place >>> 3] = (bits[place >>> 3] as number) | (1 << (place & 7));
+function setBit(bits: Uint8Array, bit: number): void {
+  bits[bit >>> 3] = (bits[bit >>> 3] as number) | (1 << (bit & 7));
 }
 
-/** True if `other` has every bit of `one`. */
+/** True if every bit that is set in `one` is set in `other`. */
 function isWithin(one: DeadBits, other: DeadBits): boolean {
   return one.every((bits, message) => {
     const others = other[message];
-    return bits === undefined || bits.every((byte, place) => (byte & ~(others?.[place] ?? 0)) === 0);
+    return bits === undefined || bits.every((byte, at) => (byte & ~(others?.[at] ?? 0)) === 0);
   });
 }
 
 interface LocalGraph {
   readonly locals: readonly number[];
-  /** All local states from which one that is wanted can be reached, and these themselves. */
+  /** The target states, and all states that can reach one of them. */
   leadingTo(isWanted: (local: number) => boolean): ReadonlySet<number>;
 }
 
-/**
- * How the first actor of a kind gets from one local state to another, as far as it is known. All actors of
- * this kind count as the first.
- */
+/** The known transitions between the local states of the first actor of a symmetry class. */
 function localGraph(space: StateSpace, actions: readonly Action[], first: number): LocalGraph {
   const sources = sourcesPerLocal(space, actions, first);
   return {
@@ -130,8 +129,8 @@ function localGraph(space: StateSpace, actions: readonly Action[], first: number
 }
 
 /**
- * The predecessors of each local state of the first actor. The steps of the others of its kind count, too,
- * with exchanged names.
+ * The predecessors of each local state of the first actor. Steps of symmetric actors are included, after
+ * renaming.
  */
 function sourcesPerLocal(
   { permutations, locals }: StateSpace,
@@ -145,8 +144,8 @@ function sourcesPerLocal(
     return known;
   };
   for (const { actor, before, after } of actions) {
-    for (const [permutation, { places }] of permutations.entries()) {
-      if (places[actor] !== first) continue;
+    for (const [permutation, { indexes }] of permutations.entries()) {
+      if (indexes[actor] !== first) continue;
       const from = locals.renamed(before, permutation);
       sourcesOf(from);
       if (after !== before) sourcesOf(locals.renamed(after, permutation)).push(from);

@@ -1,4 +1,4 @@
-/** Explores every state that a system can reach within its limits. */
+/** Bounded model checking: explores every state that a system can reach within its bounds. */
 
 import { longestState } from './packed-state.ts';
 import { initialState, type Progress, Search, type SearchLimits, type SearchResult } from './search.ts';
@@ -6,17 +6,17 @@ import { SeededRandom } from './seeded-random.ts';
 import { type Knowledge, Successors, type Visitor } from './successors.ts';
 
 export interface ExploreOptions {
-  /** The exploration stops after this number of states. It is not closed then. */
+  /** The search stops after this many states, in which case `closed` is false. */
   readonly maxStates?: number;
-  /** False: states that differ only in the names of actors are counted separately. */
+  /** False disables symmetry reduction. */
   readonly symmetry?: boolean;
-  /** False: dead messages stay in the states, so there are more of them. */
+  /** False keeps dead messages, which increases the number of states. */
   readonly forgetDead?: boolean;
-  /** True: a state is left out if an equal one with more messages in flight is explored. */
+  /** True enables subsumption: a state is skipped if an otherwise equal one has more messages in flight. */
   readonly leavesOutCovered?: boolean;
   /**
-   * Before the final search, shorter ones with these numbers of states find dead messages. The more are
-   * known, the fewer states remain.
+   * The state limits of the preliminary searches that learn which messages are dead. The more of them are
+   * known, the fewer states the final search has.
    */
   readonly lessons?: readonly number[];
   /** Called after every 65,536 explored states. */
@@ -26,14 +26,16 @@ export interface ExploreOptions {
 export interface Exploration<Step, Violation> extends SearchResult<Step, Violation> {
   /** The number of transitions, including those of the searches for dead messages. */
   readonly searched: number;
-  /** False: there may be a shorter run to the violation. */
+  /** False if there may be a shorter counterexample. */
   readonly isShortest: boolean;
 }
 
 const usualLessons = [20_000, 200_000, 2_000_000, 20_000_000];
 
-/** A shorter search finds most violations, before one that leaves out covered states takes its time. */
-const firstLook = 5_000;
+/**
+ * The state limit of a quick breadth-first search, which finds most violations before the full search runs.
+ */
+const quickSearchStates = 5_000;
 
 /** Deterministic: the same system and options give the same result. */
 export function explore<Step, Violation>(
@@ -44,13 +46,13 @@ export function explore<Step, Violation>(
   let searched = 0;
   let { symmetry = true } = options;
   const searchWith = (leavesOutCovered: SearchLimits['leavesOutCovered']) => {
-    const search = (mostStates: number): SearchResult<Step, Violation> => {
-      const limits = { onProgress, symmetry, leavesOutCovered, maxStates: mostStates };
+    const search = (stateLimit: number): SearchResult<Step, Violation> => {
+      const limits = { onProgress, symmetry, leavesOutCovered, maxStates: stateLimit };
       const result = new Search(knowledge, limits).run();
       searched += result.transitions;
-      if (!symmetry || !result.isMisled) return result;
+      if (!symmetry || !result.isSymmetryUnsound) return result;
       symmetry = false;
-      return search(mostStates);
+      return search(stateLimit);
     };
     return search;
   };
@@ -61,21 +63,21 @@ export function explore<Step, Violation>(
       : searchAndLearn(knowledge, search, [...lessons, maxStates]);
   const result =
     options.leavesOutCovered === true
-      ? searchFullestFirst(maxStates, searchWith('earlier'), () => searchAll(searchWith('all')))
+      ? searchWithSubsumption(maxStates, searchWith('earlier'), () => searchAll(searchWith('all')))
       : searchAll(searchWith('none'));
   return { isShortest: true, ...result, searched };
 }
 
 type SearchUpTo<Step, Violation> = (maxStates: number) => SearchResult<Step, Violation>;
 
-/** Only `breadthFirst` finds shortest runs, and violations near the start of an endless space. */
-function searchFullestFirst<Step, Violation>(
+/** Only `breadthFirst` finds shortest counterexamples, and shallow violations in an infinite state space. */
+function searchWithSubsumption<Step, Violation>(
   maxStates: number,
   breadthFirst: SearchUpTo<Step, Violation>,
   searchAll: () => SearchResult<Step, Violation>,
 ): SearchResult<Step, Violation> & { readonly isShortest?: boolean } {
-  const first = breadthFirst(Math.min(firstLook, maxStates));
-  if (first.closed || first.counterexample !== null || maxStates <= firstLook) return first;
+  const first = breadthFirst(Math.min(quickSearchStates, maxStates));
+  if (first.closed || first.counterexample !== null || maxStates <= quickSearchStates) return first;
   const all = searchAll();
   if (all.closed) return all;
   const shortest = breadthFirst(maxStates);
@@ -84,8 +86,8 @@ function searchFullestFirst<Step, Violation>(
 }
 
 /**
- * The result of a search is valid if everything that it has found confirms the dead messages that it has left
- * out. A counterexample is always valid: a message that was left out is one that never arrives.
+ * A search result is valid if the transitions that it found confirm that the dropped messages are dead. A
+ * counterexample is always valid, because dropping a message is the same as never delivering it.
  */
 function searchAndLearn<Step, Violation>(
   knowledge: Knowledge<Step, Violation>,
@@ -107,9 +109,9 @@ function searchAndLearn<Step, Violation>(
 
 const walkCount = 1500;
 /** Most walks end earlier. */
-const longestWalk = 80;
+const maxWalkSteps = 80;
 
-/** Walks at random, to find local states far from the start. The walks are the same each time. */
+/** Takes random walks with a fixed seed, to discover local states far from the initial state. */
 function walkAtRandom<Step, Violation>(knowledge: Knowledge<Step, Violation>, initial: Int32Array): void {
   const walker = new Walker(knowledge);
   for (let walk = 0; walk < walkCount; walk += 1) walker.walk(initial);
@@ -130,7 +132,7 @@ class Walker<Step, Violation> implements Visitor<Violation> {
   walk(initial: Int32Array): void {
     this.#state.set(initial);
     let length = initial.length;
-    for (let step = 0; step < longestWalk; step += 1) {
+    for (let step = 0; step < maxWalkSteps; step += 1) {
       this.#choices = 0;
       this.#successors.visit(this.#state, length, this);
       if (this.#choices === 0) return;
@@ -139,7 +141,7 @@ class Walker<Step, Violation> implements Visitor<Violation> {
     }
   }
 
-  /** Takes each state with the same probability. */
+  /** Picks a successor uniformly at random, by reservoir sampling. */
   onState(state: Int32Array, length: number, isBeyond: boolean): void {
     if (isBeyond) return;
     this.#choices += 1;
@@ -148,6 +150,6 @@ class Walker<Step, Violation> implements Visitor<Violation> {
     this.#nextLength = length;
   }
 
-  /** The search finds the violation later, in fewer steps. */
+  /** Ignored: the search will find a shorter run to the violation. */
   onViolation(): void {}
 }

@@ -1,4 +1,4 @@
-/** Gives each different value a number, so that states can be compared as integers. */
+/** Interns values: each distinct value gets a numeric id, so that states can be compared as integers. */
 
 import { canonicalForm, type Names, renamed } from './canonical-form.ts';
 
@@ -8,7 +8,7 @@ export class InternedValues<Value> {
   readonly #values: Value[] = [];
   readonly #numbers = new Map<string, number>();
   readonly #permutations: readonly Permutation[];
-  /** For each permutation and value, the number of the value with renamed actors. */
+  /** For each permutation and value, the id of the renamed value. */
   readonly #renamings: Int32Array[];
 
   constructor(permutations: readonly Permutation[]) {
@@ -34,7 +34,7 @@ export class InternedValues<Value> {
     return this.#values[number] as Value;
   }
 
-  /** The number of the value with renamed actors. */
+  /** The id of the value after its actors are renamed by the permutation. */
   renamed(number: number, permutation: number): number {
     if (permutation === 0) return number;
     const known = (this.#renamings[permutation] as Int32Array)[number];
@@ -58,14 +58,14 @@ export class InternedValues<Value> {
 }
 
 export interface Permutation {
-  /** places[i] is the new position of actor i. */
-  readonly places: Int32Array;
+  /** indexes[i] is the new position of actor i. */
+  readonly indexes: Int32Array;
   readonly names: Names;
 }
 
 /**
- * All ways to exchange the names of actors of the same kind. `kinds` has a number for each actor. The first
- * one changes nothing. With `sortsLists`, lists of actors are sorted by name everywhere.
+ * All permutations of actors within their symmetry classes, starting with the identity. `kinds` holds each
+ * actor's class. With `sortsLists`, lists of actors are treated as sets and sorted by name.
  */
 export function permutationsOf(
   actors: readonly string[],
@@ -74,16 +74,16 @@ export function permutationsOf(
 ): readonly Permutation[] {
   const Names = sortsLists ? Map<string, string> : OrderedNames;
   const orderings = orderingsOf(
-    actors.map((_, place) => place),
+    actors.map((_, index) => index),
     kinds,
   );
   return orderings.map((order) => ({
-    places: Int32Array.from(order),
-    names: new Names(actors.map((name, place) => [name, actors[order[place] as number] as string])),
+    indexes: Int32Array.from(order),
+    names: new Names(actors.map((name, index) => [name, actors[order[index] as number] as string])),
   }));
 }
 
-/** The order of actors in a list has a meaning. */
+/** Renames actors without sorting lists, for systems in which their order matters. */
 class OrderedNames extends Map<string, string> {
   override has(): boolean {
     return false;
@@ -94,9 +94,9 @@ function orderingsOf(left: readonly number[], kinds: readonly number[]): readonl
   if (left.length === 0) return [[]];
   const kind = kinds[kinds.length - left.length];
   return left
-    .filter((place) => kinds[place] === kind)
+    .filter((index) => kinds[index] === kind)
     .flatMap((first) => {
-      const rest = left.filter((place) => place !== first);
+      const rest = left.filter((index) => index !== first);
       return orderingsOf(rest, kinds).map((order) => [first, ...order]);
     });
 }

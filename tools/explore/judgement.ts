@@ -1,6 +1,6 @@
 /**
- * Checks the properties after every step of an action, and remembers the results. A result depends only on
- * the action, the history, and the parts of the other actors that a property reads.
+ * Checks the properties after every step of an action, and caches the results. A result depends only on the
+ * action, the history, and the parts of the other actors that a property reads.
  */
 
 import type { Action, ActionStep } from './actions.ts';
@@ -8,10 +8,10 @@ import { historyAt, localsAt } from './packed-state.ts';
 import { PairMap } from './pair-map.ts';
 import type { Addressed, StateSpace } from './state-space.ts';
 
-/** A step within a state of the system. */
+/** A step, with the global state in which it is taken. */
 export interface JudgedStep<Step, History> {
   readonly step: ActionStep<Step>;
-  /** The position of the actor that has stepped. */
+  /** The index of the actor that took the step. */
   readonly actor: number;
   /** The state of the system before the action. */
   readonly state: Int32Array;
@@ -20,9 +20,9 @@ export interface JudgedStep<Step, History> {
 
 /** The properties of a system. */
 export interface Judge<Step, History, Violation> {
-  /** The judge sets it to true when it looks at another actor than the one that has stepped. */
+  /** Set by the judge when it reads an actor other than the one that took the step. */
   hasReadOthers: boolean;
-  /** Local states have the same number if no property can distinguish them from outside. */
+  /** Returns the same number for local states that no property can distinguish from outside the actor. */
   classOf(local: number): number;
   /** The violation, or the history after the step: the same object if nothing was added. */
   judge(judged: JudgedStep<Step, History>): Verdict<History, Violation>;
@@ -30,7 +30,7 @@ export interface Judge<Step, History, Violation> {
 
 export interface Verdict<History, Violation> {
   readonly violation: Violation | null;
-  /** Null: the exploration does not follow the state after the step. */
+  /** Null if the state after the step is not to be explored. */
   readonly history: History | null;
 }
 
@@ -38,7 +38,7 @@ export interface Verdict<History, Violation> {
 export const violates = -2;
 export const notFollowed = -1;
 
-/** These values stand in the maps. The others are numbers of histories, shifted by `shift`. */
+/** A marker in the cache. All other cached values are results plus `shift`. */
 const dependsOnOthers = 1;
 const shift = 3;
 
@@ -47,7 +47,7 @@ export class Judgement<Step, History, Violation> {
   violation: Violation | null = null;
   /** The index of the violating step within its action. */
   violatingStep = 0;
-  /** The number of evaluations. All other results were known. */
+  /** The number of evaluations, that is, of cache misses. */
   evaluations = 0;
   readonly #space: StateSpace<unknown, Addressed, History>;
   readonly #judge: Judge<Step, History, Violation>;
@@ -61,7 +61,7 @@ export class Judgement<Step, History, Violation> {
     this.#judge = judge;
   }
 
-  /** The number of the history after the action, or `violates`, or `notFollowed`. */
+  /** Returns the id of the history after the action, or `violates`, or `notFollowed`. */
   historyAfter(action: Action<Step>, state: Int32Array): number {
     const history = state[historyAt] as number;
     const known = this.#byHistory.get(action.number, history);
@@ -84,7 +84,7 @@ export class Judgement<Step, History, Violation> {
     return result;
   }
 
-  /** A number for each combination of a history with the views of the other actors. */
+  /** Interns the combination of the history and the visible states of the other actors. */
   #chainOf(action: Action<Step>, state: Int32Array): number {
     const { actors } = this.#space;
     let chain = -1 - (state[historyAt] as number);
@@ -108,11 +108,11 @@ export class Judgement<Step, History, Violation> {
     this.evaluations += 1;
     this.#judge.hasReadOthers = false;
     let number = state[historyAt] as number;
-    for (const [place, step] of action.steps.entries()) {
+    for (const [index, step] of action.steps.entries()) {
       const past = histories.valueOf(number);
       const { violation, history } = this.#judge.judge({ step, actor: action.actor, state, past });
       this.violation = violation;
-      this.violatingStep = place;
+      this.violatingStep = index;
       if (violation !== null) return violates;
       if (history === null) return notFollowed;
       if (history !== past) number = histories.numberOf(history);

@@ -1,15 +1,17 @@
 /**
- * A state of the system as integers: the counted events, the number of the history, the numbers of the local
- * states, and the numbers of the messages in flight, ascending, one for each copy.
+ * The layout of a global state as an array of integers: the spent budgets, the history id, the id of each
+ * local state, and the sorted ids of the messages in flight, one per copy.
  */
 
 export const spentAt = 0;
 export const historyAt = 1;
 export const localsAt = 2;
-/** Longer states do not occur: they would have thousands of messages in flight. */
+/** The buffer size for a state. A longer one would need thousands of messages in flight. */
 export const longestState = 4096;
 
-/** Sorts numbers[from] to numbers[to − 1] in place. There are few, and they are nearly sorted. */
+/**
+ * Sorts numbers[from] to numbers[to − 1] in place. Insertion sort suits these short, nearly sorted ranges.
+ */
 export function sortNumbers(numbers: Int32Array, from: number, to: number): void {
   for (let next = from + 1; next < to; next += 1) {
     const number = numbers[next] as number;

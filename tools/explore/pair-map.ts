@@ -1,4 +1,4 @@
-/** A map from two integers to a third one, which is not negative, in one array. */
+/** A hash map from a pair of integers to a non-negative integer, with open addressing in one typed array. */
 
 const cell = 3;
 
@@ -7,15 +7,15 @@ export class PairMap {
   #mask = 1023;
   #count = 0;
 
-  /** −1 if there is none. */
+  /** Returns −1 if the key is absent. */
   get(one: number, other: number): number {
     const cells = this.#cells;
-    const at = this.#placeOf(one, other);
+    const at = this.#offsetOf(one, other);
     return (cells[at + 2] as number) - 1;
   }
 
   set(one: number, other: number, value: number): void {
-    const at = this.#placeOf(one, other);
+    const at = this.#offsetOf(one, other);
     if (this.#cells[at + 2] === 0) this.#count += 1;
     this.#cells[at] = one;
     this.#cells[at + 1] = other;
@@ -23,7 +23,7 @@ export class PairMap {
     if (2 * this.#count > this.#mask) this.#grow();
   }
 
-  #placeOf(one: number, other: number): number {
+  #offsetOf(one: number, other: number): number {
     const cells = this.#cells;
     const mask = this.#mask;
     let hash = Math.imul(one, 0x9e3779b1 | 0) ^ Math.imul(other, 0x85ebca6b | 0);
@@ -43,8 +43,8 @@ export class PairMap {
     this.#cells = new Int32Array(cell * (this.#mask + 1));
     for (let at = 0; at < old.length; at += cell) {
       if (old[at + 2] === 0) continue;
-      const place = this.#placeOf(old[at] as number, old[at + 1] as number);
-      this.#cells.set(old.subarray(at, at + cell), place);
+      const offset = this.#offsetOf(old[at] as number, old[at + 1] as number);
+      this.#cells.set(old.subarray(at, at + cell), offset);
     }
   }
 }

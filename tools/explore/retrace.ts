@@ -1,4 +1,4 @@
-/** Finds the run behind a list of fingerprints. */
+/** Reconstructs a counterexample from the fingerprints of its states. */
 
 import { longestState } from './packed-state.ts';
 import { type Knowledge, type Move, Successors, type Visitor } from './successors.ts';
@@ -15,16 +15,16 @@ export interface Counterexample<Step, Violation> {
 export type IsNext = (state: Int32Array, length: number) => boolean;
 
 /**
- * Each function of `way` recognizes the next state. Then takes the first step that violates a property. Null
- * if there is no such run.
+ * Follows `path`, in which each function recognizes the next state, and then takes the first step that
+ * violates a property. Returns null if there is no such run.
  */
 export function retrace<Step, Violation>(
   knowledge: Knowledge<Step, Violation>,
   initial: Int32Array,
-  way: readonly IsNext[],
+  path: readonly IsNext[],
 ): Counterexample<Step, Violation> | null {
   const walk = new Walk(knowledge, initial);
-  for (const isNext of way) if (!walk.follow(isNext)) return null;
+  for (const isNext of path) if (!walk.follow(isNext)) return null;
   return walk.violate();
 }
 

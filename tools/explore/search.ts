@@ -1,7 +1,7 @@
 /** Finds every state within the bounds. */
 
 import { Fingerprint } from '../../runtime/raft/fingerprint.ts';
-import { CoveredStates, FullestFirst } from './covered-states.ts';
+import { CoveredStates, MostMessagesFirst } from './covered-states.ts';
 import { violates } from './judgement.ts';
 import { historyAt, localsAt, longestState } from './packed-state.ts';
 import { type Counterexample, retrace } from './retrace.ts';
@@ -13,7 +13,7 @@ export interface Progress {
   readonly distinct: number;
   /** All successors that were generated, including known states. */
   readonly transitions: number;
-  /** The number of steps from the initial state to the farthest one, if the search is breadth first. */
+  /** The greatest distance from the initial state, if the search is breadth first. */
   readonly depth: number;
   /** The number of states that are not explored yet. */
   readonly waiting: number;
@@ -21,11 +21,12 @@ export interface Progress {
 
 export interface SearchLimits {
   readonly maxStates: number;
-  /** False: states that differ only in the names of actors are counted separately. */
+  /** False disables symmetry reduction. */
   readonly symmetry: boolean;
   /**
-   * 'none': every state is explored, breadth first. 'earlier': not if one that was found earlier covers it, so
-   * runs are still the shortest. 'all': nor if one that was found later covers it, and not breadth first.
+   * Which covered states to skip. 'none': plain breadth-first search. 'earlier': those covered by a state
+   * found earlier, which keeps counterexamples shortest. 'all': also those covered by a state found later;
+   * the search is then not breadth first.
    */
   readonly leavesOutCovered: 'none' | 'earlier' | 'all';
   /** Called after every 65,536 explored states. */
@@ -37,10 +38,10 @@ export interface SearchResult<Step, Violation> extends Progress {
   /** A run to a violation, if there is one: a shortest one if the search is breadth first. */
   readonly counterexample: Counterexample<Step, Violation> | null;
   /**
-   * True: there was a violation, but no run leads to it. An actor depends on the names of others, so
-   * exploring only one of several symmetric states was wrong.
+   * True if a violation was found, but its run could not be reconstructed. This means that an actor depends
+   * on the names of others, so symmetry reduction was unsound.
    */
-  readonly isMisled: boolean;
+  readonly isSymmetryUnsound: boolean;
   /** The number of messages and events without any effect. */
   readonly absorbed: number;
 }
@@ -68,7 +69,7 @@ export class Search<Step, Violation> implements Visitor<Violation> {
     this.#symmetry = new Symmetry(knowledge.space);
     const { actors } = knowledge.space;
     this.#covered = limits.leavesOutCovered === 'none' ? null : new CoveredStates(actors.length);
-    this.#queue = limits.leavesOutCovered === 'all' ? new FullestFirst() : new StateQueue();
+    this.#queue = limits.leavesOutCovered === 'all' ? new MostMessagesFirst() : new StateQueue();
   }
 
   run(): SearchResult<Step, Violation> {
@@ -125,14 +126,14 @@ export class Search<Step, Violation> implements Visitor<Violation> {
     return this.#limits.symmetry ? this.#symmetry.representative(state, length) : state;
   }
 
-  /** Finds the run to the state that was explored last. Only the fingerprints of its states are known. */
+  /** Reconstructs the run to the last explored state. Only the fingerprints along it were stored. */
   #explain(initial: Int32Array): Counterexample<Step, Violation> | null {
-    const way = this.#visited.pathTo(this.#queue.lastNumber).slice(1);
-    const questions = way.map((number) => (state: Int32Array, length: number) => {
+    const path = this.#visited.pathTo(this.#queue.lastNumber).slice(1);
+    const matchers = path.map((number) => (state: Int32Array, length: number) => {
       this.#fingerprint.take(this.#kept(state, length), 0, length);
       return this.#visited.isState(this.#fingerprint, number);
     });
-    return retrace(this.#knowledge, initial, questions);
+    return retrace(this.#knowledge, initial, matchers);
   }
 
   #progress(): Progress {
@@ -145,13 +146,13 @@ export class Search<Step, Violation> implements Visitor<Violation> {
 
   #result(counterexample: Counterexample<Step, Violation> | null): SearchResult<Step, Violation> {
     const closed = this.#violation === null && this.#queue.size === 0;
-    const isMisled = this.#violation !== null && counterexample === null;
+    const isSymmetryUnsound = this.#violation !== null && counterexample === null;
     const { absorbed } = this.#successors;
-    return { ...this.#progress(), closed, counterexample, isMisled, absorbed };
+    return { ...this.#progress(), closed, counterexample, isSymmetryUnsound, absorbed };
   }
 }
 
-/** The state after all actors have started, or the violation of one that has started. */
+/** The state after all actors have started, and the violation if a start causes one. */
 export function initialState<Step, Violation>({
   actions,
   judgement,

@@ -1,4 +1,4 @@
-/** Random numbers from a seed. They are equal in every process and in every version of Node. */
+/** A seeded random number generator, whose output is the same in every process and version of Node. */
 
 /**
  * The generator sfc32. It uses only 32-bit integer arithmetic, because functions such as Math.log may differ
@@ -63,7 +63,7 @@ export class SeededRandom {
 
 function hash(text: string): number {
   let sum = 0x811c_9dc5;
-  for (let place = 0; place < text.length; place += 1)
-    sum = Math.imul(sum ^ text.charCodeAt(place), 0x0100_0193);
+  for (let index = 0; index < text.length; index += 1)
+    sum = Math.imul(sum ^ text.charCodeAt(index), 0x0100_0193);
   return sum >>> 0;
 }

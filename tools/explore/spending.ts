@@ -1,45 +1,45 @@
-/** Counts the events of a run that are limited, such as crashes, in one integer. */
+/** Budgets for bounded events, such as crashes. The amounts spent are packed into one mixed-radix integer. */
 
 /** A limit that allows any number of events. */
 export const unlimited = Number.POSITIVE_INFINITY;
 
-const radixOf = (most: number) => (most === unlimited ? 1 : most + 1);
+const radixOf = (limit: number) => (limit === unlimited ? 1 : limit + 1);
 
 /** The number of values that the integer can have. It must fit in 31 bits. */
 export const combinationsOf = (limits: readonly number[]) =>
-  limits.reduce((product, most) => product * radixOf(most), 1);
+  limits.reduce((product, limit) => product * radixOf(limit), 1);
 
-/** Each kind of limited event has a position in the list of limits, and is called by it. */
+/** Each budget is identified by its index in the list of limits. */
 export class Spending {
-  readonly #most: readonly number[];
-  /** By how much an event raises the integer; 0 if it is unlimited. */
+  readonly #limits: readonly number[];
+  /** How much one event adds to the packed integer; 0 if its budget is unlimited. */
   readonly #weights: readonly number[];
 
   constructor(limits: readonly number[]) {
-    this.#most = limits;
+    this.#limits = limits;
     let weight = 1;
-    this.#weights = this.#most.map((most) => {
-      const own = most === unlimited ? 0 : weight;
-      weight *= radixOf(most);
+    this.#weights = this.#limits.map((limit) => {
+      const own = limit === unlimited ? 0 : weight;
+      weight *= radixOf(limit);
       return own;
     });
   }
 
-  isUnlimited(name: number): boolean {
-    return this.#most[name] === unlimited;
+  isUnlimited(budget: number): boolean {
+    return this.#limits[budget] === unlimited;
   }
 
-  spentOf(packed: number, name: number): number {
-    const weight = this.#weights[name] as number;
-    return weight === 0 ? 0 : Math.floor(packed / weight) % ((this.#most[name] as number) + 1);
+  spentOf(packed: number, budget: number): number {
+    const weight = this.#weights[budget] as number;
+    return weight === 0 ? 0 : Math.floor(packed / weight) % ((this.#limits[budget] as number) + 1);
   }
 
-  canSpend(packed: number, name: number): boolean {
-    return this.isUnlimited(name) || this.spentOf(packed, name) < (this.#most[name] as number);
+  canSpend(packed: number, budget: number): boolean {
+    return this.isUnlimited(budget) || this.spentOf(packed, budget) < (this.#limits[budget] as number);
   }
 
   /** Counts one more event. Unlimited ones are not counted. */
-  spend(packed: number, name: number): number {
-    return packed + (this.#weights[name] as number);
+  spend(packed: number, budget: number): number {
+    return packed + (this.#weights[budget] as number);
   }
 }

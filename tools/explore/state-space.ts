@@ -1,4 +1,4 @@
-/** The actors of a system, and a number for every local state, message and history that has occurred. */
+/** The actors of a system, and the interned local states, messages and histories seen so far. */
 
 import { namelessForm } from './canonical-form.ts';
 import { InternedValues, type Permutation, permutationsOf } from './interned-values.ts';
@@ -9,32 +9,32 @@ export interface Addressed {
   readonly to: string;
 }
 
-/** The positions of the faults that the explorer itself causes, in the limits of `spending`. */
+/** The indexes in `spending` of the budgets for the faults that the model checker injects. */
 export interface Faults {
-  /** Steps that lose a message. Without them, it may still never arrive. */
+  /** Explicit message losses. Even without them, a message need never be delivered. */
   readonly drop: number;
-  /** Messages that arrive and stay in flight. */
+  /** Deliveries that leave a copy of the message in flight. */
   readonly duplicate: number;
   readonly crash: number;
 }
 
 export interface SpaceOptions<Local, History> {
   readonly actors: readonly string[];
-  /** Actors of the same kind may exchange their names. Ascending, one for each actor. */
+  /** The symmetry class of each actor, in ascending order. Actors in one class are interchangeable. */
   readonly kinds: readonly number[];
   readonly spending: Spending;
   readonly faults: Faults;
   /** The maximum number of equal messages in flight, a small integer. Further ones are lost. */
   readonly mostCopies: number;
-  /** True: in all states, lists of actors are sorted by name. */
+  /** True if lists of actors are sorted by name in all states. */
   readonly sortsLists: boolean;
-  /** The history of a run that has not begun. */
+  /** The initial history. */
   readonly noHistory: History;
   /** The name of the actor that is in this state. */
   ownerOf(local: Local): string;
 }
 
-/** More local states than an exploration can store. Keeps the shapes of different kinds apart. */
+/** Exceeds the number of local states that fit in memory, so shapes of different classes never collide. */
 const shapesOfKind = 1 << 24;
 
 export class StateSpace<Local = unknown, Message extends Addressed = Addressed, History = unknown> {
@@ -46,7 +46,7 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
   readonly locals: InternedValues<Local>;
   readonly messages: InternedValues<Message>;
   readonly histories: InternedValues<History>;
-  /** For each actor, the position of the first one of its kind. */
+  /** For each actor, the index of the first actor in its symmetry class. */
   readonly firstOfKind: readonly number[];
   readonly #kinds: readonly number[];
   readonly #options: SpaceOptions<Local, History>;
@@ -70,15 +70,12 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
     this.#options = options;
   }
 
-  /** The position of the actor that is in this state. */
+  /** The index of the actor that is in this state. */
   placeOf(local: Local): number {
     return this.actors.indexOf(this.#options.ownerOf(local));
   }
 
-  /**
-   * Local states that are equal except for the names of actors have the same shape. A few different ones
-   * share a shape, too.
-   */
+  /** A key that is equal for local states that differ only in actor names. Other states may share it too. */
   shapeOf(local: number): number {
     const known = this.#shapes[local];
     if (known !== undefined) return known;
@@ -87,7 +84,7 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
     return this.#shapes[local] as number;
   }
 
-  /** The position of the receiver in `actors`. */
+  /** The index of the receiver in `actors`. */
   receiverOf(message: number): number {
     const known = this.#receivers[message];
     if (known !== undefined) return known;

@@ -9,8 +9,8 @@ import type { Spending } from './spending.ts';
 import type { StateSpace } from './state-space.ts';
 
 /**
- * A message arrives; it is lost; it arrives and a copy stays in flight; time passes for all actors; or the
- * event is another one of a single actor.
+ * A transition of the system: a message is delivered ('arrival'), lost, or delivered and kept in flight
+ * ('repetition'); time passes for all actors; or one actor handles a local event.
  */
 export interface Move<Step = unknown> {
   readonly kind: 'arrival' | 'loss' | 'repetition' | 'time' | 'localEvent';
@@ -20,12 +20,14 @@ export interface Move<Step = unknown> {
 }
 
 export interface Visitor<Violation> {
-  /** Called for each successor. The next call overwrites `state`. With `isBeyond`, it is past the bounds. */
+  /**
+   * Called for each successor. The next call overwrites `state`. `isBeyond` means that it is out of bounds.
+   */
   onState(state: Int32Array, length: number, isBeyond: boolean): void;
   onViolation(violation: Violation): void;
 }
 
-/** The parts that all searches of an exploration share. */
+/** The model and its caches, shared by all searches of one exploration. */
 export interface Knowledge<Step, Violation> {
   readonly space: StateSpace;
   readonly actions: AnyActions<Step>;
@@ -34,7 +36,7 @@ export interface Knowledge<Step, Violation> {
   readonly liveness: Liveness<Violation> | null;
 }
 
-/** Checks what must happen after a state. */
+/** Checks what must eventually happen from a state. */
 export interface Liveness<Violation> {
   /** Called for each state that is explored. */
   violationIn(state: Int32Array, length: number): Violation | null;
@@ -45,7 +47,7 @@ const nothing = -1;
 export class Successors<Step, Violation> {
   /** The number of messages and events without any effect, which lead to no other state. */
   absorbed = 0;
-  /** The cause of the state or the violation that the visitor gets. */
+  /** The move that caused the state or violation that the visitor is being called with. */
   move: Move<Step> = { kind: 'localEvent', message: nothing, action: null };
   readonly #space: StateSpace;
   readonly #actions: AnyActions<Step>;
@@ -69,7 +71,7 @@ export class Successors<Step, Violation> {
     this.#duplicate = space.faults.duplicate;
   }
 
-  /** The order depends only on the state. */
+  /** Visits the successors in an order that depends only on the state. */
   visit(state: Int32Array, length: number, visitor: Visitor<Violation>): void {
     this.#state = state;
     this.#length = length;
@@ -82,7 +84,7 @@ export class Successors<Step, Violation> {
     }
   }
 
-  /** For all actors at once. */
+  /** Advances time by one unit for all actors at once. */
   #letTimePass(): void {
     const next = this.#next;
     const state = this.#state;
@@ -140,12 +142,12 @@ export class Successors<Step, Violation> {
     if (this.#allows(this.#drop)) this.#lose(message, this.#spending.spend(spent, this.#drop));
   }
 
-  /** Counts the slow parts. −1 if a limit is reached. */
+  /** Charges the budgets of a slower pace. Returns −1 if one is exhausted. */
   #spentOn({ spends }: SlowerPace, spent: number): number {
     let total = spent;
-    for (const name of spends) {
-      if (!this.#spending.canSpend(spent, name)) return -1;
-      total = this.#spending.spend(total, name);
+    for (const budget of spends) {
+      if (!this.#spending.canSpend(spent, budget)) return -1;
+      total = this.#spending.spend(total, budget);
     }
     return total;
   }
@@ -158,8 +160,8 @@ export class Successors<Step, Violation> {
     }
   }
 
-  #allows(name: number): boolean {
-    return this.#spending.canSpend(this.#state[spentAt] as number, name);
+  #allows(budget: number): boolean {
+    return this.#spending.canSpend(this.#state[spentAt] as number, budget);
   }
 
   #lose(message: number, spent: number): void {
@@ -185,7 +187,7 @@ export class Successors<Step, Violation> {
       else this.#visitor?.onState(this.#state, 0, true);
       return;
     }
-    if (action.leavesNoTrace) {
+    if (action.isSelfLoop) {
       this.absorbed += 1;
       return;
     }
@@ -201,14 +203,14 @@ export class Successors<Step, Violation> {
   }
 
   /**
-   * Merges the messages in flight with the sent ones. Both are ascending. Leaves out the message that has
-   * arrived, and dead ones. Returns the length of the new state.
+   * Merges the sorted messages in flight with the sorted sent ones, dropping the delivered message and dead
+   * ones. Returns the length of the new state.
    */
   #mergeMessages({ actor, sent }: Action<Step>, arrived: number): number {
     const next = this.#next;
     const state = this.#state;
     const length = this.#length;
-    // Each access to a private field costs time in this loop.
+    // Private fields are slow to access in this hot loop.
     const space = this.#space;
     const deadMessages = this.#deadMessages;
     const from = localsAt + space.actors.length;

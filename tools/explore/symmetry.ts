@@ -1,6 +1,6 @@
 /**
- * Chooses one of all states that differ only in the names of actors. The actors are sorted by their
- * shapes, which do not depend on names. If several orders remain, the smallest state is chosen.
+ * Symmetry reduction: picks one representative of the states that differ only in actor names. Actors are
+ * sorted by shape, which does not depend on names. Ties are broken by taking the smallest state.
  */
 
 import { historyAt, localsAt, longestState, sortNumbers, spentAt } from './packed-state.ts';
@@ -17,7 +17,7 @@ export class Symmetry {
     this.#shapes = new Int32Array(space.actors.length);
   }
 
-  /** Returns the same state for all that differ only in names. The next call overwrites it. */
+  /** Returns the representative of the state. The next call overwrites the returned array. */
   representative(state: Int32Array, length: number): Int32Array {
     const space = this.#space;
     const shapes = this.#shapes;
@@ -41,13 +41,13 @@ export class Symmetry {
 
   /** True if the permutation sorts the shapes. */
   #sorts(number: number): boolean {
-    const { places } = this.#space.permutations[number] as { places: Int32Array };
+    const { indexes } = this.#space.permutations[number] as { indexes: Int32Array };
     const shapes = this.#shapes;
     for (let one = 0; one < shapes.length; one += 1) {
       for (let other = one + 1; other < shapes.length; other += 1) {
         const shapeOrder = (shapes[one] as number) - (shapes[other] as number);
-        const placeOrder = (places[one] as number) - (places[other] as number);
-        if (shapeOrder !== 0 && shapeOrder < 0 !== placeOrder < 0) return false;
+        const indexOrder = (indexes[one] as number) - (indexes[other] as number);
+        if (shapeOrder !== 0 && shapeOrder < 0 !== indexOrder < 0) return false;
       }
     }
     return true;
@@ -55,13 +55,16 @@ export class Symmetry {
 
   #rename(state: Int32Array, length: number, number: number): void {
     const { permutations, locals, messages, histories, actors } = this.#space;
-    const { places } = permutations[number] as { places: Int32Array };
+    const { indexes } = permutations[number] as { indexes: Int32Array };
     const other = this.#other;
     const messagesAt = localsAt + actors.length;
     other[spentAt] = state[spentAt] as number;
     other[historyAt] = histories.renamed(state[historyAt] as number, number);
     for (let actor = 0; actor < actors.length; actor += 1) {
-      other[localsAt + (places[actor] as number)] = locals.renamed(state[localsAt + actor] as number, number);
+      other[localsAt + (indexes[actor] as number)] = locals.renamed(
+        state[localsAt + actor] as number,
+        number,
+      );
     }
     for (let at = messagesAt; at < length; at += 1) other[at] = messages.renamed(state[at] as number, number);
     if (number !== 0) sortNumbers(other, messagesAt, length);

@@ -1,4 +1,4 @@
-/** Stores the fingerprints of all states that were found, and from which other state each was found first. */
+/** The visited set, with each state's fingerprint and parent, and the queue of unexplored states. */
 
 import type { Fingerprint } from '../../runtime/raft/fingerprint.ts';
 
@@ -10,7 +10,7 @@ export class VisitedStates {
   #highs = new Int32Array(1 << 12);
   #lows = new Int32Array(1 << 12);
   #parents = new Int32Array(1 << 12);
-  /** A hash table: the number of a state + 1, or 0 for a free slot. At most two thirds are used. */
+  /** A hash table of state number + 1, with 0 for a free slot. The load factor is at most 2/3. */
   #slots = new Int32Array(1 << 13);
   #count = 0;
 
@@ -76,26 +76,24 @@ function doubled(numbers: Int32Array): Int32Array<ArrayBuffer> {
   return more;
 }
 
-/**
- * The probability that two of so many states have the same 64-bit fingerprint, so that one was not explored.
- */
+/** The probability of a 64-bit fingerprint collision among this many states, which would hide one of them. */
 export const collisionProbability = (states: number) => -Math.expm1(-(states * (states - 1)) / 2 ** 65);
 
 const chunkLength = 1 << 18;
-/** Stands in place of a length if the rest of the chunk is empty. */
+/** Stored instead of a length to mark the end of a chunk. */
 const endOfChunk = -1;
 
 /** States that are not explored yet. */
 export interface OpenStates {
   readonly size: number;
-  /** The number of the state that `shift` has given last. */
+  /** The number of the state that `shift` last returned. */
   readonly lastNumber: number;
   push(state: Int32Array, length: number, number: number): void;
-  /** Removes a state, copies it into `state`, and returns its length. There must be one. */
+  /** Removes a state, copies it into `state`, and returns its length. The queue must not be empty. */
   shift(state: Int32Array): number;
 }
 
-/** Gives the oldest state first. States must be pushed in the order of their numbers, from 0. */
+/** A FIFO queue. States must be pushed in the order of their numbers, starting at 0. */
 export class StateQueue implements OpenStates {
   lastNumber = -1;
   /** Each state is stored as its length and its integers. */

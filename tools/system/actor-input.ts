@@ -4,7 +4,7 @@ import type { System } from './system.ts';
 
 export const inputOf = ({ input }: System, name: string): object => partFor(input, name) ?? {};
 
-/** After a crash, the fields of the context that are on the disk are added. */
+/** The input for a restart: the original input, plus the context fields that are listed in `disk`. */
 export function inputAfterCrash(given: System, name: string, context: Context): object {
   const fields = partFor<readonly string[]>(given.disk, name) ?? [];
   return { ...inputOf(given, name), ...Object.fromEntries(fields.map((field) => [field, context[field]])) };

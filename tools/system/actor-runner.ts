@@ -1,4 +1,4 @@
-/** Runs the machine of an actor in XState, one event at a time, without carrying out its actions. */
+/** Runs an actor's machine in XState, one event at a time, without executing its actions. */
 
 import type {
   AnyActorScope,
@@ -26,17 +26,17 @@ export interface ActorStep {
   readonly error: string | null;
 }
 
-/** Several runners can have the same machine. */
+/** Shared by all runners of the same machine. */
 const delaysOf = new WeakMap<AnyStateMachine, Map<string, number>>();
 
 export class ActorRunner {
   readonly name: string;
   readonly machine: AnyStateMachine;
-  /** The lengths of timers in milliseconds, by their names. */
+  /** Timer durations in milliseconds, by timer name. */
   readonly #delays: Map<string, number>;
   readonly #unitMs: number | null;
 
-  /** With `unitMs`, timers have a length in these units. */
+  /** With `unitMs`, the remaining time of timers is tracked in units of that size. */
   constructor(name: string, machine: AnyStateMachine, unitMs: number | null) {
     this.name = name;
     this.machine = machine;
@@ -46,7 +46,7 @@ export class ActorRunner {
     limitMicrosteps(machine);
   }
 
-  /** The whole length of a timer that has run, in milliseconds. */
+  /** The full duration, in milliseconds, of a timer that has been started. */
   lengthOf({ id }: Timer): number {
     return this.#delays.get(id) ?? 0;
   }
@@ -57,7 +57,7 @@ export class ActorRunner {
     );
   }
 
-  /** An actor that has ended ignores all events. */
+  /** An actor that has terminated ignores all events. */
   step(before: ActorState, event: EventObject): ActorStep {
     if (before.status !== 'active')
       return { after: before, emitted: [], started: [], taken: [], error: null };
@@ -65,7 +65,7 @@ export class ActorRunner {
     return this.#run(before, event, (scope) => this.machine.transition(snapshot, event, scope));
   }
 
-  /** The timer ends: it does not run any more when its event arrives. */
+  /** Fires a timer. It is removed before its event is handled. */
   expire(before: ActorState, id: string): ActorStep {
     const event = before.timers.find((timer) => timer.id === id)?.event as EventObject;
     return this.step({ ...before, timers: before.timers.filter((timer) => timer.id !== id) }, event);
@@ -107,7 +107,7 @@ export class ActorRunner {
     const reason = messageOf(cause);
     const [, receiver = null] = /Unable to send event to actor '(.*)' from machine/.exec(reason) ?? [];
     if (receiver === null) return reason;
-    throw this.#mistakeOf('sendTo()', null, receiver.startsWith('#_') ? undefined : receiver);
+    throw this.#unsupportedSend('sendTo()', null, receiver.startsWith('#_') ? undefined : receiver);
   }
 
   #runningAfter(
@@ -126,7 +126,7 @@ export class ActorRunner {
         const timer = this.#timerOf(params as unknown as DelayedEvent);
         timers.set(timer.id, timer);
       } else if (action.type === 'xstate.spawnChild') pending.add(this.#promiseOf(params));
-      else if (action.type === 'xstate.sendTo') throw this.#mistakeOf('sendTo()', params?.event);
+      else if (action.type === 'xstate.sendTo') throw this.#unsupportedSend('sendTo()', params?.event);
     }
     const invoked = new Set(snapshot._nodes.flatMap((node) => node.invoke.map(({ id }) => id)));
     return {
@@ -146,11 +146,11 @@ export class ActorRunner {
     const { logic } = (params?.actorRef ?? {}) as { readonly logic?: unknown };
     // The project may have another copy of XState.
     if (typeof logic === 'object' && logic !== null && 'getStateNodeById' in logic)
-      throw this.#mistakeOf('A machine that is invoked or spawned', null);
+      throw this.#unsupportedSend('A machine that is invoked or spawned', null);
     return String(params?.id);
   }
 
-  #mistakeOf(means: string, event: unknown, receiver = 'server'): SystemMistake {
+  #unsupportedSend(means: string, event: unknown, receiver = 'server'): SystemMistake {
     const { type = '…' } = (event ?? {}) as { readonly type?: string };
     return new SystemMistake(
       `${means} reaches only actors of the same process, but '${this.name}' uses it.`,
@@ -165,7 +165,7 @@ interface DelayedEvent {
   readonly id?: string;
 }
 
-/** True if the event says how the promise has ended. */
+/** True if the event reports that this promise has settled. */
 const isOutcomeOf = (id: string, event: EventObject | null) =>
   event?.type === `xstate.done.actor.${id}` || event?.type === `xstate.error.actor.${id}`;
 

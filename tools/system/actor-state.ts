@@ -1,4 +1,4 @@
-/** The state of one actor as plain data, so that equal states can be recognized and names exchanged. */
+/** The state of one actor as plain data, so that states can be compared and actors renamed. */
 
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject, StateValue } from 'xstate';
 import { matchesOf } from './known-states.ts';
@@ -6,21 +6,21 @@ import { matchesOf } from './known-states.ts';
 export interface Timer {
   /** XState's name of the timer, by which it is cancelled. */
   readonly id: string;
-  /** The event that the actor gets at its end. */
+  /** The event that the actor receives when the timer fires. */
   readonly event: EventObject;
-  /** With `clocks`, the time that is left, in units. Otherwise null: it may end at any time. */
+  /** With `clocks`, the remaining time in units. Otherwise null: the timer may fire at any time. */
   readonly left: number | null;
 }
 
 /** Immutable. */
 export interface ActorState {
   readonly actor: string;
-  /** Null: the actor has not started. */
+  /** Null if the actor has not started. */
   readonly value: StateValue | null;
   readonly context: Readonly<Record<string, unknown>>;
   readonly status: 'active' | 'done' | 'error' | 'stopped';
   readonly output: unknown;
-  /** The ids of the states to which history states lead back, by the ids of these. */
+  /** For each history state, the ids of the states that it restores. */
   readonly history: Readonly<Record<string, readonly string[]>>;
   /** Sorted by their names. */
   readonly timers: readonly Timer[];
@@ -41,7 +41,7 @@ export const unstarted = (actor: string): ActorState => ({
 
 const snapshots = new WeakMap<ActorState, AnyMachineSnapshot>();
 
-/** The state as XState knows it. */
+/** Converts the state to an XState snapshot. */
 export function snapshotOf(state: ActorState, machine: AnyStateMachine): AnyMachineSnapshot {
   const known = snapshots.get(state);
   if (known !== undefined) return known;
@@ -61,7 +61,7 @@ export function snapshotOf(state: ActorState, machine: AnyStateMachine): AnyMach
   return snapshot;
 }
 
-/** The state as data. Timers and promises are not part of XState's snapshot. */
+/** Converts an XState snapshot to plain data, adding the timers and promises, which snapshots lack. */
 export function stateOf(
   actor: string,
   snapshot: AnyMachineSnapshot,

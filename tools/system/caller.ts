@@ -2,13 +2,13 @@
 
 import { fileURLToPath } from 'node:url';
 
-/** The path of the file. Null if the engine does not say it. */
+/** Returns the path of the calling file, or null if the engine does not report it. */
 export function callerOf(called: (given: never) => unknown): string | null {
   const { prepareStackTrace } = Error;
-  const place: { stack?: unknown } = {};
+  const holder: { stack?: unknown } = {};
   Error.prepareStackTrace = (_error, sites) => sites[0]?.getFileName() ?? null;
-  Error.captureStackTrace(place, called);
-  const file = place.stack;
+  Error.captureStackTrace(holder, called);
+  const file = holder.stack;
   Error.prepareStackTrace = prepareStackTrace;
   if (typeof file !== 'string') return null;
   return file.startsWith('file:') ? fileURLToPath(file.replace(/\?.*$/, '')) : file;

@@ -1,6 +1,6 @@
 /**
- * Reads the source of a system: which file has the chart of an actor, the types of its events, and the lines
- * of its transitions. XState's machines have none of that.
+ * Reads from a system's source code what XState machines do not keep at run time: the file of each actor's
+ * chart, the types of its events, and the source lines of its transitions.
  */
 
 import { dirname, relative } from 'node:path';
@@ -9,7 +9,7 @@ import { Node, type ObjectLiteralExpression, Project, type SourceFile, type Type
 
 const ownFolder = dirname(fileURLToPath(import.meta.url));
 
-/** Packages are not read, because XState's types take seconds, nor is this folder. */
+/** Skips this folder and all packages, because XState's types take seconds to load. */
 const onlyCharts = {
   resolveModuleNames: (names: readonly string[], file: string) =>
     names.map((name) => {
@@ -20,7 +20,7 @@ const onlyCharts = {
     }),
 };
 
-/** One for all systems. It reads each file once, as the process does. */
+/** Shared by all systems. Like the module loader, it reads each file only once. */
 let project: Project | null = null;
 
 function sharedProject(): Project {
@@ -55,7 +55,7 @@ export class SystemSource {
     this.#file = sharedProject().addSourceFileAtPath(path);
   }
 
-  /** The type of the events that a chart handles. Null if its source gives none. */
+  /** The type of the events that a chart handles, or null if its source declares none. */
   eventsOf(actor: string): Type | null {
     const types = this.#findFrom(actor, (node) => typesIn(node));
     const events = types?.getInitializer()?.getType().getProperty('events');
@@ -63,8 +63,8 @@ export class SystemSource {
   }
 
   /**
-   * The lines at a path of keys in the chart, such as `on`, `Write`, 0; or those of the nearest key around it.
-   * Null if unknown.
+   * The lines at a key path in the chart, such as `on`, `Write`, 0, or else those of the nearest enclosing
+   * key. Null if unknown.
    */
   linesOf(actor: string, path: readonly (string | number)[]): Lines | null {
     let found: Node | undefined = this.#findFrom(actor, configurationIn);
@@ -84,14 +84,14 @@ export class SystemSource {
     return rule === undefined ? null : linesOfNode(rule);
   }
 
-  /** Searches where the machine of the actor is declared, and then the declarations that this one uses. */
+  /** Searches the declaration of the actor's machine, and then the declarations that it refers to. */
   #findFrom<Found>(actor: string, find: (node: Node) => Found | undefined): Found | undefined {
     const machine = firstIn(callsOf(this.#file, 'system'), (node) => machineIn(node, actor));
     return machine && firstIn([machine], find);
   }
 }
 
-/** Searches the nodes, and then the declarations of the names in them. */
+/** Searches the nodes, and then, transitively, the declarations of the identifiers in them. */
 function firstIn<Found>(nodes: readonly Node[], find: (node: Node) => Found | undefined): Found | undefined {
   const seen = new Set(nodes);
   for (const node of seen) {
@@ -141,7 +141,7 @@ const configurationIn = (node: Node) =>
     .map(resolved)
     .find(Node.isObjectLiteralExpression);
 
-/** Undefined for names of packages, and for those that are not declared. */
+/** Undefined for identifiers that are imported from packages or not declared. */
 function declarationOf(name: Node): Node | undefined {
   const parent = name.getParent();
   const symbol = Node.isShorthandPropertyAssignment(parent) ? parent.getValueSymbol() : name.getSymbol();
@@ -153,7 +153,7 @@ const callsOf = (node: Node, name: string) =>
     .filter(Node.isCallExpression)
     .filter((call) => call.getExpression().getText().split('.').at(-1) === name);
 
-/** The value of a property or of a variable, without casts and without the call of system(). */
+/** Resolves a property or variable to its value, looking through casts and the `system()` call. */
 function resolved(node: Node): Node {
   if (Node.isPropertyAssignment(node) || Node.isVariableDeclaration(node))
     return resolved(node.getInitializerOrThrow());
@@ -169,7 +169,7 @@ function resolved(node: Node): Node {
   return declaration !== undefined && Node.isVariableDeclaration(declaration) ? resolved(declaration) : node;
 }
 
-/** A single transition may stand in place of a list. */
+/** Looks up a property or an element. XState accepts a single transition instead of an array. */
 function partOf(node: Node, key: string | number): Node | undefined {
   if (typeof key === 'number')
     return Node.isArrayLiteralExpression(node) ? node.getElements()[key] : node.getParent();

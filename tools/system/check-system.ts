@@ -1,4 +1,4 @@
-/** Refuses a description that cannot be explored. TypeScript finds most of these mistakes earlier. */
+/** Validates a system definition. TypeScript catches most of these errors earlier. */
 
 import { initialTransition } from 'xstate';
 import { inputOf } from './actor-input.ts';
@@ -20,8 +20,8 @@ const properties: readonly (keyof System)[] = [
   'until',
 ];
 const ofNetwork = ['delayMs', 'loss', 'duplicates'];
-const mostCounted = 15;
-const mostActors = 8;
+const maxFaults = 15;
+const maxActors = 8;
 
 export function checkSystem(given: System): void {
   checkKeys('A system', given, properties);
@@ -49,10 +49,10 @@ function checkActors(actors: Actors | undefined): void {
   const names = Object.keys(actors ?? {});
   if (actors === undefined || names.length === 0)
     throw new SystemMistake('The system has no actors.', 'Write actors: { server, ann: client }.');
-  if (names.length > mostActors)
+  if (names.length > maxActors)
     throw new SystemMistake(
-      `The system has ${names.length} actors, and at most ${mostActors} can be explored.`,
-      'Leave some out. Most mistakes need only two or three.',
+      `The system has ${names.length} actors, and at most ${maxActors} can be explored.`,
+      'Remove some. Most bugs need only two or three.',
     );
   for (const name of names) checkMachine(name, actors[name]);
 }
@@ -62,10 +62,8 @@ function checkMachine(name: string, machine: unknown): void {
   if (isObject && 'getInitialSnapshot' in machine && 'root' in machine) return;
   const isActor = isObject && 'getSnapshot' in machine;
   throw new SystemMistake(
-    `The actor '${name}' is not an XState machine, but ${isActor ? 'an actor that already runs' : kindOf(machine)}.`,
-    isActor
-      ? 'Give its machine, and not the result of createActor().'
-      : 'Give the result of createMachine().',
+    `The actor '${name}' is not an XState machine, but ${isActor ? 'a running actor' : kindOf(machine)}.`,
+    isActor ? 'Pass its machine, not the result of createActor().' : 'Pass the result of createMachine().',
   );
 }
 
@@ -80,8 +78,8 @@ function checkDelay(delay: readonly number[] | undefined): void {
   const [least = Number.NaN, most = Number.NaN] = Array.isArray(delay) ? delay : [];
   if (delay.length === 2 && least >= 0 && least <= most && most < 2 ** 31) return;
   throw new SystemMistake(
-    `network.delayMs is ${JSON.stringify(delay)}, which is no range of times.`,
-    'Write the least and the most milliseconds, such as [1, 100].',
+    `network.delayMs is ${JSON.stringify(delay)}, which is not a valid range.`,
+    'Write the minimum and maximum in milliseconds, such as [1, 100].',
   );
 }
 
@@ -91,8 +89,8 @@ function checkNumber(name: string, value: number, most: number): void {
 }
 
 function checkCount(name: string, value: number): void {
-  if (Number.isInteger(value) && value >= 0 && value <= mostCounted) return;
-  throw new SystemMistake(`${name} is ${String(value)}.`, `Write a whole number from 0 to ${mostCounted}.`);
+  if (Number.isInteger(value) && value >= 0 && value <= maxFaults) return;
+  throw new SystemMistake(`${name} is ${String(value)}.`, `Write an integer from 0 to ${maxFaults}.`);
 }
 
 function checkActorNames(property: string, named: object, actors: Actors): void {
@@ -112,7 +110,7 @@ function checkFields(given: System): void {
     const [{ context, status }] = initialTransition(machine, inputOf(given, name));
     const known = Object.keys(context);
     const unknown = fields.find((field) => !known.includes(String(field)));
-    // A machine that needs more input for its first start is refused later, with the reason.
+    // If the machine fails to start, that is reported later, with the reason.
     if (unknown === undefined || status === 'error') continue;
     throw new SystemMistake(
       `\`disk\` names the field '${String(unknown)}' of '${name}', which its context does not have at the start.`,
@@ -139,7 +137,7 @@ function checkConditions({ never = {}, leadsTo = {}, agree = {}, until }: System
   const functions = [
     ...Object.entries({ ...never, ...agree }),
     ...Object.entries(leadsTo).flatMap(([title, pair]) =>
-      Array.from({ length: Math.max(2, pair.length) }, (_, place) => [title, pair[place]] as const),
+      Array.from({ length: Math.max(2, pair.length) }, (_, index) => [title, pair[index]] as const),
     ),
     ...(until === undefined ? [] : [['until', until] as const]),
   ];
@@ -147,7 +145,7 @@ function checkConditions({ never = {}, leadsTo = {}, agree = {}, until }: System
   if (wrong === undefined) return;
   const [title] = wrong;
   const fix = Object.hasOwn(leadsTo, title)
-    ? 'Give two functions: [({ ann }) => …, ({ ann }) => …].'
-    : 'Give a function, such as ({ server }) => server.context.token > 2.';
+    ? 'Pass two functions: [({ ann }) => …, ({ ann }) => …].'
+    : 'Pass a function, such as ({ server }) => server.context.token > 2.';
   throw new SystemMistake(`The condition '${title}' is not a function.`, fix);
 }

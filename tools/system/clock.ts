@@ -1,4 +1,4 @@
-/** Counts the time that is left for each timer, if a system has `clocks`. */
+/** Chooses the time unit for a system with `clocks`. */
 
 import type { AnyStateMachine } from 'xstate';
 import { nodesOf } from './machine-nodes.ts';
@@ -6,26 +6,26 @@ import type { System } from './system.ts';
 import { SystemMistake } from './system-mistake.ts';
 
 export interface Clock {
-  /** The greatest time of which all timers are multiples. */
+  /** The greatest common divisor of all timer durations. */
   readonly unitMs: number;
-  /** By how many units a timer may end early, because clocks differ. */
+  /** How many units early a timer may fire because of clock drift. */
   readonly slack: number;
 }
 
 /** Each unit multiplies the number of states. */
-const mostUnits = 100;
+const maxUnits = 100;
 
-/** Null: the system does not count time, and a running timer may end at any time. */
+/** Null if the system does not model time, so that a running timer may fire at any time. */
 export function clockOf({ actors, clocks }: System): Clock | null {
   if (clocks === undefined) return null;
   const delays = [...new Set(Object.entries(actors).flatMap(([name, machine]) => delaysIn(name, machine)))];
   if (delays.length === 0) return null;
   const unitMs = delays.reduce(greatestDivisor);
   const longest = Math.max(...delays) / unitMs;
-  if (longest > mostUnits)
+  if (longest > maxUnits)
     throw new SystemMistake(
-      `Time cannot be counted: the timers (${delays.join(', ')} ms) are multiples of only ${unitMs} ms.`,
-      'Give them lengths with a greater common divisor, such as 2,000 and 10,000.',
+      `Cannot model time: the timers (${delays.join(', ')} ms) are multiples of only ${unitMs} ms.`,
+      'Use durations with a larger common divisor, such as 2,000 and 10,000.',
     );
   // One clock may be fast while the other is slow.
   return { unitMs, slack: Math.floor(2 * clocks.drift * longest) };
@@ -35,13 +35,13 @@ function delaysIn(name: string, machine: AnyStateMachine): readonly number[] {
   return lengthsIn(machine).map(({ delay, length }) => {
     if (typeof length === 'number' && length > 0) return length;
     throw new SystemMistake(
-      `\`clocks\` needs timers of a fixed length, but '${delay}' of '${name}' has none.`,
+      `\`clocks\` needs timers with a constant duration, but '${delay}' of '${name}' has none.`,
       'Give the delay a number of milliseconds, or leave out `clocks`.',
     );
   });
 }
 
-/** The timers of all states. Some lengths are functions. */
+/** The timers of all states. A duration may be a function. */
 export const lengthsIn = (machine: AnyStateMachine) =>
   nodesOf(machine.root)
     .flatMap((node) => node.after)

@@ -1,4 +1,4 @@
-/** Takes every step of the actors of a system with their compiled charts, too. */
+/** Replays every step of a system's actors on their compiled charts, and compares the results with XState. */
 
 import type { AnyStateMachine } from 'xstate';
 import { explore } from '../explore/explore.ts';
@@ -8,23 +8,23 @@ import { snapshotOf } from './actor-state.ts';
 import { outsideEventsOf } from './outside-events.ts';
 import type { System } from './system.ts';
 import type { SystemStep } from './system-behaviour.ts';
-import { distinguishing, knowledgeOf } from './system-knowledge.ts';
+import { knowledgeOf, withSymmetryFallback } from './system-knowledge.ts';
 
 /** Enough to find each local state of a small system. */
 const exploredStates = 20_000;
 
 /**
- * Returns the number of compared steps. Throws `CompiledChartDiffers` at the first step in which a chart does
- * something else than XState. Machines without a compiled chart are left out.
+ * Returns the number of compared steps. Throws `CompiledChartDiffers` at the first step in which a compiled
+ * chart differs from XState. Machines without a compiled chart are skipped.
  */
 export function compareCompiled(
   given: System,
   compiled: ReadonlyMap<AnyStateMachine, AnyCompiledChart>,
 ): number {
-  // Conditions do not matter here.
+  // The properties are irrelevant here.
   const { leadsTo: _, never: __, agree: ___, ...rest } = given;
   const outside = outsideEventsOf(given);
-  const knowledge = distinguishing((named) => {
+  const knowledge = withSymmetryFallback((named) => {
     const found = knowledgeOf(rest, { outside, named, clock: null });
     explore(found, { maxStates: exploredStates, leavesOutCovered: true });
     return found;

@@ -12,27 +12,27 @@ const numberWidth = 7;
 const timeWidth = 10;
 
 export interface Notes {
-  /** Stands beside the last step. */
+  /** Printed next to the last step. */
   readonly ending?: string;
   /** The number of steps before faults end. */
-  readonly calmAfter?: number;
+  readonly faultFreeAfter?: number;
 }
 
-/** Actors that take no part have no lane. */
+/** Actors that do not appear in the run get no lane. */
 export function drawRun(actors: readonly string[], run: readonly RunStep[], notes: Notes = {}): string {
   const taking = actors.filter((name) => run.some((step) => step.actor === name || senderOf(step) === name));
   const lanes = new Lanes(taking);
   const rows = run.map((step) => `${laneRow(lanes, taking, step)}  ${textOfStep(step)}`);
   const widest = Math.max(...rows.map(widthOf));
-  const { ending = '', calmAfter } = notes;
+  const { ending = '', faultFreeAfter } = notes;
   const isTimed = run.some(({ timeMs }) => timeMs !== undefined);
-  const lines = rows.flatMap((row, place) => {
-    const isLast = place === rows.length - 1 && ending !== '';
-    const number = String(place + 1).padStart(numberWidth);
-    const time = isTimed ? timeOf(run[place]?.timeMs) : '';
+  const lines = rows.flatMap((row, index) => {
+    const isLast = index === rows.length - 1 && ending !== '';
+    const number = String(index + 1).padStart(numberWidth);
+    const time = isTimed ? timeOf(run[index]?.timeMs) : '';
     const line = `${number}${time}  ${isLast ? `${padded(row, widest)}  ${ending}` : row}`;
-    const calm = `${' '.repeat(numberWidth + (isTimed ? timeWidth : 0))}  From here on, nothing fails.`;
-    return place === calmAfter ? [calm, line] : [line];
+    const faultFree = `${' '.repeat(numberWidth + (isTimed ? timeWidth : 0))}  No faults from here on.`;
+    return index === faultFreeAfter ? [faultFree, line] : [line];
   });
   const heading = `${'step'.padStart(numberWidth)}${isTimed ? 'time'.padStart(timeWidth) : ''}`;
   return [`${heading}  ${lanes.heading}`, ...lines].join('\n');
@@ -55,7 +55,7 @@ function laneRow(lanes: Lanes, names: readonly string[], step: RunStep): string 
   return lanes.row(to, isOther ? 'role' : 'event');
 }
 
-/** 'Granted token 1  ⇒ holding, token 1', or 'Release token 1  (ignored: The lease has ended before.)' */
+/** 'Granted token 1  ⇒ holding, token 1', or 'Release token 1  (ignored: The lease has already expired.)' */
 function textOfStep(step: RunStep): string {
   const { event, before, after, mayRepeat, taken } = step;
   if (isIgnored(step)) {
@@ -69,7 +69,7 @@ function textOfStep(step: RunStep): string {
 }
 
 export function textOfEvent(event: SystemEvent): string {
-  if (event.kind === 'crash') return 'crashes and starts again';
+  if (event.kind === 'crash') return 'crashes and restarts';
   if (event.kind === 'timer')
     return triggerOf(event.id)
       .replace(/^after (?=\D)/, '')
@@ -91,7 +91,7 @@ export function textOfEvent(event: SystemEvent): string {
 /** 'holding, token 1': the state, and all fields of the context. */
 export const textOfActor = (state: ActorState): string => changesOf(null, state).join(', ');
 
-/** Null: everything counts as changed. */
+/** With a null `before`, everything counts as changed. */
 function changesOf(before: ActorState | null, after: ActorState): readonly string[] {
   const fields = Object.entries(after.context).filter(
     ([name, value]) => before === null || canonicalForm(value) !== canonicalForm(before.context[name]),

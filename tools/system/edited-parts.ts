@@ -1,4 +1,4 @@
-/** Finds the parts of the charts that a run has used, and that were edited since the last commit. */
+/** Finds the guards, actions and transitions that a run used and that were edited since the last commit. */
 
 import { spawnSync } from 'node:child_process';
 import type { AnyTransitionDefinition } from 'xstate';
@@ -7,11 +7,11 @@ import type { RunStep } from './run-step.ts';
 import { keysOfTransition, nameOfTransition } from './transition-name.ts';
 
 export interface EditedPart {
-  /** Of a guard, an action or a transition. */
+  /** The name of the guard, action or transition. */
   readonly name: string;
   /** 'spec/server.machine.ts:25' */
-  readonly place: string;
-  /** The numbers of the steps that have used it, from 1. */
+  readonly location: string;
+  /** The steps that used it, numbered from 1. */
   readonly steps: readonly number[];
 }
 
@@ -22,18 +22,18 @@ export function editedPartsOf(
 ): readonly EditedPart[] {
   if (edited.length === 0) return [];
   const found = new Map<string, EditedPart>();
-  for (const [place, { actor, taken }] of run.entries()) {
+  for (const [index, { actor, taken }] of run.entries()) {
     for (const { name, lines } of taken.flatMap((transition) => partsOf(source, actor, transition))) {
       if (lines === null || !edited.some((other) => overlaps(lines, other))) continue;
       const known = found.get(name)?.steps ?? [];
-      const steps = known.includes(place + 1) ? known : [...known, place + 1];
-      found.set(name, { name, place: `${lines.file}:${lines.first}`, steps });
+      const steps = known.includes(index + 1) ? known : [...known, index + 1];
+      found.set(name, { name, location: `${lines.file}:${lines.first}`, steps });
     }
   }
   return [...found.values()];
 }
 
-/** The rules that the transition names, or else the transition itself. */
+/** The named guard and actions of the transition, followed by the transition itself. */
 function partsOf(source: SystemSource, actor: string, transition: AnyTransitionDefinition) {
   const { guard, actions } = transition;
   const rules = [guard, ...actions]
@@ -56,14 +56,14 @@ function nameOfRule(rule: unknown): string | null {
 const overlaps = (one: Lines, other: Lines) =>
   one.file === other.file && one.first <= other.last && other.first <= one.last;
 
-/** Empty if the current folder has no repository. */
+/** Empty if the current folder is not in a git repository. */
 export function editedLines(): readonly Lines[] {
   const options = ['diff', '--unified=0', '--no-color', '--no-ext-diff', '--relative', 'HEAD', '--', '*.ts'];
   const { status, stdout } = spawnSync('git', options, { encoding: 'utf8' });
   return status === 0 ? linesInDiff(stdout) : [];
 }
 
-/** The new lines. Where lines were only deleted, it is the line before them. */
+/** The added or changed lines. A pure deletion is represented by the line before it. */
 export function linesInDiff(diff: string): readonly Lines[] {
   let file = '';
   return diff.split('\n').flatMap((line) => {

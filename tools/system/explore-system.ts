@@ -1,4 +1,4 @@
-/** Explores every state that a system can reach within its limits. */
+/** Model-checks a system: explores every state that it can reach within its bounds. */
 
 import { explore } from '../explore/explore.ts';
 import type { Progress } from '../explore/search.ts';
@@ -8,7 +8,7 @@ import { outsideEventsOf } from './outside-events.ts';
 import { type RunStep, runOf } from './run-step.ts';
 import type { System } from './system.ts';
 import type { SystemViolation } from './system-judge.ts';
-import { type Assumptions, distinguishing, knowledgeOf } from './system-knowledge.ts';
+import { type Assumptions, knowledgeOf, withSymmetryFallback } from './system-knowledge.ts';
 
 export interface ExplorationLimits {
   /** The exploration stops after this number of states. */
@@ -18,25 +18,25 @@ export interface ExplorationLimits {
 }
 
 export interface SystemExploration {
-  /** 'open': no condition is violated, but some states were not explored. */
+  /** 'open' means that no violation was found, but some states were not explored. */
   readonly verdict: 'safe' | 'unsafe' | 'open';
   readonly violation: SystemViolation | null;
   /** The run to the violation. Empty if there is none. */
   readonly run: readonly RunStep[];
-  /** False: there may be a shorter run. */
+  /** False if there may be a shorter counterexample. */
   readonly isShortest: boolean;
   readonly distinct: number;
   readonly transitions: number;
   /** The number of states that were found, but not explored. */
   readonly waiting: number;
-  /** The number of steps that XState has taken. The results of all others were known. */
+  /** The number of steps that XState executed. All others came from the cache. */
   readonly executedSteps: number;
   readonly seconds: number;
-  /** True: `until` has held, so the states after it were not explored. */
+  /** True if `until` held in some state, whose successors were therefore not explored. */
   readonly hasEnded: boolean;
-  /** The conditions of `leadsTo` whose first part has never held, so that nothing was checked. */
-  readonly neverDue: readonly string[];
-  /** Of the number in a context that probably makes the space endless. */
+  /** The `leadsTo` properties whose first condition never held, so that they are vacuously true. */
+  readonly vacuous: readonly string[];
+  /** The context field that probably makes the state space infinite. */
   readonly growth: Growth | null;
 }
 
@@ -44,11 +44,11 @@ export interface SystemExploration {
 export function exploreSystem(given: System, limits: ExplorationLimits): SystemExploration {
   const began = performance.now();
   const outside = outsideEventsOf(given);
-  const found = distinguishing((named) => exploreWith(given, limits, { outside, named }));
+  const found = withSymmetryFallback((named) => exploreWith(given, limits, { outside, named }));
   return { ...found, seconds: (performance.now() - began) / 1000 };
 }
 
-/** Most messages that are dead are found early, because few states show all that an actor does. */
+/** Most dead messages are found early, because a small search already shows all that an actor does. */
 export const lessons = [2_000, 20_000, 200_000];
 
 function exploreWith(
@@ -71,10 +71,13 @@ function exploreWith(
     verdict: counterexample === null ? safe : 'unsafe',
     violation: counterexample?.violation ?? null,
     run: counterexample === null ? [] : runOf(space, counterexample, clock?.unitMs ?? null),
-    ...{ isShortest, distinct, transitions, waiting },
+    isShortest,
+    distinct,
+    transitions,
+    waiting,
     executedSteps: actions.executedSteps,
     hasEnded: judge.hasEnded,
-    neverDue: Object.keys(given.leadsTo ?? {}).filter((title) => liveness?.due.has(title) !== true),
+    vacuous: Object.keys(given.leadsTo ?? {}).filter((title) => liveness?.due.has(title) !== true),
     growth: closed ? null : growthIn(space),
   };
 }

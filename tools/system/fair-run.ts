@@ -1,7 +1,7 @@
 /**
- * Checks `leadsTo`: from each explored state, follows two runs without faults. In one, the messages in flight
- * arrive in order, and in the other they are lost. Timers end in the order of their lengths. No events come
- * from outside, but promises succeed.
+ * Checks `leadsTo` by following two fault-free runs from each explored state. In one, the messages in flight
+ * are delivered in order; in the other, they are lost. Timers fire in deadline order. There are no external
+ * events, but pending promises resolve.
  */
 
 import { Fingerprint } from '../../runtime/raft/fingerprint.ts';
@@ -11,7 +11,7 @@ import type { Liveness } from '../explore/successors.ts';
 import { noParent, VisitedStates } from '../explore/visited-states.ts';
 import type { ActorState } from './actor-state.ts';
 import type { Clock } from './clock.ts';
-import { answerOf } from './conditions.ts';
+import { evaluate } from './conditions.ts';
 import type { OutsideEvents } from './outside-events.ts';
 import { stepsOf } from './run-step.ts';
 import { StateView } from './state-view.ts';
@@ -22,11 +22,11 @@ import type { Ending, SystemViolation } from './system-judge.ts';
 import { type SystemSpace, systemSpace } from './system-space.ts';
 import { type TimesLeft, timesAfter } from './timer-times.ts';
 
-/** Longer runs repeat themselves, or something in them grows without end. */
-const longestRun = 3000;
+/** A longer run is assumed to cycle or to grow without bound. */
+const maxRunSteps = 3000;
 
 export interface SearchedSystem {
-  /** The space of the search. */
+  /** The state space of the main search. */
   readonly space: SystemSpace;
   readonly outside: OutsideEvents;
   readonly named: ReadonlySet<string>;
@@ -37,16 +37,14 @@ interface Running {
   readonly locals: number[];
   /** The messages in flight, in the order in which they will arrive. */
   readonly messages: number[];
-  /** For each actor, the time that is left for each of its timers, in their order. */
+  /** For each actor, the remaining time of each of its timers. */
   readonly left: TimesLeft[];
   readonly taken: Action<SystemStep>[];
-  /** The messages that were in flight, and have been lost. */
+  /** The messages that were in flight at the start, and were dropped. */
   readonly lost: readonly number[];
 }
 
-/**
- * Has a space of its own, because fair runs leave the limits of the search, and measure time in another way.
- */
+/** Uses a separate state space, because fair runs exceed the search's bounds and track time differently. */
 export class FairRuns implements Liveness<SystemViolation> {
   readonly #given: System;
   readonly #searched: SystemSpace;
@@ -57,10 +55,10 @@ export class FairRuns implements Liveness<SystemViolation> {
   readonly #unitMs: number;
   readonly #actions: Actions<ActorState, Message, SystemEvent, SystemStep>;
   readonly #runView: StateView;
-  /** The numbers in the own space of the states and messages of the search. */
+  /** Map the search's ids of local states and messages to ids in `#space`. */
   readonly #localNumbers: number[] = [];
   readonly #messageNumbers: number[] = [];
-  /** For each condition, the states from which the run gets there. */
+  /** For each property, the states whose fair run is known to reach its second condition. */
   readonly #good: VisitedStates[];
   readonly #fingerprint = new Fingerprint();
   readonly #packed = new Int32Array(longestState);
@@ -78,7 +76,7 @@ export class FairRuns implements Liveness<SystemViolation> {
     this.#good = Object.values(given.leadsTo ?? {}).map(() => new VisitedStates());
   }
 
-  /** The conditions whose first part has held in an explored state. */
+  /** The titles of the properties whose first condition held in some explored state. */
   readonly due = new Set<string>();
 
   violationIn(state: Int32Array, length: number): SystemViolation | null {
@@ -88,54 +86,57 @@ export class FairRuns implements Liveness<SystemViolation> {
       for (let permutation = 0; permutation < permutations.length; permutation += 1) {
         view.read = 0;
         const now = view.exchanged(permutation);
-        const holds = answerOf(title, () => from(now));
+        const holds = evaluate(title, () => from(now));
         if (holds) this.due.add(title);
-        const isDue = holds && !answerOf(title, () => to(now));
+        const isDue = holds && !evaluate(title, () => to(now));
         const ending = isDue ? this.#endingAfter(this.#runFrom(state, length, permutation), condition) : null;
         if (ending !== null) return { ...causeOf(ending, title), values: [], permutation, ending };
-        if (!view.hasReadAlike) break;
+        if (!view.hasReadSymmetric) break;
       }
     }
     return null;
   }
 
-  /** The messages in flight arrive; or all of them were lost, and only later ones arrive. */
+  /** Tries both runs: first with the messages in flight delivered, then with all of them lost. */
   #endingAfter(run: Running, condition: number): Ending | null {
     const lost = run.messages.slice();
     const lossy = { locals: run.locals.slice(), left: run.left.slice(), messages: [], taken: [], lost };
     return this.#follow(run, condition) ?? (lost.length > 0 ? this.#follow(lossy, condition) : null);
   }
 
-  /** Null if the run gets to the second condition. */
+  /** Returns null if the run reaches the second condition. */
   #follow(run: Running, condition: number): Ending | null {
     const [title, [, to]] = Object.entries(this.#given.leadsTo ?? {})[condition] as [string, LeadsTo];
     const good = this.#good[condition] as VisitedStates;
     const first = good.size;
-    for (let step = 0; step < longestRun; step += 1) {
+    for (let step = 0; step < maxRunSteps; step += 1) {
+      // A state that an earlier run visited reaches the goal. One that this run visited closes a cycle.
       if (!good.add(this.#fingerprintOf(run), noParent))
         return this.#isIn(good, first) ? this.#ending('circle', run, condition) : null;
       for (const [actor, local] of run.locals.entries()) this.#runView.locals[actor] = local;
-      if (answerOf(title, () => to(this.#runView.exchanged(0)))) return null;
+      if (evaluate(title, () => to(this.#runView.exchanged(0)))) return null;
       if (!this.#advance(run)) return this.#ending('rest', run, condition);
     }
     return this.#ending('endless', run, condition);
   }
 
-  /** True if the last fingerprint is that of a state since `first`. */
+  /** True if the current fingerprint belongs to a state numbered `first` or higher. */
   #isIn(visited: VisitedStates, first: number): boolean {
     for (let state = first; state < visited.size; state += 1)
       if (visited.isState(this.#fingerprint, state)) return true;
     return false;
   }
 
-  /** The states of this run are not good, so the list begins again. */
+  /** Describes a failed run. Its states were added to `#good` optimistically, so that cache is cleared. */
   #ending(kind: Ending['kind'], { locals, taken, lost }: Running, condition: number): Ending {
     this.#good[condition] = new VisitedStates();
     const steps = taken.flatMap((action) => stepsOf(this.#space, action));
     const failed = taken.flatMap((action) => action.steps).find(({ error }) => error !== null);
     const failure = failed === undefined ? null : `${failed.after.actor} fails: ${failed.error}`;
     return {
-      ...{ kind, failure, steps },
+      kind,
+      failure,
+      steps,
       lost: lost.map((message) => this.#space.messages.valueOf(message)),
       states: locals.map((local) => this.#space.locals.valueOf(local)),
     };
@@ -143,12 +144,12 @@ export class FairRuns implements Liveness<SystemViolation> {
 
   #runFrom(state: Int32Array, length: number, permutation: number): Running {
     const searched = this.#searched;
-    const { places } = searched.permutations[permutation] as { places: Int32Array };
+    const { indexes } = searched.permutations[permutation] as { indexes: Int32Array };
     const count = searched.actors.length;
     const locals: number[] = [];
     for (let actor = 0; actor < count; actor += 1) {
       const local = searched.locals.renamed(state[localsAt + actor] as number, permutation);
-      locals[places[actor] as number] = local;
+      locals[indexes[actor] as number] = local;
     }
     const messages = Array.from(state.subarray(localsAt + count, length), (message) =>
       this.#messageNumberOf(searched.messages.renamed(message, permutation)),
@@ -190,7 +191,7 @@ export class FairRuns implements Liveness<SystemViolation> {
     return this.#fingerprint.take(packed, 0, at);
   }
 
-  /** Takes the next step. False if nothing can happen any more. */
+  /** Takes the next step. Returns false if no event is enabled. */
   #advance(run: Running): boolean {
     const message = run.messages.shift();
     if (message !== undefined) {
@@ -205,9 +206,9 @@ export class FairRuns implements Liveness<SystemViolation> {
     for (const [actor, local] of run.locals.entries()) {
       if (this.#space.locals.valueOf(local).pending.length === 0) continue;
       const events = this.#behaviour.eventsIn(this.#space.locals.valueOf(local));
-      const place = events.findIndex(({ event }) => isSuccess(event));
-      if (place < 0) continue;
-      this.#takeEvent(run, actor, place);
+      const index = events.findIndex(({ event }) => isSuccess(event));
+      if (index < 0) continue;
+      this.#takeEvent(run, actor, index);
       return true;
     }
     return false;
@@ -223,10 +224,10 @@ export class FairRuns implements Liveness<SystemViolation> {
     return true;
   }
 
-  /** `place` is the position of the event among those that the behaviour lists. Timers come first. */
-  #takeEvent(run: Running, actor: number, place: number): void {
+  /** `index` refers to the actor's list of enabled events, in which timers come first. */
+  #takeEvent(run: Running, actor: number, index: number): void {
     const local = run.locals[actor] as number;
-    const { event } = this.#actions.enabledEventsOf(local)[place] as { readonly event: number };
+    const { event } = this.#actions.enabledEventsOf(local)[index] as { readonly event: number };
     this.#take(run, actor, this.#actions.ofEvent(local, event, 0));
   }
 
@@ -243,7 +244,7 @@ export class FairRuns implements Liveness<SystemViolation> {
   }
 }
 
-/** An actor that fails on the way is the cause, and not the condition. */
+/** If an actor throws during the run, that error is reported instead of the property. */
 function causeOf({ failure }: Ending, title: string): Pick<SystemViolation, 'kind' | 'title'> {
   return failure === null ? { kind: 'leadsTo', title } : { kind: 'failure', title: failure };
 }

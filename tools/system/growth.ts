@@ -1,24 +1,24 @@
-/** Finds the number that probably makes a space endless. */
+/** Finds the context field that probably makes a state space infinite. */
 
 import type { SystemSpace } from './system-space.ts';
 
 export interface Growth {
   /** 'server.context.token' */
   readonly field: string;
-  /** Its third value. The space has an end if it is not explored beyond. */
+  /** The field's third smallest value, which is suggested as a bound. */
   readonly third: number;
 }
 
 interface Values {
-  /** The number of the local state in which the field had its highest value first. */
+  /** The id of the first local state in which the field had its maximum. */
   at: number;
   most: number;
   readonly values: Set<number>;
 }
 
 /**
- * States are numbered in the order in which they are found. So a number that still grows has its highest
- * value in one of the last of them. Null if there is none.
+ * States are numbered in discovery order, so a field that is still growing has its maximum in one of the
+ * later states. Returns null if there is no such field.
  */
 export function growthIn({ locals }: SystemSpace): Growth | null {
   const fields = new Map<string, Values>();
@@ -41,7 +41,7 @@ export function growthIn({ locals }: SystemSpace): Growth | null {
   return { field, third: [...values].sort((one, other) => one - other)[2] as number };
 }
 
-/** Lists and maps count by their lengths. */
+/** The numeric fields of a value. Arrays, maps and sets count as their size. */
 function numbersIn(path: string, value: unknown): readonly (readonly [string, number])[] {
   if (typeof value === 'number') return [[path, value]];
   if (Array.isArray(value)) return [[`${path}.length`, value.length]];

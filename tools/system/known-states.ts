@@ -1,4 +1,4 @@
-/** Refuses questions about states that a chart does not have. XState answers them with false. */
+/** Makes `matches()` throw for a state that the chart does not have. XState would just return false. */
 
 import { type AnyMachineSnapshot, type AnyStateMachine, matchesState, type StateValue } from 'xstate';
 import { nodesOf } from './machine-nodes.ts';
@@ -19,7 +19,7 @@ export class UnknownState extends Error {
 
 const methods = new WeakMap<AnyStateMachine, Matches>();
 
-/** The method `matches` for the snapshots of a machine. */
+/** The `matches` method for the snapshots of a machine. */
 export function matchesOf(machine: AnyStateMachine): Matches {
   const known = methods.get(machine);
   if (known !== undefined) return known;
@@ -36,7 +36,7 @@ export function matchesOf(machine: AnyStateMachine): Matches {
   return matches;
 }
 
-/** XState escapes points within names. */
+/** XState escapes dots in state names. */
 function pathsIn(asked: StateValue | undefined): readonly string[] {
   if (typeof asked !== 'object') return [String(asked).replaceAll('\\', '')];
   return Object.entries(asked).flatMap(([name, inner]) => [

@@ -1,6 +1,6 @@
 /**
- * The events that come from outside of a system at any time: those without a field `from`. Their fields get a
- * few values of their types.
+ * Derives the external events of a system, which may occur at any time: those without a `from` field. Their
+ * fields take a few sample values of their types.
  */
 
 import type { Type } from 'ts-morph';
@@ -35,47 +35,47 @@ function readEvents(given: System): OutsideEvents {
 function eventsFrom(source: SystemSource | null, { actors }: System, name: string): readonly EventObject[] {
   const type = source?.eventsOf(name) ?? null;
   if (type !== null && !type.isAny()) return membersOf(type).flatMap(eventsOfType);
-  // Without messages, every event comes from outside.
+  // A single actor receives no messages, so all its events are external.
   if (Object.keys(actors).length === 1)
     return eventTypesOf(actors[name] as System['actors'][string])
       .filter((event) => !event.endsWith('*'))
       .map((event) => ({ type: event }));
   throw new SystemMistake(
-    `The chart of '${name}' does not say the types of its events, so it is unknown which of them come from outside.`,
-    `Write setup({ types: { events: {} as … } }), or name them: outside: { ${name}: [{ type: '…' }] }.`,
+    `The chart of '${name}' does not declare its event types, so its external events are unknown.`,
+    `Write setup({ types: { events: {} as … } }), or list them: outside: { ${name}: [{ type: '…' }] }.`,
   );
 }
 
 const membersOf = (type: Type): readonly Type[] => (type.isUnion() ? type.getUnionTypes() : [type]);
 
-/** None for a message, which has a sender. */
+/** Empty for a message, which is recognized by its `from` field. */
 function eventsOfType(type: Type): readonly EventObject[] {
   if (type.getProperty('from') !== undefined) return [];
   return objectsOf(type, []) as readonly EventObject[];
 }
 
 /** A few combinations of the values of all fields. */
-function objectsOf(type: Type, around: readonly Type[]): readonly object[] {
+function objectsOf(type: Type, ancestors: readonly Type[]): readonly object[] {
   const fields = type.getProperties();
   const values = fields.map((field) => {
     const [declaration] = field.getDeclarations();
     const fieldType =
       declaration === undefined ? field.getDeclaredType() : field.getTypeAtLocation(declaration);
-    return valuesOf(fieldType, [...around, type]);
+    return valuesOf(fieldType, [...ancestors, type]);
   });
   return pairwise(values).map((combination) =>
     Object.fromEntries(
       fields
-        .map((field, place) => [field.getName(), combination[place]] as const)
+        .map((field, index) => [field.getName(), combination[index]] as const)
         .filter(([, value]) => value !== undefined),
     ),
   );
 }
 
-/** Few values, because each multiplies the number of states. A type that contains itself has none. */
-function valuesOf(type: Type, around: readonly Type[]): readonly unknown[] {
+/** Keeps the samples few, because each multiplies the number of states. Recursive types are cut off. */
+function valuesOf(type: Type, ancestors: readonly Type[]): readonly unknown[] {
   if (type.isUnion() && !type.isBoolean())
-    return membersOf(type).flatMap((member) => valuesOf(member, around));
+    return membersOf(type).flatMap((member) => valuesOf(member, ancestors));
   if (type.isBoolean()) return [true, false];
   if (type.isBooleanLiteral()) return [type.getText() === 'true'];
   if (type.isLiteral()) return [type.getLiteralValue()];
@@ -83,8 +83,8 @@ function valuesOf(type: Type, around: readonly Type[]): readonly unknown[] {
   if (type.isString()) return ['x'];
   if (type.isNull()) return [null];
   const item = type.getArrayElementType();
-  if (item !== undefined) return valuesOf(item, around).map((value) => [value]);
-  return type.isObject() && !around.includes(type) ? objectsOf(type, around) : [undefined];
+  if (item !== undefined) return valuesOf(item, ancestors).map((value) => [value]);
+  return type.isObject() && !ancestors.includes(type) ? objectsOf(type, ancestors) : [undefined];
 }
 
 function once<Value>(compute: () => Value): () => Value {

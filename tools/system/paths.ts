@@ -10,18 +10,18 @@ import { outsideEventsOf } from './outside-events.ts';
 import type { Actors, System } from './system.ts';
 import type { SystemStep } from './system-behaviour.ts';
 import type { SystemEvent } from './system-event.ts';
-import { distinguishing, knowledgeOf, type SystemKnowledge } from './system-knowledge.ts';
+import { knowledgeOf, type SystemKnowledge, withSymmetryFallback } from './system-knowledge.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 import { type TimesLeft, timesAfter } from './timer-times.ts';
 import { nameOfTransition } from './transition-name.ts';
 
-/** One event, and the events that the chart emits then. */
+/** One input to the chart, and the events that it emits in response. */
 export interface PathStep<Machine extends AnyStateMachine = AnyStateMachine> {
-  /** Null: nothing happens but the end of a timer. */
+  /** Null if the step only waits for a timer to fire. */
   readonly event: EventFromLogic<Machine> | null;
-  /** The time until the timer ends, in milliseconds. 0 with an event. */
+  /** The time until the timer fires, in milliseconds. 0 if the step has an event. */
   readonly waitMs: number;
-  /** Those of the first step include the events that the chart emits at its start. */
+  /** For the first step, this includes the events that the chart emits on start. */
   readonly emits: readonly EmittedFrom<Machine>[];
 }
 
@@ -31,12 +31,12 @@ export interface Path<Machine extends AnyStateMachine = AnyStateMachine> {
   readonly steps: readonly PathStep<Machine>[];
 }
 
-/** More than a small system has. */
+/** Enough to cover a small system. */
 const exploredStates = 50_000;
 
 /**
- * A shortest path from the start to each transition that the actor takes in the system. Tests of the compiled
- * chart follow them.
+ * Returns a shortest path from the initial state to each transition that the actor takes in the system.
+ * Model-based tests replay these paths on the compiled chart.
  */
 export function paths<All extends Actors, Name extends keyof All & string>(
   given: System<All>,
@@ -45,10 +45,10 @@ export function paths<All extends Actors, Name extends keyof All & string>(
   const names = Object.keys(given.actors);
   if (!names.includes(name))
     throw new SystemMistake(`The system has no actor '${String(name)}'.`, adviceFor(String(name), names));
-  // The other conditions do not matter here.
+  // The properties are irrelevant here.
   const { leadsTo: _, never: __, agree: ___, ...rest } = given as System;
   const outside = outsideEventsOf(given);
-  const knowledge = distinguishing((named) => {
+  const knowledge = withSymmetryFallback((named) => {
     const found = knowledgeOf(rest, { outside, named, clock: null });
     explore(found, { maxStates: exploredStates, leavesOutCovered: true, lessons });
     return found;
@@ -57,9 +57,9 @@ export function paths<All extends Actors, Name extends keyof All & string>(
 }
 
 /** A state of the actor on a path. */
-interface Place {
+interface PathNode {
   readonly state: ActorState;
-  /** The time that is left for each timer, in their order. */
+  /** The remaining time of each timer in `state.timers`. */
   readonly left: TimesLeft;
   readonly steps: readonly PathStep[];
   /** The events that the chart has emitted at its start, before the first step. */
@@ -69,19 +69,19 @@ interface Place {
 class PathFinder {
   readonly #knowledge: SystemKnowledge;
   readonly #name: string;
-  /** The events that occurred in each state of the actor, by their forms. */
+  /** The events that occurred in each state of the actor. Both are keyed by canonical form. */
   readonly #events = new Map<string, Map<string, SystemEvent>>();
   readonly #found = new Map<AnyTransitionDefinition, Path>();
 
-  /** All that has happened to actors of the same kind can happen to this one, too. */
+  /** Also collects the events of symmetric actors, since they can equally happen to this one. */
   constructor(knowledge: SystemKnowledge, name: string) {
     this.#knowledge = knowledge;
     this.#name = name;
     const { space, actions } = knowledge;
     const actor = space.actors.indexOf(name);
-    for (const { places, names } of space.permutations)
+    for (const { indexes, names } of space.permutations)
       for (const { actor: taking, before, steps } of actions.list)
-        if (places[taking] === actor)
+        if (indexes[taking] === actor)
           this.#add(
             renamed(space.locals.valueOf(before), names),
             renamed((steps[0] as SystemStep).event, names),
@@ -95,13 +95,13 @@ class PathFinder {
     known.set(canonicalForm(event), event);
   }
 
-  /** Breadth first. Time passes only until the next timer ends. */
+  /** Searches breadth first. Time advances only to the next timer deadline. */
   find(): readonly Path[] {
     const begin = this.#begin();
     const open = [begin];
     const seen = new Set([keyOf(begin)]);
-    for (const place of open) {
-      for (const next of this.#nextPlaces(place)) {
+    for (const node of open) {
+      for (const next of this.#successorsOf(node)) {
         if (seen.has(keyOf(next))) continue;
         seen.add(keyOf(next));
         open.push(next);
@@ -110,7 +110,7 @@ class PathFinder {
     return [...this.#found.values()];
   }
 
-  #begin(): Place {
+  #begin(): PathNode {
     const { behaviour } = this.#knowledge;
     const before = unstarted(this.#name);
     const step = behaviour.step(before, behaviour.start);
@@ -122,18 +122,18 @@ class PathFinder {
     };
   }
 
-  #nextPlaces(place: Place): readonly Place[] {
-    const soonest = Math.min(...place.left);
-    const events = [...(this.#events.get(canonicalForm(place.state))?.values() ?? [])];
+  #successorsOf(node: PathNode): readonly PathNode[] {
+    const soonest = Math.min(...node.left);
+    const events = [...(this.#events.get(canonicalForm(node.state))?.values() ?? [])];
     return events.flatMap((event) => {
       if (event.kind === 'crash') return [];
-      if (event.kind !== 'timer') return [this.#after(place, event, 0)];
-      const isNext = place.left[place.state.timers.findIndex(({ id }) => id === event.id)] === soonest;
-      return isNext ? [this.#after(place, event, soonest)] : [];
+      if (event.kind !== 'timer') return [this.#after(node, event, 0)];
+      const isNext = node.left[node.state.timers.findIndex(({ id }) => id === event.id)] === soonest;
+      return isNext ? [this.#after(node, event, soonest)] : [];
     });
   }
 
-  #after({ state, left, steps, emittedAtStart }: Place, event: SystemEvent, waitMs: number): Place {
+  #after({ state, left, steps, emittedAtStart }: PathNode, event: SystemEvent, waitMs: number): PathNode {
     const step = this.#knowledge.behaviour.step(state, event);
     const next: PathStep = {
       event: 'event' in event ? event.event : null,
@@ -159,9 +159,9 @@ class PathFinder {
   }
 }
 
-const keyOf = ({ state, left }: Place) => `${canonicalForm(state)} ${left.join()}`;
+const keyOf = ({ state, left }: PathNode) => `${canonicalForm(state)} ${left.join()}`;
 
-/** 'lent × Release [tokenIsCurrent] → free'. A transition that does nothing has its reason in place of a target. */
+/** 'lent × Release [tokenIsCurrent] → free'. A targetless transition shows its description instead. */
 function titleOf(transition: AnyTransitionDefinition): string {
   const { target, description } = transition;
   const name = nameOfTransition(transition);

@@ -1,27 +1,27 @@
-/** The explorer compares contexts as data. Refuses values that it could not distinguish. */
+/** Rejects context values that are not plain data, because the model checker could not compare them. */
 
 import { SystemMistake } from './system-mistake.ts';
 
 const checked = new WeakSet<object>();
 
 /** Throws a `SystemMistake` that names the field. */
-export function refuseContext(actor: string, context: object): void {
+export function assertPlainContext(actor: string, context: object): void {
   if (checked.has(context)) return;
-  refuse(`${actor}.context`, context, []);
+  assertPlain(`${actor}.context`, context, []);
   checked.add(context);
 }
 
-function refuse(path: string, value: unknown, around: readonly object[]): void {
+function assertPlain(path: string, value: unknown, ancestors: readonly object[]): void {
   if (typeof value === 'function' || typeof value === 'symbol')
-    throw new SystemMistake(`${path} is a ${typeof value}, which is no data.`, adviceOf(path));
+    throw new SystemMistake(`${path} is a ${typeof value}, which is not plain data.`, adviceOf(path));
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return;
-  if (around.includes(value)) throw new SystemMistake(`${path} contains itself.`, adviceOf(path));
-  const inside = [...around, value];
-  for (const [key, part] of partsOf(path, value)) refuse(key, part, inside);
+  if (ancestors.includes(value)) throw new SystemMistake(`${path} contains itself.`, adviceOf(path));
+  const inside = [...ancestors, value];
+  for (const [key, part] of partsOf(path, value)) assertPlain(key, part, inside);
 }
 
 function partsOf(path: string, value: object): readonly (readonly [string, unknown])[] {
-  if (Array.isArray(value)) return value.map((item, place) => [`${path}[${place}]`, item]);
+  if (Array.isArray(value)) return value.map((item, index) => [`${path}[${index}]`, item]);
   if (value instanceof Set) return [...value].map((item) => [path, item]);
   if (value instanceof Map)
     return [...value].flatMap(([key, item]) => [
@@ -38,4 +38,4 @@ function partsOf(path: string, value: object): readonly (readonly [string, unkno
 }
 
 const adviceOf = (path: string) =>
-  `Keep ${path.includes('.context.') ? 'it' : 'such values'} outside of the chart, or store a number, a string or a plain object in its place.`;
+  `Keep ${path.includes('.context.') ? 'it' : 'such values'} outside of the chart, or store a number, a string or a plain object instead.`;

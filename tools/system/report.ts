@@ -1,4 +1,4 @@
-/** The texts that the commands of a project print. */
+/** Formats the results that the project commands print. */
 
 import { SystemSource } from './chart-source.ts';
 import { drawRun, textOfActor, textOfEvent } from './draw-run.ts';
@@ -15,27 +15,29 @@ import { keysOfTransition, nameOfTransition } from './transition-name.ts';
 export function textOfExploration(given: System, found: SystemExploration): string {
   const { violation, run } = found;
   if (violation === null) return found.verdict === 'safe' ? textOfSafe(given, found) : textOfOpen(found);
-  const claim = found.isShortest ? 'No shorter run does this.' : 'There may be a shorter run.';
-  return `${textOfViolation(given, run, violation)}\n${claim} ${effortOf(found)}`;
+  const claim = found.isShortest
+    ? 'This is a shortest counterexample.'
+    : 'There may be a shorter counterexample.';
+  return `${textOfViolation(given, run, violation)}\n${claim} ${statisticsOf(found)}`;
 }
 
 /** The text that `raftchart simulate` prints. */
 export function textOfSimulation(given: System, found: SystemSimulation): string {
   const { violation, run, seed, runs, steps, seconds } = found;
-  const effort = `${count(runs)} random runs with ${count(steps)} steps took ${seconds.toFixed(1)} s.`;
-  if (violation === null) return `Nothing was violated. ${effort}`;
-  return `${textOfViolation(given, run, violation)}\n${effort}\nRepeat it:  npx raftchart simulate --seed ${seed}`;
+  const statistics = `${count(runs)} random runs with ${count(steps)} steps took ${seconds.toFixed(1)} s.`;
+  if (violation === null) return `Nothing was violated. ${statistics}`;
+  return `${textOfViolation(given, run, violation)}\n${statistics}\nReplay it:  npx raftchart simulate --seed ${seed}`;
 }
 
 function textOfViolation(given: System, run: readonly RunStep[], violation: SystemViolation): string {
   const { ending } = violation;
-  const calm = ending === null ? [] : ending.steps.slice(0, shownSteps);
-  const notes = ending === null ? { ending: 'VIOLATION' } : { calmAfter: run.length };
-  const steps = [...run, ...calm];
+  const faultFree = ending === null ? [] : ending.steps.slice(0, shownSteps);
+  const notes = ending === null ? { ending: 'VIOLATION' } : { faultFreeAfter: run.length };
+  const steps = [...run, ...faultFree];
   return [
     `UNSAFE. ${sentenceOf(violation)}`,
     '',
-    steps.length === 0 ? 'This is so at the start.' : drawRun(Object.keys(given.actors), steps, notes),
+    steps.length === 0 ? 'The initial state violates it.' : drawRun(Object.keys(given.actors), steps, notes),
     '',
     ...(ending === null ? textOfTransitions(given, run) : textOfEnding(ending)),
   ].join('\n');
@@ -55,7 +57,7 @@ function textOfTransitions(given: System, run: readonly RunStep[]): readonly str
     `Step ${run.length} took ${taken.length === 1 ? 'this transition' : 'these transitions'}:`,
     ...table(taken),
     ...(edited.length === 0 ? [] : ['Edited since the last commit, and used in this run:']),
-    ...table(edited.map(({ name, place, steps }) => [name, place, `in step ${steps.join(', ')}`])),
+    ...table(edited.map(({ name, location, steps }) => [name, location, `in step ${steps.join(', ')}`])),
     '',
   ];
 }
@@ -69,13 +71,13 @@ function table(rows: readonly (readonly string[])[]): readonly string[] {
   );
 }
 
-/** Beginnings of endless runs are enough. */
+/** Only the beginning of an infinite run is printed. */
 const shownSteps = 30;
 
 const endings = {
-  rest: 'Nothing more happens.',
-  circle: 'This repeats itself for ever.',
-  endless: 'This goes on for ever.',
+  rest: 'No further step is possible.',
+  circle: 'This cycle repeats forever.',
+  endless: 'This continues up to the step limit.',
 };
 
 function textOfEnding(ending: NonNullable<SystemViolation['ending']>): readonly string[] {
@@ -84,7 +86,7 @@ function textOfEnding(ending: NonNullable<SystemViolation['ending']>): readonly 
   const widest = Math.max(...states.map(({ actor }) => actor.length));
   return [
     ...(left > 0 ? [`${count(left)} more steps follow. The trace of the run has all of them.`] : []),
-    ...(lost.length === 0 ? [] : [`Lost before: ${lost.map(textOfMessage).join(', ')}.`]),
+    ...(lost.length === 0 ? [] : [`Messages lost: ${lost.map(textOfMessage).join(', ')}.`]),
     `${endings[kind]} The last states:`,
     ...states.map((state) => `  ${state.actor.padEnd(widest)}   ${textOfActor(state)}`),
     '',
@@ -96,48 +98,46 @@ const textOfMessage = ({ to, event }: Message) => `${textOfEvent({ kind: 'messag
 
 function textOfSafe(given: System, found: SystemExploration): string {
   const { never = {}, agree = {}, leadsTo = {} } = given;
-  const promises = Object.keys(leadsTo).length;
-  const conditions = promises + Object.keys({ ...never, ...agree }).length;
-  const unchecked = found.neverDue.map(
+  const livenessCount = Object.keys(leadsTo).length;
+  const conditions = livenessCount + Object.keys({ ...never, ...agree }).length;
+  const unchecked = found.vacuous.map(
     (title) => `Not checked, because its first condition never holds: ${title}.`,
   );
   return [
     conditions === 0
       ? 'NOTHING WAS CHECKED, except that no actor throws an error.\n  Fix: Add `never`, `agree` or `leadsTo`.'
-      : 'SAFE. Every order of messages, timers and crashes within the limits was tried.',
+      : 'SAFE. Every interleaving of messages, timers and crashes within the bounds was checked.',
     ...(found.hasEnded
-      ? [
-          'This is so up to `until`: what happens after such a state was not explored. Allow more to see more.',
-        ]
+      ? ['This holds up to `until`: states beyond it were not explored. Relax it to check more.']
       : []),
     ...unchecked,
-    ...(promises === 0 ? [] : [noProof]),
-    effortOf(found),
+    ...(livenessCount === 0 ? [] : [noProof]),
+    statisticsOf(found),
   ].join('\n');
 }
 
-const noProof = '`leadsTo` is tested, not proved: from each state, two runs without faults were followed.';
+const noProof = '`leadsTo` is tested, not proved: from each state, two fault-free runs were followed.';
 
 function textOfOpen(found: SystemExploration): string {
   const { waiting, growth, hasEnded } = found;
-  const grows = growth === null ? '' : `${growth.field} grows ${hasEnded ? 'further' : 'without end'}.\n  `;
+  const grows = growth === null ? '' : `${growth.field} grows ${hasEnded ? 'further' : 'without bound'}.\n  `;
   const why = `${grows}Fix: ${growth === null || hasEnded ? fewerStates(hasEnded) : untilFor(growth)}`;
-  return `OPEN. Nothing is violated, but ${count(waiting)} found states were not explored.\n${why}\n${effortOf(found)}`;
+  return `OPEN. No violation was found, but ${count(waiting)} queued states were not explored.\n${why}\n${statisticsOf(found)}`;
 }
 
 const fewerStates = (hasUntil: boolean) =>
-  `Allow more states, such as --states 10000000, ${hasUntil ? 'let `until` hold earlier, ' : ''}or leave out an ` +
+  `Allow more states, such as --states 10000000, ${hasUntil ? 'tighten `until`, ' : ''}or leave out an ` +
   'actor, a crash or a duplicate.';
 
 function untilFor({ field, third }: Growth): string {
   const [actor = ''] = field.split('.');
   return (
-    `Add until: ({ ${actor} }) => ${field} > ${third}\n  Then raise this number for as long as the exploration ends: ` +
-    'a mistake that needs a greater one stays hidden.'
+    `Add until: ({ ${actor} }) => ${field} > ${third}\n  Then raise this number as far as the search still finishes: ` +
+    'a bug that needs a higher value stays hidden.'
   );
 }
 
-const effortOf = ({ distinct, seconds }: SystemExploration) =>
+const statisticsOf = ({ distinct, seconds }: SystemExploration) =>
   `${count(distinct)} states were explored in ${seconds.toFixed(1)} s.`;
 
 const count = (number: number) => number.toLocaleString('en');

@@ -14,9 +14,9 @@ import type { SystemSpace } from './system-space.ts';
 export interface RunStep {
   readonly actor: string;
   readonly event: SystemEvent;
-  /** The time since the beginning, in a simulation or with `clocks`. */
+  /** The time since the start of the run. Only set in a simulation or with `clocks`. */
   readonly timeMs?: number;
-  /** True: another copy of the message may arrive later. */
+  /** True if a duplicate of the message may arrive later. */
   readonly mayRepeat: boolean;
   readonly before: ActorState;
   readonly after: ActorState;
@@ -26,11 +26,14 @@ export interface RunStep {
   readonly emitted: readonly Emitted[];
 }
 
-/** The message has changed nothing, and has no answer. */
+/** True if the step delivered a message that changed nothing and caused no response. */
 export const isIgnored = ({ event, before, after, emitted }: RunStep): boolean =>
   event.kind === 'message' && emitted.length === 0 && canonicalForm(before) === canonicalForm(after);
 
-/** With the names for which the condition does not hold. Without `unitMs`, time is not counted. */
+/**
+ * Converts a counterexample to steps, with the actors renamed by the permutation under which the property
+ * fails. Without `unitMs`, the steps have no times.
+ */
 export function runOf(
   space: SystemSpace,
   { moves, violation }: Counterexample<SystemStep, SystemViolation>,

@@ -1,4 +1,4 @@
-/** Runs a system at random in simulated time, with the delays and faults that it describes. */
+/** Runs random simulations of a system in virtual time, with the delays and faults that it defines. */
 
 import { SeededRandom } from '../explore/seeded-random.ts';
 import { outsideEventsOf } from './outside-events.ts';
@@ -10,7 +10,7 @@ import { knowledgeOf } from './system-knowledge.ts';
 
 export interface SimulationLimits {
   readonly runs: number;
-  /** Of the first run. Each of the others has the next number. */
+  /** The seed of the first run. It is incremented for each further run. */
   readonly seed: number;
 }
 
@@ -18,14 +18,14 @@ export interface SystemSimulation {
   readonly violation: SystemViolation | null;
   /** The shortest run to a violation that was found. Empty if there is none. */
   readonly run: readonly RunStep[];
-  /** The seed of this run; null if there is none. */
+  /** The seed of `run`, or null if there is no violation. */
   readonly seed: number | null;
   readonly runs: number;
   readonly steps: number;
   readonly seconds: number;
 }
 
-/** After a violation, as many other seeds may show it in fewer steps. */
+/** After a violation, up to this many further seeds are tried in search of a shorter counterexample. */
 const shorterSeeds = 300;
 
 /** Deterministic: the same seed gives the same run. Throws a `SystemMistake` if the system cannot run. */

@@ -14,7 +14,7 @@ import type { SystemEvent } from './system-event.ts';
 import type { SystemViolation } from './system-judge.ts';
 import type { SystemKnowledge } from './system-knowledge.ts';
 
-/** What will happen at a time, unless the actor cancels it. */
+/** A scheduled event. A timer may be cancelled before it is due. */
 type Planned =
   | { readonly kind: 'message'; readonly message: number }
   | { readonly kind: 'timer'; readonly id: string }
@@ -26,12 +26,12 @@ interface PlannedEvent {
   readonly planned: Planned;
 }
 
-const usualDelay: readonly [number, number] = [1, 100];
+const defaultDelay: readonly [number, number] = [1, 100];
 
-/** Runs end after so many of their longest times. */
-const lengthInTimes = 20;
+/** A run lasts this many times the longest timer or network delay. */
+const runLengthFactor = 20;
 
-/** `leadsTo` is checked now and then, because each check continues the run without faults. */
+/** `leadsTo` is checked only periodically, because each check follows whole fault-free runs. */
 const stepsBetweenChecks = 10;
 
 export class SimulatedRun {
@@ -41,11 +41,11 @@ export class SimulatedRun {
   readonly #given: System;
   readonly #knowledge: SystemKnowledge;
   readonly #state: Int32Array;
-  /** In the order in which they were made. */
+  /** In insertion order, which breaks ties. */
   readonly #planned = new Set<PlannedEvent>();
-  /** How much real time passes in a millisecond of each clock. */
+  /** For each actor, the real duration of one millisecond on its clock. */
   readonly #rates: readonly number[];
-  /** The usual time between two events from outside. */
+  /** The mean interval between external events at one actor. */
   readonly #paceMs: number;
   readonly #endMs: number;
   #duplicates: number;
@@ -63,9 +63,9 @@ export class SimulatedRun {
     this.#rates = actors.map(() => 1 + random.pick([-drift, 0, drift]));
     this.#duplicates = random.between(0, given.network?.duplicates ?? 0);
     const times = [this.#delayMs[1], ...Object.values(given.actors).flatMap(timesOf)];
-    // Events from outside are rare in some runs, and in others they interrupt everything.
+    // Vary the rate, so that external events are rare in some runs and interrupt everything in others.
     this.#paceMs = random.pick(times) * random.pick([0.3, 1, 3]);
-    this.#endMs = Math.max(...times) * lengthInTimes;
+    this.#endMs = Math.max(...times) * runLengthFactor;
     for (const start of knowledge.actions.starts()) this.#follow(start);
     for (const actor of actors.keys())
       this.#plan(actor, random.fraction() * this.#paceMs, { kind: 'outside' });
@@ -73,10 +73,10 @@ export class SimulatedRun {
       this.#plan(random.below(actors.length), random.fraction() * this.#endMs, { kind: 'crash' });
   }
 
-  /** Ends with a violation, at the end of the time, or after so many steps. */
-  continue(mostSteps: number): void {
+  /** Runs until a violation, the time limit or the step limit. */
+  continue(maxSteps: number): void {
     let checked = 0;
-    while (this.violation === null && this.steps.length < mostSteps) {
+    while (this.violation === null && this.steps.length < maxSteps) {
       const next = this.#next();
       if (next === null || this.steps.length >= checked + stepsBetweenChecks) {
         checked = this.steps.length;
@@ -90,7 +90,7 @@ export class SimulatedRun {
   }
 
   get #delayMs(): readonly [number, number] {
-    return this.#given.network?.delayMs ?? usualDelay;
+    return this.#given.network?.delayMs ?? defaultDelay;
   }
 
   #next(): PlannedEvent | null {
@@ -119,13 +119,13 @@ export class SimulatedRun {
     if (possible.length > 0) this.#take(actions.ofEvent(local, this.random.pick(possible).number, 0));
   }
 
-  /** With their numbers. */
+  /** The enabled events, with their interned ids. */
   #eventsIn(local: number): readonly { readonly event: SystemEvent; readonly number: number }[] {
     const { space, behaviour, actions } = this.#knowledge;
     const numbers = actions.enabledEventsOf(local);
     return behaviour
       .eventsIn(space.locals.valueOf(local))
-      .map(({ event }, place) => ({ event, number: (numbers[place] as { readonly event: number }).event }));
+      .map(({ event }, index) => ({ event, number: (numbers[index] as { readonly event: number }).event }));
   }
 
   #take(action: Action<SystemStep>): void {
@@ -143,7 +143,7 @@ export class SimulatedRun {
     this.#follow(action);
   }
 
-  /** Plans the arrival of messages and the end of timers. */
+  /** Schedules the deliveries and timers that result from an action. */
   #follow({ actor, after, sent, steps }: Action<SystemStep>): void {
     const { space, behaviour } = this.#knowledge;
     const { started } = steps[0] as SystemStep;
@@ -180,6 +180,6 @@ export class SimulatedRun {
   }
 }
 
-/** The lengths of the timers that are known before they run. */
+/** The timer durations that are constants. */
 const timesOf = (machine: AnyStateMachine) =>
   lengthsIn(machine).flatMap(({ length }) => (typeof length === 'number' && length > 0 ? [length] : []));

@@ -5,18 +5,18 @@ import { snapshotOf } from './actor-state.ts';
 import type { Now, System } from './system.ts';
 import type { SystemSpace } from './system-space.ts';
 
-/** One view serves all states, one after the other. */
+/** One instance is reused for all states. */
 export class StateView {
-  /** The actors that were read since this was last set to 0, as bits. */
+  /** A bit mask of the actors that were read since it was last reset to 0. */
   read = 0;
-  /** The number of the local state of each actor. */
+  /** The id of each actor's local state. */
   readonly locals: Int32Array;
   readonly #space: SystemSpace;
   readonly #now: Now<System['actors']>;
-  /** The actors whose names the search exchanges, as bits. */
-  readonly #alike: number;
+  /** A bit mask of the actors that are symmetric to another one. */
+  readonly #symmetric: number;
   #permutation = 0;
-  /** For each actor, the one whose state it shows. */
+  /** For each actor, the actor whose state it shows under the current permutation. */
   #sources: Int32Array;
   readonly #sourcesOf: readonly Int32Array[];
 
@@ -24,9 +24,9 @@ export class StateView {
     const { actors, firstOfKind, permutations } = space;
     this.locals = new Int32Array(actors.length);
     this.#space = space;
-    this.#sourcesOf = permutations.map(({ places }) => places.map((_, place) => places.indexOf(place)));
+    this.#sourcesOf = permutations.map(({ indexes }) => indexes.map((_, index) => indexes.indexOf(index)));
     this.#sources = this.#sourcesOf[0] as Int32Array;
-    this.#alike = firstOfKind.reduce((bits, first, actor) => {
+    this.#symmetric = firstOfKind.reduce((bits, first, actor) => {
       const isAlone = firstOfKind.filter((other) => other === first).length === 1;
       return isAlone ? bits : bits | (1 << actor);
     }, 0);
@@ -39,14 +39,14 @@ export class StateView {
     this.#now = now;
   }
 
-  /** Shows a packed state. */
+  /** Points the view at a packed state. */
   show(state: Int32Array): this {
     for (let actor = 0; actor < this.locals.length; actor += 1)
       this.locals[actor] = state[localsAt + actor] as number;
     return this;
   }
 
-  /** `now` for the conditions, with exchanged names. The next call changes it. */
+  /** The `now` argument for conditions, with actors renamed by the permutation. Valid until the next call. */
   exchanged(permutation: number): Now<System['actors']> {
     this.#permutation = permutation;
     this.#sources = this.#sourcesOf[permutation] as Int32Array;
@@ -58,8 +58,8 @@ export class StateView {
     return this.locals.every((local) => this.#space.locals.valueOf(local).value !== null);
   }
 
-  get hasReadAlike(): boolean {
-    return (this.read & this.#alike) !== 0;
+  get hasReadSymmetric(): boolean {
+    return (this.read & this.#symmetric) !== 0;
   }
 
   #read(actor: number): number {

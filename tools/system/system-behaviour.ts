@@ -1,4 +1,4 @@
-/** The actors of a system, as the explorer sees them. */
+/** Adapts the actors of a system to the model checker's `Behaviour` interface. */
 
 import type { EventObject } from 'xstate';
 import type { Behaviour, EnabledEvent } from '../explore/behaviour.ts';
@@ -8,10 +8,10 @@ import { ActorRunner, type ActorStep, type Emitted } from './actor-runner.ts';
 import { type ActorState, snapshotOf, unstarted } from './actor-state.ts';
 import type { Clock } from './clock.ts';
 import type { OutsideEvents } from './outside-events.ts';
-import { refuseContext } from './plain-data.ts';
+import { assertPlainContext } from './plain-data.ts';
 import type { System } from './system.ts';
 import type { Message, SystemEvent } from './system-event.ts';
-import { ActorsNotAlike } from './system-judge.ts';
+import { AsymmetryError } from './system-judge.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 import type { SystemSpace } from './system-space.ts';
 
@@ -20,7 +20,7 @@ export interface SystemStep extends ActorStep {
   readonly sent: readonly Message[];
 }
 
-/** The position of the limit of crashes. */
+/** The index of the crash budget. */
 const crashes = 1;
 
 export interface BehaviourOptions {
@@ -63,7 +63,7 @@ export class SystemBehaviour implements Behaviour<ActorState, Message, SystemEve
   step(before: ActorState, event: SystemEvent): SystemStep {
     const step = this.#take(before, event);
     const sent = step.emitted.filter(({ to }) => to !== undefined).map((one) => this.#messageOf(before, one));
-    refuseContext(before.actor, step.after.context);
+    assertPlainContext(before.actor, step.after.context);
     this.#checkStep(before, event, step);
     return { ...step, event, sent };
   }
@@ -105,7 +105,7 @@ export class SystemBehaviour implements Behaviour<ActorState, Message, SystemEve
     return false;
   }
 
-  /** Time cannot pass while a timer has ended whose event has not happened. */
+  /** Time cannot advance while an expired timer has yet to fire. */
   mayTimePass({ timers }: ActorState): boolean {
     return timers.every(({ left }) => left !== 0);
   }
@@ -137,7 +137,7 @@ export class SystemBehaviour implements Behaviour<ActorState, Message, SystemEve
     if (step.error === null) return step;
     throw new SystemMistake(
       `'${runner.name}' cannot start with the input ${JSON.stringify(input)}: ${step.error}`,
-      `Name what it needs in \`input: { ${runner.name}: { … } }\`, and what survives a crash in \`disk\`.`,
+      `Provide what it needs in \`input: { ${runner.name}: { … } }\`, and what survives a crash in \`disk\`.`,
     );
   }
 
@@ -150,14 +150,14 @@ export class SystemBehaviour implements Behaviour<ActorState, Message, SystemEve
     );
   }
 
-  /** All events from outside, and the outcomes of pending promises. */
+  /** All external events, and the outcomes of pending promises. */
   #outsideEventsOf(local: ActorState): readonly EventObject[] {
     const given = this.#options.outside.get(local.actor) ?? [];
     const outcomes = local.pending.flatMap((id) => this.#outcomesOf(local, id, given));
     return [...given.filter(({ type }) => !type.startsWith('xstate.')), ...outcomes];
   }
 
-  /** A promise may fail if the chart handles that. Its values are those of `outside`. */
+  /** A promise may reject only if the chart handles that. Its results are taken from `outside`. */
   #outcomesOf(local: ActorState, id: string, given: readonly EventObject[]): readonly EventObject[] {
     const { machine } = this.runnerOf(local.actor);
     const { _nodes: nodes } = snapshotOf(local, machine);
@@ -179,27 +179,29 @@ export class SystemBehaviour implements Behaviour<ActorState, Message, SystemEve
   }
 
   /**
-   * The explorer takes each step once, and for one of all actors that are alike. So it must have the same
-   * result a second time, and with exchanged names.
+   * Checks determinism and symmetry. The model checker executes each step only once, and for only one of
+   * several symmetric actors, so the step must give the same result when repeated and when actors are
+   * renamed.
    */
   #checkStep(before: ActorState, event: SystemEvent, step: ActorStep): void {
     const { permutations, actors, firstOfKind } = this.#options.space;
     for (const [permutation, { names }] of permutations.entries()) {
       const again = this.#take(renamed(before, names), renamed(event, names));
       if (formOf(again) === formOf(step, names)) continue;
-      if (permutation > 0) throw new ActorsNotAlike(actors.filter((_, actor) => isAlike(firstOfKind, actor)));
+      if (permutation > 0)
+        throw new AsymmetryError(actors.filter((_, actor) => isSymmetric(firstOfKind, actor)));
       const type = 'event' in event ? event.event.type : event.kind;
       throw new SystemMistake(
-        `'${before.actor}' does not always do the same after '${type}': its chart uses the time or chance.`,
-        'Let such values come from outside, as fields of an event.',
+        `'${before.actor}' is not deterministic on '${type}': its chart uses the clock or randomness.`,
+        'Pass such values in as fields of an external event.',
       );
     }
   }
 }
 
-/** Messages have no order: each may arrive at any time. */
+/** Ignores the order of messages, since they may be delivered in any order. */
 const formOf = ({ after, emitted }: ActorStep, names?: Names) =>
   [canonicalForm(after, names), ...emitted.map((event) => canonicalForm(event, names)).sort()].join(' ');
 
-const isAlike = (firstOfKind: readonly number[], actor: number) =>
+const isSymmetric = (firstOfKind: readonly number[], actor: number) =>
   firstOfKind.filter((first) => first === firstOfKind[actor]).length > 1;

@@ -2,20 +2,20 @@
 
 import type { EventObject } from 'xstate';
 
-/** A message as it travels. */
+/** A message in flight. */
 export interface Message {
   readonly to: string;
-  /** The event of the receiver. */
+  /** The event that the receiver handles. */
   readonly event: EventObject & { readonly from: string };
 }
 
 export type SystemEvent =
   | { readonly kind: 'start' }
-  /** The actor loses all but its disk, and starts again at once. */
+  /** The actor loses everything but its `disk` fields, and restarts immediately. */
   | { readonly kind: 'crash' }
   | { readonly kind: 'timer'; readonly id: string }
   /** One unit of time passes. */
   | { readonly kind: 'time' }
   | { readonly kind: 'message'; readonly event: EventObject }
-  /** From outside, such as a wish of a person or the outcome of a promise. */
+  /** An external event, such as a user action or the outcome of a promise. */
   | { readonly kind: 'outside'; readonly event: EventObject };

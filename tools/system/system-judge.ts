@@ -12,39 +12,42 @@ import type { Message } from './system-event.ts';
 import type { SystemSpace } from './system-space.ts';
 
 export interface SystemViolation {
-  /** The condition that does not hold, or the failure of an actor. */
+  /** The kind of the violated property, or 'failure' if an actor threw. */
   readonly kind: 'never' | 'agree' | 'leadsTo' | 'failure';
   /** The title of the condition, or the message of the error. */
   readonly title: string;
-  /** The values that differ, of `agree`. */
+  /** For `agree`, the values that differ. */
   readonly values: readonly unknown[];
-  /** The condition does not hold if the names of the run are exchanged by this permutation of the space. */
+  /** The index of the permutation of actor names under which the run violates the property. */
   readonly permutation: number;
-  /** The end of the run without faults that `leadsTo` follows. Otherwise null. */
+  /** For `leadsTo`, the fault-free continuation of the run. Otherwise null. */
   readonly ending: Ending | null;
 }
 
 /** 'It happens that a write replaces that of a newer holder.' */
 export function sentenceOf({ kind, title, values }: SystemViolation): string {
   if (kind === 'never') return `It happens that ${title}.`;
-  if (kind === 'leadsTo') return `This does not always come true: ${title}.`;
+  if (kind === 'leadsTo') return `A liveness property is violated: ${title}.`;
   const [one, other] = values.map((value) => JSON.stringify(value));
-  return kind === 'agree' ? `Two values differ that must agree: ${title}: ${one} and ${other}.` : `${title}`;
+  return kind === 'agree' ? `Two values that must agree differ: ${title}: ${one} and ${other}.` : `${title}`;
 }
 
 export interface Ending {
-  /** Nothing can happen any more; the same states return; the run has no end. */
+  /** 'rest': no event is enabled. 'circle': a state recurs. 'endless': the step limit was reached. */
   readonly kind: 'rest' | 'circle' | 'endless';
-  /** The error of an actor in this run. Null: none has failed. */
+  /** The error that an actor threw in this run, or null. */
   readonly failure: string | null;
-  /** The messages that were lost before it. */
+  /** The messages in flight that were dropped at the start of the continuation. */
   readonly lost: readonly Message[];
   readonly steps: readonly RunStep[];
   readonly states: readonly ActorState[];
 }
 
-/** Thrown if `agree` or `until` distinguishes actors that the search takes for alike. It must begin again. */
-export class ActorsNotAlike extends Error {
+/**
+ * Thrown if a chart, `agree` or `until` distinguishes actors that were assumed to be symmetric. The search
+ * must then restart.
+ */
+export class AsymmetryError extends Error {
   readonly names: readonly string[];
 
   constructor(names: readonly string[]) {
@@ -55,7 +58,7 @@ export class ActorsNotAlike extends Error {
 
 export class SystemJudge implements Judge<SystemStep, Agreed, SystemViolation> {
   hasReadOthers = false;
-  /** True: `until` has held, so some states were not followed. */
+  /** True if `until` held in some state, whose successors were therefore not explored. */
   hasEnded = false;
   readonly #given: System;
   readonly #space: SystemSpace;
@@ -71,7 +74,7 @@ export class SystemJudge implements Judge<SystemStep, Agreed, SystemViolation> {
     this.#before = new StateView(given, space);
   }
 
-  /** The conditions see XState's snapshots, and so neither timers nor promises. */
+  /** Conditions see only XState snapshots, so timers and pending promises are ignored. */
   classOf(local: number): number {
     for (let number = this.#classes.length; number <= local; number += 1) {
       const state = this.#space.locals.valueOf(number);
@@ -109,30 +112,34 @@ export class SystemJudge implements Judge<SystemStep, Agreed, SystemViolation> {
     return { violation: null, history: isOver ? null : agreed };
   }
 
-  /** The search takes one state for all that differ in names only, so the conditions are asked about all. */
+  /**
+   * The search visits only one of several symmetric states, so `never` is evaluated for every permutation.
+   */
   #forbidden(): { readonly title: string; readonly permutation: number } | null {
     const { permutations } = this.#space;
     const [now, before] = [this.#now, this.#before];
     for (let permutation = 0; permutation < permutations.length; permutation += 1) {
       const title = forbiddenIn(this.#given, now.exchanged(permutation), before.exchanged(permutation));
       if (title !== null) return { title, permutation };
-      if (!now.hasReadAlike && !before.hasReadAlike) return null;
+      if (!now.hasReadSymmetric && !before.hasReadSymmetric) return null;
     }
     return null;
   }
 
-  /** `agree` and `until` change the search itself, so they must find the same for all names. */
+  /**
+   * `agree` and `until` affect the search itself, so their results must be the same for every permutation.
+   */
   #agreement(past: Agreed): Agreement {
     const { permutations, actors } = this.#space;
     const now = this.#now;
     const { read } = now;
     now.read = 0;
     const found = agreementIn(this.#given, now.exchanged(0), past);
-    for (let permutation = 1; now.hasReadAlike && permutation < permutations.length; permutation += 1) {
+    for (let permutation = 1; now.hasReadSymmetric && permutation < permutations.length; permutation += 1) {
       const { names } = permutations[permutation] as (typeof permutations)[number];
       const other = agreementIn(this.#given, now.exchanged(permutation), renamed(past, names));
       if (canonicalForm(other) !== canonicalForm(found, names))
-        throw new ActorsNotAlike(actors.filter((_, actor) => (now.read & (1 << actor)) !== 0));
+        throw new AsymmetryError(actors.filter((_, actor) => (now.read & (1 << actor)) !== 0));
     }
     now.read |= read;
     return found;

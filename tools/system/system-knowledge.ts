@@ -1,4 +1,4 @@
-/** A system as the explorer knows it. */
+/** Assembles the model of a system for the model checker. */
 
 import { Actions } from '../explore/actions.ts';
 import { DeadMessages } from '../explore/dead-messages.ts';
@@ -9,12 +9,12 @@ import { FairRuns } from './fair-run.ts';
 import type { OutsideEvents } from './outside-events.ts';
 import type { System } from './system.ts';
 import { SystemBehaviour, type SystemStep } from './system-behaviour.ts';
-import { ActorsNotAlike, SystemJudge, type SystemViolation } from './system-judge.ts';
+import { AsymmetryError, SystemJudge, type SystemViolation } from './system-judge.ts';
 import { type SystemSpace, systemSpace } from './system-space.ts';
 
 export interface Assumptions {
   readonly outside: OutsideEvents;
-  /** The actors that cannot exchange their names. */
+  /** The actors that are excluded from symmetry reduction. */
   readonly named: ReadonlySet<string>;
   readonly clock: Clock | null;
 }
@@ -42,14 +42,14 @@ export function knowledgeOf(given: System, assumptions: Assumptions) {
   } satisfies SystemKnowledge;
 }
 
-/** Repeats a search if actors with the same machine behave differently. `named` lists these actors. */
-export function distinguishing<Result>(run: (named: ReadonlySet<string>) => Result): Result {
+/** Restarts a search whenever actors turn out not to be symmetric. `named` lists those found so far. */
+export function withSymmetryFallback<Result>(run: (named: ReadonlySet<string>) => Result): Result {
   const named = new Set<string>();
   for (;;) {
     try {
       return run(named);
     } catch (cause) {
-      if (!(cause instanceof ActorsNotAlike)) throw cause;
+      if (!(cause instanceof AsymmetryError)) throw cause;
       for (const name of cause.names) named.add(name);
     }
   }

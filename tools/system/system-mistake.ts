@@ -1,4 +1,4 @@
-/** A mistake in the description of a system, or in one of its charts, that prevents an exploration. */
+/** An error in a system definition, or in one of its charts, that prevents model checking. */
 
 import { closestName } from '../../runtime/raft/closest-name.ts';
 
@@ -11,7 +11,7 @@ export class SystemMistake extends Error {
   }
 }
 
-/** The name that was probably meant, or all names. */
+/** Suggests the closest known name, or else lists them all. */
 export function adviceFor(given: string, known: readonly string[]): string {
   const meant = closestName(given, known);
   if (meant !== null) return `Did you mean '${meant}'?`;

@@ -1,4 +1,4 @@
-/** The state space of a system. Actors with the same machine are alike, and may exchange their names. */
+/** The state space of a system. Actors with the same machine and settings are treated as symmetric. */
 
 import { canonicalForm } from '../explore/canonical-form.ts';
 import { Spending } from '../explore/spending.ts';
@@ -12,24 +12,24 @@ import type { Message } from './system-event.ts';
 
 export type SystemSpace = StateSpace<ActorState, Message, Agreed>;
 
-/** The positions of the limits. */
+/** The indexes of the fault budgets. */
 const faults = { duplicate: 0, crash: 1, drop: 2 };
 
-/** Senders may repeat a message. Further copies in flight are left out. */
+/** Senders may retransmit without limit, so further copies in flight are dropped. */
 const mostCopies = 2;
 
-/** `named` are the actors that cannot exchange their names. */
+/** `named` lists the actors that are excluded from symmetry reduction. */
 export function systemSpace(given: System, outside: OutsideEvents, named: ReadonlySet<string>): SystemSpace {
   const names = Object.keys(given.actors);
-  const likenesses = names.map((name) => (named.has(name) ? name : likenessOf(given, outside, name)));
-  const firsts = likenesses.map((likeness) => likenesses.indexOf(likeness));
-  // Actors that are alike must be neighbours.
+  const keys = names.map((name) => (named.has(name) ? name : symmetryKeyOf(given, outside, name)));
+  const firsts = keys.map((key) => keys.indexOf(key));
+  // Symmetric actors must be adjacent.
   const order = [...names.keys()].sort(
     (one, other) => (firsts[one] as number) - (firsts[other] as number) || one - other,
   );
   return new StateSpace<ActorState, Message, Agreed>({
-    actors: order.map((place) => names[place] as string),
-    kinds: order.map((place) => firsts[place] as number),
+    actors: order.map((index) => names[index] as string),
+    kinds: order.map((index) => firsts[index] as number),
     spending: new Spending([given.network?.duplicates ?? 0, given.crashes ?? 0, 0]),
     faults,
     mostCopies,
@@ -42,8 +42,8 @@ export function systemSpace(given: System, outside: OutsideEvents, named: Readon
 const machineNumbers = new WeakMap<object, number>();
 let machineCount = 0;
 
-/** Equal for two actors that differ only in their names. */
-function likenessOf(given: System, outside: OutsideEvents, name: string): string {
+/** A key that is equal for actors that differ only in their names. */
+function symmetryKeyOf(given: System, outside: OutsideEvents, name: string): string {
   const { actors, disk = {} } = given;
   const machine = actors[name] as object;
   const number = machineNumbers.get(machine) ?? machineCount++;

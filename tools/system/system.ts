@@ -1,4 +1,4 @@
-/** How a person describes a system of ordinary XState machines. */
+/** The public API for defining a system of ordinary XState machines. */
 
 import type { AnyStateMachine, ContextFrom, EventFromLogic, InputFrom, SnapshotFrom } from 'xstate';
 import { callerOf } from './caller.ts';
@@ -9,7 +9,7 @@ export type Actors = Readonly<Record<string, AnyStateMachine>>;
 /** The XState snapshot of each actor. */
 export type Now<All extends Actors> = { readonly [Name in keyof All]: SnapshotFrom<All[Name]> };
 
-/** As methods, so that a system of certain machines is also a system of any machines. */
+/** Declared as methods, whose parameters are bivariant, so that `System<All>` is assignable to `System`. */
 interface Conditions<All extends Actors> {
   holds(now: Now<All>): boolean;
   happens(now: Now<All>, before: Now<All>): boolean;
@@ -19,44 +19,43 @@ interface Conditions<All extends Actors> {
 type Holds<All extends Actors> = Conditions<All>['holds'];
 
 export interface Network {
-  /** The least and the most time that a message takes. The explorer tries all orders anyway. */
+  /** The range of message delays in simulations. The model checker tries every delivery order regardless. */
   readonly delayMs?: readonly [least: number, most: number];
-  /** The probability that a message is lost. The explorer may lose any message anyway. */
+  /** The probability of message loss in simulations. The model checker may lose any message regardless. */
   readonly loss?: number;
-  /** The maximum number of messages that arrive a second time. */
+  /** The maximum number of messages that are delivered twice. */
   readonly duplicates?: number;
 }
 
 export interface System<All extends Actors = Actors> {
-  /** The machines by the names of their actors. Several actors may have the same machine. */
+  /** The machines, by actor name. Several actors may share a machine. */
   readonly actors: All;
-  /** The inputs with which the actors start. Without one, it is `{}`. */
+  /** The input of each actor. The default is `{}`. */
   readonly input?: { readonly [Name in keyof All]?: InputFrom<All[Name]> };
   readonly network?: Network;
-  /** The maximum number of crashes, over all actors. An actor starts again at once. */
+  /** The maximum number of crashes, over all actors. A crashed actor restarts immediately. */
   readonly crashes?: number;
   /** The fields of the context that survive a crash. They are added to the input of the next start. */
   readonly disk?: { readonly [Name in keyof All]?: readonly (keyof ContextFrom<All[Name]>)[] };
-  /** Clocks differ by at most this share. Without `clocks`, a running timer may end at any time. */
+  /** The maximum clock drift, as a fraction. Without `clocks`, a running timer may fire at any time. */
   readonly clocks?: { readonly drift: number };
-  /** Events from outside, where those made from their types will not do. */
+  /** External events, replacing those that are derived from the actor's event types. */
   readonly outside?: { readonly [Name in keyof All]?: readonly EventFromLogic<All[Name]>[] };
-  /** What must never happen. `before` is the state before the last step. */
+  /** Safety properties: conditions that must never hold. `before` is the state before the last step. */
   readonly never?: Readonly<Record<string, Conditions<All>['happens']>>;
-  /** If the first condition holds, the second one must hold later, once faults have ended. */
+  /** Liveness properties: if the first condition holds, the second eventually holds once faults stop. */
   readonly leadsTo?: Readonly<Record<string, readonly [Holds<All>, Holds<All>]>>;
   /** All values that are not undefined must be equal, and never change. */
   readonly agree?: Readonly<Record<string, Conditions<All>['values']>>;
-  /** The explorer does not continue from such a state. */
+  /** Bounds the search: states in which this holds are not explored further. */
   readonly until?: Holds<All>;
 }
 
-/** A project may load this module twice: for its own files, and for the commands. */
+/** A global symbol, because this module may be loaded twice: by the project's files and by the commands. */
 const fileKey = Symbol.for('raftchart.file');
 
 /**
- * Describes a system, which `raftchart verify` then explores. Throws a `SystemMistake` if the description
- * contradicts itself.
+ * Defines a system for `raftchart verify` to check. Throws a `SystemMistake` if the definition is invalid.
  *
  * ```ts
  * export default system({
@@ -68,9 +67,9 @@ const fileKey = Symbol.for('raftchart.file');
 export function system<const All extends Actors>(described: System<All>): System<All> {
   checkSystem(described);
   const file = callerOf(system);
-  // Copies of the description have no file, so they must be given to system(), too.
+  // The property is not enumerable, so a spread copy loses it and must be passed to system() again.
   return Object.defineProperty({ ...described }, fileKey, { value: file });
 }
 
-/** The file that describes the system: it leads to the types and the lines of the charts. Null if unknown. */
+/** The file that defines the system, from which the charts' sources are found. Null if unknown. */
 export const fileOf = (given: System): string | null => Reflect.get(given, fileKey) ?? null;

@@ -1,4 +1,4 @@
-/** Measures the time that is left for each timer of an actor, outside of the explored states. */
+/** Tracks the remaining time of an actor's timers, separately from the explored states. */
 
 import type { ActorRunner } from './actor-runner.ts';
 import type { ActorState } from './actor-state.ts';
@@ -13,14 +13,14 @@ export interface TimedStep {
   readonly started: readonly string[];
 }
 
-/** The other timers of the state continue. */
+/** The remaining times after a step. Timers that the step did not start keep theirs. */
 export function timesAfter(
   { before, after, started }: TimedStep,
   left: TimesLeft,
   runner: ActorRunner,
 ): TimesLeft {
   return after.timers.map((timer) => {
-    const place = started.includes(timer.id) ? -1 : before.timers.findIndex(({ id }) => id === timer.id);
-    return left[place] ?? runner.lengthOf(timer);
+    const index = started.includes(timer.id) ? -1 : before.timers.findIndex(({ id }) => id === timer.id);
+    return left[index] ?? runner.lengthOf(timer);
   });
 }

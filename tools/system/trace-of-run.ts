@@ -1,4 +1,4 @@
-/** Writes a run in the messages of `@statelyai/inspect`, which the inspector opens: one JSON object per line. */
+/** Serializes a run for the inspector, as `@statelyai/inspect` messages with one JSON object per line. */
 
 import { type AnyMachineSnapshot, type AnyStateMachine, initialTransition } from 'xstate';
 import { canonicalForm } from '../explore/canonical-form.ts';
@@ -9,12 +9,12 @@ import type { RunStep } from './run-step.ts';
 import type { System } from './system.ts';
 import type { Message, SystemEvent } from './system-event.ts';
 import { sentenceOf } from './system-judge.ts';
-import { placeOfTransition } from './transition-name.ts';
+import { idOfTransition } from './transition-name.ts';
 
-/** Steps of the explorer have no time. The page shows them at this distance. */
+/** Model-checked steps may have no times. The inspector then shows them at this interval. */
 const stepMs = 1000;
 
-/** The version of the messages. */
+/** The version of the message format. */
 const version = '0.7.2';
 
 /** The run to a violation, with its continuation if `leadsTo` fails. Empty if nothing is violated. */
@@ -42,18 +42,29 @@ export function traceOfRun(
   const lines = Object.entries(given.actors).map(([name, machine]) => {
     const first = run.find(({ actor }) => actor === name);
     const snapshot = snapshotOf(first?.before ?? initialTransition(machine, inputOf(given, name))[0]);
-    return { type: '@xstate.actor', ...stampOf(name, 0), name, definition: definitionOf(machine), snapshot };
+    return {
+      type: '@xstate.actor',
+      ...envelopeOf(name, 0),
+      name,
+      definition: definitionOf(machine),
+      snapshot,
+    };
   });
   const sent = sentIn(run);
   let nowMs = 0;
-  const steps = run.flatMap(({ actor, event, after, taken, timeMs }, place) => {
+  const steps = run.flatMap(({ actor, event, after, taken, timeMs }, index) => {
     nowMs = timeMs ?? nowMs + stepMs;
-    const stamp = stampOf(actor, nowMs);
+    const envelope = envelopeOf(actor, nowMs);
     const shown = eventOf(event);
-    const known = { sent: sent[place], taken: taken.map(placeOfTransition) };
+    const known = { sent: sent[index], taken: taken.map(idOfTransition) };
     return [
-      { type: '@xstate.event', ...stamp, event: shown, sourceId: 'from' in shown ? shown.from : undefined },
-      { type: '@xstate.snapshot', ...stamp, event: shown, snapshot: snapshotOf(after), known },
+      {
+        type: '@xstate.event',
+        ...envelope,
+        event: shown,
+        sourceId: 'from' in shown ? shown.from : undefined,
+      },
+      { type: '@xstate.snapshot', ...envelope, event: shown, snapshot: snapshotOf(after), known },
     ];
   });
   const note = violation && [
@@ -64,17 +75,17 @@ export function traceOfRun(
 
 interface Flight {
   readonly message: Message;
-  /** The place of the last step that has sent it. */
+  /** The index of the last step that sent it. */
   readonly step: number;
   /** The number of copies that have not arrived. */
   readonly open: number;
 }
 
-/** The messages that each step has sent. Those that arrive again are repeated. */
+/** The messages that each step sent. A message that is delivered twice is listed twice. */
 function sentIn(run: readonly RunStep[]): readonly (readonly Message[])[] {
   const sent: Message[][] = run.map(() => []);
   const flights = new Map<string, Flight>();
-  for (const [place, { actor, event, emitted }] of run.entries()) {
+  for (const [index, { actor, event, emitted }] of run.entries()) {
     const arriving = canonicalForm({ to: actor, event: 'event' in event ? event.event : null });
     const flight = flights.get(arriving);
     if (flight?.open === 0) sent[flight.step]?.push(flight.message);
@@ -83,14 +94,14 @@ function sentIn(run: readonly RunStep[]): readonly (readonly Message[])[] {
       if (typeof to !== 'string') continue;
       const message = { to, event: { ...fields, from: actor } };
       const form = canonicalForm(message);
-      sent[place]?.push(message);
-      flights.set(form, { message, step: place, open: (flights.get(form)?.open ?? 0) + 1 });
+      sent[index]?.push(message);
+      flights.set(form, { message, step: index, open: (flights.get(form)?.open ?? 0) + 1 });
     }
   }
   return sent;
 }
 
-const stampOf = (name: string, timeMs: number) => ({
+const envelopeOf = (name: string, timeMs: number) => ({
   sessionId: name,
   rootId: name,
   id: name,
@@ -110,7 +121,7 @@ const snapshotOf = ({ value, context, status, output }: ActorState | AnyMachineS
   output,
 });
 
-/** The chart as text. Functions have only their names. */
+/** Serializes the chart as JSON, with functions reduced to their names. */
 const definitionOf = ({ config, id }: AnyStateMachine) =>
   JSON.stringify({ ...config, id }, (_key, value: unknown) =>
     typeof value === 'function' ? { type: (value as { type?: string }).type ?? value.name } : value,

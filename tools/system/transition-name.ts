@@ -1,10 +1,10 @@
-/** Names the transitions of any machine, and says where each is in its source. */
+/** Names the transitions of any machine, and locates them in its source. */
 
 import type { AnyTransitionDefinition } from 'xstate';
 import { timerOf } from '../chart/chart-oracle.ts';
 import { guardText, readGuard } from '../chart/guard.ts';
 
-/** 'lent × Release [tokenIsCurrent]'. The machine itself has its id in place of a state. */
+/** 'lent × Release [tokenIsCurrent]'. For the root state, the machine's id is used. */
 export function nameOfTransition({ source, eventType, guard }: AnyTransitionDefinition): string {
   const state = source.path.length === 0 ? source.machine.id : source.path.join('.');
   const condition = nameOfGuard(guard);
@@ -21,7 +21,7 @@ export function triggerOf(eventType: string): string {
   return of === 'state' ? outcome : `${outcome} of ${name}`;
 }
 
-/** '' if the transition has none. Functions without a name of their own are 'a condition'. */
+/** '' if the transition has no guard, and 'a condition' for an anonymous function. */
 function nameOfGuard(guard: unknown): string {
   if (guard === undefined || guard === null) return '';
   if (typeof guard === 'string') return guard;
@@ -42,8 +42,8 @@ export function keysOfTransition(transition: AnyTransitionDefinition): readonly 
   return [...state, ...keysOfTrigger(eventType), Math.max(0, list.indexOf(transition))];
 }
 
-/** Tells the inspector which transition it is: the state, the type of the event, and the position. */
-export const placeOfTransition = (transition: AnyTransitionDefinition): string =>
+/** Identifies a transition for the inspector, by state, event type and index. */
+export const idOfTransition = (transition: AnyTransitionDefinition): string =>
   [transition.source.path.join('.'), transition.eventType, keysOfTransition(transition).at(-1)].join(' ');
 
 function keysOfTrigger(eventType: string): readonly string[] {

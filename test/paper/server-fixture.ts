@@ -111,7 +111,7 @@ export class ServerUnderTest {
     return this.step({ type: 'FollowerTimeout', id: id as NodeId, timer });
   }
 
-  /** All ordered writes are durable. */
+  /** Makes all requested writes durable. */
   saved(): this {
     const { server } = this;
     const [index, term] = [lastLogIndex(server), lastLogTerm(server)];

@@ -38,19 +38,19 @@ function call(session: number, sequence: number, seen: CallSeen = {}): Applied {
 /** What is said of each. */
 function refuted(maxSessions: number, sequence: readonly Applied[]): readonly (string | null)[] {
   const calls = new ExactlyOnce(maxSessions);
-  return sequence.map((each) => calls.refute(each));
+  return sequence.map((each) => calls.check(each));
 }
 
 const nothingWrong = (count: number) => Array.from({ length: count }, () => null);
 
 describe('the check of calls with sessions', () => {
-  it('is content with one effect, and the same answer to every attempt (thesis §6.3)', () => {
+  it('accepts one effect, and the same response to every attempt (thesis §6.3)', () => {
     const seen = [opening(1), call(1, 1), call(1, 1, { asked: false }), call(1, 2, { answer: 8 })];
 
     expect(refuted(2, seen)).toEqual(nothingWrong(4));
   });
 
-  it('is content with no effect in a session that has expired, or of a call whose answer is there', () => {
+  it('accepts no effect in an expired session, or for a call that was acknowledged', () => {
     const gone = { status: 'expired', asked: false } as const;
     const seen = [
       opening(1),

@@ -75,7 +75,7 @@ describe('a simulated disk', () => {
     expect(kept.readSnapshot(1, 10)).toEqual(new Uint8Array([2]));
   });
 
-  it('keeps of the log what goes on from a snapshot when it has crashed before the log began later (§7)', () => {
+  it('keeps the log that continues a snapshot after a crash before compaction (§7)', () => {
     const [agreeing, other] = [diskThat('none'), diskThat('none')];
     for (const disk of [agreeing, other]) {
       disk.order({ termAndVote: null, logStart: null, entries: [[entry(1, 1), entry(2, 1), entry(3, 1)]] });
@@ -140,7 +140,7 @@ describe('a partition', () => {
   });
 });
 
-describe('chance', () => {
+describe('randomness', () => {
   it('is the same for the same seed, and one use of it does not disturb another', () => {
     const one = new SeededRandom(5, 'a');
     const other = new SeededRandom(5, 'a');

@@ -1,7 +1,4 @@
-/**
- * The commands that all state machines applied, in order, with their answers. They must be the same on every
- * server.
- */
+/** The sequence of applied commands and their responses, which must be the same on every server. */
 
 import { decodeAnswer } from '../../../runtime/store/answer-encoding.ts';
 import { bytesOf } from '../../../runtime/store/byte-string.ts';
@@ -14,11 +11,11 @@ import type { World } from './world.ts';
 export interface Applied {
   readonly command: Uint8Array;
   readonly answer: Uint8Array;
-  /** The request and the answer of the store; null if the command did not reach the store. */
+  /** The request that reached the store, and its response; null if the command did not reach the store. */
   readonly effect: TookEffect | null;
 }
 
-/** The value of a key, and the revision of the store from which it has held. */
+/** The value of a key, and the revision at which it was written. */
 interface Version {
   readonly revision: number;
   readonly value: string | null;
@@ -29,7 +26,7 @@ export class AppliedCommands {
   readonly #sequence: Pick<Applied, 'command' | 'answer'>[] = [];
   /** Null if clients have no sessions. */
   readonly #calls: ExactlyOnce | null;
-  /** Null if no client holds leases of the store. */
+  /** Null if no client holds store leases. */
   readonly leases: StoreLeaseCheck | null;
   readonly #versions = new Map<string, Version[]>();
   /** Every value that was ever put. Clients put each value only once. */
@@ -86,7 +83,7 @@ export class AppliedCommands {
       );
   }
 
-  /** Called when a client was told that its put will never take effect. */
+  /** Called when a put was rejected with the outcome `refused`, so that it must never be applied. */
   refuse(server: string, value: string): void {
     this.#refused.add(value);
     if (this.#values.has(value)) this.#failRefused(server, value);
@@ -103,18 +100,18 @@ export class AppliedCommands {
   #extend(server: string, applied: Applied): void {
     const { command, answer, effect } = applied;
     this.#sequence.push({ command: command.slice(), answer: answer.slice() });
-    const refutation = this.#calls?.refute(applied) ?? null;
-    if (refutation !== null) this.#world.fail('I17', server, refutation);
+    const violation = this.#calls?.check(applied) ?? null;
+    if (violation !== null) this.#world.fail('I17', server, violation);
     if (effect !== null) this.#change(server, effect);
   }
 
   #change(server: string, effect: TookEffect): void {
     const request = decodeCommand(effect.request);
-    const answered = decodeAnswer(effect.answer);
+    const response = decodeAnswer(effect.answer);
     if (request?.kind === 'compact') return;
-    if (request !== undefined && answered !== undefined && this.leases?.take(request, answered) === true)
+    if (request !== undefined && response !== undefined && this.leases?.take(request, response) === true)
       return;
-    if (request === undefined || answered === undefined || answered.kind === 'refused')
+    if (request === undefined || response === undefined || response.kind === 'refused')
       return this.#world.fail(
         'malformed command',
         server,
@@ -125,7 +122,7 @@ export class AppliedCommands {
     const value = request.kind === 'put' ? textOf(request.value) : null;
     const versions = this.#versions.get(request.key) ?? [];
     this.#versions.set(request.key, versions);
-    versions.push({ revision: answered.revision, value });
+    versions.push({ revision: response.revision, value });
     if (value === null) return;
     if (this.#values.has(value)) this.#world.fail('I17', server, `The put of ${value} took effect twice.`);
     this.#values.add(value);
@@ -153,6 +150,6 @@ export const valueBytes = (text: string): Uint8Array => bytesOf(text as Paramete
 function isSame(one: Uint8Array, other: Uint8Array): boolean {
   if (one === other) return true;
   if (one.length !== other.length) return false;
-  for (let place = 0; place < one.length; place += 1) if (one[place] !== other[place]) return false;
+  for (let index = 0; index < one.length; index += 1) if (one[index] !== other[index]) return false;
   return true;
 }

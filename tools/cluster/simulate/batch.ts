@@ -27,13 +27,13 @@ export interface SeedResult extends Task {
   readonly operations: number;
   readonly digest: number;
   readonly branchCounts: readonly number[];
-  /** Processor time of this run, including the time for the compiler and the garbage collector. */
+  /** CPU time of this run, including JIT compilation and garbage collection. */
   readonly processorSeconds: number;
 }
 
 const edited = new Map<string, Promise<object>>();
 
-/** The simulator with the sources of a known bug, or the usual one. */
+/** The simulator with an injected bug, or the unmodified one for null. */
 export async function simulatorWith(injectedBug: string | null): Promise<typeof simulate> {
   if (injectedBug === null) return simulate;
   return ((await editedOnce(injectedBug, 'editSimulator')) as EditedSimulator).simulate;
@@ -53,7 +53,7 @@ function editedOnce(name: string, edit: Edit): Promise<object> {
   return known;
 }
 
-/** Loads the generator and the bundler only now, because that takes long. */
+/** Imports the generator and the bundler lazily, because they are slow to load. */
 async function editedSimulator(bug: KnownBug, edit: Edit): Promise<object> {
   const { register } = await import('tsx/esm/api');
   // The generator imports the edited charts.
@@ -120,7 +120,8 @@ export async function runBatch(
  */
 const largeYoungGeneration = '--max-semi-space-size=32';
 /**
- * Inlining into long functions costs more time than it saves in a hundred seeds, and later it saves nothing.
+ * In batches of about a hundred seeds, inlining into long functions costs more than it saves; longer batches
+ * gain nothing from it either.
  */
 const lessInlining = '--max-inlined-bytecode-size-cumulative=200';
 /**
@@ -159,7 +160,7 @@ function end(worker: ChildProcess, code: number | null, resolve: () => void, rej
   else reject(new Error(`The worker ${worker.pid} ended with ${code ?? 'a signal'}.`));
 }
 
-/** Runs in such a process: answers every task with its result. */
+/** The worker's side: runs each task that it receives and sends back the result. */
 export function serveTasks(settings: Settings): void {
   process.on('message', (task) => {
     runTask(task as Task, settings).then((result) => process.send?.(result));

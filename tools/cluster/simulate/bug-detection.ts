@@ -58,8 +58,8 @@ function measureOf(results: readonly SeedResult[]): Omit<BugDetection, 'name' | 
 }
 
 /**
- * For each seed, counts the seeds from there to the next failing one, and gives the median. After the last
- * seed comes the first one again.
+ * The median, over all starting seeds, of the number of seeds up to the next failing one. Wraps around at the
+ * end.
  */
 export function medianDistance(fails: readonly boolean[]): number | null {
   if (!fails.includes(true)) return null;

@@ -25,7 +25,7 @@ import { LeaseCheck, type LeasingServer } from './lease-check.ts';
 import { Stickiness } from './stickiness.ts';
 import type { BasicPlan, World } from './world.ts';
 
-/** The parts of a server that the checks read. */
+/** The fields of a server that the checks read. */
 export interface WatchedServer extends ServerView, LeasingServer {
   readonly id: NodeId;
   readonly state: Readonly<ServerState>;
@@ -109,7 +109,9 @@ export class ClusterWatch {
     return this.#watch.committed.at(-1)?.entry;
   }
 
-  /** Called when a server is replaced by a machine with an empty disk. No majority counts on it then. */
+  /**
+   * Called when a server is replaced by a machine with an empty disk. No quorum depends on it at that point.
+   */
   remove({ id }: WatchedServer): void {
     this.#servers.delete(id);
     this.#pending.delete(id);
@@ -126,22 +128,22 @@ export class ClusterWatch {
     if (!server.running) this.#clear(step);
     step.event = event === null ? null : nameOfEvent(event);
     if (event !== null) this.steps += 1;
-    this.#mix(server);
+    this.#updateDigest(server);
     const violation = this.#watch.check({ servers: this.#servers, step });
     if (violation !== null)
       this.#world.fail(violation.id, violation.server, `${violation.name}: ${violation.seen}`);
-    const outlived = this.#leaseCheck.refute(server, this.#servers.values(), this.#world.timeline.tick);
-    if (outlived !== null) this.#world.fail('lease', server.id, outlived);
-    if (!this.#world.plan.onlyHarm) this.#checkDesign(server, event);
+    const leaseViolation = this.#leaseCheck.check(server, this.#servers.values(), this.#world.timeline.tick);
+    if (leaseViolation !== null) this.#world.fail('lease', server.id, leaseViolation);
+    if (!this.#world.plan.onlyHarm) this.#checkInternalInvariants(server, event);
     this.#clear(step);
   }
 
-  /** Rules of this design that are not in the list of invariants. */
-  #checkDesign(server: WatchedServer, event: ServerEvent | Timeout | null): void {
-    const disturbed = this.#stickiness.refute(server, event);
-    if (disturbed !== null) this.#world.fail('stickiness', server.id, disturbed);
-    const unheard = this.#configurationCheck.refute(server, this.committedConfigurations);
-    if (unheard !== null) this.#world.fail('configuration', server.id, unheard);
+  /** Checks internal invariants that are not listed in spec/invariants.ts. */
+  #checkInternalInvariants(server: WatchedServer, event: ServerEvent | Timeout | null): void {
+    const stickinessViolation = this.#stickiness.check(server, event);
+    if (stickinessViolation !== null) this.#world.fail('stickiness', server.id, stickinessViolation);
+    const configurationViolation = this.#configurationCheck.check(server, this.committedConfigurations);
+    if (configurationViolation !== null) this.#world.fail('configuration', server.id, configurationViolation);
   }
 
   #stepOf(server: WatchedServer): Step {
@@ -154,7 +156,7 @@ export class ClusterWatch {
     step.touchedTimers = false;
   }
 
-  #mix({ state, role, disk }: WatchedServer): void {
+  #updateDigest({ state, role, disk }: WatchedServer): void {
     let sum = Math.imul(this.digest ^ this.#world.timeline.tick, prime);
     sum = Math.imul(sum ^ role.length, prime);
     sum = Math.imul(sum ^ state.currentTerm, prime);

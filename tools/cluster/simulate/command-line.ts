@@ -17,7 +17,7 @@ export interface Settings {
   readonly json: boolean;
   readonly shrink: boolean;
   readonly trace: string | null;
-  /** With hosts, the group whose steps the trace has; null for the default. */
+  /** With hosts, the group to trace; null for the default. */
   readonly tracedGroup: string | null;
   /** Runs every injected bug with every seed, and counts the seeds that find it. */
   readonly measureInjectedBugs: boolean;
@@ -33,24 +33,24 @@ const notWithHosts = ['shrink', 'without'];
 
 export function simulateCommand(): Command {
   return scriptCommand('simulate')
-    .description('Runs whole clusters in simulated time, with faults, and checks all invariants.')
+    .description('Runs whole clusters in simulated time, injects faults, and checks all invariants.')
     .option('--seed <N>', 'the first seed (1)')
     .option('--runs <N>', 'the number of seeds (100; 1 with --trace)')
-    .option('--ticks <N>', 'how long faults happen, in simulated milliseconds (10000; 30000 with hosts)')
+    .option('--ticks <N>', 'duration of fault injection, in simulated ms (10000; 30000 with hosts)')
     .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
     .addOption(new Option('--tables', 'run hosts with many groups and a table').conflicts(notWithHosts))
     .option('--json', 'print one JSON object instead of text')
-    .option('--shrink', 'make the first failure as small as possible')
+    .option('--shrink', 'shrink the first failing run')
     .option('--trace <file>', 'write a trace of one seed')
     .option('--trace-group <name>', 'with hosts, the group to trace (raftchart/tables, or the first one)')
     .option('--workers <N>', 'the number of processes (one per core)')
     .option('--inject-bug <name>', `run with a known bug: ${bugNames.join(', ')}`)
     .option('--measure-injected-bugs', 'count the seeds that find each of these bugs')
-    .option('--only <N,N>', 'of the scheduled faults only these, by their numbers in the trace')
-    .option('--without <A,B>', `without these classes of faults: ${faultClasses.join(', ')}`)
+    .option('--only <N,N>', 'inject only these scheduled faults, numbered as in the trace')
+    .option('--without <A,B>', `disable these fault classes: ${faultClasses.join(', ')}`)
     .option('--clients <N>', 'at most this many clients')
-    .option('--only-harm', 'let a run break rules of this design, and fail only if it does harm')
-    .option('--servers <N>', 'this many servers, instead of the number that the seed draws')
+    .option('--only-harm', 'check only safety and liveness, not internal invariants')
+    .option('--servers <N>', 'the number of servers (by default derived from the seed)')
     .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp())
     .addOption(new Option('--measure-plants', 'the old name of --measure-injected-bugs').hideHelp())
     .addOption(new Option('--worker').hideHelp());
@@ -59,7 +59,7 @@ export function simulateCommand(): Command {
 type Flags = Readonly<Partial<Record<string, string>>>;
 type Switches = Readonly<Partial<Record<string, boolean>>>;
 
-/** Throws an Error that says which flag is wrong. */
+/** Throws an Error that names the invalid flag. */
 export function readCommandLine(given: readonly string[], command = simulateCommand()): Settings {
   command.parse(given, { from: 'user' });
   const flags = command.opts<Flags>();
@@ -102,7 +102,7 @@ function limitsOf({ only, without, clients, servers }: Flags, switches: Switches
   };
 }
 
-/** The command that repeats one seed. */
+/** The command that replays one seed. */
 export function replayLine(
   seed: number,
   ticks: number,
@@ -126,16 +126,16 @@ const listOf = (text: string) => text.split(',').filter((one) => one !== '');
 function wholeNumber(name: string, text: string): number {
   const number = Number(text);
   if (text !== '' && Number.isSafeInteger(number) && number >= 0) return number;
-  throw new Error(`${name} takes a whole number, and not "${text}".`);
+  throw new Error(`${name} takes a whole number, not "${text}".`);
 }
 
 function serverCount(count: number, least: number): number {
   if (count >= least && count <= 31) return count;
-  throw new Error(`--servers takes a number from ${least} to 31, and not ${count}.`);
+  throw new Error(`--servers takes a number from ${least} to 31, not ${count}.`);
 }
 
 function faultClass(text: string): FaultClass {
   const found = faultClasses.find((name) => name === text);
-  if (found === undefined) throw new Error(`--without has no class of faults "${text}".`);
+  if (found === undefined) throw new Error(`--without has no fault class "${text}".`);
   return found;
 }

@@ -34,18 +34,21 @@ interface Checked {
 export class ConfigurationCheck {
   readonly #passed = new Map<NodeId, Checked>();
 
-  /** Returns what is wrong, or null. `committed` are all committed configurations, in log order. */
-  refute({ id, running, state }: WatchedServer, committed: readonly PlacedConfiguration[]): string | null {
+  /**
+   * Returns a description of the violation, or null. `committed` are all committed configurations, in log
+   * order.
+   */
+  check({ id, running, state }: WatchedServer, committed: readonly PlacedConfiguration[]): string | null {
     if (!running) return null;
     const passed = this.#passed.get(id);
-    if (passed !== undefined && isAsBefore(passed, state, committed.length)) return null;
-    const refutation = refuteConfiguration(state, committed);
-    if (refutation === null) this.#passed.set(id, checkedOf(state, committed.length));
-    return refutation;
+    if (passed !== undefined && isUnchanged(passed, state, committed.length)) return null;
+    const violation = checkConfiguration(state, committed);
+    if (violation === null) this.#passed.set(id, checkedOf(state, committed.length));
+    return violation;
   }
 }
 
-function isAsBefore(passed: Checked, state: Readonly<ServerState>, committedCount: number): boolean {
+function isUnchanged(passed: Checked, state: Readonly<ServerState>, committedCount: number): boolean {
   const { log, configurations } = state;
   return (
     passed.log === log &&
@@ -73,7 +76,7 @@ function checkedOf(state: Readonly<ServerState>, committedCount: number): Checke
   };
 }
 
-function refuteConfiguration(
+function checkConfiguration(
   { log, logStart, configurations, configuration, snapshot }: Readonly<ServerState>,
   committed: readonly PlacedConfiguration[],
 ): string | null {

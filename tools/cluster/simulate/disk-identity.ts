@@ -1,4 +1,4 @@
-/** The identity of a simulated disk, with the disks of other servers that its server remembers. */
+/** The identity of a simulated disk, and what its server has recorded about the disks of its peers. */
 
 import type { DiskDescription } from '../../../generated/disk-vocabulary.ts';
 import { lastLogIndex, type ServerState } from '../../../generated/vocabulary.ts';
@@ -22,7 +22,7 @@ export class DiskIdentity {
     return new DiskIdentity(random, nameFrom(random), [], new DiskMemory({}));
   }
 
-  /** As in a copy of the disk. */
+  /** The identity that a backup of the disk would contain. */
   copy(): DiskIdentity {
     return new DiskIdentity(this.#random, this.#diskId, this.#starts, new DiskMemory(this.memory.content));
   }

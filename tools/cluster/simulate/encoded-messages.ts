@@ -7,7 +7,7 @@ import type { PeerMessage } from '../../../generated/vocabulary.ts';
 import { crc32 } from '../../../runtime/raft/checksum.ts';
 import type { World } from './world.ts';
 
-/** One message in this many is compared with its decoded copy. */
+/** One in this many messages is checked for a lossless round trip. */
 const sampled = 16;
 
 /** A message in transit. */
@@ -82,6 +82,6 @@ function isSame(one: unknown, other: unknown): boolean {
 
 function haveSameItems(one: ArrayLike<unknown>, other: ArrayLike<unknown>): boolean {
   if (one.length !== other.length) return false;
-  for (let place = 0; place < one.length; place += 1) if (!isSame(one[place], other[place])) return false;
+  for (let index = 0; index < one.length; index += 1) if (!isSame(one[index], other[index])) return false;
   return true;
 }

@@ -16,17 +16,17 @@ export class ExactlyOnce {
   /** The sessions that have not expired. The least recently used one is first. */
   #sessions: number[] = [];
   #openedCount = 0;
-  /** The first answer to each call, by session and sequence number. */
-  readonly #answers = new Map<string, Uint8Array>();
-  /** Per session, the sequence number up to which its client has received all answers. */
+  /** The first response to each call, by session and sequence number. */
+  readonly #responses = new Map<string, Uint8Array>();
+  /** Per session, the sequence number up to which its client has acknowledged all responses. */
   readonly #acknowledged = new Map<number, number>();
 
   constructor(maxSessions: number) {
     this.#maxSessions = maxSessions;
   }
 
-  /** Returns what is wrong with the next command in the log, or null. */
-  refute(applied: Applied): string | null {
+  /** Checks the next command in the log. Returns a description of the violation, or null. */
+  check(applied: Applied): string | null {
     const command = decodeCommand(applied.command);
     const answer = decodeAnswer(applied.answer);
     const tookEffect = applied.effect !== null;
@@ -34,18 +34,18 @@ export class ExactlyOnce {
       case 'plain':
         return tookEffect ? null : 'A command without a session took no effect.';
       case 'open':
-        return this.#refuteOpening(answer);
+        return this.#checkOpen(answer);
       case 'close':
         this.#sessions = this.#sessions.filter((session) => session !== command.session);
         return null;
       case 'call':
-        return this.#refuteCall(command, answer, tookEffect);
+        return this.#checkCall(command, answer, tookEffect);
       default:
         return 'A command has no valid envelope for sessions.';
     }
   }
 
-  #refuteOpening({ payload }: SessionAnswer): string | null {
+  #checkOpen({ payload }: SessionAnswer): string | null {
     this.#openedCount += 1;
     this.#sessions.push(this.#openedCount);
     if (this.#sessions.length > this.#maxSessions) this.#sessions.shift();
@@ -53,25 +53,25 @@ export class ExactlyOnce {
     return given === this.#openedCount ? null : `Session ${this.#openedCount} was given the number ${given}.`;
   }
 
-  #refuteCall(call: Call, answer: SessionAnswer, tookEffect: boolean): string | null {
+  #checkCall(call: Call, answer: SessionAnswer, tookEffect: boolean): string | null {
     const { session, sequence } = call;
     const name = `Call ${sequence} of session ${session}`;
-    const known = this.#answers.get(`${session}/${sequence}`);
+    const known = this.#responses.get(`${session}/${sequence}`);
     if (tookEffect && known !== undefined) return `${name} took effect twice.`;
-    const due = this.#statusOf(call);
-    if (answer.status !== due) return `${name} was answered as ${answer.status} instead of ${due}.`;
-    if (due !== 'done') return tookEffect ? `${name} took effect, although it is ${due}.` : null;
+    const expected = this.#statusOf(call);
+    if (answer.status !== expected) return `${name} was answered as ${answer.status} instead of ${expected}.`;
+    if (expected !== 'done') return tookEffect ? `${name} took effect, although it is ${expected}.` : null;
     if (known === undefined && !tookEffect) return `${name} was answered, but never took effect.`;
-    this.#answers.set(`${session}/${sequence}`, known ?? answer.payload.slice());
+    this.#responses.set(`${session}/${sequence}`, known ?? answer.payload.slice());
     if (known === undefined || Buffer.compare(known, answer.payload) === 0) return null;
     return `${name} got another answer than the first time.`;
   }
 
-  /** The status that the answer must have, according to the log. */
+  /** The status that the response must have, according to the log. */
   #statusOf({ session, sequence, acknowledged }: Call): SessionAnswer['status'] {
-    const place = this.#sessions.indexOf(session);
-    if (place < 0) return 'expired';
-    this.#sessions.push(...this.#sessions.splice(place, 1));
+    const index = this.#sessions.indexOf(session);
+    if (index < 0) return 'expired';
+    this.#sessions.push(...this.#sessions.splice(index, 1));
     const before = this.#acknowledged.get(session) ?? 0;
     this.#acknowledged.set(session, Math.max(before, acknowledged));
     return sequence <= before ? 'stale' : 'done';

@@ -1,8 +1,6 @@
 /** The faults of the simulator. */
 
-/**
- * Each class is switched off in some seeds, because many bugs appear only if another fault does not happen.
- */
+/** Each class is disabled in some seeds, because one fault often masks a bug that another would expose. */
 export const faultClasses = [
   'drop',
   'duplicate',
@@ -38,7 +36,8 @@ export const faultClasses = [
 export type FaultClass = (typeof faultClasses)[number];
 
 /**
- * Faults that happen at a certain tick. The other classes are random events of each packet, write and timer.
+ * Faults that are injected at a scheduled tick. The other classes apply at random to each packet, write or
+ * timer.
  */
 export const scheduledFaults = [
   'crash',
@@ -65,16 +64,15 @@ export type PartitionShape = (typeof partitionShapes)[number];
 
 /** One scheduled fault. Each kind uses only some of the fields. */
 export interface Fault {
-  /** The position in the schedule as it was drawn. A shrunk run names its faults by these numbers. */
+  /** The position in the original schedule. It identifies the fault in a shrunk run. */
   readonly number: number;
   readonly atTick: number;
   readonly kind: (typeof scheduledFaults)[number] | 'otherEvent' | 'lostDisk';
   /** The number of the affected server, from 0. */
   readonly server: number;
   /**
-   * `server` affects the server above. The others affect the present leader; the next server that wins an
-   * election, at that moment (Figure 8); the next server that begins to write a snapshot; or the next leader
-   * that begins a membership change.
+   * The target: the server above; the current leader; the next election winner, at the moment it wins (Figure
+   * 8); the next server to start writing a snapshot; or the next leader to start a membership change.
    */
   readonly aim: 'server' | 'leader' | 'winner' | 'saver' | 'changer';
   /** The number of a second server, for faults of a link. */

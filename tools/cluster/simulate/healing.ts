@@ -14,7 +14,7 @@ import type { World } from './world.ts';
 export const leaderWithin = 40;
 export const convergedWithin = 80;
 
-/** A phase without faults that ends when a condition holds. */
+/** A fault-free phase that ends when a condition holds. */
 export interface FaultFreePhase {
   /** True if the condition holds. Fails the simulation if the deadline has passed. */
   isOver(): boolean;
@@ -32,7 +32,7 @@ export class Healing implements FaultFreePhase {
   readonly #dependencies: HealingDependencies;
   readonly #beganTick: number;
   readonly #callsBefore: number;
-  /** Additional time for lagging followers: each batch or piece of a snapshot takes a round trip. */
+  /** Additional time for lagging followers: each batch or snapshot chunk takes a round trip. */
   readonly #catchUpTicks: number;
   #leaderTick: number | null = null;
 
@@ -43,9 +43,9 @@ export class Healing implements FaultFreePhase {
     this.#beganTick = timeline.tick;
     this.#callsBefore = dependencies.clients.history.operations.length;
     const batches = Math.max(...servers.map(({ disk }) => disk.log.length)) / plan.maxBatchEntries;
-    const pieces =
+    const chunks =
       Math.max(...servers.map(({ disk }) => disk.snapshot?.bytes ?? 0)) / plan.compactionLimits.pieceBytes;
-    this.#catchUpTicks = Math.ceil(batches + 2 * pieces) * 4 + plan.requestTimeoutMs * 1.5;
+    this.#catchUpTicks = Math.ceil(batches + 2 * chunks) * 4 + plan.requestTimeoutMs * 1.5;
   }
 
   /** True if the cluster has recovered. Fails the simulation if a deadline has passed. */
@@ -57,21 +57,21 @@ export class Healing implements FaultFreePhase {
       this.#leaderTick = timeline.tick;
     if (this.#leaderTick === null && timeouts > leaderWithin)
       this.#world.fail('L1', null, `No leader ${leaderWithin} election timeouts after the faults ended.`);
-    if (this.#isLed(reached) && this.#hasProgress()) this.#dependencies.clients.stop();
+    if (this.#hasCurrentLeader(reached) && this.#hasProgress()) this.#dependencies.clients.stop();
     if (this.#hasConverged(reached)) {
       for (const { machine } of reached) machine?.recordNow();
       return true;
     }
     const late = timeline.tick - this.#catchUpTicks - this.#beganTick;
-    if (late > convergedWithin * plan.electionTimeoutMs) this.#failLate(reached);
+    if (late > convergedWithin * plan.electionTimeoutMs) this.#failDeadline(reached);
     return this.#world.failure !== null;
   }
 
   /**
-   * True if no reached server has a newer term than the leader. Until then, clients must continue, because
-   * only their requests show that a broken leader cannot commit.
+   * True if no reachable server has a newer term than the leader. Until then clients must keep running,
+   * because only their requests reveal a leader that cannot commit.
    */
-  #isLed(reached: readonly SimulatedServer[]): boolean {
+  #hasCurrentLeader(reached: readonly SimulatedServer[]): boolean {
     const term = this.#dependencies.membership.leaderOf(reached)?.state.currentTerm;
     return term !== undefined && reached.every(({ state }) => state.currentTerm <= term);
   }
@@ -80,8 +80,8 @@ export class Healing implements FaultFreePhase {
   #hasProgress(): boolean {
     const { operations } = this.#dependencies.clients.history;
     let served = 0;
-    for (let place = this.#callsBefore; place < operations.length; place += 1)
-      if (operations[place]?.outcome === 'ok') served += 1;
+    for (let index = this.#callsBefore; index < operations.length; index += 1)
+      if (operations[index]?.outcome === 'ok') served += 1;
     return served >= 3;
   }
 
@@ -101,14 +101,14 @@ export class Healing implements FaultFreePhase {
     if (!votes(configuration, leader.id)) return `${leader.id} leads without a vote`;
     const other = reached.find(
       (one) =>
-        !isAtRest(one) ||
+        !isIdle(one) ||
         lastIndexOf(one.state) !== lastIndexOf(leader.state) ||
         !sameMembers(latestOf(one).configuration, configuration),
     );
     return other === undefined ? null : `${other.id} has open work, or differs from ${leader.id}`;
   }
 
-  #failLate(reached: readonly SimulatedServer[]): void {
+  #failDeadline(reached: readonly SimulatedServer[]): void {
     const { clients, operator, membership } = this.#dependencies;
     const states = reached.map(
       ({ id, role, state }) =>
@@ -124,16 +124,16 @@ export class Healing implements FaultFreePhase {
     else if (clients.leaseCount > 0) fail('L5', `${clients.leaseCount} leases have not ended`);
     else if (operator.openCount > 0) fail('L4', `${operator.openCount} operators wait`);
     else if (operator.owesVote(reached)) fail('L4', 'A learner was not promoted');
-    else if (reached.some(owes)) fail('I19', 'No client sends requests, but something is pending');
+    else if (reached.some(hasPendingWork)) fail('I19', 'No client sends requests, but something is pending');
     else fail('L2', `No agreement, ${this.#disagreement(reached)}`);
   }
 }
 
 /**
- * True if the server still has work for clients or other servers: open requests, a snapshot, a membership
+ * True if the server still has work for clients or other servers: pending requests, a snapshot, a membership
  * change or a transfer.
  */
-function owes({ node, state, running }: SimulatedServer): boolean {
+function hasPendingWork({ node, state, running }: SimulatedServer): boolean {
   if (!running || node === null) return false;
   const { takingSnapshot, incomingSnapshot, pendingChange, transfer, lastApplied } = state;
   const isReceiving = incomingSnapshot !== null && incomingSnapshot.mark.lastIncludedIndex > lastApplied;
@@ -141,25 +141,25 @@ function owes({ node, state, running }: SimulatedServer): boolean {
   return node.status().openRequests > 0;
 }
 
-function isAtRest(server: SimulatedServer): boolean {
+function isIdle(server: SimulatedServer): boolean {
   const { running, state } = server;
   const last = lastIndexOf(state);
-  return running && state.lastApplied === last && state.durableIndex === last && !owes(server);
+  return running && state.lastApplied === last && state.durableIndex === last && !hasPendingWork(server);
 }
 
 /**
- * The duration of the check in election timeouts. The servers that do not hear the leader start several
+ * The duration of the check in election timeouts. The servers that are cut off from the leader start several
  * elections meanwhile.
  */
 const stableFor = 16;
 
-/** Checks that a leader with a quorum keeps its leadership, although some servers do not hear it. */
+/** Checks that a leader with a quorum keeps its leadership, although some servers are cut off from it. */
 export class StableLeaderCheck implements FaultFreePhase {
   readonly #world: World;
   readonly #untilTick: number;
-  readonly #mostTerms: ReadonlyMap<SimulatedServer, number>;
+  readonly #maxTerms: ReadonlyMap<SimulatedServer, number>;
 
-  /** `served` are the servers that hear the leader. */
+  /** `served` are the servers that stay in contact with the leader. */
   constructor(world: World, servers: readonly SimulatedServer[], served: readonly SimulatedServer[]) {
     this.#world = world;
     this.#untilTick = world.timeline.tick + stableFor * world.plan.electionTimeoutMs;
@@ -167,14 +167,14 @@ export class StableLeaderCheck implements FaultFreePhase {
     // and the rest may adopt its term.
     const latest = Math.max(...servers.map(({ state }) => state.currentTerm));
     const most = latest + servers.length - served.length;
-    this.#mostTerms = new Map(
+    this.#maxTerms = new Map(
       servers.map((one) => [one, served.includes(one) ? one.state.currentTerm : most]),
     );
   }
 
   isOver(): boolean {
     const world = this.#world;
-    for (const [{ id, state }, most] of this.#mostTerms)
+    for (const [{ id, state }, most] of this.#maxTerms)
       if (state.currentTerm > most)
         world.fail(
           'L1',

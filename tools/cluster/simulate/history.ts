@@ -1,4 +1,4 @@
-/** The calls of all clients with their answers and times. */
+/** The history of client operations, with their responses and times. */
 
 import { judge } from '../../judge/judge.ts';
 import type { Model } from '../../judge/model.ts';
@@ -9,7 +9,7 @@ import {
 } from '../../judge/models/key-value-store.ts';
 import { type Operation as Judged, UNKNOWN } from '../../judge/operation.ts';
 
-/** A `refused` call never takes effect, and an `unknown` one may. An `open` call has no answer yet. */
+/** A `refused` call never takes effect, and an `unknown` one may. An `open` call has no response yet. */
 export type Outcome = 'open' | 'ok' | 'refused' | 'unknown';
 
 export interface Operation {
@@ -20,28 +20,28 @@ export interface Operation {
   /** The value that a put writes, or that a get has returned; null if the key did not exist. */
   value: string | null;
   /**
-   * The value that a put or a delete replaced; null if the key did not exist, undefined without an answer.
+   * The value that a put or a delete replaced; null if the key did not exist, undefined without a response.
    */
   previous: string | null | undefined;
   readonly invokedTick: number;
-  /** The position among all calls and answers. An answer before a call has a smaller number. */
+  /** A logical timestamp that orders all invocations and responses. */
   readonly invoked: number;
   answeredTick: number | null;
   answered: number | null;
   outcome: Outcome;
-  /** The revision of the store in the answer; null if it had none. */
+  /** The revision of the store in the response; null if it had none. */
   revision: number | null;
 }
 
-type Order = Pick<Operation, 'client' | 'server' | 'kind' | 'key' | 'value'>;
+type Invocation = Pick<Operation, 'client' | 'server' | 'kind' | 'key' | 'value'>;
 
 export class History {
   readonly operations: Operation[] = [];
-  #moments = 0;
+  #logicalTime = 0;
 
-  call(order: Order, tick: number): Operation {
-    this.#moments += 1;
-    const { client, server, kind, key, value } = order;
+  call(invocation: Invocation, tick: number): Operation {
+    this.#logicalTime += 1;
+    const { client, server, kind, key, value } = invocation;
     const operation: Operation = {
       client,
       server,
@@ -50,7 +50,7 @@ export class History {
       value,
       previous: undefined,
       invokedTick: tick,
-      invoked: this.#moments,
+      invoked: this.#logicalTime,
       answeredTick: null,
       answered: null,
       outcome: 'open',
@@ -60,12 +60,12 @@ export class History {
     return operation;
   }
 
-  /** Later answers to the same call are ignored. */
+  /** Later responses to the same call are ignored. */
   answer(operation: Operation, outcome: Outcome, tick: number): void {
-    this.#moments += 1;
+    this.#logicalTime += 1;
     operation.outcome = outcome;
     operation.answeredTick = tick;
-    operation.answered = this.#moments;
+    operation.answered = this.#logicalTime;
   }
 }
 
@@ -85,14 +85,14 @@ function judgedOf(operation: Judgeable): JudgedOperation {
   return { client, input, call: invoked, output, return: answered };
 }
 
-/** As `refuteOperations`. If the steps are not enough, the revisions have still been checked. */
-export function refuteHistory(operations: readonly Operation[], steps?: number): string | null {
+/** See `refuteOperations`. If the step budget runs out, the clients' revision checks still apply. */
+export function checkHistory(operations: readonly Operation[], steps?: number): string | null {
   return refuteOperations(operations.filter(isJudged).map(judgedOf), keyValueStore, steps);
 }
 
 /**
- * Returns why the history is not linearizable, or null. It also returns null if `steps` are not enough to
- * decide. A limit in steps, and not in time, gives the same result on every machine.
+ * Returns why the history is not linearizable. Returns null if it is, or if the check exceeds `steps`. A step
+ * budget, unlike a timeout, gives the same result on every machine.
  */
 export function refuteOperations<State, Input, Output>(
   operations: readonly Judged<Input, Output>[],

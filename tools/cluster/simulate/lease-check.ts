@@ -7,7 +7,7 @@ import { leaseCovers } from '../../../spec/rules/leases.ts';
 import { confirmedRound } from '../../../spec/rules/reads.ts';
 import type { ClockFault } from './simulated-clock.ts';
 
-/** The parts of a server that determine its lease. */
+/** The fields of a server that determine its lease. */
 export interface LeasingServer {
   readonly id: NodeId;
   readonly role: string;
@@ -20,21 +20,21 @@ export class LeaseCheck {
   #ledTerm = 0 as Term;
   #leaderId: NodeId | null = null;
 
-  /** Called after every step. Returns what is wrong, or null. */
-  refute(stepped: LeasingServer, servers: Iterable<LeasingServer>, tick: number): string | null {
+  /** Called after every step. Returns a description of the violation, or null. */
+  check(stepped: LeasingServer, servers: Iterable<LeasingServer>, tick: number): string | null {
     if (stepped.state.leaseLimits === null || !stepped.role.startsWith('leader')) return null;
     const { id, state } = stepped;
-    if (state.currentTerm <= this.#ledTerm) return this.#refuteOne(stepped, tick);
+    if (state.currentTerm <= this.#ledTerm) return this.#checkServer(stepped, tick);
     this.#ledTerm = state.currentTerm;
     this.#leaderId = id;
     for (const server of servers) {
-      const complaint = this.#refuteOne(server, tick);
-      if (complaint !== null) return complaint;
+      const violation = this.#checkServer(server, tick);
+      if (violation !== null) return violation;
     }
     return null;
   }
 
-  #refuteOne({ id, role, state, clockFault }: LeasingServer, tick: number): string | null {
+  #checkServer({ id, role, state, clockFault }: LeasingServer, tick: number): string | null {
     if (state.currentTerm >= this.#ledTerm || !role.startsWith('leader')) return null;
     const read = { token: 0, count: 1, readIndex: state.commitIndex, round: 0, atMs: clockFault.nowMs(tick) };
     if (!leaseCovers(state, read, confirmedRound(state))) return null;

@@ -1,9 +1,9 @@
-/** One life of a server, from a start to a crash. After the crash, its effects are ignored. */
+/** One incarnation of a server, from a start to a crash. After the crash, its effects are ignored. */
 
 import type { Task, TaskOwner } from './timeline.ts';
 
 export class Life implements TaskOwner {
-  /** Unique among the lives of a server. Packets to an earlier life can be recognized by it. */
+  /** Unique per server, so that packets addressed to an earlier incarnation can be recognized. */
   readonly number: number;
   isAlive = true;
   /** The number of effects until the planned crash; infinite without one. */

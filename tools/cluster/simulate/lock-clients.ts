@@ -1,4 +1,4 @@
-/** Programs that use `node.locks`, one in the process of each server. All of them want the same lock. */
+/** Applications that compete for one lock of `node.locks`, one in each server process. */
 
 import type { Lock } from '../../../runtime/index.ts';
 import { RaftError } from '../../../runtime/raft/errors.ts';
@@ -9,14 +9,14 @@ import type { Life } from './life.ts';
 import type { SimulatedServer } from './simulated-server.ts';
 import type { World } from './world.ts';
 
-/** The shortest time limit of a lock, in election timeouts, and the longest one here. */
+/** The range of lock TTLs, in election timeouts. The lower bound is the minimum that the library allows. */
 const TTL_RANGE = [3, 8] as const;
 
 /** Some jobs block their process for so long that another one gets the lock. */
 const BLOCK_CHANCE = 0.1;
 
-/** A server between two crashes, with the program in its process. */
-interface Program {
+/** One incarnation of a server, with the application in its process. */
+interface Application {
   readonly server: SimulatedServer;
   readonly node: RaftNode;
   readonly life: Life;
@@ -26,9 +26,9 @@ interface Program {
 export class LockClients {
   readonly #world: World;
   readonly #check: LockCheck;
-  /** The servers whose programs wait for a lock or have it. Called when the process has ended. */
+  /** The servers that wait for the lock or hold it, each with a callback for when its process dies. */
   readonly #open = new Map<SimulatedServer, () => void>();
-  readonly #resting = new Map<SimulatedServer, SeededRandom>();
+  readonly #stopped = new Map<SimulatedServer, SeededRandom>();
   #isStopped = false;
 
   constructor(world: World, servers: readonly SimulatedServer[]) {
@@ -37,20 +37,20 @@ export class LockClients {
     for (const server of servers) void this.#run(server, world.random.fork(`lock/${server.number}`));
   }
 
-  /** The number of these servers whose programs wait for the lock or have it. */
+  /** How many of these servers wait for the lock or hold it. */
   openCount(servers: readonly SimulatedServer[]): number {
     return servers.filter((server) => this.#open.has(server)).length;
   }
 
-  /** Lets jobs end soon. Programs that wait for the lock still get it. */
+  /** Makes running jobs finish soon. Waiters still acquire the lock. */
   stop(): void {
     this.#isStopped = true;
   }
 
   resume(): void {
     this.#isStopped = false;
-    const resting = [...this.#resting];
-    this.#resting.clear();
+    const resting = [...this.#stopped];
+    this.#stopped.clear();
     for (const [server, random] of resting) void this.#run(server, random);
   }
 
@@ -67,12 +67,12 @@ export class LockClients {
       if (!this.#isStopped && node !== null && life !== null && running)
         await this.#useLock({ server, node, life, random });
     }
-    this.#resting.set(server, random);
+    this.#stopped.set(server, random);
   }
 
-  /** Resolves when the request has an answer, or the process has ended. */
-  #useLock(program: Program): Promise<void> {
-    const { server, node, life, random } = program;
+  /** Resolves when the lock request settles or the process dies. */
+  #useLock(application: Application): Promise<void> {
+    const { server, node, life, random } = application;
     const { timeline, plan } = this.#world;
     const ttlMs = plan.electionTimeoutMs * random.between(...TTL_RANGE);
     return new Promise((resolve) => {
@@ -83,13 +83,13 @@ export class LockClients {
       this.#open.set(server, end);
       timeline.after(1, life, () => {
         timeline.settleLonger();
-        const request = node.locks.request('job', { ttlMs }, (lock) => this.#work(program, lock, ttlMs));
-        request.catch((cause: unknown) => this.#refuteError(server, cause)).then(() => life.isAlive && end());
+        const request = node.locks.request('job', { ttlMs }, (lock) => this.#work(application, lock, ttlMs));
+        request.catch((cause: unknown) => this.#checkError(server, cause)).then(() => life.isAlive && end());
       });
     });
   }
 
-  async #work({ server, life, random }: Program, lock: Lock, ttlMs: number): Promise<void> {
+  async #work({ server, life, random }: Application, lock: Lock, ttlMs: number): Promise<void> {
     this.#check.begin(server, lock);
     for (
       let actions = random.below(6);
@@ -103,11 +103,11 @@ export class LockClients {
     this.#check.end(server);
   }
 
-  #refuteError(server: SimulatedServer, cause: unknown): void {
+  #checkError(server: SimulatedServer, cause: unknown): void {
     if (!(cause instanceof RaftError)) this.#world.fail('client error', server.id, String(cause));
   }
 
-  /** A program does not go on while its process is paused. */
+  /** A sleep that does not end while the process is paused. */
   #pause(life: Life | null, ticks: number): Promise<void> {
     return new Promise((resolve) => this.#world.timeline.after(ticks, life, resolve));
   }
@@ -139,10 +139,10 @@ export class LockCheck {
     this.act(server);
   }
 
-  /** Called when a job acts. It asks first whether it has the lock. */
+  /** Called when a job accesses the protected resource, which it does only if `isHeld()` is true. */
   act(server: Holder): void {
-    if (!this.#relies(server)) return;
-    const other = [...this.#locks.keys()].find((one) => one !== server && this.#relies(one));
+    if (!this.#holdsLock(server)) return;
+    const other = [...this.#locks.keys()].find((one) => one !== server && this.#holdsLock(one));
     if (other !== undefined) this.#fail(server, `${server.id} and ${other.id} have the same lock.`);
   }
 
@@ -151,7 +151,7 @@ export class LockCheck {
     this.#locks.delete(server);
   }
 
-  #relies(server: Holder): boolean {
+  #holdsLock(server: Holder): boolean {
     return this.#locks.get(server)?.isHeld() === true;
   }
 

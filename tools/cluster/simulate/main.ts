@@ -1,5 +1,5 @@
 /**
- * `npm run simulate`: runs whole clusters of the shipped code in simulated time, with faults drawn from
+ * `npm run simulate`: runs whole clusters of the production code in simulated time, with faults derived from
  * seeds.
  */
 

@@ -69,24 +69,24 @@ export class Membership {
     return isOpen ? null : configuration;
   }
 
-  /** True if the undamaged servers, without the given ones, have a majority. */
+  /** True if the servers with intact disks, excluding `without`, form a quorum. */
   canDecide(configuration: Configuration, without: readonly SimulatedServer[] = []): boolean {
     const whole = this.#servers.filter((server) => !without.includes(server) && server.disk.isWhole);
     return isMajority(configuration, new Set(whole.map(({ id }) => id)));
   }
 
-  /** True if the server is no member, so no majority needs its disk. */
+  /** True if the server is not a member, so no majority needs its disk. */
   mayBeReplaced(server: SimulatedServer): boolean {
     const settled = this.settled();
     return settled !== null && !membersOf(settled).includes(server.id);
   }
 
   /**
-   * A server with an empty disk and its old id has forgotten its votes, which no protocol can repair. It is
-   * safe only if no majority consists of this server and of servers that lack a committed entry. That must
-   * hold for the configurations of all servers, including old ones that a lagging server still uses.
+   * A server that rejoins under its old id with an empty disk has forgotten its votes, which no protocol can
+   * repair. That is safe only if it cannot form a majority with servers that lack a committed entry. This
+   * must hold in every server's configurations, including old ones that a lagging server still uses.
    */
-  mayKeepItsName(server: SimulatedServer): boolean {
+  mayReuseId(server: SimulatedServer): boolean {
     const { lastCommitted } = this.#watch;
     const lacking = this.#servers.filter(
       (one) => one === server || lastCommitted === undefined || !holds(one.state, lastCommitted),

@@ -1,4 +1,4 @@
-/** Carries out the scheduled faults, and ends all faults for a while so that the cluster can recover. */
+/** Injects the scheduled faults, and suspends them periodically so that the cluster can recover. */
 
 import { lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
 import { otherLocalEvents } from '../../chart/sample-events.ts';
@@ -11,7 +11,7 @@ import type { SimulatedNetwork } from './simulated-network.ts';
 import type { SimulatedServer } from './simulated-server.ts';
 import type { World } from './world.ts';
 
-/** The parts of the simulation that faults change. */
+/** The components into which faults are injected. */
 interface NemesisDependencies {
   readonly world: World;
   readonly servers: readonly SimulatedServer[];
@@ -30,7 +30,7 @@ export class Nemesis {
   readonly #membership: Membership;
   readonly #operator: Operator;
   /** Number of ticks until a server that stopped by itself is started again. */
-  #awayTicks = 1;
+  #downtimeTicks = 1;
   /** Faults that wait for the next election, snapshot or membership change. */
   readonly #pendingFaults = { winner: [] as Fault[], saver: [] as Fault[], changer: [] as Fault[] };
   /** Servers that stay broken after the other faults have ended. */
@@ -52,7 +52,7 @@ export class Nemesis {
       world.timeline.at(fault.atTick, null, () => {
         const { aim } = fault;
         if (world.healed) return;
-        if (aim === 'server' || aim === 'leader') this.#strike(fault, this.#targetOf(fault));
+        if (aim === 'server' || aim === 'leader') this.#inject(fault, this.#targetOf(fault));
         else this.#pendingFaults[aim].push(fault);
       });
     }
@@ -62,16 +62,19 @@ export class Nemesis {
   onDeath(server: SimulatedServer): void {
     const { healed, timeline } = this.#world;
     if (!this.#isGone(server))
-      timeline.after(healed ? 1 : this.#awayTicks, null, () => this.#restart(server));
+      timeline.after(healed ? 1 : this.#downtimeTicks, null, () => this.#restart(server));
   }
 
-  /** Called within the step that causes the occasion, before the server has sent anything. */
+  /** Called in the step in which the awaited event occurs, before the server has sent anything. */
   onOccasion(occasion: Occasion, server: SimulatedServer): void {
     const fault = this.#pendingFaults[occasion].shift();
-    if (fault !== undefined) this.#strike(fault, server);
+    if (fault !== undefined) this.#inject(fault, server);
   }
 
-  /** The members that work after the faults have ended. A removed server may lag behind. */
+  /**
+   * The members that are reachable and healthy once the faults have ended. Removed servers are excluded,
+   * because they may lag.
+   */
   get reached(): readonly SimulatedServer[] {
     const kept = this.#servers.filter((server) => server.disk.isWhole && !this.#isGone(server));
     return this.#membership.membersAmong(kept);
@@ -116,7 +119,7 @@ export class Nemesis {
   }
 
   /**
-   * The second part of a phase without faults: isolated servers return, or some servers are cut off from the
+   * The second stage of a fault-free phase: isolated servers return, or some servers are cut off from the
    * leader. Null if there is none.
    */
   get secondPart(): 'returning' | 'cutOff' | null {
@@ -125,12 +128,12 @@ export class Nemesis {
     const cutOffCount = this.#cutOffCount;
     const world = this.#world;
     if (failureMode === 'returning' && broken.size > 0) return failureMode;
-    // Requested elections and transfers, and priorities, may replace the leader at any time. An event without
-    // a rule may request them.
+    // Forced elections, transfers and priorities may replace the leader at any time, and so may an event type
+    // that the simulator does not know.
     const { schedule, priorities } = world.plan;
     const requests: readonly Fault['kind'][] = ['trigger', 'transfer', 'otherEvent'];
-    const isAsked = schedule.some(({ kind }) => requests.includes(kind));
-    const mayBeDisturbed = isAsked || priorities.length > 0;
+    const isRequested = schedule.some(({ kind }) => requests.includes(kind));
+    const mayBeDisturbed = isRequested || priorities.length > 0;
     return cutOffCount > 0 && !mayBeDisturbed ? 'cutOff' : null;
   }
 
@@ -168,7 +171,7 @@ export class Nemesis {
     return reached.filter((server) => !cutOff.includes(server));
   }
 
-  /** Ends the phase without faults: broken servers are repaired, and the schedule continues. */
+  /** Ends the fault-free phase: broken servers are repaired, and the schedule continues. */
   resumeFaults(): void {
     this.#world.healed = false;
     this.#world.note('unleash', {}, 'the schedule of faults goes on');
@@ -184,8 +187,8 @@ export class Nemesis {
   }
 
   /**
-   * Chooses a minority of the voters. Servers with damaged disks belong to it, because they cannot return. No
-   * server is chosen while a membership change is open, because any vote may be needed then.
+   * Chooses a minority of the voters. Servers with corrupted disks belong to it, because they cannot return.
+   * No server is chosen while a membership change is in progress, because any vote may be needed then.
    */
   #chosen({ count, first, withLeader, leavesNoBestLog }: BrokenMinority): readonly SimulatedServer[] {
     const configuration = this.#membership.settled();
@@ -194,14 +197,14 @@ export class Nemesis {
     const whole = voters.filter(({ disk }) => disk.isWhole);
     const leader = withLeader ? this.#membership.leaderOf(this.#servers) : undefined;
     const start = Math.max(0, voters.indexOf(leader ?? (voters[first % voters.length] as SimulatedServer)));
-    const from = (place: number) =>
+    const from = (index: number) =>
       voters
-        .map((_, offset) => voters[(place + offset) % voters.length] as SimulatedServer)
+        .map((_, offset) => voters[(index + offset) % voters.length] as SimulatedServer)
         .filter((server) => whole.includes(server))
         .slice(0, count)
         .filter((_, before, gone) => this.#membership.canDecide(configuration, gone.slice(0, before + 1)));
     if (!leavesNoBestLog) return from(start);
-    const choices = voters.map((_, place) => from(place));
+    const choices = voters.map((_, index) => from(index));
     return choices.find((gone) => noneHasBestLog(whole.filter((one) => !gone.includes(one)))) ?? from(start);
   }
 
@@ -216,9 +219,9 @@ export class Nemesis {
   }
 
   /**
-   * Lets a server come back with an empty disk, or with a copy that was made when this fault struck it
-   * before. Every other server must know that the disk is not the latest one: against others, no protocol can
-   * help.
+   * Restarts a server with an empty disk, or with the backup taken the last time this fault hit it. The fault
+   * is skipped unless every peer can detect that the disk is stale, because no protocol survives an
+   * undetected loss.
    */
   #loseDisk(server: SimulatedServer, choice: number): void {
     const before = this.#copies.get(server);
@@ -232,7 +235,7 @@ export class Nemesis {
       server.loseDisk(copy);
   }
 
-  /** True if the others have a majority, also after a promotion that may happen at any time. */
+  /** True if the others have a majority, even after a promotion that may happen at any time. */
   #canLose(server: SimulatedServer): boolean {
     const configuration = this.#membership.settled();
     if (configuration === null || this.#operator.openCount > 0) return false;
@@ -249,11 +252,11 @@ export class Nemesis {
     if (effects !== undefined && !healed) server.crashAfter(effects);
   }
 
-  #strike(fault: Fault, server: SimulatedServer): void {
+  #inject(fault: Fault, server: SimulatedServer): void {
     const { timeline } = this.#world;
     this.#world.note('fault', { ...fault, target: server.id }, faultText(fault, server.id));
     const until = timeline.tick + fault.ticks;
-    this.#awayTicks = fault.ticks;
+    this.#downtimeTicks = fault.ticks;
     switch (fault.kind) {
       case 'crash':
         return server.crashAfter(fault.effects);
@@ -300,7 +303,7 @@ export class Nemesis {
     }
   }
 
-  /** An event for which the simulator has no rule. The node gives it to its core, as any other. */
+  /** Injects a local event that the simulator has no specific support for. The node passes it to its core. */
   #triggerOther(server: SimulatedServer, choice: number): void {
     const events = otherLocalEvents({ state: server.state, servers: this.#servers.map(({ id }) => id) });
     const event = events[choice % events.length];
@@ -311,8 +314,8 @@ export class Nemesis {
 
   /** Requests that only a leader can carry out go to the leader, and sometimes to another server. */
   #targetOf({ aim, kind, server, effects }: Fault): SimulatedServer {
-    const isAsked = (kind === 'reconfigure' || kind === 'transfer') && effects > 0;
-    const leader = aim === 'leader' || isAsked ? this.#membership.leaderOf(this.#servers) : undefined;
+    const isRequested = (kind === 'reconfigure' || kind === 'transfer') && effects > 0;
+    const leader = aim === 'leader' || isRequested ? this.#membership.leaderOf(this.#servers) : undefined;
     return leader ?? (this.#servers[server] as SimulatedServer);
   }
 
@@ -321,6 +324,8 @@ export class Nemesis {
     this.#network.cuts.change(fault, 1);
     this.#network.refresh();
     this.#world.timeline.after(fault.ticks, null, () => {
+      //  A fault-free phase has restored all links in the meantime. Undoing the cut again would make their
+      // counts negative, which would cut them.
       if (this.#phases !== phases) return;
       this.#network.cuts.change(fault, -1);
       this.#network.refresh();
@@ -341,7 +346,7 @@ function healText(broken: readonly string[], mode: FailureMode): string {
 
 /**
  * True if no server has both the longest log and the latest last term. A wrong comparison of logs may then
- * refuse every candidate.
+ * reject every candidate.
  */
 function noneHasBestLog(servers: readonly SimulatedServer[]): boolean {
   const logs = servers.map(({ disk }) => ({

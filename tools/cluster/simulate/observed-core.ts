@@ -11,7 +11,7 @@ import type {
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { numberInAll } from '../all-branches.ts';
 
-/** Is told about every step. It must not change anything. */
+/** Notified of every step. It must not modify anything. */
 export interface CoreObserver {
   /** False after a crash. The node's calls still run, but have no effect. */
   isAlive(): boolean;
@@ -26,7 +26,7 @@ export interface CoreObserver {
   onBranch(branch: number): void;
 }
 
-type TimerOrder = [timer: TimerName] | [timer: FollowerTimer, follower: NodeId];
+type TimerArguments = [timer: TimerName] | [timer: FollowerTimer, follower: NodeId];
 type BranchTaken = [branch: number] | [part: 'follower', id: NodeId, branch: number];
 
 export function observedCore(observer: CoreObserver, core: ServerCore): ServerCore {
@@ -74,11 +74,11 @@ function observedEffects(effects: StepEffects, observer: CoreObserver): StepEffe
       observer.onConfiguration(configuration);
       effects.useConfiguration(configuration);
     },
-    startTimer(...given: TimerOrder) {
+    startTimer(...given: TimerArguments) {
       observer.onTimer();
       effects.startTimer(...(given as [timer: TimerName]));
     },
-    cancelTimer(...given: TimerOrder) {
+    cancelTimer(...given: TimerArguments) {
       observer.onTimer();
       effects.cancelTimer(...(given as [timer: TimerName]));
     },

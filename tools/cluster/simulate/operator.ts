@@ -35,18 +35,15 @@ export class Operator {
     this.#servers = servers;
     this.#membership = membership;
     this.#random = world.random.fork('operator');
-    if (world.plan.schedule.some(({ kind }) => kind === 'reconfigure')) this.#tendLater();
+    if (world.plan.schedule.some(({ kind }) => kind === 'reconfigure')) this.#advanceLater();
   }
 
-  /** The number of requests without an answer. */
+  /** The number of requests without a response. */
   get openCount(): number {
     return this.#open.size;
   }
 
-  /**
-   * True if one of these members is a learner that was promised a vote, by this operator or by the
-   * configuration.
-   */
+  /** True if one of these members is a learner that the operator or the configuration is due to promote. */
   owesVote(members: readonly SimulatedServer[]): boolean {
     const { learners = [], futureVoters = [] } =
       this.#membership.leaderOf(members)?.state.configuration ?? {};
@@ -54,7 +51,7 @@ export class Operator {
     return members.some(({ id }) => owed.includes(id));
   }
 
-  /** Called when the process that would answer has ended. */
+  /** Called when the server's process dies. Its pending requests will never complete. */
   lose(server: SimulatedServer): void {
     for (const request of this.#open) if (request.server === server) this.#open.delete(request);
   }
@@ -82,9 +79,9 @@ export class Operator {
     const whole = this.#servers.filter(({ disk }) => disk.isWhole).map(({ id }) => id);
     return drawChanges(random, configuration, whole).map((change) => {
       if (change.kind !== 'addLearner') return change;
-      const wish = random.fraction();
-      if (wish < 0.4) return { ...change, kind: 'addFutureVoter' };
-      if (wish < 0.85) this.#promised.add(change.id);
+      const choice = random.fraction();
+      if (choice < 0.4) return { ...change, kind: 'addFutureVoter' };
+      if (choice < 0.85) this.#promised.add(change.id);
       return change;
     });
   }
@@ -102,7 +99,7 @@ export class Operator {
     const next = changedConfiguration(server.state.configuration, changes);
     if (changes.length === 0 || (next !== null && !this.#membership.canDecide(next))) return;
     const { index } = this.#membership.committed;
-    this.#ask({ server, what: 'reconfigure' }, changes, () => {
+    this.#submit({ server, what: 'reconfigure' }, changes, () => {
       const later = this.#membership.configurationsAfter(index);
       if (!later.some((configuration) => isCarriedOut(changes, configuration)))
         this.#world.fail(
@@ -114,42 +111,44 @@ export class Operator {
   }
 
   #transfer(server: SimulatedServer, target: NodeId | null): void {
-    this.#ask({ server, what: 'transfer' }, target, () => undefined);
+    this.#submit({ server, what: 'transfer' }, target, () => undefined);
   }
 
-  #ask(request: Request, wish: readonly MemberChange[] | NodeId | null, onDone: () => void): void {
+  #submit(request: Request, argument: readonly MemberChange[] | NodeId | null, onDone: () => void): void {
     const { server } = request;
     const { node } = server;
     if (node === null || !server.running || server.isPaused) return;
     this.#open.add(request);
-    const answer =
-      wish === null || typeof wish === 'string' ? node.transferLeadership(wish) : node.reconfigure(wish);
-    answer
+    const response =
+      argument === null || typeof argument === 'string'
+        ? node.transferLeadership(argument)
+        : node.reconfigure(argument);
+    response
       .then(
-        () => this.#conclude(request, onDone),
-        (cause: unknown) => this.#conclude(request, () => this.#look(request, cause)),
+        () => this.#complete(request, onDone),
+        (cause: unknown) => this.#complete(request, () => this.#checkRejection(request, cause)),
       )
       .catch((cause: unknown) => this.#world.fail('exception', server.id, String(cause)));
   }
 
-  #conclude(request: Request, look: () => void): void {
-    if (this.#open.delete(request)) look();
+  #complete(request: Request, check: () => void): void {
+    if (this.#open.delete(request)) check();
   }
 
-  #look({ server, what }: Request, cause: unknown): void {
+  #checkRejection({ server, what }: Request, cause: unknown): void {
     if (!(cause instanceof RaftError)) this.#world.fail('client error', server.id, String(cause));
     this.#world.note('refusal', { server: server.id, what, cause: String(cause) });
   }
 
-  #tendLater(): void {
+  #advanceLater(): void {
     this.#world.timeline.after(3 * this.#world.plan.heartbeatIntervalMs, null, () => {
-      this.#tend();
-      this.#tendLater();
+      this.#advance();
+      this.#advanceLater();
     });
   }
 
-  /** Continues the changes that need several requests. */
-  #tend(): void {
+  /** Advances the operations that take several requests: promotions and replacements. */
+  #advance(): void {
     const leader = this.#membership.leaderOf(this.#servers);
     if (leader === undefined || this.#open.size > 0) return;
     const { configuration } = leader.state;
@@ -162,12 +161,12 @@ export class Operator {
     for (const id of this.#leaving) this.#replace(id);
     for (const id of this.#returning) {
       if (membersOf(configuration).includes(id)) this.#returning.delete(id);
-      else return this.#takeBack(leader, id);
+      else return this.#addBack(leader, id);
     }
   }
 
   /** Adds a former member again, as a voter or as a learner that is promoted later. */
-  #takeBack(leader: SimulatedServer, id: NodeId): void {
+  #addBack(leader: SimulatedServer, id: NodeId): void {
     const kind = this.#random.chance(0.5) ? 'addVoter' : 'addLearner';
     if (kind === 'addLearner') this.#promised.add(id);
     this.#reconfigure(leader, [{ kind, id, address: '' }]);
@@ -180,7 +179,7 @@ export class Operator {
       return;
     }
     if (!this.#membership.mayBeReplaced(server)) return;
-    const keepsName = this.#random.chance(0.5) && this.#membership.mayKeepItsName(server);
+    const keepsName = this.#random.chance(0.5) && this.#membership.mayReuseId(server);
     const name = keepsName ? id : server.newName;
     // Servers forget the disk of a removed one, but some may not know of the removal yet.
     for (const { disk } of this.#servers) disk.identity.memory.forget(id);
@@ -218,7 +217,7 @@ const recipes = [
   'any',
 ] as const;
 
-/** Most of the changes are possible. The list is empty if no server fits the drawn kind of change. */
+/** Most generated changes are valid. The list is empty if no server suits the chosen kind of change. */
 function drawChanges(
   random: SeededRandom,
   configuration: Configuration,

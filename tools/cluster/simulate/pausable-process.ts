@@ -1,4 +1,4 @@
-/** A process that can be paused. Its tasks wait, and run in their order when it goes on. */
+/** A process that can be paused. Its tasks are queued, and run in order when it resumes. */
 
 import type { Task, TaskOwner, Timeline } from './timeline.ts';
 

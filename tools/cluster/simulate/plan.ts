@@ -1,6 +1,6 @@
 /**
- * Draws the plan of a run from its seed: the cluster, its load, the rates of random faults, and the schedule
- * of the others.
+ * Derives the plan of a run from its seed: the cluster, the workload, the rates of random faults, and the
+ * fault schedule.
  */
 
 import type { CompactionLimits, FlowLimits } from '../../../generated/vocabulary.ts';
@@ -45,7 +45,9 @@ export interface FaultRates {
   readonly mostDrift: number;
 }
 
-/** Clients with sessions. Their calls take effect once, however often they are repeated. @thesis §6.3 */
+/**
+ * Clients with sessions. Their calls are applied exactly once, however often they are retried. @thesis §6.3
+ */
 export interface SessionPlan {
   /** Maximum open sessions. It is small, so that sessions expire often. */
   readonly maxSessions: number;
@@ -53,7 +55,7 @@ export interface SessionPlan {
   readonly share: number;
 }
 
-/** Small limits in bytes. Clients put values of all sizes up to and just past them. */
+/** Low byte limits. Value sizes range up to and just past them. */
 export interface SizePlan {
   readonly maxBatchBytes: number;
   readonly requestLimits: { readonly maxRequestBytes: number; readonly maxOpenBytes: number };
@@ -63,9 +65,9 @@ export interface SizePlan {
 
 export interface Plan {
   readonly seed: number;
-  /** True if only harm fails the run, and not a broken rule of this design. */
+  /** True if internal invariants are not checked, but only safety and liveness. */
   readonly onlyHarm: boolean;
-  /** The length of the run. The last phase without faults comes after it. */
+  /** The length of the run. The last fault-free phase comes after it. */
   readonly ticks: number;
   /** The number of servers in the first configuration. */
   readonly servers: number;
@@ -88,21 +90,21 @@ export interface Plan {
    * disagree. Empty without priorities.
    */
   readonly priorities: readonly Priorities[];
-  /**
-   * Null if every read needs an answer of a majority. Otherwise the clocks keep within the drift that is
-   * given here, and never jump.
-   */
+  /** Null if every read uses ReadIndex. Otherwise clocks stay within the given drift and never jump. */
   readonly leaseReads: LeaseReads | null;
-  /** The probability that a call compacts the store. Otherwise snapshots would grow without end. */
+  /** The probability that a call compacts the store. Otherwise snapshots would grow without bound. */
   readonly compactionChance: number;
   /** Absent in most seeds: then no client has a session. */
   readonly sessions?: SessionPlan;
   /**
-   * Absent in most seeds: then no client holds leases of the store. Otherwise the clocks keep within the
-   * drift that these leases allow, and never jump.
+   * Absent in most seeds: then no client holds store leases. Otherwise the clocks stay within the drift that
+   * these leases allow, and never jump.
    */
   readonly storeLeases?: StoreLeasePlan;
-  /** Present in few seeds: programs in the processes of the servers use locks. The clocks are as above. */
+  /**
+   * Set in a few seeds, in which applications in the server processes use locks. Clocks behave as for
+   * `storeLeases`.
+   */
   readonly usesLocks?: true;
   /**
    * The state machine needs 1 to `mostTicks` ticks for some commands, and blocks its server. Absent in most
@@ -113,13 +115,13 @@ export interface Plan {
   readonly sizes?: SizePlan;
   /** True if all messages pass through the codec, which takes twice as long. */
   readonly encoded: boolean;
-  /** True if a server ends its turn after every event, and not once per tick. */
+  /** True if a server runs its deferred work after every event instead of once per tick. */
   readonly eagerTurns: boolean;
   readonly faultRates: FaultRates;
   readonly schedule: readonly Fault[];
-  /** Ticks between two phases without faults. Each phase lasts until the cluster has recovered. */
+  /** Ticks between two fault-free phases. Each phase lasts until the cluster has recovered. */
   readonly faultFreeEveryTicks: number;
-  /** The servers that stay broken in each phase without faults, in turn. */
+  /** The servers that stay broken in each fault-free phase, in turn. */
   readonly brokenMinorities: readonly BrokenMinority[];
 }
 
@@ -138,7 +140,7 @@ export interface BrokenMinority {
   readonly count: number;
   /** The number of the first server; the others follow it. */
   readonly first: number;
-  /** True if the present leader is the first one. */
+  /** True if the current leader is the first one. */
   readonly withLeader: boolean;
   /** True if the remaining servers should include none with both the longest log and the latest term. */
   readonly leavesNoBestLog: boolean;
@@ -162,7 +164,7 @@ export interface PlanLimits {
   readonly hosts?: 'groups' | 'tables';
 }
 
-/** These are drawn separately, so the seeds did not change when they were added. */
+/** These classes have their own random streams, so they do not affect the rest of a seed's plan. */
 const lateClasses: readonly FaultClass[] = ['slowMachine', 'otherEvent', 'lostDisk'];
 
 /** The maximum number of servers in total, with the spares. */
@@ -172,7 +174,7 @@ export function drawPlan(seed: number, ticks: number, limits: PlanLimits = {}): 
   const random = new SeededRandom(seed, 'plan');
   const losesDisks = limits.without?.includes('lostDisk') !== true && random.fork('lost').chance(0.125);
   if (!losesDisks) return drawUsualPlan(random, ticks, limits);
-  // A server that has lost its disk breaks the properties of single servers, but must do no harm.
+  // A lost disk violates the invariants of a single server, but the cluster must stay safe.
   const plan = drawUsualPlan(random, ticks, { ...limits, onlyHarm: true });
   const options = { ...plan, servers: plan.servers + plan.spares };
   const lost = drawLostDisks(random.fork('lost disks'), options, firstLostDisk);
@@ -311,11 +313,11 @@ function drawSlowMachine(random: SeededRandom, heartbeatIntervalMs: number): Pic
 function drawPriorities(random: SeededRandom, servers: number): readonly Priorities[] {
   const isPreferring = random.chance(0.25);
   const isDisputed = random.chance(0.3);
-  const opinion = () =>
-    Object.fromEntries(Array.from({ length: servers }, (_, place) => [`n${place + 1}`, random.below(3)]));
-  const shared = opinion();
+  const drawView = () =>
+    Object.fromEntries(Array.from({ length: servers }, (_, index) => [`n${index + 1}`, random.below(3)]));
+  const shared = drawView();
   if (!isPreferring) return [];
-  return Array.from({ length: servers }, () => (isDisputed ? opinion() : shared));
+  return Array.from({ length: servers }, () => (isDisputed ? drawView() : shared));
 }
 
 /** Lease reads are used in one of four seeds. */
@@ -336,13 +338,13 @@ function drawLeases(random: SeededRandom, options: ScheduleOptions): Leases | nu
   };
 }
 
-/** The numbers of other faults are lower. */
+/** Each group of faults has its own number range, above those of the ordinary schedule. */
 const firstLeaseFault = 1_000_000;
 const firstOtherEvent = 2_000_000;
 const firstLeaderPause = 3_000_000;
 const firstLostDisk = 4_000_000;
 
-/** Small rates matter as much as large ones, so the exponent is drawn. */
+/** Low rates matter as much as high ones, so the distribution is log-uniform. */
 function rate(random: SeededRandom, most: number): number {
   return most / 2 ** random.below(7);
 }
@@ -381,10 +383,13 @@ function drawFlow(random: SeededRandom): FlowLimits {
 
 const never = Number.MAX_SAFE_INTEGER;
 
-/** The store for locks keeps many versions. In smaller pieces, its snapshots would be outdated on arrival. */
+/**
+ * With locks, the store keeps many versions. With smaller chunks, a snapshot would be outdated before its
+ * transfer ends.
+ */
 const LEAST_PIECE_WITH_LOCKS = 2048;
 
-/** Most limits are small, so snapshots are frequent and have many pieces. */
+/** Most limits are small, so snapshots are frequent and have many chunks. */
 function drawCompaction(
   random: SeededRandom,
   isOff: boolean,
@@ -407,7 +412,7 @@ interface Breakable {
   readonly off: boolean;
 }
 
-/** The list is used from the beginning again after the last one. */
+/** The fault-free phases cycle through this many minorities. */
 const brokenMinorityCount = 8;
 
 /** If leaders fail in turn, the remaining servers may all need each other's votes. */

@@ -21,11 +21,11 @@ export interface Report {
   readonly operations: number;
   readonly seconds: number;
   readonly coreStepsPerSecond: number;
-  /** Per second of processor time, which does not depend on other programs. */
+  /** Per CPU second, so that other load on the machine does not affect it. */
   readonly coreStepsPerProcessorSecond: number;
   /** The combined digest of all seeds. It is equal on every machine. */
   readonly digest: number;
-  /** The numbers of the branches that no seed took. */
+  /** The numbers of the transitions that no seed took. */
   readonly untakenBranches: readonly number[];
   readonly failures: readonly ReportedFailure[];
   readonly shrunk: (SmallRun & { readonly replay: string }) | null;
@@ -71,16 +71,16 @@ export function textOfReport(report: Report): string {
   const { seeds, firstSeed, ticks, coreSteps, commands, operations, seconds } = report;
   const lines = [
     `${number.format(seeds)} seeds from ${firstSeed}: ${number.format(ticks)} ticks, ` +
-      `${number.format(coreSteps)} core steps, ${number.format(operations)} calls of clients, ` +
+      `${number.format(coreSteps)} core steps, ${number.format(operations)} client calls, ` +
       `${number.format(commands)} commands applied`,
     `${number.format(seconds)} s, ${number.format(report.coreStepsPerSecond)} core steps/s; ` +
-      `${number.format(report.coreStepsPerProcessorSecond)} per second of one processor`,
+      `${number.format(report.coreStepsPerProcessorSecond)} per CPU second`,
     `digest ${report.digest}`,
-    `${report.untakenBranches.length} of ${allBranches.length} branches were never taken`,
+    `${report.untakenBranches.length} of ${allBranches.length} transitions were never taken`,
   ];
-  if (seeds > 1) for (const place of report.untakenBranches) lines.push(`  ${branchText(place)}`);
+  if (seeds > 1) for (const index of report.untakenBranches) lines.push(`  ${branchText(index)}`);
   for (const failure of report.failures.slice(0, 20)) lines.push(...failureLines(failure));
-  if (report.failures.length > 20) lines.push(`… and ${report.failures.length - 20} seeds more that failed`);
+  if (report.failures.length > 20) lines.push(`… and ${report.failures.length - 20} more failed seeds`);
   if (report.shrunk !== null) {
     const { failure, runs, replay, seed, ticks, limits } = report.shrunk;
     const { servers, clients, schedule } = drawPlan(seed, ticks, limits);
@@ -94,11 +94,11 @@ export function textOfReport(report: Report): string {
   return lines.join('\n');
 }
 
-function branchText(place: number): string {
-  const branch = allBranches[place];
-  if (branch === undefined) return String(place);
+function branchText(index: number): string {
+  const branch = allBranches[index];
+  if (branch === undefined) return String(index);
   const guard = branch.guard === null ? '' : `, ${branch.guard}`;
-  return `${place} ${branch.state || 'server'} on ${branch.on}${guard}`;
+  return `${index} ${branch.state || 'server'} on ${branch.on}${guard}`;
 }
 
 function failureLines({ seed, id, atTick, server, seen, replay }: ReportedFailure): readonly string[] {

@@ -90,7 +90,7 @@ export function drawSchedule(
   return schedule;
 }
 
-/** Servers come back with an empty disk, or with an older copy of theirs. `first` is the first number. */
+/** Faults that restart a server with an empty disk or an old backup, numbered from `first`. */
 export function drawLostDisks(
   random: SeededRandom,
   options: ScheduleOptions,
@@ -108,9 +108,9 @@ export function drawLostDisks(
 }
 
 /**
- * Local events for which the simulator has no rule, such as a new one in spec/events.ts: about one in two
- * election timeouts, on any server or on the leader. `first` is the first number. There are none while the
- * simulator has a rule for every local event.
+ * Injects local events that the simulator has no specific support for, such as one newly added to
+ * spec/events.ts: about one per two election timeouts, on a random server or the leader, numbered from
+ * `first`. Empty if there are no such event types.
  */
 export function drawOtherEvents(
   random: SeededRandom,
@@ -144,9 +144,9 @@ function drawRepeatedly(
 type PartialFault = Pick<Fault, 'atTick' | 'kind'> & Partial<Fault>;
 
 /**
- * Faults that strike a leader while it has a lease, so that another server may be elected too early.
- * One server no longer hears the leader, and requests votes all the time. Then the leader is cut off, and the
- * others restart or get a transfer. `first` is the number of the first of these faults.
+ * Faults that hit a leader while it holds a lease, to provoke a premature election. One server loses contact
+ * with the leader and keeps campaigning. Then the leader is isolated, and the others restart or receive a
+ * leadership transfer. The faults are numbered from `first`.
  */
 export function drawLeaseFaults(
   random: SeededRandom,

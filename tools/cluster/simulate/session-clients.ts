@@ -1,4 +1,4 @@
-/** Clients with sessions. They repeat calls whose outcome is unknown, at any server. @thesis §6.3 */
+/** Clients with sessions. They retry calls whose outcome is unknown, at any server. @thesis §6.3 */
 
 import { OutcomeUnknownError, RaftError } from '../../../runtime/raft/errors.ts';
 import {
@@ -13,8 +13,8 @@ import type { SessionPlan } from './plan.ts';
 import type { SimulatedServer } from './simulated-server.ts';
 import type { World } from './world.ts';
 
-/** Maximum refusals of a command before the client gives up. */
-const mostRefusals = 3;
+/** The number of rejections after which the client gives up on a command. */
+const maxRejections = 3;
 /** The probability that a client closes its session before a call. */
 const closing = 0.03;
 
@@ -46,33 +46,33 @@ class RoamingNode implements ProposingNode {
         return await this.#attempt(command, await this.#nextServer());
       } catch (cause) {
         const isRefused = cause instanceof RaftError && cause.outcome === 'refused';
-        if (!isRefused || refusals >= mostRefusals) throw cause;
+        if (!isRefused || refusals >= maxRejections) throw cause;
       }
     }
   }
 
-  /** Called when the process that would answer has ended. */
+  /** Called when the server's process dies. The outcome of its pending attempts is unknown. */
   lose(server: string): void {
     for (const { server: asked, reject } of this.#open)
       if (asked === server) reject(new OutcomeUnknownError('The server is gone.'));
   }
 
   /**
-   * The server is chosen in a later tick. Otherwise a server that refuses at once would get the same command
-   * again and again in one tick.
+   * The server is chosen in a later tick. Otherwise a server that rejects immediately would get the same
+   * command again and again in one tick.
    */
   #nextServer(): Promise<SimulatedServer> {
     const { timeline, plan } = this.#world;
     return new Promise((resolve) => {
-      const look = () => {
+      const tryNextServer = () => {
         timeline.after(this.#random.between(1, plan.heartbeatIntervalMs), null, () => {
           const server = this.#choose();
-          if (server === undefined || server.node === null || !server.running) return look();
+          if (server === undefined || server.node === null || !server.running) return tryNextServer();
           timeline.settleLonger();
           resolve(server);
         });
       };
-      look();
+      tryNextServer();
     });
   }
 
@@ -91,9 +91,9 @@ class RoamingNode implements ProposingNode {
       this.#open.add(attempt);
       if (node === null) return attempt.reject(new OutcomeUnknownError('The server is gone.'));
       node.propose(command).then(settle(resolve), settle(reject));
-      const patience = this.#random.between(1, plan.requestTimeoutMs);
+      const timeoutTicks = this.#random.between(1, plan.requestTimeoutMs);
       if (healed) return;
-      timeline.after(patience, null, () => attempt.reject(new OutcomeUnknownError('It took too long.')));
+      timeline.after(timeoutTicks, null, () => attempt.reject(new OutcomeUnknownError('It took too long.')));
     });
   }
 }
@@ -108,7 +108,7 @@ class SessionClient {
     this.#random = random;
   }
 
-  /** Resolves with the answer of the store. Rejects with the error of the session. */
+  /** Returns the response of the store. Rejects with the error of the session. */
   async propose(request: Uint8Array): Promise<Uint8Array> {
     if (this.#session !== null && this.#random.chance(closing)) await this.#close(this.#session);
     this.#session ??= await openSession(this.#node).catch(throwNoSession);
@@ -160,7 +160,7 @@ export class SessionClients {
   }
 
   /**
-   * A client with a session calls the servers that it chooses, until it has an answer. Other clients call
+   * A client with a session retries on servers of its choice until it gets a response. Other clients call
    * `server` once.
    */
   async propose(client: number, server: ProposingNode, request: Uint8Array): Promise<Uint8Array> {

@@ -1,4 +1,4 @@
-/** Makes a failing run smaller: fewer ticks, servers, clients, scheduled faults and classes of faults. */
+/** Shrinks a failing run to fewer ticks, servers, clients, scheduled faults and fault classes. */
 
 import { type FaultClass, faultClasses } from './faults.ts';
 import { drawPlan, type PlanLimits } from './plan.ts';
@@ -17,9 +17,9 @@ export interface SmallRun extends FailingRun {
   readonly runs: number;
 }
 
-/** At these lengths, the following seeds are tried as well. */
-const huntedTicks = [150, 300, 600, 1200];
-const huntedSeeds = 200;
+/** The run lengths at which the following seeds are also tried, in search of a shorter failure. */
+const searchedTicks = [150, 300, 600, 1200];
+const searchedSeeds = 200;
 
 export class Shrinker {
   readonly #simulate: typeof simulate;
@@ -51,7 +51,7 @@ export class Shrinker {
   }
 
   /** Keeps the run if it fails in the same way. */
-  async #tries(ticks: number, limits: PlanLimits, seed = this.#best.seed): Promise<boolean> {
+  async #stillFails(ticks: number, limits: PlanLimits, seed = this.#best.seed): Promise<boolean> {
     if (this.#ticksLeft <= 0) return false;
     this.#runs += 1;
     const outcome = await this.#simulate(drawPlan(seed, ticks, limits));
@@ -63,13 +63,13 @@ export class Shrinker {
   }
 
   /**
-   * The failure may happen in a phase without faults, after the last tick. So smaller lengths are tried until
+   * The failure may happen in a fault-free phase, after the last tick. So smaller lengths are tried until
    * none fails.
    */
   async #shorten(): Promise<void> {
     let cut = Math.floor(this.#best.ticks / 2);
     while (cut > 5 && this.#ticksLeft > 0) {
-      const failsEarlier = await this.#tries(this.#best.ticks - cut, this.#best.limits);
+      const failsEarlier = await this.#stillFails(this.#best.ticks - cut, this.#best.limits);
       cut = Math.floor(failsEarlier ? this.#best.ticks / 2 : cut / 2);
     }
   }
@@ -77,11 +77,11 @@ export class Shrinker {
   /** Looks for another seed that fails earlier. */
   async #search(): Promise<void> {
     const { seed, limits } = this.#best;
-    for (const ticks of huntedTicks) {
-      for (let offset = 1; offset <= huntedSeeds; offset += 1) {
+    for (const ticks of searchedTicks) {
+      for (let offset = 1; offset <= searchedSeeds; offset += 1) {
         if (ticks >= this.#best.ticks) return;
         const { only: _, ...others } = limits;
-        if (await this.#tries(ticks, others, seed + offset)) return;
+        if (await this.#stillFails(ticks, others, seed + offset)) return;
       }
     }
   }
@@ -95,7 +95,7 @@ export class Shrinker {
       for (let from = 0; from < this.#kept().length && this.#ticksLeft > 0; ) {
         const numbers = this.#kept();
         const only = [...numbers.slice(0, from), ...numbers.slice(from + size)];
-        if (!(await this.#tries(this.#best.ticks, { ...this.#best.limits, only }))) from += size;
+        if (!(await this.#stillFails(this.#best.ticks, { ...this.#best.limits, only }))) from += size;
       }
     }
   }
@@ -109,7 +109,7 @@ export class Shrinker {
     for (const name of faultClasses) {
       const without: readonly FaultClass[] = this.#best.limits.without ?? [];
       if (!without.includes(name))
-        await this.#tries(this.#best.ticks, { ...this.#best.limits, without: [...without, name] });
+        await this.#stillFails(this.#best.ticks, { ...this.#best.limits, without: [...without, name] });
     }
   }
 
@@ -117,13 +117,13 @@ export class Shrinker {
     const { seed, ticks, limits } = this.#best;
     const { servers } = drawPlan(seed, ticks, limits);
     for (let count = 1; count < servers; count += 1)
-      if (await this.#tries(this.#best.ticks, { ...this.#best.limits, servers: count })) return;
+      if (await this.#stillFails(this.#best.ticks, { ...this.#best.limits, servers: count })) return;
   }
 
   async #removeClients(): Promise<void> {
     const { seed, ticks, limits } = this.#best;
     const { clients } = drawPlan(seed, ticks, limits);
     for (let count = 1; count < clients; count += 1)
-      if (await this.#tries(this.#best.ticks, { ...this.#best.limits, clients: count })) return;
+      if (await this.#stillFails(this.#best.ticks, { ...this.#best.limits, clients: count })) return;
   }
 }

@@ -32,37 +32,37 @@ const wholeRange = {
   maxCreateRevision: 0,
 } as const;
 
-/** A put needs up to so many bytes beside its value, also in a session. */
+/** An upper bound on the bytes that a put adds to its value, including the session envelope. */
 const ENVELOPE_BYTES = 100;
 
 const usualCalls = ['put', 'put', 'put', 'get', 'get', 'delete'] as const;
-/** A server that does not hear the leader can win an election only while nothing is written. */
+/** A server that is cut off from the leader can win an election only while nothing is written. */
 const mostlyReads = ['put', ...Array.from({ length: 11 }, () => 'get' as const)] as const;
 
 export class SimulatedClients {
   readonly history = new History();
   readonly #world: World;
-  #asked: () => readonly SimulatedServer[];
+  #targets: () => readonly SimulatedServer[];
   readonly #applied: AppliedCommands;
   readonly #open = new Set<Operation>();
-  readonly #floors = new Map<Operation, number>();
+  readonly #minRevisions = new Map<Operation, number>();
   readonly #randoms: readonly SeededRandom[];
   /** Null if clients have no sessions. */
   readonly #sessions: SessionClients | null;
-  /** Null if no client holds leases of the store. */
+  /** Null if no client holds store leases. */
   readonly #leases: LeaseClients | null;
-  /** Null if no program uses locks. */
+  /** Null if no application uses locks. */
   readonly #locks: LockClients | null;
   #puts = 0;
-  /** The latest revision in any answer. Later calls must see at least this revision. */
+  /** The latest revision in any response. Later calls must see at least this revision. */
   #knownRevision = 0;
   #isStopped = false;
-  /** Clients that have an open call, or will make the next one. */
+  /** Clients that have a pending call, or will make the next one. */
   readonly #isBusy = new Set<number>();
 
   constructor(world: World, servers: readonly SimulatedServer[], applied: AppliedCommands) {
     this.#world = world;
-    this.#asked = () => servers;
+    this.#targets = () => servers;
     this.#applied = applied;
     this.#randoms = Array.from({ length: world.plan.clients }, (_, client) =>
       world.random.fork(`client/${client}`),
@@ -70,23 +70,23 @@ export class SimulatedClients {
     const { sessions, storeLeases, usesLocks } = world.plan;
     const choose = (client: number) => this.#choose(client, this.#randoms[client] as SeededRandom);
     this.#sessions = sessions === undefined ? null : new SessionClients(world, sessions, choose);
-    const holding = applied.leases && { check: applied.leases, servers: () => this.#asked() };
+    const holding = applied.leases && { check: applied.leases, servers: () => this.#targets() };
     this.#leases = storeLeases && holding ? new LeaseClients(world, storeLeases, holding) : null;
     this.#locks = usesLocks === true ? new LockClients(world, servers) : null;
     for (const client of this.#randoms.keys()) this.#think(client);
   }
 
-  /** The number of leases of the store that have not ended. */
+  /** The number of store leases that have not ended. */
   get leaseCount(): number {
     return this.#leases?.openCount ?? 0;
   }
 
-  /** The number of calls without an answer, and of programs that wait for a lock or have it. */
+  /** The number of pending calls, plus the applications that wait for the lock or hold it. */
   get openCount(): number {
-    return this.#open.size + (this.#locks?.openCount(this.#asked()) ?? 0);
+    return this.#open.size + (this.#locks?.openCount(this.#targets()) ?? 0);
   }
 
-  /** Lets clients finish their open calls, make no others, and let their leases and locks end. */
+  /** Lets pending calls finish, starts no new ones, and lets leases and locks expire. */
   stop(): void {
     this.#isStopped = true;
     this.#leases?.stop();
@@ -95,23 +95,26 @@ export class SimulatedClients {
 
   /** Sets the servers that clients call. The function is called before each call. */
   ask(servers: () => readonly SimulatedServer[]): void {
-    this.#asked = servers;
+    this.#targets = servers;
     this.#isStopped = false;
     this.#leases?.resume();
     this.#locks?.resume();
     for (const client of this.#randoms.keys()) if (!this.#isBusy.has(client)) this.#think(client);
   }
 
-  /** Called when the process that would answer has ended. */
+  /**
+   * Called when the server's process dies. Its pending calls end with an unknown outcome, unless a session
+   * retries them.
+   */
   lose(server: SimulatedServer): void {
     this.#sessions?.lose(server.id);
     this.#locks?.lose(server);
     for (const operation of [...this.#open])
-      if (operation.server === server.id && !this.#isRepeated(operation)) this.#end(operation, 'unknown');
+      if (operation.server === server.id && !this.#isRetried(operation)) this.#end(operation, 'unknown');
   }
 
-  /** True if the client repeats the call at other servers. */
-  #isRepeated({ client, kind }: Operation): boolean {
+  /** True if the client retries the call on other servers. */
+  #isRetried({ client, kind }: Operation): boolean {
     return kind !== 'get' && this.#sessions?.has(client) === true;
   }
 
@@ -142,7 +145,7 @@ export class SimulatedClients {
       this.#world.timeline.tick,
     );
     this.#open.add(operation);
-    this.#floors.set(operation, this.#knownRevision);
+    this.#minRevisions.set(operation, this.#knownRevision);
     const bytes = encodeRequest(requestOf(operation, this.#knownRevision));
     this.#begin(operation, server.node, bytes)
       .then(
@@ -159,8 +162,8 @@ export class SimulatedClients {
     return random.chance(0.5) ? random.below(most) : most - random.between(-2, ENVELOPE_BYTES);
   }
 
-  /** The bytes by which the value is smaller than the limit of a request. */
-  #roomBeside({ value }: Operation): number {
+  /** The headroom between the value's size and `maxRequestBytes`. */
+  #headroom({ value }: Operation): number {
     const most = this.#world.plan.sizes?.requestLimits.maxRequestBytes ?? Number.POSITIVE_INFINITY;
     return most - (value?.length ?? 0);
   }
@@ -171,15 +174,15 @@ export class SimulatedClients {
   }
 
   #choose(client: number, random: SeededRandom): SimulatedServer | undefined {
-    const asked = this.#asked();
+    const targets = this.#targets();
     const keepsServer = this.#world.plan.clientsKeepServer && random.chance(0.8);
-    return keepsServer ? asked[client % asked.length] : asked[random.below(asked.length)];
+    return keepsServer ? targets[client % targets.length] : targets[random.below(targets.length)];
   }
 
   #succeed(operation: Operation, result: Uint8Array): void {
     if (operation.outcome !== 'open') return;
     const answer = decodeAnswer(result);
-    if (this.#roomBeside(operation) < 0)
+    if (this.#headroom(operation) < 0)
       this.#world.fail('limit', operation.server, 'A put that exceeds maxRequestBytes has succeeded.');
     if (operation.kind === 'compact') return this.#end(operation, 'ok');
     if (answer === undefined || answer.kind === 'refused')
@@ -196,7 +199,7 @@ export class SimulatedClients {
     if (operation.outcome !== 'open') return;
     const refused = cause instanceof RaftError && cause.outcome === 'refused';
     if (refused && operation.kind === 'put') this.#applied.refuse(operation.server, String(operation.value));
-    if (cause instanceof RequestTooLargeError && this.#roomBeside(operation) >= ENVELOPE_BYTES)
+    if (cause instanceof RequestTooLargeError && this.#headroom(operation) >= ENVELOPE_BYTES)
       this.#world.fail(
         'limit',
         operation.server,
@@ -208,18 +211,19 @@ export class SimulatedClients {
 
   #end(operation: Operation, outcome: 'ok' | 'refused' | 'unknown'): void {
     this.#open.delete(operation);
-    this.#floors.delete(operation);
+    this.#minRevisions.delete(operation);
     this.history.answer(operation, outcome, this.#world.timeline.tick);
     this.#world.note('answer', { ...operation });
     this.#think(operation.client);
   }
 
   /**
-   * The answers contain the revision of the store, so linearizability can be checked at once. No answer has
-   * an older revision than an answer before the call, and a get returns the value at its revision.
+   * Responses carry the store revision, so linearizability can be checked online. A response must not have an
+   * older revision than any response received before the call, and a get must return the value at its
+   * revision.
    */
   #check(operation: Operation, answer: Exclude<KvAnswer, { kind: 'refused' }>): void {
-    const floor = this.#floors.get(operation) ?? 0;
+    const floor = this.#minRevisions.get(operation) ?? 0;
     const { server, kind, key } = operation;
     const changes = answer.kind === 'put' || (answer.kind === 'deleteRange' && answer.deleted > 0);
     operation.revision = answer.revision;

@@ -6,7 +6,7 @@ import type { Life } from './life.ts';
 import type { Plan } from './plan.ts';
 import type { BasicPlan, World } from './world.ts';
 
-/** The errors of a clock. They continue after a crash. */
+/** The drift and offset of a clock. They persist across crashes. */
 export class ClockFault {
   /** Milliseconds that the clock advances in one tick. */
   readonly rate: number;

@@ -41,9 +41,9 @@ export class SimulatedDisk implements DiskView {
   fullUntilTick = 0;
   /** The number of entries that still fit on the full disk. */
   reserve = 0;
-  /** True if recovery finds damage. The server then never starts again. */
+  /** True if recovery finds corruption. The server then never starts again. */
   isDamaged = false;
-  /** True if the server came back with an empty disk, or with an older copy. The others must refuse it. */
+  /** True if the server restarted with an empty disk, or with an old backup. Its peers must reject it. */
   isReplaced = false;
   /** The next write fails. */
   syncFails = false;
@@ -64,7 +64,7 @@ export class SimulatedDisk implements DiskView {
     this.identity = DiskIdentity.draw(this.#random.fork('identity'));
   }
 
-  /** True if the cluster can rely on the disk. */
+  /** True if the disk is neither corrupted nor replaced, so that the cluster can rely on it. */
   get isWhole(): boolean {
     return !this.isDamaged && !this.isReplaced;
   }
@@ -151,14 +151,14 @@ export class SimulatedDisk implements DiskView {
     return this.#world.timeline.tick >= this.fullUntilTick;
   }
 
-  /** The number of ticks of the next write. */
+  /** The latency of the next write, in ticks. */
   latency(): number {
     const { plan, healed, timeline } = this.#world;
     const usual = healed ? 0 : this.#random.between(0, plan.faultRates.mostWriteTicks);
     return Math.max(0, this.stalledUntilTick - timeline.tick) + usual;
   }
 
-  /** Returns whether the write fits, and reserves the room for it. */
+  /** Returns whether the write fits, and reserves the space for it. */
   takeRoom({ logStart, entries }: SaveBatch): boolean {
     if (this.hasRoom) return true;
     const count = entries.reduce((sum, order) => sum + order.length, 0);
@@ -192,7 +192,7 @@ export class SimulatedDisk implements DiskView {
 
   #keep(count: number): void {
     this.changes += 1;
-    for (let place = 0; place < count; place += 1) this.#put(this.#underWay[place] as Record);
+    for (let index = 0; index < count; index += 1) this.#put(this.#underWay[index] as Record);
     this.#underWay = [];
   }
 

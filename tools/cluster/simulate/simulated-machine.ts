@@ -5,13 +5,13 @@ import type { SnapshotSink, SnapshotSource, StateMachine } from '../../../runtim
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import type { Plan } from './plan.ts';
 
-/** A request that the store received, and its answer. */
+/** A request that the store received, and its response. */
 export interface TookEffect {
   readonly request: Uint8Array;
   readonly answer: Uint8Array;
 }
 
-/** A machine that can be compacted. */
+/** A state machine that supports snapshots. */
 type Compactable = StateMachine & Required<Pick<StateMachine, 'snapshot' | 'restore'>>;
 
 /** Remembers the last request to the store. */
@@ -48,7 +48,7 @@ export class SimulatedMachine implements Compactable {
       sessions === undefined ? null : new SessionMachine(this.#store, { maxSessions: sessions.maxSessions });
   }
 
-  /** The last request to the store and its answer; null if the last command did not reach it. */
+  /** The last request to the store and its response; null if the last command did not reach it. */
   get effect(): TookEffect | null {
     return this.#store.last;
   }

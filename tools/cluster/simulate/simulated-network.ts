@@ -28,7 +28,7 @@ interface PacketFields {
   readonly target: Port;
   /** The id of the receiver when the packet was sent. The machine may have another id by now. */
   readonly to: NodeId;
-  /** The packet is dropped if this life has ended; null if it may outlive its sender. */
+  /** The packet is dropped if this incarnation has ended; null if it may outlive its sender. */
   readonly sender: Life | null;
   readonly inTransit: MessageInTransit;
 }
@@ -115,8 +115,8 @@ export class SimulatedNetwork {
     if (target === undefined || life === null || !this.cuts.isOpen(from.number, target.number))
       return this.#lose(from.id, to, message);
     const { faultRates } = this.#world.plan;
-    // A server forgets the forwarded requests at a restart. A later copy would take effect twice, so these
-    // messages end with their sender.
+    // A restart loses the deduplication state of forwarded requests, so a late duplicate would be applied
+    // twice. These messages are therefore dropped once their sender has crashed.
     const isForwarded = message.type === 'ForwardRequest' || message.type === 'ForwardResponse';
     const isFaultFree = this.#world.healed;
     if (!isFaultFree && this.#random.chance(faultRates.drop)) return this.#lose(from.id, to, message);
@@ -134,6 +134,7 @@ export class SimulatedNetwork {
   }
 
   arrive({ from, target, to, sender, inTransit }: PacketFields): void {
+    //  The machine may have been replaced under a new id while the packet was in flight.
     const isCurrent = target.id === to && (sender === null || from.listening === sender);
     if (target.listening !== null && isCurrent && this.cuts.isOpen(from.number, target.number))
       target.deliver(this.#encoded.decode(inTransit));

@@ -75,7 +75,7 @@ export class SimulatedServer extends PausableProcess implements Port {
   role = 'unseen';
   /** Null while the server is down. */
   machine: WatchedMachine | null = null;
-  /** Measures the time of the leases in the store. Null while the server is down, and without such leases. */
+  /** Expires store leases. Null while the server is down, and in runs without such leases. */
   expiry: LeaseExpiry | null = null;
   #replacedDisks = 0;
   /** The members that the server was configured with; empty if it joins later. */
@@ -166,7 +166,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     watch.add(this);
   }
 
-  /** True if this server would refuse another one with this disk. */
+  /** True if this server would reject a peer with this disk. */
   refusesDisk(id: NodeId, { identity, image }: DiskCopy): boolean {
     const disk = identity.started().describe(image, this.#stateOf(image));
     return this.disk.identity.memory.lossOf(id, disk, this.#status) !== null;
@@ -182,8 +182,8 @@ export class SimulatedServer extends PausableProcess implements Port {
   }
 
   /**
-   * An older copy may remember the former disk of a server that has returned under its old id. The simulator
-   * lets such a server go on, as if it had a new id.
+   * A restored backup may still record the previous disk of a peer that has rejoined under its old id. The
+   * simulator accepts that peer, as if it had a new id.
    */
   judgeDisk(id: NodeId, disk: DiskDescription): DiskLoss | null {
     if (this.disk.isReplaced) return null;
@@ -301,7 +301,10 @@ export class SimulatedServer extends PausableProcess implements Port {
     };
   }
 
-  /** Called after a step. Starts the faults that wait for an event in it. */
+  /**
+   * Called after a step. Injects the faults that were waiting for an election, a snapshot or a membership
+   * change.
+   */
   #announce(roleBefore: string): void {
     const { isSaving, isChanging } = this.#occasions;
     const { onElected, onSnapshot, onChange } = this.#dependencies;
@@ -325,6 +328,7 @@ export class SimulatedServer extends PausableProcess implements Port {
 
   #endLife(): void {
     if (this.life === null) return;
+    //  Mark the incarnation dead first: its calls are still on the stack, and their effects must be dropped.
     this.life.isAlive = false;
     this.life = null;
     this.node = null;

@@ -1,4 +1,4 @@
-/** The storage of a server between two crashes. */
+/** The storage of one incarnation of a server. */
 
 import type { SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../../../runtime/raft/errors.ts';
@@ -41,7 +41,9 @@ export class SimulatedStorage implements Storage {
     return Promise.resolve(image);
   }
 
-  /** A crash can happen before the write, after a part of it, and between the sync and the answer. */
+  /**
+   * A crash can happen before the write, after a part of it, and between the sync and its acknowledgement.
+   */
   write(batch: SaveBatch): Promise<void> | void {
     if (!this.#life.survives()) return never();
     const fits = this.#disk.takeRoom(batch);
@@ -95,7 +97,7 @@ export class SimulatedStorage implements Storage {
     return ticks > 0 ? this.#later(ticks, () => undefined) : undefined;
   }
 
-  /** A crash can happen before the commit, during it, and between the renaming and the answer. */
+  /** A crash can happen before the commit, during it, and between the rename and its acknowledgement. */
   #commit(snapshot: WholeSnapshot): Promise<void> {
     if (!this.#life.survives()) return never();
     this.#disk.beginCommit(snapshot);
@@ -126,7 +128,7 @@ export class SimulatedStorage implements Storage {
 
 /** The operations of the disk. */
 interface SnapshotDisk {
-  /** Waits as long as a piece takes to write. Throws if the disk is full. */
+  /** Waits as long as a chunk takes to write. Throws if the disk is full. */
   append(): Promise<void> | void;
   /** Makes the whole snapshot durable. Rejects if the disk is full. */
   commit(snapshot: WholeSnapshot): Promise<void>;
@@ -138,7 +140,7 @@ interface SnapshotDisk {
 class SimulatedSnapshotWriter implements SnapshotWriter {
   readonly #mark: Omit<SnapshotMetadata, 'bytes'>;
   readonly #disk: SnapshotDisk;
-  #pieces: Uint8Array[] = [];
+  #chunks: Uint8Array[] = [];
   #isBusy = false;
   #hasEnded = false;
 
@@ -147,9 +149,9 @@ class SimulatedSnapshotWriter implements SnapshotWriter {
     this.#disk = disk;
   }
 
-  append(piece: Uint8Array): Promise<void> | void {
-    this.#refuse();
-    this.#pieces.push(piece.slice());
+  append(chunk: Uint8Array): Promise<void> | void {
+    this.#assertWritable();
+    this.#chunks.push(chunk.slice());
     let written: Promise<void> | void;
     try {
       written = this.#disk.append();
@@ -165,9 +167,9 @@ class SimulatedSnapshotWriter implements SnapshotWriter {
   }
 
   async commit(): Promise<SnapshotMetadata> {
-    this.#refuse();
+    this.#assertWritable();
     this.#hasEnded = true;
-    const data = Buffer.concat(this.#pieces);
+    const data = Buffer.concat(this.#chunks);
     const mark = { ...this.#mark, bytes: data.length };
     try {
       await this.#disk.commit({ metadata: mark, data: new Uint8Array(data) });
@@ -183,10 +185,12 @@ class SimulatedSnapshotWriter implements SnapshotWriter {
     this.#disk.onEnd();
   }
 
-  #refuse(): void {
+  #assertWritable(): void {
     const { lastIncludedIndex } = this.#mark;
     if (this.#hasEnded) throw new BrokenInvariantError(`The snapshot up to ${lastIncludedIndex} has ended.`);
     if (this.#isBusy)
-      throw new BrokenInvariantError(`The snapshot up to ${lastIncludedIndex} is told two things at once.`);
+      throw new BrokenInvariantError(
+        `The snapshot up to ${lastIncludedIndex} got a call while a write was pending.`,
+      );
   }
 }

@@ -1,4 +1,4 @@
-/** The transport of a server between two crashes. */
+/** The transport of one incarnation of a server. */
 
 import type { NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
 import type { Transport, TransportEvents } from '../../../runtime/raft/transport/transport.ts';
@@ -39,7 +39,7 @@ export class SimulatedTransport implements Transport {
   }
 
   /**
-   * Ignores the peers, so all servers can reach each other. The protocol must refuse the messages of a
+   * Ignores the peers, so all servers can reach each other. The protocol must reject the messages of a
    * removed server.
    */
   setPeers(): void {}

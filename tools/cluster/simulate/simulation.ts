@@ -5,7 +5,7 @@ import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { AppliedCommands } from './applied-commands.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import { type FaultFreePhase, Healing, StableLeaderCheck } from './healing.ts';
-import { type Operation, refuteHistory } from './history.ts';
+import { checkHistory, type Operation } from './history.ts';
 import { Membership } from './membership.ts';
 import { Nemesis } from './nemesis.ts';
 import { Operator } from './operator.ts';
@@ -15,27 +15,27 @@ import { SimulatedNetwork } from './simulated-network.ts';
 import { type ServerDependencies, SimulatedServer } from './simulated-server.ts';
 import { type Failure, type TraceSink, World } from './world.ts';
 
-/** More steps are a failure. Seven busy servers take five steps per tick. */
+/** Exceeding this average counts as a livelock. Seven busy servers take five steps per tick. */
 const mostStepsPerTick = 50;
 
 export interface Outcome {
   readonly seed: number;
   readonly failure: Failure | null;
-  /** The length of the run, including the phases without faults. */
+  /** The length of the run, including the fault-free phases. */
   readonly ticks: number;
   /** The number of steps of the core, over all servers. */
   readonly steps: number;
   readonly commands: number;
   /** A hash of the run. It is equal in every process and in every version of Node. */
   readonly digest: number;
-  /** How often each branch of `allBranches` was taken. */
+  /** How often each transition of `allBranches` was taken. */
   readonly branchCounts: Int32Array;
   readonly history: readonly Operation[];
 }
 
 export interface SimulationOptions {
   readonly trace?: TraceSink;
-  /** Makes the core for each life of a server. Default: the generated core. */
+  /** Makes the core for each incarnation of a server. Default: the generated core. */
   readonly makeCore?: () => ServerCore;
 }
 
@@ -48,8 +48,8 @@ export async function simulate(plan: Plan, options: SimulationOptions = {}): Pro
   world.note('plan', { ...plan });
   try {
     await run(world, cluster);
-    const refutation = refuteHistory(clients.history.operations);
-    if (refutation !== null) world.fail('I15', null, refutation);
+    const violation = checkHistory(clients.history.operations);
+    if (violation !== null) world.fail('I15', null, violation);
   } catch (cause) {
     world.fail('exception', null, cause instanceof Error ? String(cause.stack) : String(cause));
   }
@@ -75,10 +75,10 @@ async function run(world: World, cluster: Cluster): Promise<void> {
   for (const server of servers) server.start();
   while (!hasFailed()) {
     const ends = timeline.isIdle || (await timeline.finishTick(plan.eagerTurns, hasFailed));
-    refuteLivelock(world, ends, watch.steps);
+    checkLivelock(world, ends, watch.steps);
     const wasFaultFree = healing !== null;
     if (healing?.isOver() === true) {
-      healing = beginSecondPart(world, cluster);
+      healing = beginSecondStage(world, cluster);
       if (healing === null && timeline.tick >= plan.ticks) return;
     }
     if (wasFaultFree && healing === null) {
@@ -94,15 +94,15 @@ async function run(world: World, cluster: Cluster): Promise<void> {
   }
 }
 
-function refuteLivelock(world: World, tickEnds: boolean, steps: number): void {
+function checkLivelock(world: World, tickEnds: boolean, steps: number): void {
   const { tick } = world.timeline;
   if (!tickEnds) world.fail('livelock', null, 'The tick does not end: its tasks cause more and more tasks.');
   if (steps > mostStepsPerTick * (tick + 1000))
     world.fail('livelock', null, `${steps} steps in ${tick} ticks: messages cause more and more messages.`);
 }
 
-/** Begins the second part of a phase without faults; null if there is none. */
-function beginSecondPart(world: World, cluster: Cluster): FaultFreePhase | null {
+/** Begins the second stage of a fault-free phase; null if there is none. */
+function beginSecondStage(world: World, cluster: Cluster): FaultFreePhase | null {
   const { servers, clients, nemesis } = cluster;
   const { secondPart } = nemesis;
   if (secondPart === null || world.failure !== null) return null;
@@ -116,7 +116,7 @@ type Cluster = ReturnType<typeof assemble>;
 
 function assemble(world: World) {
   const { plan } = world;
-  const names = Array.from({ length: plan.servers + plan.spares }, (_, place) => `n${place + 1}` as NodeId);
+  const names = Array.from({ length: plan.servers + plan.spares }, (_, index) => `n${index + 1}` as NodeId);
   const voters = names.slice(0, plan.servers);
   const network = new SimulatedNetwork(world);
   const watch = new ClusterWatch(world);
@@ -133,7 +133,13 @@ function assemble(world: World) {
   };
   const serverOf = (id: NodeId) => servers.find((server) => server.id === id);
   const dependencies: ServerDependencies = {
-    ...{ world, network, watch, applied, names, voters, serverOf },
+    world,
+    network,
+    watch,
+    applied,
+    names,
+    voters,
+    serverOf,
     ...occasions,
   };
   const servers: readonly SimulatedServer[] = names.map(

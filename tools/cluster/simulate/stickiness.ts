@@ -1,6 +1,6 @@
 /**
- * Checks that a leader, and a server that hears one, ignores the term of an election that was not requested.
- * @thesis §4.2.3
+ * Checks leader stickiness: a leader, or a server in contact with one, ignores the term of a vote request
+ * unless the election was forced. @thesis §4.2.3
  */
 
 import type { Timeout } from '../../../generated/server/role.ts';
@@ -19,8 +19,8 @@ export class Stickiness {
     this.#seen.delete(server);
   }
 
-  /** Called after every step. Returns what is wrong, or null. */
-  refute({ id, role, state }: WatchedServer, event: ServerEvent | Timeout | null): string | null {
+  /** Called after every step. Returns a description of the violation, or null. */
+  check({ id, role, state }: WatchedServer, event: ServerEvent | Timeout | null): string | null {
     const seen = this.#seen.get(id) ?? this.#unseen(id);
     const { knowsLeader, currentTerm } = seen;
     seen.knowsLeader = role === 'follower.hearing' || role.startsWith('leader');

@@ -2,7 +2,7 @@
 
 /** The owner of a task, such as a server. */
 export interface TaskOwner {
-  /** Returns false if the task must not run now. The owner has then kept it for later, or dropped it. */
+  /** Returns false if the task must not run now. The owner has then postponed it, or dropped it. */
   mayRun(task: Task): boolean;
 }
 
@@ -11,15 +11,15 @@ export interface Task {
   run(): void;
 }
 
-/** Promises settle in microtasks. The end of a turn, a write or an answer needs one of them. */
+/** The microtask hops to wait for after each round. Ending a turn, a write or a request takes one hop. */
 const usualHops = 2;
 /**
- * The start and the stop of a node need four. If something needs more, it happens a round later, in every run
- * alike.
+ * Starting or stopping a node takes four hops. Anything that needs more completes a round later, still
+ * deterministically.
  */
 const mostHops = 6;
 
-/** Waiting for the same promise again takes as long as waiting for a new one, and creates no object. */
+/** Awaiting one shared promise takes as many microtasks as awaiting a new one, without an allocation. */
 const settled = Promise.resolve();
 
 /** Within a microtask, `nextTick` calls back when no other microtask is left. */
@@ -35,7 +35,7 @@ export class Timeline {
   settlesAllPromises = false;
   readonly #buckets: (Task[] | undefined)[] = [];
   #deferred: Task[] = [];
-  #today: Task[] = [];
+  #due: Task[] = [];
   #done = 0;
   #hops = usualHops;
 
@@ -47,7 +47,7 @@ export class Timeline {
   /** Like `at`, for an existing task. */
   put(tick: number, task: Task): void {
     if (tick <= this.tick) {
-      this.#today.push(task);
+      this.#due.push(task);
       return;
     }
     const bucket = this.#buckets[tick];
@@ -69,25 +69,25 @@ export class Timeline {
     this.#hops = mostHops;
   }
 
-  /** Runs a task that its owner had kept. */
+  /** Requeues a task that its owner had postponed. */
   again(task: Task): void {
-    this.#today.push(task);
+    this.#due.push(task);
   }
 
-  /** True if the present tick has no task left. Then no promise can have settled either. */
+  /** True if the current tick has no task left. Then no promise can have settled either. */
   get isIdle(): boolean {
-    return this.#today.length === 0 && this.#deferred.length === 0;
+    return this.#due.length === 0 && this.#deferred.length === 0;
   }
 
   /**
-   * Runs all tasks of the present tick. If `eagerly`, a server ends its turn after each event, and not once
-   * per tick. Returns false if the tasks never end.
+   * Runs all tasks of the current tick. If `eagerly`, a server runs its deferred work after each event
+   * instead of once per tick. Returns false if the tasks never end.
    */
   async finishTick(eagerly: boolean, isOver: () => boolean): Promise<boolean> {
     const settlesEachTask = eagerly && this.settlesAllPromises;
     for (let round = 0; round < mostRounds; round += 1) {
-      while (this.#done < this.#today.length && !isOver()) {
-        const task = this.#today[this.#done] as Task;
+      while (this.#done < this.#due.length && !isOver()) {
+        const task = this.#due[this.#done] as Task;
         this.#done += 1;
         runTask(task);
         if (eagerly) this.#runDeferred();
@@ -104,13 +104,13 @@ export class Timeline {
 
   nextTick(): void {
     this.tick += 1;
-    this.#today = this.#buckets[this.tick] ?? [];
+    this.#due = this.#buckets[this.tick] ?? [];
     this.#buckets[this.tick] = undefined;
     this.#done = 0;
   }
 
   get #hasRunAll(): boolean {
-    return this.#done === this.#today.length && this.#deferred.length === 0;
+    return this.#done === this.#due.length && this.#deferred.length === 0;
   }
 
   #runDeferred(): void {

@@ -1,5 +1,5 @@
 /**
- * The state machine of a server between two crashes. It reports its commands and snapshots to
+ * The state machine of one incarnation of a server. It reports its commands and snapshots to
  * `AppliedCommands`.
  */
 
@@ -29,17 +29,17 @@ export interface MachineDependencies {
 }
 
 export class WatchedMachine implements StateMachine {
-  /** Created when it is first used, because most lives end before that. */
+  /** Created lazily, because most incarnations crash before they use it. */
   #machine: SimulatedMachine | null = null;
-  readonly #room: MachineDependencies;
+  readonly #dependencies: MachineDependencies;
   readonly #life: Life;
   #position = 0;
   readonly #random: SeededRandom;
 
-  constructor(room: MachineDependencies, life: Life) {
-    this.#room = room;
+  constructor(dependencies: MachineDependencies, life: Life) {
+    this.#dependencies = dependencies;
     this.#life = life;
-    this.#random = room.world.random.fork(`machine/${room.server.id}/${life.number}`);
+    this.#random = dependencies.world.random.fork(`machine/${dependencies.server.id}/${life.number}`);
   }
 
   get store(): KeyValueMachine {
@@ -47,7 +47,7 @@ export class WatchedMachine implements StateMachine {
   }
 
   apply(command: Uint8Array): Uint8Array {
-    const { applied, server } = this.#room;
+    const { applied, server } = this.#dependencies;
     const machine = this.#opened();
     const answer = machine.apply(command);
     const { effect } = machine;
@@ -59,7 +59,7 @@ export class WatchedMachine implements StateMachine {
 
   /** Blocks the server while the command is executed, in seeds with a slow state machine. */
   #blockServer(): void {
-    const { world, server } = this.#room;
+    const { world, server } = this.#dependencies;
     const life = this.#life;
     const { slowMachine } = world.plan;
     if (slowMachine === undefined || world.healed || !this.#random.chance(slowMachine.chance)) return;
@@ -78,15 +78,15 @@ export class WatchedMachine implements StateMachine {
     const source = this.#opened().snapshot();
     let header: Uint8Array | null = headerOf(position);
     let sum = 0;
-    let isWhole = false;
+    let isComplete = false;
     return {
       next: () => {
-        const piece = header ?? source.next();
+        const chunk = header ?? source.next();
         header = null;
-        if (piece !== null) sum = mixed(sum, piece);
-        else if (!isWhole) this.#record(position, sum);
-        isWhole ||= piece === null;
-        return piece;
+        if (chunk !== null) sum = hashChunk(sum, chunk);
+        else if (!isComplete) this.#record(position, sum);
+        isComplete ||= chunk === null;
+        return chunk;
       },
       close: () => source.close(),
     };
@@ -98,12 +98,12 @@ export class WatchedMachine implements StateMachine {
     let filled = 0;
     let sum = 0;
     return {
-      write: (piece) => {
-        sum = mixed(sum, piece);
-        const headed = Math.min(headerBytes - filled, piece.length);
-        header.set(piece.subarray(0, headed), filled);
+      write: (chunk) => {
+        sum = hashChunk(sum, chunk);
+        const headed = Math.min(headerBytes - filled, chunk.length);
+        header.set(chunk.subarray(0, headed), filled);
         filled += headed;
-        if (headed < piece.length) sink.write(piece.subarray(headed));
+        if (headed < chunk.length) sink.write(chunk.subarray(headed));
       },
       finish: () => {
         sink.finish();
@@ -115,7 +115,7 @@ export class WatchedMachine implements StateMachine {
     };
   }
 
-  /** Reports a snapshot of the present state, so that it is compared with those of other servers. */
+  /** Reports a snapshot of the current state, so that it is compared with those of other servers. */
   recordNow(): void {
     const source = this.snapshot();
     while (source.next() !== null);
@@ -123,12 +123,12 @@ export class WatchedMachine implements StateMachine {
   }
 
   #record(position: number, sum: number): void {
-    const { applied, server } = this.#room;
+    const { applied, server } = this.#dependencies;
     if (this.#life.isAlive) applied.recordSnapshot(server.id, position, sum);
   }
 
   #opened(): SimulatedMachine {
-    this.#machine ??= new SimulatedMachine(this.#room.world.plan);
+    this.#machine ??= new SimulatedMachine(this.#dependencies.world.plan);
     return this.#machine;
   }
 }
@@ -139,8 +139,8 @@ function headerOf(position: number): Uint8Array {
   return header;
 }
 
-function mixed(sum: number, piece: Uint8Array): number {
-  let mixture = sum;
-  for (const byte of piece) mixture = Math.imul(mixture ^ byte, prime);
-  return mixture;
+function hashChunk(sum: number, chunk: Uint8Array): number {
+  let hash = sum;
+  for (const byte of chunk) hash = Math.imul(hash ^ byte, prime);
+  return hash;
 }

@@ -1,4 +1,4 @@
-/** The state that all parts of a simulation share. */
+/** The state that all components of a simulation share. */
 
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
@@ -13,7 +13,7 @@ export interface Failure {
   readonly id: string;
   readonly atTick: number;
   readonly server: string | null;
-  /** A sentence about what was observed. */
+  /** A description of what was observed. */
   readonly seen: string;
 }
 
@@ -29,11 +29,11 @@ export class World<OwnPlan extends BasicPlan = Plan> {
   readonly random: SeededRandom;
   /** The first failure, or null. */
   failure: Failure | null = null;
-  /** True in a phase without faults. */
+  /** True in a fault-free phase. */
   healed = false;
   /** Null if no trace is written. */
   readonly trace: ClusterTrace | null;
-  /** Creates the core for each life of a server. Tests may replace it. */
+  /** Creates the core for each incarnation of a server. Tests may replace it. */
   makeCore: () => ServerCore = () => generatedCore;
 
   constructor(plan: OwnPlan, sink: TraceSink) {
@@ -50,7 +50,7 @@ export class World<OwnPlan extends BasicPlan = Plan> {
     this.trace?.add({ kind: 'violation', server, id, text: seen });
   }
 
-  /** Adds a note to the trace. `text` is shown to people, `details` are for programs. */
+  /** Adds a note to the trace. `text` is human-readable; `details` are machine-readable. */
   note(what: string, details: Readonly<Record<string, unknown>> = {}, text?: string): void {
     this.trace?.add({ kind: 'note', what, details, ...(text === undefined ? {} : { text }) });
   }

@@ -1,4 +1,4 @@
-/** Checks that no lease of the store ends early, and that it ends when its client no longer renews it. */
+/** Checks that no store lease expires early, and that it does expire once its client stops renewing it. */
 
 import type { KvAnswer } from '../../../../runtime/store/answers.ts';
 import type { KvRequest } from '../../../../runtime/store/requests.ts';
@@ -6,7 +6,7 @@ import type { World } from '../world.ts';
 
 interface KnownLease {
   readonly ttlTicks: number;
-  /** When the client asked for the grant, or for the last renewal that was confirmed. */
+  /** When the client sent the grant request, or the last renewal that was acknowledged. */
   askedTick: number;
   isGranted: boolean;
   /** When the first server applied the revocation; null before that. */
@@ -37,19 +37,19 @@ export class StoreLeaseCheck {
     this.#leases.set(id, { ttlTicks, askedTick, isGranted: false, endedTick: null, isGivenUp: false });
   }
 
-  /** Called when a client asks for the end of its lease. */
+  /** Called when a client revokes its lease. */
   giveUp(id: bigint): void {
     this.#known(id).isGivenUp = true;
   }
 
-  /** Called when a client hears that the renewal it asked for at `askedTick` has succeeded. */
+  /** Called when the renewal sent at `askedTick` is acknowledged. */
   confirm(id: bigint, askedTick: number): void {
     const lease = this.#known(id);
     lease.askedTick = Math.max(lease.askedTick, askedTick);
-    this.#refuteEnd(id, lease);
+    this.#checkExpiry(id, lease);
   }
 
-  /** Called when a client hears that there is no such lease. */
+  /** Called when a renewal fails because the lease was not found. */
   miss(id: bigint): void {
     const { isGranted, endedTick } = this.#known(id);
     if (isGranted && endedTick === null)
@@ -69,12 +69,12 @@ export class StoreLeaseCheck {
     if (request.kind === 'grantLease') lease.isGranted = true;
     else {
       lease.endedTick = this.#world.timeline.tick;
-      this.#refuteEnd(request.id, lease);
+      this.#checkExpiry(request.id, lease);
     }
     return true;
   }
 
-  #refuteEnd(id: bigint, { askedTick, endedTick, ttlTicks, isGivenUp }: KnownLease): void {
+  #checkExpiry(id: bigint, { askedTick, endedTick, ttlTicks, isGivenUp }: KnownLease): void {
     if (endedTick === null || isGivenUp || endedTick >= askedTick + ttlTicks) return;
     const text = `Lease ${id} ended at tick ${endedTick}, although its client had renewed it`;
     this.#world.fail(

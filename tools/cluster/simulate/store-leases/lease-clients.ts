@@ -1,4 +1,4 @@
-/** Clients that hold leases of the store: they attach keys, renew, and stop renewing at some time. */
+/** Clients that hold store leases: they attach keys, renew, and stop renewing at some time. */
 
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
@@ -10,7 +10,7 @@ import type { World } from '../world.ts';
 import type { StoreLeaseCheck } from './lease-check.ts';
 import type { StoreLeasePlan } from './lease-plan.ts';
 
-/** Seconds. The shortest lease has the shortest TTL that the product allows. */
+/** In seconds. The shortest TTL is 1, the minimum that the server allows. */
 const LONGEST_TTL = 12;
 
 interface Holder {
@@ -25,8 +25,8 @@ export class LeaseClients {
   readonly #check: StoreLeaseCheck;
   readonly #servers: () => readonly SimulatedServer[];
   readonly #randoms: readonly SeededRandom[];
-  /** Clients that are between two leases and will not ask for the next one. */
-  readonly #resting = new Set<SeededRandom>();
+  /** Clients that are stopped between two leases. */
+  readonly #stopped = new Set<SeededRandom>();
   #leaseCount = 0;
   #isStopped = false;
 
@@ -57,9 +57,9 @@ export class LeaseClients {
 
   resume(): void {
     this.#isStopped = false;
-    const resting = [...this.#resting];
-    this.#resting.clear();
-    for (const random of resting) void this.#run(random);
+    const stopped = [...this.#stopped];
+    this.#stopped.clear();
+    for (const random of stopped) void this.#run(random);
   }
 
   async #run(random: SeededRandom): Promise<void> {
@@ -67,10 +67,10 @@ export class LeaseClients {
       await this.#pause(random.between(1, this.#ticks(1)));
       if (!this.#isStopped) await this.#hold(random);
     }
-    this.#resting.add(random);
+    this.#stopped.add(random);
   }
 
-  /** Holds one lease, until the client gives it up, forgets it, or hears that it has ended. */
+  /** Holds one lease until the client revokes it, abandons it, or learns that it has expired. */
   async #hold(random: SeededRandom): Promise<void> {
     this.#leaseCount += 1;
     const leaseId = BigInt(this.#leaseCount);
@@ -89,25 +89,25 @@ export class LeaseClients {
     await this.#propose(holder, { kind: 'revokeLease', id: leaseId, expiryToken: 0 });
   }
 
-  /** Resolves with true if the command has taken effect. */
+  /** Returns true if the command has taken effect. */
   async #propose({ random }: Holder, command: KvCommand): Promise<boolean> {
     const server = this.#choose(random);
     const bytes = encodeRequest(command);
-    const answer = await this.#ask(server, async () => server.node?.propose(bytes));
+    const answer = await this.#send(server, async () => server.node?.propose(bytes));
     return answer !== undefined;
   }
 
-  /** Resolves with the TTL, with 0 if there is no such lease, or with undefined if that is not known. */
+  /** Returns the TTL; 0 if the lease was not found; undefined if the outcome is unknown. */
   async #renew({ random, leaseId }: Holder): Promise<number | undefined> {
     const { tick: askedTick } = this.#world.timeline;
     const server = this.#choose(random);
-    const ttls = await this.#ask(server, async () => server.expiry?.renew([leaseId]));
+    const ttls = await this.#send(server, async () => server.expiry?.renew([leaseId]));
     const ttl = ttls?.[0];
     if (ttl !== undefined && ttl > 0) this.#check.confirm(leaseId, askedTick);
     return ttl;
   }
 
-  /** Mostly a leader. There may be several, of which one has a majority. */
+  /** Usually picks a leader. Several servers may act as leaders, but only one has a quorum. */
   #choose(random: SeededRandom): SimulatedServer {
     const servers = this.#servers();
     const leaders = servers.filter(({ role }) => role.startsWith('leader'));
@@ -115,10 +115,10 @@ export class LeaseClients {
   }
 
   /**
-   * Sends a request, which a paused server reads later. Resolves with undefined if the server has ended, has
-   * refused the request, or takes too long.
+   * Sends a request, which a paused server handles once it resumes. Returns undefined if the server has
+   * crashed, rejects the request, or times out.
    */
-  #ask<Answer>(
+  #send<Answer>(
     server: SimulatedServer,
     request: () => Promise<Answer | undefined>,
   ): Promise<Answer | undefined> {

@@ -1,4 +1,4 @@
-/** Draws whether clients hold leases of the store in a run. */
+/** Decides whether clients hold store leases in a run. */
 
 import { defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
@@ -9,16 +9,16 @@ export interface StoreLeasePlan {
   /** The number of clients that hold leases. Each of them has one at a time. */
   readonly holders: number;
   /**
-   * Milliseconds of the leases in one tick. Election timeouts are shorter here than in a real cluster, and
-   * leases last whole seconds. This factor gives both the relation that they have there.
+   * Lease milliseconds per tick. Election timeouts are shorter here than in a real cluster, while TTLs are
+   * whole seconds; this factor restores the real ratio.
    */
   readonly msPerTick: number;
 }
 
-/** The largest error of clocks that leases allow. */
+/** The maximum clock drift that leases tolerate. */
 export const STORE_LEASE_DRIFT = 0.05;
 
-/** Null in three of four seeds, and if only harm to the protocol counts. */
+/** Null in three of four seeds, and with `onlyHarm`. */
 export function drawStoreLeases(
   random: SeededRandom,
   { electionTimeoutMs }: { readonly electionTimeoutMs: number },
@@ -33,8 +33,8 @@ export function drawStoreLeases(
 }
 
 /**
- * Pauses one leader after the other until another one is elected. After its pause, a leader acts on what it
- * knew before, and answers the renewals that have arrived meanwhile. `first` is the number of the first fault.
+ * Pauses successive leaders for long enough that another one is elected. On resuming, the old leader acts on
+ * stale state and handles the renewals that have queued up. The faults are numbered from `first`.
  */
 export function drawLeaderPauses(
   random: SeededRandom,

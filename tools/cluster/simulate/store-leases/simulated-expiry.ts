@@ -1,4 +1,4 @@
-/** The shipped `LeaseExpiry` on a simulated server, between two crashes. */
+/** The real `LeaseExpiry`, for one incarnation of a simulated server. */
 
 import type { Clock } from '../../../../runtime/raft/clock/clock.ts';
 import { LeaseExpiry } from '../../../../runtime/server/api/etcd/leases/lease-expiry.ts';

@@ -42,14 +42,14 @@ describe('the explorer closes', () => {
     expect(found.closed).toBe(true);
   });
 
-  it('a server that joins another or takes its place, with the same states each time (§6)', () => {
+  it('a server that joins or replaces another, with the same states each time (§6)', () => {
     const found = explore(presets.replacement.bounds);
 
     expect(found.counterexample).toBeNull();
     expect(found).toMatchObject({ closed: true, distinct: 2116, transitions: 5495, depth: 16 });
   });
 
-  it('a learner that is sent a snapshot in pieces, with the same states each time (§7)', () => {
+  it('a learner that receives a snapshot in chunks, with the same states each time (§7)', () => {
     const found = explore(presets.newcomer.bounds);
 
     expect(found.counterexample).toBeNull();

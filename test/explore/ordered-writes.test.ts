@@ -16,14 +16,14 @@ import type { DiskView, LogView } from '../../spec/cluster-view.ts';
 import {
   begun,
   diskAfterCrash,
+  emptyLogStart,
   ended,
   holdBack,
-  noPlace,
+  idleOn,
   type OrderedWrites,
   orderEntries,
   orderLogStart,
   orderTermAndVote,
-  restingOn,
   startingOn,
   unsyncedCount,
 } from '../../tools/cluster/explore/ordered-writes.ts';
@@ -45,7 +45,7 @@ const emptyDisk: DiskView = {
   currentTerm: 0 as DiskImage['currentTerm'],
   votedFor: null,
   snapshot: null,
-  logStart: noPlace,
+  logStart: emptyLogStart,
   log: [],
 };
 const peer = 'n2' as NodeId;
@@ -97,7 +97,7 @@ class Real {
 /** The model of the explorer. */
 class Model {
   readonly log: Log = [];
-  writes = restingOn(emptyDisk);
+  writes = idleOn(emptyDisk);
 
   send(message: ServerMessage): void {
     const held = holdBack(this.writes, { to: peer, message });
@@ -140,7 +140,7 @@ describe('the order of effects as data', () => {
     fc.assert(
       fc.property(fc.array(beginnings, { maxLength: 30 }), (given) => {
         const real = new OrderedSaves(emptyDisk);
-        let model = restingOn(emptyDisk);
+        let model = idleOn(emptyDisk);
         let log: LogView = emptyDisk;
         for (const [number, order] of given.entries()) {
           const next = orderOf(order, { number, log });
@@ -180,7 +180,7 @@ describe('the order of effects as data', () => {
   it('refuse what no disk could carry out', () => {
     const start = { ...placeAt(3, 1), keepsRest: true };
 
-    const { broken } = ended(begun(orderLogStart(restingOn(emptyDisk), start)));
+    const { broken } = ended(begun(orderLogStart(idleOn(emptyDisk), start)));
 
     expect(broken).toBe(
       'It orders its disk to keep the entries after 3@1, an entry that the disk does not have.',
@@ -188,7 +188,7 @@ describe('the order of effects as data', () => {
   });
 
   it('loses any suffix of a write under way, entry by entry, and never what was confirmed', () => {
-    const first = ended(begun(orderEntries(restingOn(emptyDisk), [entryAt(1, 1), entryAt(2, 1)]))).writes;
+    const first = ended(begun(orderEntries(idleOn(emptyDisk), [entryAt(1, 1), entryAt(2, 1)]))).writes;
     const term = { currentTerm: 2 as DiskImage['currentTerm'], votedFor: peer };
     const second = begun(orderEntries(orderTermAndVote(first, term), [entryAt(2, 2), entryAt(3, 2)]));
     const third = orderEntries(second, [entryAt(4, 2)]);

@@ -1,5 +1,6 @@
 /**
- * Groups steps into actions: an event of a server, and the end of the writes and applications that it began.
+ * Groups steps into actions. An action is an event plus the completion of the writes and applies that it
+ * started.
  */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
@@ -9,8 +10,8 @@ import { hasWriteUnderWay, isApplying, type LocalEvent, type LocalState } from '
 import { localStep } from './local-step.ts';
 
 /**
- * The parts of a server that may be slow. A quick disk completes its writes within the same action, and
- * a quick state machine applies its entries in it.
+ * Flags for the components that are slow. A quick disk completes its writes, and a quick state machine
+ * applies its entries, within the action that started them.
  */
 export const quick: Pace = 0;
 export const slowDisk: Pace = 1;

@@ -27,7 +27,7 @@ export const mostCounted = 15;
 
 export const mostServers = 5;
 
-/** A replacement is one change: a server is added and another one removed. */
+/** `replace` adds one server and removes another in a single change. */
 export const changeKinds = [
   'addLearner',
   'addVoter',
@@ -46,9 +46,9 @@ export interface Bounds extends Readonly<Record<Allowance, number>> {
   readonly voters: number;
   /** The allowed kinds of membership changes. */
   readonly kinds: readonly ChangeKind[];
-  /** The number of pieces of a snapshot: 1 to 3. */
+  /** The number of chunks per snapshot: 1 to 3. */
   readonly pieces: number;
-  /** How many entries stay in the log before the end of a snapshot. */
+  /** The number of entries that compaction keeps in the log before the snapshot's last index. */
   readonly kept: number;
   /** A state with a higher term is checked, but not explored further. */
   readonly term: number;
@@ -67,8 +67,8 @@ export interface Bounds extends Readonly<Record<Allowance, number>> {
 }
 
 /**
- * The allowances that may be unlimited: their events carry no numbers of their own, and the highest term or
- * the set of messages limits them.
+ * The event counts that may be unlimited. These events carry no counter, so the term bound or the finite set
+ * of messages keeps the state space finite.
  */
 const mayBeUnlimited: ReadonlySet<string> = new Set([
   'elections',
@@ -78,7 +78,7 @@ const mayBeUnlimited: ReadonlySet<string> = new Set([
   'slowApplies',
 ]);
 
-/** Throws an Error that says what is wrong. */
+/** Throws an Error that describes the invalid bound. */
 export function checkBounds(bounds: Bounds): void {
   const { servers, voters, term, log } = bounds;
   checkRange('servers', servers, [1, mostServers]);
@@ -98,13 +98,13 @@ export function checkBounds(bounds: Bounds): void {
   const combinations = combinationsOf(limitsOf(bounds));
   if (combinations > 2 ** 31) {
     throw new Error(
-      `Cannot explore ${combinations} combinations of what is counted: they must fit in 31 bits. Lower a bound.`,
+      `Cannot explore ${combinations} combinations of event counts: they must fit in 31 bits. Lower a bound.`,
     );
   }
   if (bounds.timeouts === unlimited && bounds.duplicates !== unlimited) {
     throw new Error(
       'Cannot explore unlimited timeouts: each sends messages, so they would pile up. ' +
-        'Give a number, or let duplicates be unlimited: then a message that was sent before adds nothing.',
+        'Give a number, or let duplicates be unlimited: identical messages in flight are then merged.',
     );
   }
 }

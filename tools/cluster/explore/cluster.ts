@@ -10,7 +10,7 @@ import { allowances, type Bounds, limitsOf } from './bounds.ts';
 import { type History, noHistory } from './history.ts';
 import type { LocalState } from './local-state.ts';
 import { unstarted } from './local-step.ts';
-import { noPlace, type Sending } from './ordered-writes.ts';
+import { emptyLogStart, type Sending } from './ordered-writes.ts';
 import { snapshotBytes } from './snapshot-writes.ts';
 
 const faults = {
@@ -24,7 +24,7 @@ export class Cluster extends StateSpace<LocalState, Sending, History> {
   readonly servers: readonly NodeId[];
 
   constructor(bounds: Bounds) {
-    const servers = Array.from({ length: bounds.servers }, (_, place) => `n${place + 1}` as NodeId);
+    const servers = Array.from({ length: bounds.servers }, (_, index) => `n${index + 1}` as NodeId);
     super({
       actors: servers,
       kinds: servers.map(() => 0),
@@ -47,16 +47,16 @@ export class Cluster extends StateSpace<LocalState, Sending, History> {
     const limits = {
       batchLimits: { maxBatchBytes: 1024, maxBatchEntries: batch },
       flowLimits: smallWindow,
-      compactionLimits: { ...neverByItself, keptEntries: kept, pieceBytes: snapshotBytes / pieces },
-      priorities: this.servers.flatMap((id, place) => {
-        const priority = priorities[place] ?? 0;
+      compactionLimits: { ...noAutomaticCompaction, keptEntries: kept, pieceBytes: snapshotBytes / pieces },
+      priorities: this.servers.flatMap((id, index) => {
+        const priority = priorities[index] ?? 0;
         return priority === 0 ? [] : [{ id, priority }];
       }),
     };
     const images = diskImages(this.servers, disks);
-    return this.servers.map((id, place) => {
-      const configuration = place < voters ? first : none;
-      return unstarted(id, { configuration, ...limits }, images[place] as DiskView);
+    return this.servers.map((id, index) => {
+      const configuration = index < voters ? first : none;
+      return unstarted(id, { configuration, ...limits }, images[index] as DiskView);
     });
   }
 }
@@ -65,18 +65,18 @@ export class Cluster extends StateSpace<LocalState, Sending, History> {
 const smallWindow = { maxInFlightMessages: 2, maxInFlightBytes: 1024, maxUncommittedBytes: 1024 };
 
 /** High limits, so that snapshots are only taken on request. */
-const neverByItself = { maxEntries: 1000, maxBytes: 1_000_000 };
+const noAutomaticCompaction = { maxEntries: 1000, maxBytes: 1_000_000 };
 
 function diskImages(servers: readonly NodeId[], disks: readonly (readonly number[])[]): readonly DiskView[] {
   const currentTerm = Math.max(0, ...disks.flat()) as Term;
   const leader =
     currentTerm === 0 ? undefined : servers[disks.findIndex((terms) => terms.includes(currentTerm))];
-  return servers.map((_, place) => ({
+  return servers.map((_, index) => ({
     currentTerm,
     votedFor: leader ?? null,
     snapshot: null,
-    logStart: noPlace,
-    log: (disks[place] ?? []).map((term, before) => noop(before + 1, term)),
+    logStart: emptyLogStart,
+    log: (disks[index] ?? []).map((term, before) => noop(before + 1, term)),
   }));
 }
 

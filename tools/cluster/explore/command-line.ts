@@ -12,41 +12,38 @@ const presetLines = Object.entries(presets).map(([name, { why }]) => `  ${name.p
 
 export function exploreCommand(): Command {
   return scriptCommand('explore')
-    .description('Follows every run of a small cluster within bounds, and checks all invariants.')
-    .option('--preset <name>', 'a list of bounds (quick); the other flags change single bounds')
+    .description('Checks all invariants in every run of a small cluster (bounded model checking).')
+    .option('--preset <name>', 'a named set of bounds (quick); other flags override single bounds')
     .option('--servers <N>', '1 to 5')
-    .option('--voters <N>', 'the number of members at first; the other servers start without a configuration')
+    .option('--voters <N>', 'the number of initial voters; the other servers start without a configuration')
     .option('--term <N>', 'the highest term')
     .option('--log <N>', 'clients send commands only while the log is shorter')
     .option('--batch <N>', 'the maximum number of entries in one message')
     .option('--priorities <N,N>', 'the leadership priority of each server')
-    .option('--disks <T,T/T/>', 'the logs at the start: the terms of the entries, server by server')
-    .option('--pieces <N>', 'the number of pieces of a snapshot, 1 to 3')
-    .option('--kept <N>', 'how many entries stay in the log before the end of a snapshot')
+    .option('--disks <T,T/T/>', 'the initial logs, as entry terms per server')
+    .option('--pieces <N>', 'the number of chunks per snapshot, 1 to 3')
+    .option('--kept <N>', 'the number of log entries that compaction keeps')
     .option('--kinds <A,B>', `the kinds of membership changes: ${changeKinds.join(', ')}`)
-    .option('--requests <N>', 'at most N commands of clients in a run')
+    .option('--requests <N>', 'at most N client commands in a run')
     .option('--elections <N>', 'at most N requests to start an election; N or "unlimited"')
     .option('--timeouts <N>', 'at most N election timeouts; N or "unlimited"')
-    .option('--heartbeats <N>', 'at most N heartbeats of leaders, beside the first')
-    .option('--drops <N>', 'at most N steps that lose a message; without them it may still never arrive')
-    .option('--duplicates <N>', 'at most N messages that arrive and stay in flight; N or "unlimited"')
+    .option('--heartbeats <N>', 'at most N leader heartbeats after the first')
+    .option('--drops <N>', 'at most N explicit drops; any message may also stay undelivered')
+    .option('--duplicates <N>', 'at most N duplicated messages; N or "unlimited"')
     .option('--restarts <N>', 'at most N crashes, each with a restart')
-    .option('--slow-writes <N>', 'at most N writes that end later than they begin; N or "unlimited"')
+    .option('--slow-writes <N>', 'at most N writes that complete in a later step; N or "unlimited"')
     .option('--slow-applies <N>', 'at most N entries that are applied later; N or "unlimited"')
     .option('--changes <N>', 'at most N membership changes')
     .option('--compactions <N>', 'at most N snapshots')
     .option('--transfers <N>', 'at most N leadership transfers')
     .option('--reads <N>', 'at most N linearizable reads')
-    .option(
-      '--retries <N>',
-      "at most N times a timer of a follower's chart runs out, or its connection is lost",
-    )
+    .option('--retries <N>', 'at most N expired progress timers or lost connections to followers')
     .option('--new-events <N>', 'at most N events that only an edited specification has')
-    .option('--random <seconds>', 'random runs for this processor time, instead of all runs within bounds')
+    .option('--random <seconds>', 'search randomly for this much CPU time instead of exhaustively')
     .option('--seed <N>', 'the seed of random runs', '1')
     .option('--max-states <N>', 'stop after this many states', '200000000')
     .option('--no-symmetry', "count states that differ only in the servers' names")
-    .option('--no-forgetting', 'keep messages in the states that can never have an effect')
+    .option('--no-forgetting', 'keep dead messages, which can never have an effect')
     .option('--trace <file>', 'the file for the counterexample (explore-trace.ndjson)')
     .option('--json', 'print one JSON object instead of text')
     .addHelpText('after', `\nPresets:\n${presetLines.join('\n')}`);
@@ -57,7 +54,7 @@ const flagOf = (name: keyof Bounds) => name.replace(/[A-Z]/g, (letter) => `-${le
 
 type Flags = Readonly<Partial<Record<string, string>>>;
 
-/** Throws an Error that says which flag is wrong. */
+/** Throws an Error that names the invalid flag. */
 export function readCommandLine(words: readonly string[], command = exploreCommand()) {
   command.parse(words, { from: 'user' });
   const flags = command.opts<Flags>();
@@ -99,7 +96,7 @@ function kindsIn(text: string): readonly ChangeKind[] {
   return text.split(',').map((word) => {
     const kind = changeKinds.find((known) => known === word);
     if (kind !== undefined) return kind;
-    throw new Error(`No change of members is called "${word}". There are: ${changeKinds.join(', ')}.`);
+    throw new Error(`No membership change is called "${word}". There are: ${changeKinds.join(', ')}.`);
   });
 }
 
@@ -119,5 +116,5 @@ function amount(flag: string, text: string): number {
   if (text === 'unlimited') return unlimited;
   const number = Number(text);
   if (text !== '' && Number.isSafeInteger(number) && number >= 0) return number;
-  throw new Error(`--${flag} takes a whole number or "unlimited", and not "${text}".`);
+  throw new Error(`--${flag} takes a whole number or "unlimited", not "${text}".`);
 }

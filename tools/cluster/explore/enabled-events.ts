@@ -29,10 +29,10 @@ import { unsyncedCount } from './ordered-writes.ts';
 
 export interface EnabledEvent {
   readonly localEvent: LocalEvent;
-  /** The allowance that the event counts towards; null if it is not counted. */
+  /** The bounded counter that the event increments; null if it is not counted. */
   readonly spends: Allowance | null;
   /**
-   * The event may only happen after exactly this number of events of the same allowance; null: at any time.
+   * The event is enabled only while its counter has exactly this value; null if it is enabled at any value.
    */
   readonly onlyIfSpent: number | null;
 }
@@ -40,17 +40,17 @@ export interface EnabledEvent {
 const electionRequested: ElectionRequested = { type: 'ElectionRequested' };
 const compactionRequested: CompactionRequested = { type: 'CompactionRequested' };
 
-/** Every request has a command of its own. */
-const proposals: readonly ClientProposal[] = Array.from({ length: mostCounted }, (_, place) => ({
+/** Each request has a distinct command. */
+const proposals: readonly ClientProposal[] = Array.from({ length: mostCounted }, (_, index) => ({
   type: 'ClientProposal',
-  token: place + 1,
-  commands: [Uint8Array.of(place + 1)],
+  token: index + 1,
+  commands: [Uint8Array.of(index + 1)],
 }));
 
-/** Every read has a token of its own. */
-const reads: readonly ClientRead[] = Array.from({ length: mostCounted }, (_, place) => ({
+/** Each read has a distinct token. */
+const reads: readonly ClientRead[] = Array.from({ length: mostCounted }, (_, index) => ({
   type: 'ClientRead',
-  token: 100 + place,
+  token: 100 + index,
   count: 1,
 }));
 
@@ -69,7 +69,7 @@ export function enabledEventsOf(
     ...(isApplying(local) ? enabledApplications(local) : []),
     ...(hasSnapshotUnderWay(local) ? [enabled({ type: 'SnapshotWritten' }, null)] : []),
     ...(bounds.restarts > 0 ? enabledCrashes(local) : []),
-    ...enabledOrders(local, bounds, servers),
+    ...enabledOperatorRequests(local, bounds, servers),
     ...reads
       .slice(0, bounds.reads)
       .map((localEvent, spent): EnabledEvent => ({ localEvent, spends: 'reads', onlyIfSpent: spent })),
@@ -102,9 +102,10 @@ function enabledApplications({
 }
 
 /**
- * Orders of an operator. Any server may get them, because an edited follower may do more than refuse them.
+ * Operator requests. Any server may receive them, because in an edited spec a follower may do more than
+ * reject them.
  */
-function enabledOrders(
+function enabledOperatorRequests(
   local: LocalState,
   bounds: Bounds,
   servers: readonly NodeId[],
@@ -144,7 +145,7 @@ function enabledTimeouts({ timers, server }: LocalState, bounds: Bounds): readon
   return timers.flatMap((timer) => {
     const spends = timer === 'heartbeatInterval' ? 'heartbeats' : 'timeouts';
     if (bounds[spends] === 0) return [];
-    // A follower then forgets that it has heard a leader, and sends nothing: that is free.
+    // On a follower this timer only ends leader stickiness and sends nothing, so it is not counted.
     const isFree = timer === 'minimumElectionTimeout' && !leads;
     return [enabled({ type: 'Timeout', timer }, isFree ? null : spends)];
   });
@@ -163,7 +164,7 @@ function enabledCrashes(local: LocalState): readonly EnabledEvent[] {
 
 type Changes = readonly MemberChange[];
 
-/** The changes that are possible with the present members, whether or not another one is in progress. */
+/** The changes that are possible with the current members, whether or not another one is in progress. */
 function changesOf(
   { configuration }: Pick<ServerState, 'configuration'>,
   kinds: readonly ChangeKind[],

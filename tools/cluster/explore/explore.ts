@@ -46,16 +46,16 @@ export function explore(bounds: Bounds, options: ClusterExploreOptions = {}) {
     locals: cluster.locals.size,
     messages: cluster.messages.size,
     histories: cluster.histories.size,
-    /** The number of steps that the core has executed. The results of all others were known. */
+    /** The number of steps that the core executed. All other steps were served from the cache. */
     coreSteps: actions.executedSteps,
-    /** How often the invariants were evaluated. All other results were known. */
+    /** How often the invariants were evaluated. All other results were served from the cache. */
     evaluations: judgement.evaluations,
-    /** That two different states had the same fingerprint, so that one of them was not explored. */
+    /** The probability that two distinct states had the same fingerprint, so that one was not explored. */
     collisionProbability: collisionProbability(result.distinct),
   };
 }
 
-/** A cluster of servers as one of the systems that the explorer knows. */
+/** Adapts a Raft cluster to the generic explorer in tools/explore. */
 export function knowledgeOf(bounds: Bounds, core: ServerCore, checked: readonly Invariant[] = invariants) {
   const cluster = new Cluster(bounds);
   const behaviour = new ServerBehaviour(cluster, core);

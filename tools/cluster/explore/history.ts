@@ -1,4 +1,4 @@
-/** The past that the invariants need, as a part of the state. */
+/** The history variables that the invariants need. They are part of the explored state. */
 
 import type { NodeId, Term } from '../../../generated/vocabulary.ts';
 import {
@@ -15,7 +15,7 @@ export interface History {
   readonly leaders: ReadonlyMap<Term, NodeId>;
   /** committed[i] has index i + 1. */
   readonly committed: readonly CommittedEntry[];
-  /** Reads without an answer, by token. */
+  /** Pending reads, by token. */
   readonly reads: ReadonlyMap<number, OpenRead>;
 }
 
@@ -50,7 +50,8 @@ export function historyAfter(history: History, step: TakenStep, before: LocalSta
 }
 
 /**
- * A sentence, if an answer of this step leaves out what was committed before the question came. @thesis §6.4
+ * Returns an error message if a read in this step misses an entry that was committed before the read arrived.
+ * @thesis §6.4
  */
 export function staleRead({ reads, committed }: History, { answers, after }: LocalStep): string | null {
   for (const { outcome, token } of answers) {

@@ -28,7 +28,7 @@ interface SnapshotWritten {
   readonly type: 'SnapshotWritten';
 }
 
-/** The power fails when this number of parts of the current write are on the disk. */
+/** The power fails when this number of records of the current write are on the disk. */
 export interface Crashed {
   readonly type: 'Crashed';
   readonly keptCount: number;
@@ -40,7 +40,7 @@ interface Restarted {
   readonly type: 'Restarted';
 }
 
-/** All that can happen to one server. */
+/** Every event that can happen to one server. */
 export type LocalEvent = ServerEvent | Timeout | WriteEnded | SnapshotWritten | Crashed | Restarted;
 
 /** The result of one event. */
@@ -50,10 +50,10 @@ export interface LocalStep {
   readonly sent: readonly Sending[];
   readonly applied: readonly LogEntry[];
   readonly answers: readonly Answer[];
-  /** The branches of the charts that were taken, by their numbers in all-branches.ts. */
+  /** The transitions of the charts that were taken, by their numbers in all-branches.ts. */
   readonly branches: readonly number[];
   readonly touchedTimers: boolean;
-  /** A sentence if the core has halted or thrown an error, and otherwise null. */
+  /** An error message if the core has halted or thrown an error, and otherwise null. */
   readonly broken: string | null;
 }
 

@@ -94,20 +94,20 @@ function crash(before: LocalState, { keptCount, hasSnapshot }: Crashed): LocalSt
   return { after, sent: [], applied: [], answers: [], branches: [], touchedTimers: false, broken: null };
 }
 
-/** The effects of the event before the core is called. */
-interface Beginning {
+/** The results of the event that are known before the core is called. */
+interface InitialEffects {
   readonly released: readonly Sending[];
   readonly broken: string | null;
 }
 
 /** The timers of a follower are not stored: the state of its chart determines them. */
-type TimerOrder = [timer: TimerName | FollowerTimer, follower?: NodeId];
+type TimerArguments = [timer: TimerName | FollowerTimer, follower?: NodeId];
 
 type BranchTaken = [branch: number] | [child: 'follower', id: NodeId, branch: number];
 
-const nothingYet: Beginning = { released: [], broken: null };
+const noEffects: InitialEffects = { released: [], broken: null };
 
-/** Other invariants are shown by their names. */
+/** Halt reasons without an entry here are reported by name. */
 export const reasonsToHalt: Readonly<Partial<Record<Parameters<StepEffects['halt']>[0], string>>> = {
   TwoLeadersInOneTerm: 'It halts, because it hears of two leaders in one term.',
   CommittedEntryContradicted: 'It halts, because a leader sends another entry than the one committed here.',
@@ -127,7 +127,7 @@ class Turn implements StepEffects {
   #touchedTimers = false;
   #broken: string | null;
 
-  constructor(before: LocalState, { released, broken }: Beginning = nothingYet) {
+  constructor(before: LocalState, { released, broken }: InitialEffects = noEffects) {
     const { server, writes, snapshotWrite, timers } = before;
     this.#before = before;
     this.#server = { ...copyServerState(server), role: server.role };
@@ -230,12 +230,12 @@ class Turn implements StepEffects {
     this.#broken ??= reasonsToHalt[brokenInvariant] ?? `It halts: ${brokenInvariant}.`;
   }
 
-  startTimer(...[timer, follower]: TimerOrder): void {
+  startTimer(...[timer, follower]: TimerArguments): void {
     if (follower === undefined) this.#timers.add(timer as TimerName);
     this.#touchedTimers = true;
   }
 
-  cancelTimer(...[timer, follower]: TimerOrder): void {
+  cancelTimer(...[timer, follower]: TimerArguments): void {
     if (follower === undefined) this.#timers.delete(timer as TimerName);
     this.#touchedTimers = true;
   }

@@ -1,4 +1,4 @@
-/** `npm run explore`: follows every run of a small cluster of the shipped core. */
+/** `npm run explore`: bounded model checking of a small cluster of the generated core. */
 
 import { writeFileSync } from 'node:fs';
 import { reportFailure } from '../../build/script-command.ts';

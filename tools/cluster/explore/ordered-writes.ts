@@ -1,6 +1,7 @@
 /**
- * The order of writes and messages as plain data, so that a state can contain, copy and compare it. A test
- * compares it with runtime/raft/effects/ordered-effects.ts, which keeps the same order with promises.
+ * The ordering of writes and messages as plain data, so that it can be copied and compared as part of a
+ * state. A test compares it with runtime/raft/effects/ordered-effects.ts, which implements the same ordering
+ * with promises.
  */
 
 import {
@@ -20,7 +21,7 @@ export interface Sending {
 }
 
 /** A write, and the messages that wait until it is durable. */
-interface Orders extends SaveBatch {
+interface Batch extends SaveBatch {
   readonly held: readonly Sending[];
 }
 
@@ -28,34 +29,34 @@ interface Orders extends SaveBatch {
 export interface OrderedWrites {
   readonly disk: DiskView;
   /** The current write; null if the disk is idle. */
-  readonly underWay: Orders | null;
+  readonly underWay: Batch | null;
   /**
-   * Complete writes that wait for the disk. The log begins anew after each of them, so they cannot be
-   * combined.
+   * Closed batches that wait for the disk. Each is followed by a change of the log start, so they cannot be
+   * merged.
    */
-  readonly ended: readonly Orders[];
-  /** The write that new orders are added to. */
-  readonly next: Orders;
+  readonly ended: readonly Batch[];
+  /** The batch that collects new writes. */
+  readonly next: Batch;
 }
 
-const noOrders: Orders = { termAndVote: null, logStart: null, entries: [], held: [] };
+const emptyBatch: Batch = { termAndVote: null, logStart: null, entries: [], held: [] };
 
 export const isWriting = ({ underWay }: OrderedWrites) => underWay !== null;
 
 const hasUnwritten = ({ ended, next }: OrderedWrites) =>
   ended.length > 0 || next.entries.length > 0 || next.termAndVote !== null || next.logStart !== null;
 
-export const restingOn = (disk: DiskView): OrderedWrites => ({
+export const idleOn = (disk: DiskView): OrderedWrites => ({
   disk,
   underWay: null,
   ended: [],
-  next: noOrders,
+  next: emptyBatch,
 });
 
 /** If only the snapshot has the latest term, the server writes this term at its start. @paper §5.1, §7 */
 export function startingOn(disk: DiskView): OrderedWrites {
   const ballot = bootBallot(disk);
-  const resting = restingOn(opened(disk));
+  const resting = idleOn(opened(disk));
   return ballot.currentTerm === disk.currentTerm ? resting : orderTermAndVote(resting, ballot);
 }
 
@@ -72,14 +73,14 @@ export function orderEntries(writes: OrderedWrites, entries: readonly LogEntry[]
 }
 
 /**
- * The disk sets the beginning of the log before it adds entries. So entries that were ordered earlier need a
- * write of their own.
+ * Within a batch, storage moves the log start before it appends entries. Entries that were queued earlier
+ * therefore need a separate batch.
  */
 export function orderLogStart(writes: OrderedWrites, logStart: LogStart): OrderedWrites {
   const { ended, next } = writes;
   const isAlone = next.logStart === null || (next.logStart.keepsRest && logStart.keepsRest);
   if (next.entries.length === 0 && isAlone) return { ...writes, next: { ...next, logStart } };
-  return { ...writes, ended: [...ended, next], next: { ...noOrders, logStart } };
+  return { ...writes, ended: [...ended, next], next: { ...emptyBatch, logStart } };
 }
 
 /** Adds the message to the write that it must wait for. Null: there is none, so it is sent at once. */
@@ -95,7 +96,7 @@ export function begun(writes: OrderedWrites): OrderedWrites {
   if (isWriting(writes) || !hasUnwritten(writes)) return writes;
   const [first, ...ended] = writes.ended;
   if (first !== undefined) return { ...writes, underWay: first, ended };
-  return { ...writes, underWay: writes.next, next: noOrders };
+  return { ...writes, underWay: writes.next, next: emptyBatch };
 }
 
 export interface EndedWrite {
@@ -104,7 +105,7 @@ export interface EndedWrite {
   readonly released: readonly Sending[];
   /** The event for the server. */
   readonly saved: EntriesSaved;
-  /** A sentence if the write is impossible, and otherwise null. */
+  /** An error message if the write is impossible, and otherwise null. */
   readonly broken: string | null;
 }
 
@@ -128,8 +129,8 @@ function refusedBy(disk: DiskView, start: LogStart | null): string | null {
 }
 
 /**
- * The number of parts of the current write: the term with the vote, the beginning of the log, and each entry.
- * A crash may leave any number of them on the disk.
+ * The number of records in the current write: term and vote, the log start, and each entry. A crash may leave
+ * any prefix of them on the disk.
  */
 export function unsyncedCount({ underWay }: OrderedWrites): number {
   if (underWay === null) return 0;
@@ -138,19 +139,19 @@ export function unsyncedCount({ underWay }: OrderedWrites): number {
   return entries.reduce((count, order) => count + order.length, first);
 }
 
-/** The disk if the power fails when the first `keptCount` parts of the current write have reached it. */
+/** The disk if the power fails when the first `keptCount` records of the current write have reached it. */
 export function diskAfterCrash({ disk, underWay }: OrderedWrites, keptCount: number): DiskView {
   if (underWay === null || keptCount === 0) return disk;
   const { termAndVote, logStart, entries } = underWay;
   let kept = keptCount - (termAndVote === null ? 0 : 1);
-  const begins = logStart !== null && kept > 0 ? startedAnew(disk, logStart) : disk;
+  const begins = logStart !== null && kept > 0 ? withLogStart(disk, logStart) : disk;
   kept -= logStart === null ? 0 : 1;
   const keptEntries = entries.flat().slice(0, Math.max(0, kept));
   const log = logAfter(begins.log, keptEntries);
   return { ...begins, ...termAndVote, log };
 }
 
-function startedAnew(disk: DiskView, { index, term, keepsRest }: LogStart): DiskView {
+function withLogStart(disk: DiskView, { index, term, keepsRest }: LogStart): DiskView {
   if (keepsRest && index <= disk.logStart.index) return disk;
   const log = keepsRest ? disk.log.slice(index - disk.logStart.index) : [];
   return { ...disk, logStart: { index, term }, log };
@@ -172,5 +173,8 @@ function opened(disk: DiskView): DiskView {
   return log === disk ? disk : { ...disk, ...log };
 }
 
-/** The beginning of a log to which nothing was written. */
-export const noPlace: LogPosition = { index: 0 as LogPosition['index'], term: 0 as LogPosition['term'] };
+/** The start position of an empty log. */
+export const emptyLogStart: LogPosition = {
+  index: 0 as LogPosition['index'],
+  term: 0 as LogPosition['term'],
+};

@@ -11,7 +11,7 @@ export interface Preset {
   readonly why: string;
 }
 
-const calm: Bounds = {
+const faultFree: Bounds = {
   servers: 3,
   voters: 3,
   kinds: changeKinds,
@@ -41,20 +41,20 @@ const calm: Bounds = {
 
 export const presets = {
   quick: {
-    bounds: { ...calm, requests: 0, log: 1 },
-    why: 'a few seconds, after every edit: all elections of two terms',
+    bounds: { ...faultFree, requests: 0, log: 1 },
+    why: 'all elections of two terms; takes seconds, for use after every edit',
   },
   'raft.tla': {
-    bounds: calm,
-    why: "the bounds of TLC's run of raft.tla: no faults but the network's disorder",
+    bounds: faultFree,
+    why: "the bounds of TLC's run of raft.tla: no faults except message reordering",
   },
   'raft.tla-faults': {
-    bounds: { ...calm, requests: 1, duplicates: 1, restarts: 1 },
+    bounds: { ...faultFree, requests: 1, duplicates: 1, restarts: 1 },
     why: 'the same with a duplicate and a restart; messages may be lost in every preset',
   },
   two: {
     bounds: {
-      ...calm,
+      ...faultFree,
       servers: 2,
       voters: 2,
       requests: 1,
@@ -63,23 +63,23 @@ export const presets = {
       restarts: 1,
       slowWrites: 1,
     },
-    why: 'an even number, and everything a little: slow disks, a crash, a duplicate',
+    why: 'an even cluster size, with a slow write, a crash and a duplicate',
   },
   four: {
-    bounds: { ...calm, servers: 4, voters: 4, term: 1, requests: 1, duplicates: 1 },
-    why: 'two halves that both elect, or commit; votes that arrive twice',
+    bounds: { ...faultFree, servers: 4, voters: 4, term: 1, requests: 1, duplicates: 1 },
+    why: 'split brain between two halves, and duplicated votes',
   },
   'pre-vote': {
-    bounds: { ...calm, elections: 0, timeouts: 3, requests: 0 },
-    why: 'elections as they are: by timeouts, with pre-votes',
+    bounds: { ...faultFree, elections: 0, timeouts: 3, requests: 0 },
+    why: 'elections as in production: on timeouts, with pre-vote',
   },
   disk: {
-    bounds: { ...calm, term: 1, requests: 1, restarts: 1, slowWrites: unlimited },
-    why: 'every write takes its time, and a crash loses what has not ended',
+    bounds: { ...faultFree, term: 1, requests: 1, restarts: 1, slowWrites: unlimited },
+    why: 'every write is slow, and a crash loses unsynced data',
   },
   'slow-machine': {
     bounds: {
-      ...calm,
+      ...faultFree,
       servers: 2,
       voters: 2,
       requests: 2,
@@ -88,15 +88,15 @@ export const presets = {
       reads: 1,
       slowApplies: unlimited,
     },
-    why: 'what is committed is applied later, while offices, snapshots and reads go on',
+    why: 'a slow state machine, during leader changes, snapshots and reads',
   },
   'late-notice': {
-    bounds: { ...calm, log: 0, requests: 0, elections: 2, slowWrites: 2, restarts: 1 },
-    why: 'what a disk confirms may have been replaced meanwhile',
+    bounds: { ...faultFree, log: 0, requests: 0, elections: 2, slowWrites: 2, restarts: 1 },
+    why: 'a write completes after its entries have been replaced',
   },
   lagging: {
     bounds: {
-      ...calm,
+      ...faultFree,
       term: 3,
       log: 3,
       requests: 0,
@@ -107,15 +107,15 @@ export const presets = {
       batch: 1,
       disks: [[1, 1], [2]],
     },
-    why: 'a follower whose log is another: refusals, repeated and late',
+    why: 'a follower with a divergent log; duplicated and late rejections',
   },
   'figure-8': {
-    bounds: { ...calm, term: 4, log: 0, requests: 0, elections: 2, batch: 1, disks: [[1, 1], [2]] },
-    why: 'old entries on a majority that may still be replaced, from about Figure 8 (b) on',
+    bounds: { ...faultFree, term: 4, log: 0, requests: 0, elections: 2, batch: 1, disks: [[1, 1], [2]] },
+    why: 'old entries on a majority that can still be overwritten, from about Figure 8 (b)',
   },
   replacement: {
     bounds: {
-      ...calm,
+      ...faultFree,
       servers: 2,
       voters: 1,
       kinds: ['replace', 'addVoter'],
@@ -126,11 +126,11 @@ export const presets = {
       restarts: 1,
       slowWrites: 1,
     },
-    why: 'one server joins another or takes its place, and forgets in a crash what it had not written',
+    why: 'a server joins or replaces another, and a crash loses unsynced data',
   },
   newcomer: {
     bounds: {
-      ...calm,
+      ...faultFree,
       servers: 2,
       voters: 1,
       kinds: ['addLearner'],
@@ -143,19 +143,19 @@ export const presets = {
       duplicates: 1,
       restarts: 1,
     },
-    why: 'a learner that is sent a snapshot, in pieces that come twice, late, or after a crash',
+    why: 'a learner receives snapshot chunks twice, late, or after a crash',
   },
   read: {
-    bounds: { ...calm, log: 0, requests: 0, elections: 2, heartbeats: 1, reads: 1 },
+    bounds: { ...faultFree, log: 0, requests: 0, elections: 2, heartbeats: 1, reads: 1 },
     why: 'a read at a leader that may have been replaced',
   },
   transfer: {
-    bounds: { ...calm, log: 0, requests: 0, elections: 1, transfers: 1, timeouts: 1, duplicates: 1 },
-    why: 'leadership is handed over, while it may be lost',
+    bounds: { ...faultFree, log: 0, requests: 0, elections: 1, transfers: 1, timeouts: 1, duplicates: 1 },
+    why: 'a leadership transfer that races with the loss of leadership',
   },
   preferred: {
     bounds: {
-      ...calm,
+      ...faultFree,
       servers: 2,
       voters: 2,
       term: 3,
@@ -166,16 +166,16 @@ export const presets = {
       duplicates: 1,
       priorities: [0, 1],
     },
-    why: 'a server that should rather lead: the other one hands over to it of its own accord',
+    why: 'an automatic transfer to the server with the higher priority',
   },
   membership: {
-    bounds: { ...calm, servers: 4, log: 0, requests: 0, elections: 2, changes: 2 },
+    bounds: { ...faultFree, servers: 4, log: 0, requests: 0, elections: 2, changes: 2 },
     keepsDead: true,
     why: 'three members and a fourth server, two changes of any kind: very large',
   },
   snapshot: {
     bounds: {
-      ...calm,
+      ...faultFree,
       pieces: 2,
       requests: 1,
       elections: 2,
@@ -185,7 +185,7 @@ export const presets = {
       slowWrites: 1,
     },
     keepsDead: true,
-    why: 'a compaction, and a crash that loses what was not written: very large',
+    why: 'a compaction, and a crash that loses unsynced data: very large',
   },
 } as const satisfies Readonly<Record<string, Preset>>;
 

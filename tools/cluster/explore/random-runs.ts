@@ -6,10 +6,12 @@ import { recordRun } from '../search/record-run.ts';
 import { search } from '../search/search.ts';
 import { nameOfBranch, searchedBranches } from '../search/searched-branches.ts';
 
-/** Why a search of the unedited protocol never takes some transitions. The first reason that fits counts. */
+/**
+ * Why a search of the unedited protocol never takes some transitions. The first matching reason is reported.
+ */
 const reasons: readonly (readonly [reason: string, fits: (branch: Branch) => boolean])[] = [
   [
-    'it stops a server that sees a broken guarantee',
+    'it halts a server that detects a safety violation',
     ({ actions }) => actions.some((name) => name.startsWith('halt')),
   ],
   [
@@ -24,13 +26,13 @@ const reasons: readonly (readonly [reason: string, fits: (branch: Branch) => boo
 ];
 
 export interface RandomRuns {
-  /** Lines for the reader. */
+  /** The lines to print. */
   readonly text: readonly string[];
-  /** The lines of a trace of the run that does harm. Null: no harm was found. */
+  /** The trace of the counterexample; null if no violation was found. */
   readonly trace: readonly string[] | null;
 }
 
-/** `seconds` of processor time. */
+/** Searches for `seconds` of CPU time. */
 export function exploreAtRandom(seconds: number, seed: number): RandomRuns {
   const isOver = () => {
     const { user, system } = process.cpuUsage();
@@ -45,7 +47,7 @@ export function exploreAtRandom(seconds: number, seed: number): RandomRuns {
     return { text: [counts, text], trace: recordRun(harm, generatedCore).lines };
   }
   const missed = searchedBranches.filter(({ number }) => !branches.has(number));
-  return { text: ['No harm was found.', `${counts}. Not taken:`, ...missed.map(lineOf)], trace: null };
+  return { text: ['No violation was found.', `${counts}. Not taken:`, ...missed.map(lineOf)], trace: null };
 }
 
 function lineOf(branch: Branch): string {

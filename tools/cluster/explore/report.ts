@@ -8,7 +8,7 @@ import type { TraceStep } from './trace.ts';
 
 export interface Effort {
   readonly seconds: number;
-  /** Of processor time: other programs on the machine do not count. */
+  /** CPU time, which other load on the machine does not affect. */
   readonly processorSeconds: number;
 }
 
@@ -38,15 +38,15 @@ export function textOfReport(settings: Settings, found: Exploration, effort: Eff
     `${count(distinct)} distinct states, ${count(transitions)} transitions, depth ${depth}`,
     `${count(locals)} local states, ${count(messages)} messages, ${count(coreSteps)} steps of the core`,
     `${seconds.toFixed(1)} s: ${count(distinct / seconds)} states/s, ${count(found.searched / seconds)} transitions/s ` +
-      `(${count(found.searched / processorSeconds)} per second of processor time)`,
+      `(${count(found.searched / processorSeconds)} per CPU second)`,
     `two different states had the same fingerprint with probability ${found.collisionProbability.toExponential(1)}`,
     verdictText(found),
   ].join('\n');
 }
 
-/** One line per step of the run, to be read. */
+/** Formats the run with one line per step. */
 export function textOfTrace(trace: readonly TraceStep[]): string {
-  return trace.map((step, place) => `${String(place + 1).padStart(3)}. ${step.text}`).join('\n');
+  return trace.map((step, index) => `${String(index + 1).padStart(3)}. ${step.text}`).join('\n');
 }
 
 function verdictText({ closed, counterexample, waiting, searched, distinct }: Exploration): string {
@@ -55,8 +55,8 @@ function verdictText({ closed, counterexample, waiting, searched, distinct }: Ex
     const { id, name, server, seen } = violation;
     return `VIOLATED after ${trace.length} steps: ${id} (${name}) on ${server}: ${seen}`;
   }
-  if (closed) return 'CLOSED: every state within the bounds was followed, and no invariant is violated.';
-  return `NOT CLOSED: ${count(waiting)} of ${count(distinct)} states were not followed (${count(searched)} transitions).`;
+  if (closed) return 'CLOSED: every state within the bounds was explored, and no invariant is violated.';
+  return `NOT CLOSED: ${count(waiting)} of ${count(distinct)} states were not explored (${count(searched)} transitions).`;
 }
 
 function boundsText(bounds: Bounds): string {

@@ -1,4 +1,4 @@
-/** Servers of the core, as the explorer sees them. */
+/** Describes the behavior of a server to the generic explorer. */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import type { Behaviour, EnabledEvent, Pace, SlowerPace } from '../../explore/behaviour.ts';
@@ -53,7 +53,7 @@ export class ServerBehaviour implements Behaviour<LocalState, Sending, LocalEven
     return stepsOf(this.#core, before, { localEvent, pace });
   }
 
-  /** With a slow disk, a slow state machine or both, if the action has completed their work. */
+  /** The variants of an action in which the disk, the state machine or both do not complete their work. */
   slowerPacesOf(steps: readonly TakenStep[]): readonly SlowerPace[] {
     const endsWrite = endsWith(steps, 'WriteEnded');
     const endsApply = endsWith(steps, 'EntriesApplied');
@@ -65,7 +65,7 @@ export class ServerBehaviour implements Behaviour<LocalState, Sending, LocalEven
     const { bounds, servers } = this.#cluster;
     return enabledEventsOf(local, bounds, servers).map(({ localEvent, spends, onlyIfSpent }) => ({
       event: localEvent,
-      spends: spends === null ? null : placeOf(spends),
+      spends: spends === null ? null : indexOfAllowance(spends),
       onlyIfSpent,
     }));
   }
@@ -83,13 +83,13 @@ export class ServerBehaviour implements Behaviour<LocalState, Sending, LocalEven
   }
 }
 
-const placeOf = (name: Allowance) => allowances.indexOf(name);
+const indexOfAllowance = (name: Allowance) => allowances.indexOf(name);
 
-/** Parts with an unlimited allowance are always slow, and not counted. */
+/** A component with an unlimited bound is always slow, and its delays are not counted. */
 function usualPaceOf({ slowWrites, slowApplies }: Bounds): Pace {
   return (slowWrites === unlimited ? slowDisk : quick) | (slowApplies === unlimited ? slowMachine : quick);
 }
 
 /** True if a later step of the action has this event. */
 const endsWith = (steps: readonly TakenStep[], type: LocalEvent['type']) =>
-  steps.some(({ localEvent }, place) => place > 0 && localEvent.type === type);
+  steps.some(({ localEvent }, index) => index > 0 && localEvent.type === type);

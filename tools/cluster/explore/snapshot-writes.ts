@@ -1,29 +1,29 @@
 /**
- * The snapshot that a server is writing or receiving. Its bytes are made up from its position, so that pieces
- * of different snapshots are noticed when they are combined.
+ * The snapshot that a server is writing or receiving. Its bytes are derived from its index, so that mixing
+ * chunks of different snapshots is detected.
  */
 
 import type { InstallSnapshotRequest, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import type { DiskView } from '../../../spec/cluster-view.ts';
 
-/** All snapshots have this size, which can be divided into two or three pieces. */
+/** All snapshots have this size, which can be divided into two or three chunks. */
 export const snapshotBytes = 6;
 
 export interface SnapshotWrite {
   readonly mark: SnapshotMetadata;
   /** The bytes that have been written so far. */
   readonly content: readonly number[];
-  /** True: all bytes are written. Making it durable is an event of its own. */
+  /** True: all bytes are written. Making it durable is a separate event. */
   readonly isWhole: boolean;
 }
 
-/** A snapshot of the own state machine. */
+/** A snapshot of the server's own state machine. */
 export function ownSnapshot(mark: SnapshotMetadata): SnapshotWrite {
   const whole = { ...mark, bytes: snapshotBytes };
   return { mark: whole, content: contentOf(whole, 0, snapshotBytes), isWhole: true };
 }
 
-/** Adds a piece to `write`, or begins another snapshot. Returns a sentence if neither is possible. */
+/** Adds a chunk to `write`, or begins another snapshot. Returns an error message if neither is possible. */
 export function withPiece(
   write: SnapshotWrite | null,
   {
@@ -37,7 +37,7 @@ export function withPiece(
   return { mark, content: [...kept, ...data], isWhole: false };
 }
 
-/** Completes the snapshot. Returns a sentence if the bytes belong to another one. */
+/** Completes the snapshot. Returns an error message if the bytes belong to another one. */
 export function wholeSnapshot(write: SnapshotWrite | null, mark: SnapshotMetadata): SnapshotWrite | string {
   const wanted = contentOf(mark, 0, mark.bytes);
   const isIt =
@@ -47,7 +47,7 @@ export function wholeSnapshot(write: SnapshotWrite | null, mark: SnapshotMetadat
     : `It keeps as ${nameOf(mark)} what is something else.`;
 }
 
-/** Returns the request with its bytes, or a sentence if the disk has another snapshot by now. */
+/** Returns the request with its bytes, or an error message if the disk has another snapshot by now. */
 export function filledPiece(
   { snapshot }: DiskView,
   request: InstallSnapshotRequest,

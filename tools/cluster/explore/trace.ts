@@ -23,14 +23,14 @@ export interface TraceStep {
    */
   readonly kind: Move['kind'];
   readonly server: NodeId;
-  /** A sentence for the reader. */
+  /** A human-readable description. */
   readonly text: string;
   /** The steps of the server, in order. Empty if a message is lost. */
   readonly steps: readonly (LocalStep & { readonly localEvent: LocalEvent })[];
   readonly lost: Sending | null;
 }
 
-/** The steps that lead to a violation, with the step that violates. */
+/** The steps that lead to a violation, including the violating step. */
 export interface Counterexample {
   readonly violation: Violation;
   readonly trace: readonly TraceStep[];
@@ -43,8 +43,8 @@ export function counterexampleOf(
   if (found === null) return null;
   const { violation, moves, stepCount } = found;
   const all = Number.POSITIVE_INFINITY;
-  const trace = moves.map((move, place) =>
-    traceStep(cluster, move, place < moves.length - 1 ? all : stepCount),
+  const trace = moves.map((move, index) =>
+    traceStep(cluster, move, index < moves.length - 1 ? all : stepCount),
   );
   return { violation, trace };
 }
@@ -98,7 +98,7 @@ function eventText(localEvent: LocalEvent): string {
   }
 }
 
-/** Repeats the run with a core that writes a trace. `time` is the number of the action. */
+/** Replays the run with a core that writes a trace. `time` is the number of the action. */
 export function linesOfTrace(
   bounds: Bounds,
   core: ServerCore,

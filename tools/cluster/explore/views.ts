@@ -84,7 +84,7 @@ export function seenEntriesIn(logs: readonly LogView[]): ClusterHistory['seenEnt
       const entry = entryIn(log, index) as LogEntry;
       const known = seenEntries[index - 1] ?? [];
       seenEntries[index - 1] = known;
-      if (known.every((place) => place.entry.term !== entry.term))
+      if (known.every((position) => position.entry.term !== entry.term))
         known.push({ entry, prevLogTerm: termIn(log, index - 1) });
     }
   }
@@ -108,7 +108,10 @@ export function votesIn(
   return votes;
 }
 
-/** The fields that an invariant may read of the other servers. Results are remembered by their values. */
+/**
+ * The fields that an invariant may read of the other servers. Results are cached by the values of these
+ * fields.
+ */
 function comparedPart({ running, server, writes }: LocalState): ServerView {
   const { id, currentTerm, logStart, log, configuration, configurations } = server;
   const followers = new Map(
@@ -124,14 +127,14 @@ function guarded(part: object): object {
       if (Reflect.has(target, field) || typeof field === 'symbol')
         return Reflect.get(target, field, receiver);
       throw new Error(
-        `Cannot remember answers of the invariants: one reads ${field} of a server that has not stepped. ` +
+        `Cannot cache invariant results: one reads ${field} of a server that has not stepped. ` +
           'Add it to comparedPart in tools/cluster/explore/views.ts.',
       );
     },
   });
 }
 
-/** The views of the servers around one that has stepped. */
+/** The views of all servers other than the one that has stepped. */
 export class OtherViews {
   /** True if the views were read since this was last set to false. */
   wereRead = false;
@@ -144,7 +147,10 @@ export class OtherViews {
     this.#cluster = cluster;
   }
 
-  /** Local states have the same number if no invariant can distinguish them from outside. */
+  /**
+   * The equivalence class of a local state: states share a class if another server's invariants cannot
+   * distinguish them.
+   */
   classOf(local: number): number {
     const known = this.#classes[local];
     if (known !== undefined) return known;

@@ -50,7 +50,7 @@ describe('the search finds', () => {
     expect(harmOf(core)).toMatchObject({ id: 'answer' });
   });
 
-  it('an answer that names the entry of another command (§8)', () => {
+  it('a response that names the entry of another command (§8)', () => {
     const core = answering((answer) =>
       answer.outcome === 'done' ? { ...answer, index: (answer.index - 1) as typeof answer.index } : answer,
     );
@@ -58,7 +58,7 @@ describe('the search finds', () => {
     expect(harmOf(core)).toMatchObject({ id: 'answer' });
   });
 
-  it('a change of members that was answered, but is not complete (§6)', () => {
+  it('a membership change that was acknowledged, but is not complete (§6)', () => {
     const core: ServerCore = {
       start: generatedCore.start,
       step: (server, event, effects) => {

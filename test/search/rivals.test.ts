@@ -37,7 +37,7 @@ it('servers that agree on the members have no rivals (§6)', () => {
   expect(findRivals(run)).toEqual([]);
 });
 
-it('two majorities without a common server can both decide, which does harm (§6)', () => {
+it('two disjoint majorities can both decide, which violates safety (§6)', () => {
   mislead(0, 0);
 
   const rivals = findRivals(run);

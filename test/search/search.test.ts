@@ -24,7 +24,7 @@ const searchWith = (core: ServerCore, phases = 20_000) =>
   search({ core, seed: 1, phasesAfterStandstill: 0, mayContinue: (taken) => taken < phases });
 
 describe('in random runs of small clusters', () => {
-  it('the unedited protocol does no harm and keeps the rules of its design', () => {
+  it('the unedited protocol is safe and keeps its internal invariants', () => {
     const { harm, brokenRules, phases } = searchWith(generatedCore, 6_000);
 
     expect(harm).toBeNull();
@@ -32,7 +32,7 @@ describe('in random runs of small clusters', () => {
     expect(phases).toBeGreaterThanOrEqual(6_000);
   });
 
-  it('a follower that commits its whole log does harm (§5.3)', () => {
+  it('a follower that commits its whole log violates safety (§5.3)', () => {
     const commitsAll = withFault(
       () => undefined,
       (server, event) => {
@@ -56,7 +56,7 @@ describe('in random runs of small clusters', () => {
     expect(harm?.violation.id).toMatch(/^(I1|halt)$/);
   });
 
-  it('servers that never grant a vote bring the cluster to a standstill (§5.2)', () => {
+  it('servers that never grant a vote violate liveness (§5.2)', () => {
     const core: ServerCore = {
       start: generatedCore.start,
       step: (server, event, effects) => {
@@ -69,7 +69,7 @@ describe('in random runs of small clusters', () => {
     expect(harm?.violation).toMatchObject({ id: 'standstill' });
   });
 
-  it('a broken rule of the design is reported if it does no harm (thesis §9.6)', () => {
+  it('a broken internal invariant is reported even if safety holds (thesis §9.6)', () => {
     const restartsItsTimer: ServerCore = {
       start: generatedCore.start,
       step: (server, event, effects) => {

@@ -1,15 +1,15 @@
-/** What can happen in a searched run. A run is a list of actions, so parts of it can be repeated. */
+/** The actions of the random search. A run is a list of actions, so any part of it can be replayed. */
 
 import type { ServerEvent } from '../../../generated/vocabulary.ts';
 
-/** The parts of a server that are slow, as bits. Their work ends with a later action. */
+/** A bit mask of the components of a server that are slow. Their work completes in a later action. */
 export type Slowness = number;
 export const slowDisk: Slowness = 1;
 export const slowMachine: Slowness = 2;
 export const slowSnapshot: Slowness = 4;
 
 interface OfServer {
-  /** The place of the server in the cluster. */
+  /** The index of the server in the cluster. */
   readonly server: number;
   readonly slowness?: Slowness;
 }
@@ -24,22 +24,22 @@ export type ServerAction =
       readonly nth: number;
       /** A copy stays in flight. */
       readonly isRepeated?: boolean;
-      /** The message is delayed, and may arrive much later; if it is repeated, only its copy is. */
+      /** The message is delayed, and may arrive much later; if it is duplicated, only its copy is. */
       readonly isDelayed?: boolean;
     })
-  /** A client, an operator or the runtime tells the server something. */
+  /** A local event from a client, an operator or the runtime. */
   | (OfServer & { readonly kind: 'event'; readonly event: ServerEvent })
   /** A timer of the server's chart expires. */
   | (OfServer & { readonly kind: 'timer'; readonly timer: number })
   /**
-   * The power fails when the first `keptCount` waiting orders are on the disk, and the server starts again. A
-   * snapshot is written beside the log, so it may be complete before older orders.
+   * A power failure and restart, after the first `keptCount` queued writes have reached the disk. Snapshots
+   * are written independently of the log, so one may become durable before older writes.
    */
   | (OfServer & { readonly kind: 'crash'; readonly keptCount: number; readonly keepsSnapshot: boolean })
   | (OfServer & { readonly kind: 'fullDisk' | 'freeDisk' })
-  /** From now on, these parts of the server are slow. */
+  /** From now on, these components of the server are slow. */
   | (OfServer & { readonly kind: 'slow'; readonly parts: Slowness })
-  /** Slow work ends: writes, snapshots, and the application of entries. Some parts may stay slow. */
+  /** Pending writes, snapshots and applies complete. Some components may stay slow. */
   | (OfServer & { readonly kind: 'work' });
 
 export type Action =
@@ -50,13 +50,13 @@ export type Action =
   /** The oldest delayed message is in flight again. */
   | { readonly kind: 'late' };
 
-/** The last action of a run, with those before it. Runs that continue from the same one share them. */
+/** A linked list of actions, newest first. Runs with a common prefix share its nodes. */
 export interface TakenActions {
   readonly action: Action;
   readonly before: TakenActions | null;
 }
 
-/** The first action first; only those after `first`, if it is given. */
+/** Returns the actions oldest first; only those after `first`, if it is given. */
 export function listActions(last: TakenActions | null, first: TakenActions | null = null): readonly Action[] {
   const actions: Action[] = [];
   for (let taken = last; taken !== null && taken !== first; taken = taken.before) actions.push(taken.action);

@@ -12,7 +12,7 @@ import { leadInTurn } from './lead-in-turn.ts';
 import { moveOn } from './move-on.ts';
 import { returnOldLeader } from './old-leader.ts';
 import { overlapChanges } from './overlapping-changes.ts';
-import type { Habits } from './phases.ts';
+import type { EventMix } from './phases.ts';
 import { tryPromises } from './promises.ts';
 import { replaceEnd } from './replace-end.ts';
 import type { Run } from './run.ts';
@@ -21,7 +21,7 @@ import { splitVotes } from './split-votes.ts';
 import { surpassLeader } from './surpass-leader.ts';
 
 interface Attack {
-  readonly begin: (run: Run, random: SeededRandom, habits: Habits) => void;
+  readonly begin: (run: Run, random: SeededRandom, habits: EventMix) => void;
   /** It is useless in clusters without leases. */
   readonly needsLeases?: true;
 }
@@ -64,7 +64,7 @@ export class AttackChoice {
     return Math.max(0, drawn);
   }
 
-  begin(place: number, run: Run, random: SeededRandom, habits: Habits): void {
+  begin(place: number, run: Run, random: SeededRandom, habits: EventMix): void {
     attacks[place]?.begin(run, random, habits);
   }
 

@@ -5,7 +5,7 @@
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { AttackChoice } from './attack-choice.ts';
-import { hasFalseBelief, hasFalseExpectation } from './beliefs.ts';
+import { hasFalseExpectation, hasInconsistentView } from './beliefs.ts';
 import { exploit } from './exploits.ts';
 import { type Finding, findingOf } from './finding.ts';
 import type { PhaseComparison } from './phase-comparison.ts';
@@ -80,7 +80,7 @@ export class AttackSearch {
     exploit(exploited, random);
     if (exploited.harm.violation !== null) return findingOf(exploited);
     if (changed !== null && following === FOLLOWING_ATTACKS) this.#changedRounds.push(round);
-    const isWrong = hasFalseBelief(attacked) || hasFalseExpectation(attacked);
+    const isWrong = hasInconsistentView(attacked) || hasFalseExpectation(attacked);
     const harm = isWrong ? harmWithoutFaults(attacked) : null;
     if (harm !== null || (!isWrong && changed === null)) return harm;
     for (let count = 0; count < following; count += 1) {

@@ -9,7 +9,7 @@ import { interruptElection } from './interrupted-election.ts';
 import { delaySnapshot } from './late-snapshot.ts';
 import { leadInTurn } from './lead-in-turn.ts';
 import { moveOn } from './move-on.ts';
-import { deliverAmong, type Habits } from './phases.ts';
+import { deliverAmong, type EventMix } from './phases.ts';
 import { replaceEnd } from './replace-end.ts';
 import { findRivals, type Rival } from './rivals.ts';
 import type { Run } from './run.ts';
@@ -17,7 +17,7 @@ import type { SearchedServer } from './searched-server.ts';
 import { splitVotes } from './split-votes.ts';
 import { surpassLeader } from './surpass-leader.ts';
 
-export function attack(run: Run, random: SeededRandom, habits: Habits): void {
+export function attack(run: Run, random: SeededRandom, habits: EventMix): void {
   const kind = random.fraction();
   if (habits.kinds.includes('snapshot') && random.chance(0.2)) delaySnapshot(run, random, habits);
   else if (kind < 0.25) leadInTurn(run, random, habits);

@@ -1,6 +1,6 @@
 /**
- * Looks for servers that are wrong about their own state or disk, or about the disks of others. Harm may
- * follow much later, so a search continues from such a run.
+ * Detects servers with a wrong view of their own state or disk, or of their peers' disks. A violation may
+ * follow much later, so the search continues from such runs.
  */
 
 import type { LogEntry, NodeId, SnapshotMetadata } from '../../../generated/vocabulary.ts';
@@ -9,7 +9,7 @@ import { falseMatchIndexOf } from '../../../spec/invariants-of-durability.ts';
 import { latestConfigurationIsUsed } from '../../../spec/invariants-of-membership.ts';
 import type { Run } from './run.ts';
 
-export function hasFalseBelief({ servers }: Run): boolean {
+export function hasInconsistentView({ servers }: Run): boolean {
   const views = new Map<NodeId, ServerView>();
   for (const { live, disk } of servers)
     views.set(live.id, { running: true, role: live.role, state: live, disk: disk.contents });
@@ -19,9 +19,9 @@ export function hasFalseBelief({ servers }: Run): boolean {
 }
 
 /**
- * A leader counts answers to questions that it has not asked. Or a server changes the members before the last
- * change is committed, or has a snapshot with other members than the entries that it covers. @paper §6, §7,
- * @thesis §6.4
+ * True if a leader counts confirmations for a read round that it has not started, a server has two
+ * uncommitted configurations, or a snapshot's configuration differs from that of the entries it covers.
+ * @paper §6, §7, @thesis §6.4
  */
 export function hasFalseExpectation({ servers, harm: { committed } }: Run): boolean {
   return servers.some(({ live: { followers, readRound, configurations, commitIndex, snapshot } }) => {

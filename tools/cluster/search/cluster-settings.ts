@@ -10,9 +10,9 @@ export interface ClusterSettings {
   readonly voters: number;
   /** The other servers are learners in the first configuration. Otherwise they start without one. */
   readonly hasLearners?: boolean;
-  /** These learners get a vote as soon as they have caught up. */
+  /** These learners are promoted as soon as they have caught up. */
   readonly learnersBecomeVoters?: boolean;
-  /** How fast the clock of each server runs. 1 is right. */
+  /** The clock rate of each server; 1 means no drift. */
   readonly clockRates: readonly number[];
   readonly limits: Pick<
     BootImage,
@@ -20,8 +20,8 @@ export interface ClusterSettings {
   >;
 }
 
-export const nameOfServer = (place: number) => `n${place + 1}` as NodeId;
-export const placeOfServer = (name: string) => Number(name.slice(1)) - 1;
+export const nameOfServer = (index: number) => `n${index + 1}` as NodeId;
+export const indexOfServer = (name: string) => Number(name.slice(1)) - 1;
 
 /** The shortest election timeout. */
 export const TIMEOUT_MS = 100;

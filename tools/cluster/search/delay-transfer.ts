@@ -4,7 +4,7 @@
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
-import { nameOfServer, placeOfServer, TIMEOUT_MS } from './cluster-settings.ts';
+import { indexOfServer, nameOfServer, TIMEOUT_MS } from './cluster-settings.ts';
 import { heartbeatFor, proposalFor, readFor } from './drawn-events.ts';
 import { anyLeader, quorumTimer } from './elections.ts';
 import { deliver, deliverAmong, everyone } from './phases.ts';
@@ -45,7 +45,7 @@ function beginTransfer(run: Run, server: number, random: SeededRandom): number |
   const event = { type: 'TransferRequested', token: 0, target: null } as const;
   if (placeOfOrder(run) < 0) run.take({ kind: 'event', server, event });
   const sending = run.messages[placeOfOrder(run)];
-  return sending === undefined ? null : placeOfServer(sending.to);
+  return sending === undefined ? null : indexOfServer(sending.to);
 }
 
 const placeOfOrder = ({ messages }: Run) =>

@@ -1,6 +1,6 @@
 /**
- * Checks a run against the invariants that are no harm by themselves, but rules of this design. It repeats
- * the run from its start, because these checks need much of its history.
+ * Checks a run against the internal invariants, whose failure is not in itself a safety violation. The run is
+ * replayed from its start, because these checks need much of its history.
  */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
@@ -15,11 +15,11 @@ import type { SearchedServer } from './searched-server.ts';
 
 const designRules = invariants.filter(({ isHarm }) => isHarm !== true);
 
-/** Violations of a rule that may lead to harm. After them, the rule is no longer checked. */
+/** The search continues from this many failures of an invariant, and then stops checking it. */
 const FOLLOWED_VIOLATIONS = 3;
 
 export class DesignRules {
-  /** The first run that broke each rule, by the id of the rule. */
+  /** The first run that broke each invariant, by invariant id. */
   readonly broken = new Map<string, Finding>();
   readonly #counts = new Map<string, number>();
   readonly #context: RunContext;
@@ -28,7 +28,7 @@ export class DesignRules {
     this.#context = context;
   }
 
-  /** Returns the run up to the first broken rule, or null. */
+  /** Returns the run up to the first broken invariant, or null. */
   judge(settings: ClusterSettings, actions: readonly Action[]): Finding | null {
     const checked = designRules.filter(({ id }) => (this.#counts.get(id) ?? 0) < FOLLOWED_VIOLATIONS);
     const finding = violationOf(checked, { settings, actions }, this.#context);

@@ -1,6 +1,6 @@
 /**
- * Draws what happens to a server next. Events, fields and timers that the specification adds need no code
- * here: they are drawn from their types.
+ * Generates the next event for a server. Events, fields and timers that are added to the spec need no code
+ * here, because they are generated from their types.
  */
 
 import { eventFields, type FieldType } from '../../../generated/event-fields.ts';
@@ -28,10 +28,13 @@ export interface Drawing {
   readonly random: SeededRandom;
 }
 
-/** Servers beyond these limits get no events that add to them. So states stay small, and are found again. */
+/**
+ * Servers at these limits get no events that raise their term or extend their log, so states stay small and
+ * recur.
+ */
 const MAX_TERM = 6;
 const MAX_LOG = 7;
-/** To draw a change of members that is possible. */
+/** The number of attempts to generate a valid membership change. */
 const MAX_ATTEMPTS = 20;
 
 const choicesOf = (type: FieldType | undefined): readonly string[] => {
@@ -46,8 +49,8 @@ const followerTimers = choicesOf(eventFields.FollowerTimeout?.timer) as readonly
 
 const serverOf = ({ run, server }: Drawing) => run.servers[server] as SearchedServer;
 const idsOf = ({ run }: Drawing) => run.servers.map(({ live }) => live.id);
-const isOld = ({ live }: SearchedServer) => live.currentTerm >= MAX_TERM;
-const isLong = ({ live }: SearchedServer) => lastIndexOf(live) >= MAX_LOG;
+const isAtMaxTerm = ({ live }: SearchedServer) => live.currentTerm >= MAX_TERM;
+const isAtMaxLog = ({ live }: SearchedServer) => lastIndexOf(live) >= MAX_LOG;
 
 /** Returns null if the event is not possible now. */
 type Draw = (drawing: Drawing) => ServerAction | null;
@@ -93,7 +96,9 @@ const drawTimer: Draw = (drawing) => {
   const { server, random } = drawing;
   const { timers } = serverOf(drawing);
   const timer = random.below(serverTimers.length);
-  return (timers[timer] as number) < 0 || isOld(serverOf(drawing)) ? null : { kind: 'timer', server, timer };
+  return (timers[timer] as number) < 0 || isAtMaxTerm(serverOf(drawing))
+    ? null
+    : { kind: 'timer', server, timer };
 };
 
 const drawHeartbeat: Draw = (drawing) => {
@@ -105,8 +110,8 @@ const drawHeartbeat: Draw = (drawing) => {
 };
 
 /**
- * Some changes add or remove one voter, and many lead to drawn voters. The others are drawn themselves, but
- * mostly possible.
+ * A membership change: adds or removes one voter, updates an address, moves to a random voter set, or
+ * combines random changes. The result is usually valid.
  */
 export function changeFor(drawing: Drawing): ServerAction {
   const { random } = drawing;
@@ -126,7 +131,7 @@ export function changeFor(drawing: Drawing): ServerAction {
   return eventFor(drawing, { type: 'ReconfigurationRequested', token: 0, changes });
 }
 
-/** A possible change of one server. All kinds are as frequent. */
+/** A change of one server, valid if possible. All kinds are equally likely. */
 export function singleChangeFor(drawing: Drawing): ServerAction {
   const { random } = drawing;
   const { configuration } = serverOf(drawing).live;
@@ -149,7 +154,7 @@ function changesToVoters(
   ids: readonly NodeId[],
   random: SeededRandom,
 ): readonly MemberChange[] {
-  // Majorities of a few voters often have no server in common with those of the old ones.
+  // A small new voter set often has majorities that are disjoint from the old ones.
   const count = random.chance(0.6) ? 1 : random.between(1, ids.length);
   const others = ids.slice();
   const wanted = Array.from({ length: count }, () => others.splice(random.below(others.length), 1)[0]);
@@ -181,7 +186,7 @@ const drawRetry: Draw = (drawing) => {
   return eventFor(drawing, { type: 'FollowerTimeout', id, timer: random.pick(followerTimers) });
 };
 
-/** The state machine reports a part of its work, perhaps late. */
+/** The state machine reports progress up to some index, which may be stale. */
 const drawApplied: Draw = (drawing) => {
   const { applyingIndex } = serverOf(drawing).live;
   const index = drawing.random.between(1, applyingIndex) as LogIndex;
@@ -190,7 +195,7 @@ const drawApplied: Draw = (drawing) => {
 
 const slowParts = [slowDisk, slowMachine, slowSnapshot, slowDisk | slowSnapshot];
 
-/** From now on, a part of the server is slow. */
+/** From now on, a component of the server is slow. */
 export const slownessFor = ({ server, random }: Drawing): ServerAction => ({
   kind: 'slow',
   server,
@@ -198,16 +203,16 @@ export const slownessFor = ({ server, random }: Drawing): ServerAction => ({
 });
 
 const drawers: Readonly<Record<string, Draw>> = {
-  proposal: (drawing) => (isLong(serverOf(drawing)) ? null : proposalFor(drawing)),
-  election: (drawing) => (isOld(serverOf(drawing)) ? null : electionFor(drawing)),
+  proposal: (drawing) => (isAtMaxLog(serverOf(drawing)) ? null : proposalFor(drawing)),
+  election: (drawing) => (isAtMaxTerm(serverOf(drawing)) ? null : electionFor(drawing)),
   timer: drawTimer,
   heartbeat: drawHeartbeat,
   crash: crashFor,
-  change: (drawing) => (isLong(serverOf(drawing)) ? null : changeFor(drawing)),
+  change: (drawing) => (isAtMaxLog(serverOf(drawing)) ? null : changeFor(drawing)),
   snapshot: snapshotFor,
   transfer: (drawing) => {
     const target = drawing.random.pick([...idsOf(drawing), null]);
-    return isOld(serverOf(drawing))
+    return isAtMaxTerm(serverOf(drawing))
       ? null
       : eventFor(drawing, { type: 'TransferRequested', token: 0, target });
   },
@@ -234,7 +239,7 @@ const drawers: Readonly<Record<string, Draw>> = {
   ),
 };
 
-/** Without these, hardly anything happens. */
+/** The event kinds that every round needs to make progress. */
 export const usualKinds: readonly string[] = ['proposal', 'election'];
 export const optionalKinds: readonly string[] = Object.keys(drawers).filter(
   (kind) => !usualKinds.includes(kind),

@@ -10,7 +10,7 @@ import type { SearchedServer } from './searched-server.ts';
 
 const ELECTIONS = 3;
 export const electionTimer = serverTimers.indexOf('electionTimeout');
-/** At its end, a leader steps down, or may hand over by itself. */
+/** When it fires, a leader checks its quorum, and may step down or start an automatic transfer. */
 export const quorumTimer = serverTimers.indexOf('minimumElectionTimeout');
 
 export interface Election {
@@ -20,7 +20,7 @@ export interface Election {
   readonly endsWith?: Moment | null;
 }
 
-/** Voters refuse a candidate whose term they know already, so it may need several elections. */
+/** Voters reject a candidate whose term they have already seen, so it may need several elections. */
 export function elect(run: Run, { candidate, connected, random, endsWith = null }: Election): boolean {
   const candidateLeads = () => leads((run.servers[candidate] as SearchedServer).live);
   if ((run.servers[candidate] as SearchedServer).live.role.startsWith('candidate')) {
@@ -46,21 +46,21 @@ export function anyLeader(run: Run, random: SeededRandom): number | null {
   return elect(run, { candidate, connected: everyone(run), random }) ? candidate : null;
 }
 
-/** Requests for a vote and their answers arrive before all other messages. */
+/** Delivers the candidate's vote requests and their responses ahead of all other messages. */
 export function deliverVotes(run: Run, candidate: number): void {
   const name = nameOfServer(candidate);
   for (const type of ['RequestVoteRequest', 'RequestVoteResponse'])
     for (let count = 0; count < run.servers.length; count += 1) {
       const isVote = ({ to, message }: Run['messages'][number]) =>
         message.type === type && (message.from === name || to === name);
-      const place = run.messages.findIndex(isVote);
-      if (place >= 0) deliver(run, place);
+      const index = run.messages.findIndex(isVote);
+      if (index >= 0) deliver(run, index);
     }
 }
 
 /**
- * With leases, the servers must first forget the old leader. Sometimes only the candidate does, and the
- * others keep their promise.
+ * With leases, leader stickiness must expire first. Sometimes it expires only on the candidate, and the
+ * others keep refusing to vote.
  */
 function startElection(run: Run, { candidate, connected, random }: Election): void {
   const hasLeases = run.settings.limits.leaseLimits !== null;

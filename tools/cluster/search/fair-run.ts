@@ -1,12 +1,12 @@
 /**
- * Continues a run without faults: all servers run, all messages arrive, and timers expire in a sensible
- * order. Then a leader must be elected, commit a new entry and bring all members up to date.
+ * The liveness check. Continues a run without faults: all servers run, all messages arrive, and timers fire
+ * in a fair order. A leader must then be elected, commit a new entry and bring all members up to date.
  */
 
 import { delays } from '../../../generated/delays.ts';
 import { lastIndexOf, sameMembers } from '../../../spec/cluster-view.ts';
 import { votingServers } from '../../../spec/majorities.ts';
-import { nameOfServer, placeOfServer, serverTimers } from './cluster-settings.ts';
+import { indexOfServer, nameOfServer, serverTimers } from './cluster-settings.ts';
 import { leads } from './harm-watch.ts';
 import { deliver } from './phases.ts';
 import type { Run } from './run.ts';
@@ -28,10 +28,10 @@ const otherTimers = [...serverTimers.keys()].filter(
 );
 
 /**
- * Returns a sentence about what does not happen although nothing fails, or null. Harm that is done meanwhile
- * is in `run.harm`.
+ * Returns a description of the liveness violation, or null. A safety violation that occurs meanwhile is
+ * recorded in `run.harm`.
  */
-export function standstillOf(run: Run): string | null {
+export function livenessViolationOf(run: Run): string | null {
   return new FairRun(run).continue();
 }
 
@@ -50,7 +50,7 @@ class FairRun {
     this.#settle();
     for (let attempt = 0; attempt <= 2 * ELECTIONS_PER_SERVER * count; attempt += 1) {
       const leader = this.#leader();
-      if (leader !== null && this.#commits(leader)) return this.#standstillOf(leader);
+      if (leader !== null && this.#commits(leader)) return this.#livenessViolationOf(leader);
       if (run.harm.violation !== null) return null;
       if (this.#isEndless) return 'The servers exchange messages for ever.';
       this.#elect(attempt);
@@ -60,18 +60,18 @@ class FairRun {
       : null;
   }
 
-  #serverAt = (place: number) => this.#run.servers[place] as SearchedServer;
+  #serverAt = (index: number) => this.#run.servers[index] as SearchedServer;
 
   /** A leader learns that its connection to a crashed server was lost. */
   #noticeCrashes(): void {
     const run = this.#run;
     for (const server of run.servers.keys())
       for (const peer of this.#serverAt(server).live.followers.keys())
-        if ((run.crashed & (1 << placeOfServer(peer))) !== 0)
+        if ((run.crashed & (1 << indexOfServer(peer))) !== 0)
           run.take({ kind: 'event', server, event: { type: 'PeerUnreachable', peer } });
   }
 
-  /** Every message arrives, and all work ends. */
+  /** Delivers every message and completes all pending work. */
   #settle(): void {
     const run = this.#run;
     for (let count = 0; count < MAX_MESSAGES && run.harm.violation === null; count += 1) {
@@ -89,9 +89,9 @@ class FairRun {
   /** The leader of the newest term. */
   #leader(): number | null {
     let newest: number | null = null;
-    for (const [place, { live }] of this.#run.servers.entries())
+    for (const [index, { live }] of this.#run.servers.entries())
       if (leads(live) && (newest === null || live.currentTerm > this.#serverAt(newest).live.currentTerm))
-        newest = place;
+        newest = index;
     return newest;
   }
 
@@ -100,8 +100,9 @@ class FairRun {
   }
 
   /**
-   * An election timeout passes. A leader ends its period and what it has begun in it. Without a leader, this
-   * server is the first to notice. A leader that cannot commit does not stop the others for ever.
+   * Lets an election timeout pass. The leader checks its quorum and times out its pending operations.
+   * `attempt` selects the server that campaigns. On odd attempts it does so even if there is a leader, so a
+   * leader that cannot commit does not block the others forever.
    */
   #elect(attempt: number): void {
     const { servers } = this.#run;
@@ -114,8 +115,8 @@ class FairRun {
   }
 
   /**
-   * Sends several heartbeats. Their answers show which messages were lost. Then the timers of late answers
-   * expire, which take longer than a heartbeat interval.
+   * Sends several heartbeats, whose responses reveal lost messages. Then fires the probe retry timers, which
+   * are longer than a heartbeat interval.
    */
   #heartbeats(leader: number): void {
     for (let count = 0; count < delays.followerProgress.probeRetry; count += 1)
@@ -135,7 +136,7 @@ class FairRun {
     this.#run.take({ kind: 'event', server: leader, event });
     const { live } = this.#serverAt(leader);
     const wanted = lastIndexOf(live);
-    // It refuses commands during a transfer, and if too many are not committed.
+    // A leader rejects proposals during a transfer, and while too many bytes are uncommitted.
     if (wanted === before) return false;
     this.#settle();
     this.#heartbeats(leader);
@@ -144,15 +145,15 @@ class FairRun {
 
   /**
    * After a commit, the change in progress must end, every member must learn what is committed, and every
-   * client must get an answer.
+   * client must get a response.
    */
-  #standstillOf(leader: number): string | null {
+  #livenessViolationOf(leader: number): string | null {
     for (let count = 0; count < MAX_ROUNDS; count += 1) {
       if (this.#leader() !== leader || this.#run.harm.violation !== null) return null;
       if (this.#unfinishedUnder(leader) === null) return null;
       this.#endOldLeaders(leader);
       this.#heartbeats(leader);
-      // The leader gives up a transfer when its period ends.
+      // The leader aborts a pending transfer at its next quorum check.
       this.#expire(leader, quorumCheck);
     }
     return `${nameOfServer(leader)} leads and commits, but ${this.#unfinishedUnder(leader)}, although all messages arrive.`;
@@ -174,9 +175,9 @@ class FairRun {
     if (late.length > 0) return `${late.join(' and ')} ${late.length === 1 ? 'does' : 'do'} not learn of it`;
     if (configuration.oldVoters.length > 0) return 'the change of members never ends';
     if (!configuration.voters.includes(id)) return 'it is no member any more';
-    const stranger = others.find(({ live }) => !sameMembers(live.configuration, configuration));
-    if (stranger !== undefined) return `${stranger.live.id} knows other members`;
-    const silent = servers.find(({ openRequests }) => openRequests.length > 0);
-    return silent === undefined ? null : `${silent.live.id} does not answer a client`;
+    const outdated = others.find(({ live }) => !sameMembers(live.configuration, configuration));
+    if (outdated !== undefined) return `${outdated.live.id} knows other members`;
+    const unanswered = servers.find(({ openRequests }) => openRequests.length > 0);
+    return unanswered === undefined ? null : `${unanswered.live.id} does not answer a client`;
   }
 }

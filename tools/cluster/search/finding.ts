@@ -3,10 +3,10 @@
 import type { Violation } from '../../../spec/invariants.ts';
 import { type Action, listActions } from './actions.ts';
 import type { ClusterSettings } from './cluster-settings.ts';
-import { standstillOf } from './fair-run.ts';
+import { livenessViolationOf } from './fair-run.ts';
 import { Run, type RunContext } from './run.ts';
 
-/** It can be repeated, and sent to another process. */
+/** Plain data, so it can be replayed or sent to another process. */
 export interface Finding {
   readonly kind: 'cluster';
   readonly violation: Violation;
@@ -14,7 +14,7 @@ export interface Finding {
   readonly actions: readonly Action[];
 }
 
-/** The id of the violation if a cluster stands still although nothing fails. */
+/** The id of a liveness violation: the cluster makes no progress although all faults have ended. */
 export const STANDSTILL = 'standstill';
 
 export function findingOf({ harm, settings, lastAction }: Run): Finding | null {
@@ -28,10 +28,10 @@ export function findingOf({ harm, settings, lastAction }: Run): Finding | null {
   );
 }
 
-/** Continues a copy of the run without faults. The run stays as it is. */
-export function standstillAfter(run: Run): Finding | null {
+/** Checks liveness on a copy of the run. The original is not modified. */
+export function checkLiveness(run: Run): Finding | null {
   const fair = run.copy();
-  const seen = standstillOf(fair);
+  const seen = livenessViolationOf(fair);
   if (fair.harm.violation !== null) return findingOf(fair);
   if (seen === null) return null;
   const { id: server } = (run.servers[0] as (typeof run.servers)[number]).live;
@@ -39,7 +39,7 @@ export function standstillAfter(run: Run): Finding | null {
   return { kind: 'cluster', violation, settings: run.settings, actions: listActions(run.lastAction) };
 }
 
-/** The run that these actions lead to. It ends with the first harm. */
+/** Replays the actions, up to the first violation. */
 export function repeatActions(
   { settings, actions }: Pick<Finding, 'settings' | 'actions'>,
   context: RunContext,
@@ -52,10 +52,10 @@ export function repeatActions(
   return run;
 }
 
-/** Repeats the run. Returns it if it violates the same property, and otherwise null. */
+/** Replays the run. Returns it if it violates the same property, and otherwise null. */
 export function repeat(finding: Finding, context: RunContext): Finding | null {
   const run = repeatActions(finding, context);
   const { id } = finding.violation;
-  const found = findingOf(run) ?? (id === STANDSTILL ? standstillAfter(run) : null);
+  const found = findingOf(run) ?? (id === STANDSTILL ? checkLiveness(run) : null);
   return found?.violation.id === id ? found : null;
 }

@@ -1,7 +1,7 @@
 /**
- * Notices harm in a run: two leaders in a term, a committed entry that changes, a stale read, a server that
- * fails. These are the invariants of spec/invariants.ts with `isHarm`, but computed from the effects of a
- * step, without a copy of the server before it.
+ * Detects safety violations: two leaders in a term, a committed entry that changes, a stale read, a server
+ * that halts. These are the invariants of spec/invariants.ts with `isHarm`, computed from the effects of a
+ * step so that the previous state need not be copied.
  */
 
 import type { Server } from '../../../generated/server/role.ts';
@@ -10,7 +10,7 @@ import { entryIn, sameEntry } from '../../../spec/cluster-view.ts';
 import { invariants, type Violation } from '../../../spec/invariants.ts';
 import { RequestWatch } from './request-watch.ts';
 
-/** Smaller tokens belong to other requests than proposals. */
+/** Proposals have tokens from this value up; other requests have smaller ones. */
 export const FIRST_PROPOSAL = 2_000_000;
 
 export const leads = ({ role }: Pick<Server, 'role'>) => role.startsWith('leader');
@@ -28,13 +28,13 @@ interface OpenRead {
   readonly mustSee: number;
 }
 
-/** Reads without an answer are forgotten after this many others. */
+/** Only this many of the most recent reads are tracked. */
 const OPEN_READS = 4;
 
-/** What the server was before its step. */
+/** The server's state before its step. */
 export type Before = Pick<Server, 'role' | 'currentTerm' | 'commitIndex'>;
 
-export class HarmWatch {
+export class SafetyChecker {
   violation: Violation | null = null;
   /** committed[i] is the entry at index i + 1 that some server knew to be committed, or has acknowledged. */
   committed: readonly LogEntry[] = [];
@@ -48,8 +48,8 @@ export class HarmWatch {
     this.#requests = requests;
   }
 
-  copy(): HarmWatch {
-    const copy = new HarmWatch(this.#requests.copy());
+  copy(): SafetyChecker {
+    const copy = new SafetyChecker(this.#requests.copy());
     copy.violation = this.violation;
     copy.committed = this.committed;
     copy.#leaders = this.#leaders;
@@ -152,7 +152,7 @@ export class HarmWatch {
   }
 }
 
-/** True if the server leads since this step. */
+/** True if the server became leader in this step. */
 export const hasWon = (server: Server, before: Before) =>
   leads(server) && (!leads(before) || server.currentTerm !== before.currentTerm);
 

@@ -1,6 +1,6 @@
 /**
- * Runs that later rounds of a search continue. Those of one round form a family: all of them have the same
- * beginning, which may never lead to harm. So each family gets the same share of the time.
+ * Runs that later rounds continue. The runs of one round form a family with a common prefix, which may never
+ * lead to a violation, so each family gets an equal share of the time.
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
@@ -10,7 +10,7 @@ import { kindOfState } from './state-kinds.ts';
 interface Family {
   /** The number of the round in which it began. */
   readonly round: number;
-  /** One run for each coarse kind of state. */
+  /** One run for each coarse state class. */
   readonly runs: Map<number, Run>;
 }
 
@@ -29,7 +29,7 @@ export class KeptRuns {
     return this.#families.length === 0;
   }
 
-  /** The run must not change any more. */
+  /** The caller must not modify the run afterwards. */
   add(run: Run, round: number): void {
     const { runs } = this.#families.find((family) => family.round === round) ?? this.#begin(round);
     const { coarse } = kindOfState(run);

@@ -1,6 +1,6 @@
 /**
- * Runs that did harm with some mistakes, and that a search rarely finds. A search begins with them, because
- * another mistake may need the same course.
+ * Counterexamples for bugs that the search rarely finds. A search replays them first, because another bug may
+ * need the same sequence of events.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

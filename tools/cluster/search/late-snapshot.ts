@@ -8,10 +8,10 @@ import { slowDisk, slowSnapshot } from './actions.ts';
 import { changeFor, proposalFor, snapshotFor } from './drawn-events.ts';
 import { elect } from './elections.ts';
 import { leads } from './harm-watch.ts';
-import { deliverAmong, drawMoment, everyone, type Habits } from './phases.ts';
+import { deliverAmong, drawMoment, type EventMix, everyone } from './phases.ts';
 import type { Run } from './run.ts';
 
-export function delaySnapshot(run: Run, random: SeededRandom, { kinds }: Habits): void {
+export function delaySnapshot(run: Run, random: SeededRandom, { kinds }: EventMix): void {
   const follower = random.below(run.servers.length);
   const others = [...run.servers.keys()].filter((server) => server !== follower);
   const connected = everyone(run) & ~(1 << follower);

@@ -5,10 +5,10 @@ import { type ServerAction, slowDisk } from './actions.ts';
 import { drawConnected } from './connected-servers.ts';
 import { changeFor, type Drawing, proposalFor, slownessFor, snapshotFor } from './drawn-events.ts';
 import { type Election, elect } from './elections.ts';
-import { deliverAmong, deliverLate, drawMoment, type Habits } from './phases.ts';
+import { deliverAmong, deliverLate, drawMoment, type EventMix } from './phases.ts';
 import type { Run } from './run.ts';
 
-export function leadInTurn(run: Run, random: SeededRandom, habits: Habits): void {
+export function leadInTurn(run: Run, random: SeededRandom, habits: EventMix): void {
   const servers = [...run.servers.keys()];
   const slowest = random.chance(0.3) ? random.pick(servers) : null;
   if (slowest !== null) run.take(slownessFor({ run, server: slowest, random }));
@@ -40,7 +40,7 @@ function appendSome(run: Run, { candidate, connected, random }: Election, draw: 
 type Draw = (drawing: Drawing) => ServerAction;
 
 /** All leaders change the members, or none does. */
-function drawerFor({ kinds }: Habits, random: SeededRandom): () => Draw {
+function drawerFor({ kinds }: EventMix, random: SeededRandom): () => Draw {
   const usual = kinds.includes('change') && random.chance(0.5) ? changeFor : proposalFor;
   const snapshots = kinds.includes('snapshot') ? 0.25 : 0;
   return () => (random.chance(snapshots) ? snapshotFor : usual);

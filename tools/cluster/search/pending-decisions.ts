@@ -1,12 +1,12 @@
 /**
- * Decisions that need no more requests, because enough votes and acknowledgements are in flight or wait for a
- * disk. In Raft, two of them never contradict each other. So a run in which they do shows a mistake before
- * the last answer arrives. @paper §5.2, §5.4
+ * Finds elections and commits that are bound to succeed, because enough votes or acknowledgements are in
+ * flight or waiting for a disk. In Raft they never conflict, so a conflict reveals a bug before the last
+ * response arrives. @paper §5.2, §5.4
  */
 
 import type { LogEntry } from '../../../generated/vocabulary.ts';
 import { entryIn, holds, lastIndexOf } from '../../../spec/cluster-view.ts';
-import { placeOfServer } from './cluster-settings.ts';
+import { indexOfServer } from './cluster-settings.ts';
 import { deliverVotes } from './elections.ts';
 import { leads } from './harm-watch.ts';
 import { deliver } from './phases.ts';
@@ -15,9 +15,12 @@ import type { Run, Sending } from './run.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 export interface Contradiction {
-  /** The server that leads, or can win an election, although another decision contradicts it. */
+  /** The server that leads or can win an election, in conflict with another election or a commit. */
   readonly winner: number;
-  /** It will commit an entry which the winner lacks. Null: the other decision was made before. */
+  /**
+   * The leader that will commit an entry which the winner lacks. Null if the conflict is with another
+   * election or an earlier commit.
+   */
   readonly leader: number | null;
 }
 
@@ -29,61 +32,63 @@ interface Commitment {
 /** Returns null if all pending decisions agree. */
 export function findContradiction(run: Run): Contradiction | null {
   const { servers, harm } = run;
-  const answers = pendingAnswers(run);
-  const winners = [...servers.keys()].filter((place) => willLead(run, place, answers));
-  const termOf = (place: number) => (servers[place] as SearchedServer).live.currentTerm;
-  const second = winners.find((place) => winners.some((one) => one < place && termOf(one) === termOf(place)));
+  const responses = pendingResponses(run);
+  const winners = [...servers.keys()].filter((position) => willLead(run, position, responses));
+  const termOf = (position: number) => (servers[position] as SearchedServer).live.currentTerm;
+  const second = winners.find((position) =>
+    winners.some((one) => one < position && termOf(one) === termOf(position)),
+  );
   if (second !== undefined) return { winner: second, leader: null };
   const rivals = findWinners(run);
   const committed = harm.committed.slice(-1).map((entry): Commitment => ({ leader: null, entry }));
-  for (const { leader, entry } of [...committed, ...pendingCommitments(run, answers)]) {
-    const lacks = (place: number) =>
-      termOf(place) > entry.term && !holds((servers[place] as SearchedServer).live, entry);
+  for (const { leader, entry } of [...committed, ...pendingCommitments(run, responses)]) {
+    const lacks = (position: number) =>
+      termOf(position) > entry.term && !holds((servers[position] as SearchedServer).live, entry);
     const winner = winners.find(lacks) ?? rivals.find(({ log }) => !holds(log, entry))?.candidate;
     if (winner !== undefined) return { winner, leader };
   }
   return null;
 }
 
-/** Answers in flight, and answers that wait for a disk. */
-function pendingAnswers({ messages, servers }: Run): readonly Sending[] {
-  const isAnswer = ({ message: { type } }: Sending) =>
+/** Responses that are in flight or waiting for a disk. */
+function pendingResponses({ messages, servers }: Run): readonly Sending[] {
+  const isResponse = ({ message: { type } }: Sending) =>
     type === 'RequestVoteResponse' || type === 'AppendEntriesResponse';
   const waiting = servers.flatMap(({ disk }) =>
     disk.orders.flatMap((order) => (order.kind === 'message' ? [order] : [])),
   );
-  return [...messages, ...waiting].filter(isAnswer);
+  return [...messages, ...waiting].filter(isResponse);
 }
 
-function willLead({ servers }: Run, place: number, answers: readonly Sending[]): boolean {
-  const { live } = servers[place] as SearchedServer;
+function willLead({ servers }: Run, position: number, responses: readonly Sending[]): boolean {
+  const { live } = servers[position] as SearchedServer;
   if (leads(live)) return true;
   if (!live.role.startsWith('candidate')) return false;
   const supporters = new Set([live.id, ...live.votesGranted]);
-  for (const { message } of answersTo(live, answers))
+  for (const { message } of responsesTo(live, responses))
     if (message.type === 'RequestVoteResponse' && message.voteGranted) supporters.add(message.from);
   return decide(bitsOf(supporters), electorateOf(live.configuration));
 }
 
-/** The answers in its current term. */
-const answersTo = ({ id, currentTerm }: SearchedServer['live'], answers: readonly Sending[]) =>
-  answers.filter(({ to, message }) => to === id && message.term === currentTerm);
+/** The responses in its current term. */
+const responsesTo = ({ id, currentTerm }: SearchedServer['live'], responses: readonly Sending[]) =>
+  responses.filter(({ to, message }) => to === id && message.term === currentTerm);
 
 const bitsOf = (names: Iterable<string>) =>
-  [...names].reduce((bits, name) => bits | (1 << placeOfServer(name)), 0);
+  [...names].reduce((bits, name) => bits | (1 << indexOfServer(name)), 0);
 
-/** The last entry that each leader commits when all answers arrive. */
-function pendingCommitments({ servers }: Run, answers: readonly Sending[]): readonly Commitment[] {
+/** The last entry that each leader commits when all responses arrive. */
+function pendingCommitments({ servers }: Run, responses: readonly Sending[]): readonly Commitment[] {
   return [...servers.entries()].flatMap(([leader, { live }]) => {
-    const entry = leads(live) ? lastCommitOf(live, answersTo(live, answers)) : null;
+    const entry = leads(live) ? lastCommitOf(live, responsesTo(live, responses)) : null;
     return entry === null ? [] : [{ leader, entry }];
   });
 }
 
-/** Only entries of the present term are committed by counting. @paper §5.4.2 */
-function lastCommitOf(live: SearchedServer['live'], answers: readonly Sending[]): LogEntry | null {
+/** Only entries of the current term are committed by counting. @paper §5.4.2 */
+function lastCommitOf(live: SearchedServer['live'], responses: readonly Sending[]): LogEntry | null {
   const known = [...live.followers].map(([id, { matchIndex }]) => ({ id, matchIndex: matchIndex as number }));
-  const news = answers.flatMap(({ message }) =>
+  const acknowledged = responses.flatMap(({ message }) =>
     message.type === 'AppendEntriesResponse' && message.success
       ? [{ id: message.from, matchIndex: message.matchIndex as number }]
       : [],
@@ -91,14 +96,14 @@ function lastCommitOf(live: SearchedServer['live'], answers: readonly Sending[])
   for (let index = lastIndexOf(live); index > live.commitIndex; index -= 1) {
     const entry = entryIn(live, index);
     if (entry === undefined || entry.term !== live.currentTerm) return null;
-    const copies = [...known, ...news].filter(({ matchIndex }) => matchIndex >= index);
+    const copies = [...known, ...acknowledged].filter(({ matchIndex }) => matchIndex >= index);
     const servers = new Set([live.id, ...copies.map(({ id }) => id)]);
     if (decide(bitsOf(servers), electorateOf(live.configuration))) return entry;
   }
   return null;
 }
 
-/** Writes end, the leader learns of its copies, and then the other server wins. */
+/** Completes all writes, delivers the acknowledgements to the leader, and then lets the other server win. */
 export function completeDecisions(run: Run, { winner, leader }: Contradiction): void {
   for (const server of run.servers.keys()) run.take({ kind: 'work', server });
   if (leader !== null) deliverAcknowledgements(run, leader);

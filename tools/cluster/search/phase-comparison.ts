@@ -1,6 +1,6 @@
 /**
- * Repeats phases with the core from before an edit. Harm can only follow from a phase in which the two cores
- * differ, so a search continues from there.
+ * Replays phases on the unedited core. A violation can only follow a phase in which the two cores diverge, so
+ * the search continues from there.
  */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
@@ -10,9 +10,9 @@ import { RunEffects } from './run-effects.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 export interface Comparison {
-  /** Steps in which both cores have done the same. */
+  /** The number of steps in which both cores behaved the same. */
   readonly steps: number;
-  /** Phases in which they have not. */
+  /** The number of phases in which they diverged. */
   readonly differences: number;
 }
 
@@ -30,7 +30,7 @@ export class PhaseComparison implements Comparison {
 
   /**
    * `after` continues `before`, which must not have changed since. Returns a copy of `after` as it was after
-   * the first action in which the cores differ, or null. Later actions may have removed all traces of it.
+   * the first action in which the cores differ, or null. Later actions may hide the divergence.
    */
   firstDifference(before: Run, after: Run): Run | null {
     const old = before.copy(this.#old);
@@ -46,15 +46,15 @@ export class PhaseComparison implements Comparison {
 }
 
 /**
- * Takes the actions in two runs that are the same, until the runs differ. Returns the number of actions
- * before that.
+ * Applies the actions to two identical runs until they diverge. Returns the number of actions before the
+ * divergence.
  */
 export function takeInBoth(old: Run, now: Run, actions: readonly Action[]): number {
-  const parting = actions.findIndex((action) => {
+  const divergence = actions.findIndex((action) => {
     const sentBefore = now.messages.length;
     return old.take(action) !== now.take(action) || !isSameAfter(action, { old, now, sentBefore });
   });
-  return parting < 0 ? actions.length : parting;
+  return divergence < 0 ? actions.length : divergence;
 }
 
 interface Compared {

@@ -1,26 +1,26 @@
 /**
- * Continues a run at random, in phases: something happens to one server, and then all messages between a few
- * connected servers arrive. A few phases are enough for logs that differ, leaders that were replaced, and
- * unfinished changes, which take dozens of single steps.
+ * Extends a run in random phases: one server gets an event, and then all messages among a set of connected
+ * servers are delivered. A few phases produce divergent logs, deposed leaders and unfinished membership
+ * changes, which would take dozens of single steps.
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { type Action, type Slowness, slowDisk, slowMachine } from './actions.ts';
-import { placeOfServer, serverTimers, TIMEOUT_MS } from './cluster-settings.ts';
+import { indexOfServer, serverTimers, TIMEOUT_MS } from './cluster-settings.ts';
 import { drawAction } from './drawn-events.ts';
 import { leads } from './harm-watch.ts';
 import { findRivals } from './rivals.ts';
 import type { Run } from './run.ts';
 
-/** Probabilities and kinds of events of a round. Different ones suit different mistakes. */
-export interface Habits {
+/** The event kinds and probabilities of a round. Different mixes expose different bugs. */
+export interface EventMix {
   /** See drawn-events.ts. */
   readonly kinds: readonly string[];
   /** The probability that all messages in flight are lost before a phase. */
   readonly loss: number;
 }
 
-/** An edited specification may exchange messages for ever. */
+/** An edited specification may exchange messages forever. */
 const MAX_ARRIVALS = 60;
 const MAX_DELAYED = 2;
 /** A kind of event may be impossible for a server. */
@@ -32,7 +32,9 @@ interface Delivery {
   readonly random: SeededRandom;
   readonly slowness?: Slowness;
   readonly most?: number;
-  /** The network fails as soon as a server wins an election, learns of a commit or uses other members. */
+  /**
+   * Delivery stops as soon as a server wins an election, learns of a commit or switches its configuration.
+   */
   readonly endsWith?: Moment | null;
   /** Messages from these servers stay in flight, and may arrive later. */
   readonly silent?: number;
@@ -40,19 +42,19 @@ interface Delivery {
 
 export type Moment = 'election' | 'commit' | 'change';
 
-/** The places of servers as bits. */
+/** A bit mask of all servers. */
 export const everyone = ({ servers }: Run) => (1 << servers.length) - 1;
 
-export function takePhase(run: Run, random: SeededRandom, { kinds, loss }: Habits): void {
+export function takePhase(run: Run, random: SeededRandom, { kinds, loss }: EventMix): void {
   if (random.chance(loss)) run.take({ kind: 'loss' });
   if (run.settings.limits.leaseLimits && random.chance(0.2))
     run.take({ kind: 'time', ms: random.pick([0.1, 0.3, 0.6]) * TIMEOUT_MS });
   if (random.chance(0.3)) deliverLate(run);
-  if (random.chance(0.08)) passCalmPeriod(run, random);
+  if (random.chance(0.08)) passFaultFreePeriod(run, random);
   else passBusyPeriod(run, random, kinds);
 }
 
-function passBusyPeriod(run: Run, random: SeededRandom, kinds: Habits['kinds']): void {
+function passBusyPeriod(run: Run, random: SeededRandom, kinds: EventMix['kinds']): void {
   let connected = everyone(run);
   if (random.chance(0.6))
     for (const server of run.servers.keys()) if (random.chance(0.35)) connected &= ~(1 << server);
@@ -71,7 +73,7 @@ function passBusyPeriod(run: Run, random: SeededRandom, kinds: Habits['kinds']):
   deliverAmong(run, connected, { random, slowness, most, silent, endsWith: drawMoment(random) });
 }
 
-/** A message arrives that was sent long ago. Its answer is in flight. */
+/** Delivers the oldest delayed message. Its response stays in flight. */
 export function deliverLate(run: Run): void {
   if (run.take({ kind: 'late' })) deliver(run, 0);
 }
@@ -80,24 +82,23 @@ export const drawMoment = (random: SeededRandom): Moment | null =>
   random.chance(0.25) ? random.pick(['election', 'commit', 'change']) : null;
 
 /**
- * Messages between these servers arrive, mostly in order, until there are none. If a server could lead
- * without an entry that was just committed, the network fails, because this may last only until the next
- * message.
+ * Delivers messages among these servers, mostly in order, until none is left. Stops early if a server could
+ * be elected without an entry that was just committed, because the next message may close that window.
  */
 export function deliverAmong(run: Run, connected: number, delivery: Delivery): void {
   const { random, slowness = 0, most = MAX_ARRIVALS, endsWith = null, silent = 0 } = delivery;
-  const isIn = (servers: number, name: string) => (servers & (1 << placeOfServer(name))) !== 0;
+  const isIn = (servers: number, name: string) => (servers & (1 << indexOfServer(name))) !== 0;
   const committed = run.harm.committed.length;
   for (let count = 0; count < most && run.harm.violation === null; count += 1) {
-    const places: number[] = [];
-    for (const [place, { to, message }] of run.messages.entries())
-      if (isIn(connected, to) && isIn(connected & ~silent, message.from)) places.push(place);
-    if (places.length === 0) return;
-    const place = random.chance(0.85) ? (places[0] as number) : random.pick(places);
-    const receiver = placeOfServer((run.messages[place] as (typeof run.messages)[number]).to);
+    const indexes: number[] = [];
+    for (const [index, { to, message }] of run.messages.entries())
+      if (isIn(connected, to) && isIn(connected & ~silent, message.from)) indexes.push(index);
+    if (indexes.length === 0) return;
+    const index = random.chance(0.85) ? (indexes[0] as number) : random.pick(indexes);
+    const receiver = indexOfServer((run.messages[index] as (typeof run.messages)[number]).to);
     const before = momentOf(run, receiver, endsWith);
     const configuration = configurationOf(run, receiver);
-    deliver(run, place, { slowness, ...drawLateness(run, place, random) });
+    deliver(run, index, { slowness, ...drawLateness(run, index, random) });
     if (momentOf(run, receiver, endsWith) > before) return;
     const isDecisive =
       run.harm.committed.length > committed || configurationOf(run, receiver) !== configuration;
@@ -105,19 +106,19 @@ export function deliverAmong(run: Run, connected: number, delivery: Delivery): v
   }
 }
 
-const configurationOf = ({ servers }: Run, place: number) =>
-  (servers[place] as (typeof servers)[number]).live.configuration;
+const configurationOf = ({ servers }: Run, index: number) =>
+  (servers[index] as (typeof servers)[number]).live.configuration;
 
-/** Most messages are those of the replication, so others are delayed more often. */
-function drawLateness({ delayed, messages }: Run, place: number, random: SeededRandom): Lateness {
-  const isUsual = messages[place]?.message.type.startsWith('AppendEntries') === true;
+/** Most traffic is replication, so other message types are delayed with a higher probability. */
+function drawLateness({ delayed, messages }: Run, index: number, random: SeededRandom): Lateness {
+  const isUsual = messages[index]?.message.type.startsWith('AppendEntries') === true;
   const isDelayed = delayed.length < MAX_DELAYED && random.chance(isUsual ? 0.01 : 0.05);
   return { isDelayed, isRepeated: random.chance(isDelayed ? 0.5 : 0.03) };
 }
 
-/** Increases when the moment comes. */
-function momentOf({ servers }: Run, place: number, moment: Moment | null): number {
-  const { live } = servers[place] as (typeof servers)[number];
+/** A number that increases when the awaited event occurs on the server. */
+function momentOf({ servers }: Run, index: number, moment: Moment | null): number {
+  const { live } = servers[index] as (typeof servers)[number];
   if (moment === 'commit') return live.commitIndex;
   if (moment === 'change') return live.configurations.at(-1)?.index ?? 0;
   return moment === 'election' && leads(live) ? 1 : 0;
@@ -125,18 +126,18 @@ function momentOf({ servers }: Run, place: number, moment: Moment | null): numbe
 
 export function deliver(
   run: Run,
-  place: number,
+  index: number,
   more: Partial<Lateness> & { readonly slowness?: Slowness } = {},
 ): void {
-  const sending = run.messages[place];
+  const sending = run.messages[index];
   if (sending === undefined) return;
   const { to, message } = sending;
   const isAlike = (other: typeof sending) =>
     other.to === to && other.message.from === message.from && other.message.type === message.type;
-  const nth = run.messages.slice(0, place).filter(isAlike).length;
+  const nth = run.messages.slice(0, index).filter(isAlike).length;
   run.take({
     kind: 'arrival',
-    server: placeOfServer(to),
+    server: indexOfServer(to),
     from: message.from,
     type: message.type,
     nth,
@@ -145,10 +146,10 @@ export function deliver(
 }
 
 /**
- * Nothing fails for a few election timeouts: learners catch up, changes end, and leaders do what they do by
- * themselves.
+ * Lets a few election timeouts pass without faults, so that learners catch up, membership changes complete,
+ * and leaders perform their automatic promotions and transfers.
  */
-function passCalmPeriod(run: Run, random: SeededRandom): void {
+function passFaultFreePeriod(run: Run, random: SeededRandom): void {
   for (let periods = random.pick([1, 1, 2, 3]); periods > 0; periods -= 1)
     for (const timer of serverTimers.keys())
       for (const server of run.servers.keys()) {

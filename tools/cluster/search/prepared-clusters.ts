@@ -1,7 +1,6 @@
 /**
- * Situations in which an attack begins. Random phases rarely reach several of them at once: logs that
- * contradict each other, disks that still write or are full, and snapshots that replace entries which a
- * follower needs. @paper Figures 2, 7 and 12
+ * Sets up the starting states of attacks. Random phases rarely combine conflicting logs, busy or full disks,
+ * and snapshots that replace entries which a follower needs. @paper Figures 2, 7 and 12
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
@@ -37,7 +36,10 @@ function compact(run: Run, random: SeededRandom): void {
   if (server !== null) run.take(snapshotFor({ run, server, random }));
 }
 
-/** A leader appends something that reaches few others, or none. Then another one does the same without it. */
+/**
+ * Makes logs diverge: a leader appends entries that reach few followers or none, and then another leader does
+ * the same without them.
+ */
 function splitLogs(run: Run, random: SeededRandom): void {
   const first = anyLeader(run, random);
   if (first === null) return;

@@ -1,7 +1,7 @@
 /**
- * A leader answers reads only while no other server can lead: a majority has confirmed it since the read
- * began, or has promised to elect no other one for a while. So if others could replace a leader that answers
- * alone, the search lets them. @thesis §6.4, §6.4.1
+ * A leader may serve a read only while no other server can lead: a quorum has confirmed its leadership since
+ * the read arrived (ReadIndex), or has promised not to vote for a while (a lease). If a leader serves reads
+ * alone although others could replace it, the search has them do so. @thesis §6.4, §6.4.1
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
@@ -17,19 +17,21 @@ import type { Run, Sending } from './run.ts';
 import type { SearchedServer } from './searched-server.ts';
 import { isSureToLead } from './sure-leaders.ts';
 
-/** Drawn until one does not need the candidate. */
+/** The number of attempts to find a quorum without the candidate. */
 const QUORUMS = 4;
 
 export interface BrokenPromise {
-  /** The place of the leader that answers alone. */
+  /** The index of the leader that serves reads without contacting a quorum. */
   readonly leader: number;
   /** Another server that leads, or could win an election now. */
   readonly candidate: number;
-  /** Those that would follow it, as bits. */
+  /** The servers that would vote for it, as a bit mask. */
   readonly supporters: number;
 }
 
-/** A leader that is cut off answers reads, or is sure to lead, although others can replace it. */
+/**
+ * Finds a leader that would serve reads or trust its lease while isolated, although others can replace it.
+ */
 export function findBrokenPromise(run: Run): BrokenPromise | null {
   for (const [leader, server] of run.servers.entries()) {
     if (!leads(server.live)) continue;
@@ -48,8 +50,8 @@ function findNextLeader(run: Run, leader: number): BrokenPromise | null {
   const next = servers.findIndex(({ live }) => leads(live) && live.currentTerm > currentTerm);
   if (next >= 0) return { leader, candidate: next, supporters: everyone(run) & ~(1 << leader) };
   let free = 0;
-  for (const [place, { live }] of servers.entries())
-    if (place !== leader && (!hasLeases(run) || isFree(live))) free |= 1 << place;
+  for (const [index, { live }] of servers.entries())
+    if (index !== leader && (!hasLeases(run) || isFree(live))) free |= 1 << index;
   const winner = findWinners(run).find(
     (one) => (free & (1 << one.candidate)) !== 0 && decide(one.supporters & free, one),
   );
@@ -57,7 +59,7 @@ function findNextLeader(run: Run, leader: number): BrokenPromise | null {
   return { leader, candidate: winner.candidate, supporters: winner.supporters & free };
 }
 
-/** A read on the leader needs no messages, or only some that were sent before it. */
+/** True if a read on the leader completes without messages, or with only those sent before it arrived. */
 function answersAlone(run: Run, server: number): boolean {
   const { openRequests } = run.servers[server] as SearchedServer;
   const { branches } = run.context.effects;
@@ -72,17 +74,19 @@ function answersAlone(run: Run, server: number): boolean {
   return !isOpen || (leads(now().live) && !now().openRequests.some((token) => token === read));
 }
 
-/** The messages to the server that were in flight before. */
+/** Delivers the messages in `before` that are addressed to the server. */
 function deliverOld(run: Run, server: number, before: readonly Sending[]): void {
   const name = nameOfServer(server);
   for (const sending of before.filter(({ to }) => to === name)) deliver(run, run.messages.indexOf(sending));
 }
 
-/** It has not heard a leader for the minimum election timeout, so it has promised nothing. */
+/**
+ * True if the server has had no leader contact for the minimum election timeout, so that it is free to vote.
+ */
 const isFree = ({ role }: SearchedServer['live']) =>
   role === 'follower.silent' || role === 'preCandidate' || role.startsWith('candidate');
 
-/** They elect another leader, which commits something. Then a client reads from the first one. */
+/** The supporters elect another leader, which commits an entry. Then a client reads from the old leader. */
 export function breakPromise(run: Run, broken: BrokenPromise, random: SeededRandom): void {
   const { leader, candidate, supporters } = broken;
   const before = run.messages.slice();
@@ -95,8 +99,8 @@ export function breakPromise(run: Run, broken: BrokenPromise, random: SeededRand
 }
 
 /**
- * Only a few servers renew the lease of a leader. Then something happens to them that may end their promise,
- * while another server has not heard the leader for long.
+ * A minimal quorum renews the leader's lease. Its members then get events that may make them forget their
+ * promise not to vote, while another server is ready to campaign.
  */
 export function tryPromises(run: Run, random: SeededRandom): void {
   const leader = random.chance(0.7) ? electAnew(run, random) : anyLeader(run, random);
@@ -126,7 +130,7 @@ function drawSupporters(
   return drawn & ~(1 << candidate);
 }
 
-/** No server answers the leader, so its lease ends, and the others may forget it. */
+/** The leader's renewals are all lost, so its lease expires and the others may become free to vote. */
 function renewAlone(run: Run, leader: number, random: SeededRandom): void {
   const renew = () => run.take(random.pick([heartbeatFor, readFor])({ run, server: leader, random }));
   run.take({ kind: 'loss' });
@@ -144,13 +148,13 @@ function disturb(run: Run, server: number, random: SeededRandom): void {
   const action: ServerAction | null = kind === 'crash' ? crashFor(drawing) : drawAction(kind, drawing);
   if (action !== null) run.take(action);
   const name = (run.servers[server] as SearchedServer).live.id;
-  const place = run.messages.findIndex(({ to }) => to === name);
-  if (kind === 'message' && place >= 0) deliver(run, place);
+  const index = run.messages.findIndex(({ to }) => to === name);
+  if (kind === 'message' && index >= 0) deliver(run, index);
 }
 
 /**
- * Another candidate may lose the election, and so follow the leader although it has voted for itself. A copy
- * of a message arrives later.
+ * Holds a new election. A rival may lose it, and so follow the leader although it voted for itself. A
+ * duplicate of one message may arrive later.
  */
 function electAnew(run: Run, random: SeededRandom): number | null {
   const candidate = random.below(run.servers.length);

@@ -1,10 +1,10 @@
-/** Repeats a run that does harm, and records its trace and the transitions of each action. */
+/** Replays a counterexample, and records its trace and the transitions of each action. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { toBase64 } from '../../trace/base64.ts';
-import { standstillOf } from './fair-run.ts';
+import { livenessViolationOf } from './fair-run.ts';
 import { type Finding, STANDSTILL } from './finding.ts';
 import type { LockFinding } from './locks/find-lock-harm.ts';
 import { LockRun } from './locks/lock-run.ts';
@@ -15,11 +15,11 @@ import { RunNotes, timeIn } from './run-notes.ts';
 export interface RecordedRun {
   /** The lines of a trace, which `raftchart trace` draws. */
   readonly lines: readonly string[];
-  /** For each action, the branches that were taken, by their numbers in searched-branches.ts. */
+  /** For each action, the transitions that were taken, by their numbers in searched-branches.ts. */
   readonly branches: readonly (readonly number[])[];
 }
 
-/** If the cluster stands still, the trace also has what happens afterwards, when nothing fails any more. */
+/** For a liveness violation, the trace also includes the fault-free continuation. */
 export function recordRun(finding: Finding | LockFinding, core: ServerCore): RecordedRun {
   const lines: string[] = [];
   let action = 0;
@@ -43,17 +43,17 @@ export function recordRun(finding: Finding | LockFinding, core: ServerCore): Rec
   return { lines, branches };
 }
 
-/** What has happened, a sentence for each event. */
+/** Describes the run with one line per event. */
 export function storyOfLocks({ settings, actions }: LockFinding): readonly string[] {
   const run = new LockRun(settings);
-  return actions.flatMap((action, place) => {
+  return actions.flatMap((action, index) => {
     run.story.length = 0;
     run.take(action);
-    return run.story.map((text) => `${String(place + 1).padStart(7)}  ${text}`);
+    return run.story.map((text) => `${String(index + 1).padStart(7)}  ${text}`);
   });
 }
 
-/** The story of a lock is told in notes, because requests for locks have no trace of their own. */
+/** Records the run as notes, because the trace format has no steps for lock requests. */
 function repeatLocks({ settings, actions }: LockFinding, file: ClusterTrace, onAction: () => void) {
   const run = new LockRun(settings);
   return actions.map((action) => {
@@ -102,11 +102,11 @@ function repeatCluster({ settings, actions, violation }: Finding, { file, core, 
     return effects.branches.slice();
   });
   onAction();
-  if (violation.id === STANDSTILL) standstillOf(started);
+  if (violation.id === STANDSTILL) livenessViolationOf(started);
   return branches;
 }
 
-/** Each server gets a core of its own, which writes its steps. */
+/** Gives each server its own tracing core. */
 function tracedCore(file: ClusterTrace, core: ServerCore, beforeStep: () => void): ServerCore {
   const cores = new Map<NodeId, ServerCore>();
   return {

@@ -7,12 +7,12 @@ import { lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { changeFor, crashFor, proposalFor } from './drawn-events.ts';
 import { elect } from './elections.ts';
-import { deliverAmong, drawMoment, type Habits } from './phases.ts';
+import { deliverAmong, drawMoment, type EventMix } from './phases.ts';
 import { findWinners } from './rivals.ts';
 import type { Run } from './run.ts';
 import type { SearchedServer } from './searched-server.ts';
 
-export function replaceEnd(run: Run, random: SeededRandom, { kinds }: Habits): void {
+export function replaceEnd(run: Run, random: SeededRandom, { kinds }: EventMix): void {
   const longest = longestLog(run, random);
   // Perhaps its last entries were not on its disk.
   if (random.chance(0.4)) {

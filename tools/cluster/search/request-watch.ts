@@ -1,8 +1,8 @@
-/** Compares what clients were told about their commands with what is committed. */
+/** Checks the responses to clients against what is committed. */
 
 import type { Answer, Configuration, LogEntry, MemberChange } from '../../../generated/vocabulary.ts';
 
-/** The commands of one proposal. They have the numbers token, token + 1 and so on. */
+/** The commands of one proposal. Their tokens are token, token + 1 and so on. */
 interface Proposal {
   readonly token: number;
   readonly commands: readonly Uint8Array[];
@@ -13,13 +13,13 @@ interface ChangeRequest {
   readonly changes: readonly MemberChange[];
 }
 
-/** Older requests are forgotten. */
+/** Only this many of the most recent requests are tracked. */
 const KNOWN_PROPOSALS = 6;
 
 export class RequestWatch {
   #proposals: readonly Proposal[] = [];
   #changes: readonly ChangeRequest[] = [];
-  /** Clients may send these commands again, because they were told that they have no effect. */
+  /** Rejected commands. They must never commit, because their clients may retry them. */
   #refused: readonly Uint8Array[] = [];
 
   copy(): RequestWatch {
@@ -38,7 +38,9 @@ export class RequestWatch {
     this.#changes = [...this.#changes.slice(1 - KNOWN_PROPOSALS), { token, changes }];
   }
 
-  /** Returns a sentence if the answer is wrong. `entryAt` returns undefined if the entry is not known. */
+  /**
+   * Returns an error message if the response is wrong. `entryAt` returns undefined if the entry is not known.
+   */
   judgeAnswer(answer: Answer, entryAt: (index: number) => LogEntry | undefined): string | null {
     const { outcome, token, count } = answer;
     if (outcome !== 'done' && outcome !== 'refused') return null;
@@ -47,18 +49,18 @@ export class RequestWatch {
       const configuration = entryAt(answer.index)?.configuration ?? null;
       return configuration && missingChange(request.changes, configuration);
     }
-    for (let place = 0; place < count; place += 1) {
-      const command = this.#commandOf(token + place);
+    for (let position = 0; position < count; position += 1) {
+      const command = this.#commandOf(token + position);
       if (command === undefined) continue;
       if (outcome === 'refused') this.#refused = [...this.#refused.slice(1 - KNOWN_PROPOSALS), command];
-      const entry = 'index' in answer ? entryAt(answer.index + place) : undefined;
+      const entry = 'index' in answer ? entryAt(answer.index + position) : undefined;
       if (entry !== undefined && entry.command !== command)
         return `It tells a client that its command is entry ${entry.index}, which is another one.`;
     }
     return null;
   }
 
-  /** Returns a sentence if the entry must not be committed after all earlier ones. */
+  /** Returns an error message if the entry must not be committed after all earlier ones. */
   judgeCommitted(entry: LogEntry, earlier: readonly LogEntry[]): string | null {
     const { command, index } = entry;
     if (command.length === 0) return null;
@@ -76,7 +78,9 @@ export class RequestWatch {
   }
 }
 
-/** Returns a sentence if the configuration does not have the last change of a server. @paper §6 */
+/**
+ * Returns an error message if the configuration lacks the last change requested for some server. @paper §6
+ */
 function missingChange(
   changes: readonly MemberChange[],
   { voters, learners, addresses }: Configuration,

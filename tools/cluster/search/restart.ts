@@ -7,7 +7,7 @@ import type { Run } from './run.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 /**
- * Returns a copy of the run in which a server has restarted, and has forgotten something or done harm; or
+ * Returns a copy of the run in which a server has restarted, and has lost state or violated safety; or
  * null.
  */
 export function forgetfulRestart(run: Run, random: SeededRandom): Run | null {

@@ -1,6 +1,6 @@
 /**
- * Looks for servers that could contradict each other as leaders. In Raft there are none. So a run that has
- * them shows a mistake of elections, commitment, members or disks, long before chance does harm.
+ * Finds servers that could become conflicting leaders. Raft has none, so such a run reveals a bug in
+ * elections, commitment, membership or storage long before random events would violate safety.
  * @paper §5.4.1, §6
  */
 
@@ -13,12 +13,12 @@ import {
   survivingLog,
   termIn,
 } from '../../../spec/cluster-view.ts';
-import { placeOfServer } from './cluster-settings.ts';
+import { indexOfServer } from './cluster-settings.ts';
 import type { Run } from './run.ts';
 
 export interface Rival {
   readonly candidate: number;
-  /** The places of servers that would vote for it, as bits. They are a majority. */
+  /** The servers that would vote for it, as a bit mask. They form a majority. */
   readonly supporters: number;
   /** Only after the power has failed: some entries were not on the disks. */
   readonly needsCrash: boolean;
@@ -119,7 +119,7 @@ export function electorateOf(configuration: Configuration): Electorate {
   const known = electorates.get(configuration);
   if (known !== undefined) return known;
   const [voters, oldVoters] = [configuration.voters, configuration.oldVoters].map((names) =>
-    names.reduce((bits, name) => bits | (1 << placeOfServer(name)), 0),
+    names.reduce((bits, name) => bits | (1 << indexOfServer(name)), 0),
   ) as [number, number];
   electorates.set(configuration, { voters, oldVoters });
   return { voters, oldVoters };

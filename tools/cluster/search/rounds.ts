@@ -1,20 +1,20 @@
 /**
- * The clusters and kinds of events of the rounds of a search. A few kinds of events reach rarer states than
- * all kinds together.
+ * Chooses the cluster and the event kinds of each round. A subset of the event kinds reaches rarer states
+ * than all kinds together.
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { snapshotBytes } from '../explore/snapshot-writes.ts';
 import { type ClusterSettings, nameOfServer, TIMEOUT_MS } from './cluster-settings.ts';
 import { optionalKinds, usualKinds } from './drawn-events.ts';
-import type { Habits } from './phases.ts';
+import type { EventMix } from './phases.ts';
 
 export interface Round {
   readonly settings: ClusterSettings;
-  readonly habits: Habits;
+  readonly habits: EventMix;
 }
 
-/** The numbers of servers and of first voters. */
+/** The numbers of servers and of initial voters. */
 const sizes: readonly (readonly [servers: number, voters: number])[] = [
   [3, 3],
   [3, 3],
@@ -46,7 +46,9 @@ export function drawRound(random: SeededRandom): Round {
   const kinds = optionalKinds.filter((kind) => random.chance(shareOf(kind)));
   return {
     settings: {
-      ...{ size, voters, ...limits },
+      size,
+      voters,
+      ...limits,
       hasLearners: hasSpare && random.chance(0.5),
       learnersBecomeVoters: random.chance(0.5),
     },
@@ -60,9 +62,9 @@ function drawLimits(random: SeededRandom, size: number): Pick<ClusterSettings, '
   const hasLeases = random.chance(0.35);
   // A lease lasts too long if the clock of the leader is slow, and those of the others are fast.
   const slowest = random.below(size);
-  const rateOf = (place: number) => (place === slowest ? 1 - clockDrift : 1 + clockDrift);
+  const rateOf = (index: number) => (index === slowest ? 1 - clockDrift : 1 + clockDrift);
   return {
-    clockRates: Array.from({ length: size }, (_, place) => (hasLeases ? rateOf(place) : 1)),
+    clockRates: Array.from({ length: size }, (_, index) => (hasLeases ? rateOf(index) : 1)),
     limits: {
       leaseLimits: hasLeases ? { minimumElectionTimeoutMs: TIMEOUT_MS, clockDrift } : null,
       priorities: random.chance(0.3) ? [{ id: nameOfServer(0), priority: 1 }] : [],
@@ -82,7 +84,7 @@ function drawLimits(random: SeededRandom, size: number): Pick<ClusterSettings, '
   };
 }
 
-/** The same limits, but three voters, and often no changes of members. */
+/** The same limits, but three voters, and often no membership changes. */
 export function simplerRound({ limits }: ClusterSettings, random: SeededRandom): Round {
   const kinds = optionalKinds.filter((kind) => random.chance(kind === 'change' ? 0.2 : 0.4));
   return {

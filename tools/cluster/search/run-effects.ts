@@ -1,4 +1,4 @@
-/** Carries out the effects of the core for the server that steps. One object serves all runs of a search. */
+/** Executes the core's effects for the stepping server. One instance is shared by all runs of a search. */
 
 import type { StepEffects } from '../../../generated/server/role.ts';
 import type {
@@ -20,13 +20,13 @@ import {
 import { serverTimers } from './cluster-settings.ts';
 import type { SearchedServer } from './searched-server.ts';
 
-const timerPlaces: ReadonlyMap<string, number> = new Map(serverTimers.map((name, place) => [name, place]));
+const timerIndexes: ReadonlyMap<string, number> = new Map(serverTimers.map((name, index) => [name, index]));
 
 /** The run in which a server steps. */
 export interface EffectReceiver {
   clockOf(server: SearchedServer): number;
   send(to: NodeId, message: ServerMessage): void;
-  /** The server does something impossible, or stops. */
+  /** Reports that the server halted or requested an impossible effect. */
   fail(server: SearchedServer, seen: string): void;
   replaceEntries(server: SearchedServer, from: LogEntry): void;
 }
@@ -34,7 +34,7 @@ export interface EffectReceiver {
 export class RunEffects implements StepEffects {
   readonly applied: LogEntry[] = [];
   readonly answers: Answer[] = [];
-  /** The branches that were taken, by their numbers in all-branches.ts. The search empties the list. */
+  /** The transitions that were taken, by their numbers in all-branches.ts. The search empties the list. */
   readonly branches: number[] = [];
   touchedTimers = false;
   #run: EffectReceiver | null = null;
@@ -142,7 +142,7 @@ export class RunEffects implements StepEffects {
   }
 
   #setTimer(timer: string, startedMs: number): void {
-    this.#current.timers[timerPlaces.get(timer) as number] = startedMs;
+    this.#current.timers[timerIndexes.get(timer) as number] = startedMs;
   }
 
   #keep(write: SnapshotWrite | string): void {

@@ -1,4 +1,4 @@
-/** Remarks for the trace of a run: what its messages do not show. */
+/** Trace notes for what the messages of a run do not show. */
 
 import type { Configuration, PeerMessage } from '../../../generated/vocabulary.ts';
 import { sameMembers } from '../../../spec/cluster-view.ts';
@@ -14,7 +14,7 @@ export class RunNotes {
   /** By the name of the server. */
   readonly #configurations = new Map<string, Configuration>();
 
-  /** Who has changed the members, and who would vote for a candidate. */
+  /** Notes on configuration changes by a leader, and on pre-vote responses. */
   afterStep({ context }: Run, { server: { live }, event, sent }: ObservedStep): readonly string[] {
     const notes: string[] = [];
     const before = this.#configurations.get(live.id);
@@ -41,7 +41,7 @@ function preVoteText(candidate: string, { from, voteGranted }: PreVote, branch: 
   return `${from} would not vote for ${candidate}${branch === undefined ? '' : `: ${reasonFor(branch)}`}`;
 }
 
-/** The condition of the transition, or those of the ones before it, which did not hold. */
+/** The guard of the transition, or else the guards of the earlier transitions, which failed. */
 function reasonFor(number: number): string {
   const taken = searchedBranches[number];
   if (taken === undefined) return 'it does not say why';
@@ -53,7 +53,7 @@ function reasonFor(number: number): string {
   return guards.length === 0 ? `it is in state ${taken.state}` : `not ${guards.join(', and not ')}`;
 }
 
-/** The true time, and when the leases of the leaders end. */
+/** Describes the real time, and when the leaders' leases expire. */
 export function timeIn(run: Run): string {
   const ends = run.servers.flatMap((server) => {
     const { id, leaseLimits, roundBeganMs, readRound, leaseIsRevoked } = server.live;

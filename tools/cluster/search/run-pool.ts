@@ -1,6 +1,6 @@
 /**
- * The runs that a search has kept, one for each kind of state. New runs continue from them, so that rare
- * states are reached in small steps.
+ * The corpus of a search: one run per state class. New runs continue from these, so that rare states are
+ * reached incrementally.
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
@@ -9,14 +9,14 @@ import { kindOfState } from './state-kinds.ts';
 
 export class RunPool {
   readonly #random: SeededRandom;
-  /** Branches that an edit affects. */
+  /** Transitions that an edit affects. */
   readonly #affected: ReadonlySet<number>;
   readonly #known = new Set<number>();
   readonly #all: Run[] = [];
-  /** By the coarse kind of state. */
+  /** By the coarse state class. */
   readonly #groups = new Map<number, Run[]>();
   readonly #groupList: Run[][] = [];
-  /** Runs whose last phase took a branch in a group for the first time. */
+  /** Runs whose last phase took a transition in a group for the first time. */
   readonly #withNewBranch: Run[] = [];
   readonly #withAffectedBranch: Run[] = [];
   readonly #branchesInGroups = new Set<number>();
@@ -28,8 +28,8 @@ export class RunPool {
   }
 
   /**
-   * `branches` are those of the run's last phase. Returns true if no state of this group was known. The run
-   * must not change any more.
+   * `branches` are the transitions of the run's last phase. Returns true if its coarse state class is new.
+   * The caller must not modify the run afterwards.
    */
   add(run: Run, branches: readonly number[]): boolean {
     const { fine, coarse } = kindOfState(run);
@@ -49,7 +49,7 @@ export class RunPool {
     return true;
   }
 
-  /** Draws a run to continue. It must be copied. */
+  /** Picks a run to continue. The caller must copy it. */
   draw(): Run {
     const random = this.#random;
     if (this.#withAffectedBranch.length > 0 && random.chance(0.2))
@@ -61,9 +61,9 @@ export class RunPool {
   #isFirstIn(group: number, branches: readonly number[]): boolean {
     let isFirst = false;
     for (const branch of branches) {
-      const place = branch * 4096 + (group & 4095);
-      if (this.#branchesInGroups.has(place)) continue;
-      this.#branchesInGroups.add(place);
+      const index = branch * 4096 + (group & 4095);
+      if (this.#branchesInGroups.has(index)) continue;
+      this.#branchesInGroups.add(index);
       isFirst = true;
     }
     return isFirst;

@@ -1,6 +1,6 @@
 /**
- * One run of a small cluster. It changes its servers in place, and copies those that it shares with another
- * run. So a search can continue from thousands of runs, and take tens of thousands of phases a second.
+ * One run of a small cluster. Servers are copy-on-write and shared between runs, so a search can keep
+ * thousands of runs and execute tens of thousands of phases per second.
  */
 
 import type { Server, StepEffects, Timeout, TimerName } from '../../../generated/server/role.ts';
@@ -27,12 +27,12 @@ import {
 } from './actions.ts';
 import {
   type ClusterSettings,
+  indexOfServer,
   nameOfServer,
-  placeOfServer,
   serverTimers,
   timerLengthsMs,
 } from './cluster-settings.ts';
-import { FIRST_PROPOSAL, HarmWatch, hasWon, leads } from './harm-watch.ts';
+import { FIRST_PROPOSAL, hasWon, leads, SafetyChecker } from './harm-watch.ts';
 import type { RunEffects } from './run-effects.ts';
 import { SearchedDisk } from './searched-disk.ts';
 import { SearchedServer } from './searched-server.ts';
@@ -64,7 +64,7 @@ export interface RunContext {
   };
 }
 
-/** An edited server may order work for ever. */
+/** An edited server may generate work forever. */
 const MAX_ROUNDS = 20;
 
 export class Run {
@@ -75,14 +75,14 @@ export class Run {
   readonly messages: Sending[] = [];
   /** Messages that arrive late. Immutable. */
   delayed: readonly Sending[] = [];
-  readonly harm: HarmWatch;
+  readonly harm: SafetyChecker;
   lastAction: TakenActions | null = null;
-  /** The places of the servers that have crashed, as bits. Connections to them were lost. */
+  /** A bit mask of the servers that have crashed. Connections to them were lost. */
   crashed = 0;
   #nowMs = 1000;
   #token = 0;
 
-  private constructor(settings: ClusterSettings, context: RunContext, harm: HarmWatch) {
+  private constructor(settings: ClusterSettings, context: RunContext, harm: SafetyChecker) {
     this.settings = settings;
     this.context = context;
     this.harm = harm;
@@ -90,16 +90,16 @@ export class Run {
 
   /** Starts all servers with empty disks. */
   static start(settings: ClusterSettings, context: RunContext): Run {
-    const run = new Run(settings, context, new HarmWatch());
-    for (let place = 0; place < settings.size; place += 1) {
+    const run = new Run(settings, context, new SafetyChecker());
+    for (let index = 0; index < settings.size; index += 1) {
       const disk = new SearchedDisk();
-      run.servers.push(run.#boot(place, disk));
-      run.#settle(run.servers[place] as SearchedServer, 0);
+      run.servers.push(run.#boot(index, disk));
+      run.#settle(run.servers[index] as SearchedServer, 0);
     }
     return run;
   }
 
-  /** A run that continues from here, perhaps with another core, while this one stays as it is. */
+  /** Forks the run, optionally with another core. This run is not modified. */
   copy(context = this.context): Run {
     const copy = new Run(this.settings, context, this.harm.copy());
     for (const server of this.servers) copy.servers.push(server);
@@ -112,7 +112,10 @@ export class Run {
     return copy;
   }
 
-  /** Returns false if the action is not possible now, which happens only if a part of a run is repeated. */
+  /**
+   * Returns false if the action is not possible now, which happens only when a run is replayed with actions
+   * removed.
+   */
   take(action: Action): boolean {
     const before = this.lastAction;
     this.lastAction = { action, before };
@@ -121,7 +124,7 @@ export class Run {
     return false;
   }
 
-  /** The true time. */
+  /** The real time, without clock drift. */
   get nowMs(): number {
     return this.#nowMs;
   }
@@ -131,7 +134,7 @@ export class Run {
   }
 
   send(to: NodeId, message: ServerMessage): void {
-    if (placeOfServer(to) < this.settings.size) this.messages.push({ to, message });
+    if (indexOfServer(to) < this.settings.size) this.messages.push({ to, message });
   }
 
   fail({ live }: SearchedServer, seen: string): void {
@@ -142,10 +145,10 @@ export class Run {
     this.harm.judgeReplaced(live, from);
   }
 
-  #rateOf = ({ id }: Server) => this.settings.clockRates[placeOfServer(id)] ?? 1;
+  #rateOf = ({ id }: Server) => this.settings.clockRates[indexOfServer(id)] ?? 1;
 
   #perform(action: Action): boolean {
-    if (!('server' in action)) return this.#passFor(action);
+    if (!('server' in action)) return this.#performGlobal(action);
     const message = action.kind === 'arrival' ? this.#receive(action) : null;
     if (action.kind === 'arrival' && message === null) return false;
     if (action.kind === 'arrival' && action.isDelayed === true && action.isRepeated !== true) return true;
@@ -155,7 +158,7 @@ export class Run {
         this.#step(server, message);
         break;
       case 'event':
-        this.#step(server, this.#numbered(server, action.event));
+        this.#step(server, this.#withToken(server, action.event));
         break;
       case 'timer':
         if ((server.timers[action.timer] as number) < 0) return false;
@@ -180,7 +183,7 @@ export class Run {
         break;
       case 'work':
         server.slowParts = action.slowness ?? 0;
-        // One write ends, also if the disk stays slow.
+        // One write completes, even if the disk stays slow.
         if (server.disk.underWay > 0) this.#write(server);
         break;
     }
@@ -188,8 +191,8 @@ export class Run {
     return true;
   }
 
-  /** Something happens to the network, or to the clocks of all servers. */
-  #passFor(action: Exclude<Action, ServerAction>): boolean {
+  /** Performs an action that affects the network or the time rather than one server. */
+  #performGlobal(action: Exclude<Action, ServerAction>): boolean {
     if (action.kind === 'time') this.#nowMs += action.ms;
     if (action.kind === 'loss') this.messages.length = 0;
     if (action.kind !== 'late') return true;
@@ -200,7 +203,7 @@ export class Run {
     return true;
   }
 
-  /** The message, or another one of the same type between the same servers. Null: there is none. */
+  /** Takes the `nth` message of this type on the link, or else the oldest one. Null if there is none. */
   #receive({
     server,
     from,
@@ -212,9 +215,9 @@ export class Run {
     const receiver = nameOfServer(server);
     let rest = nth;
     let found = -1;
-    for (const [place, { to, message }] of this.messages.entries()) {
+    for (const [index, { to, message }] of this.messages.entries()) {
       if (to !== receiver || message.from !== from || message.type !== type) continue;
-      if (found < 0 || rest === 0) found = place;
+      if (found < 0 || rest === 0) found = index;
       if (rest === 0) break;
       rest -= 1;
     }
@@ -225,21 +228,21 @@ export class Run {
     return sending.message;
   }
 
-  #own(place: number): SearchedServer {
-    const server = this.servers[place] as SearchedServer;
+  #own(index: number): SearchedServer {
+    const server = this.servers[index] as SearchedServer;
     if (server.owner === this) {
       server.kind = 0;
       return server;
     }
     const copy = server.copyFor(this);
-    this.servers[place] = copy;
+    this.servers[index] = copy;
     return copy;
   }
 
-  #boot(place: number, disk: SearchedDisk): SearchedServer {
+  #boot(index: number, disk: SearchedDisk): SearchedServer {
     const { limits } = this.settings;
-    const configuration = firstConfiguration(this.settings, place);
-    const id = nameOfServer(place);
+    const configuration = firstConfiguration(this.settings, index);
+    const id = nameOfServer(index);
     const { currentTerm, votedFor, snapshot, log } = disk.contents;
     const state = bootServerState({ id, configuration, ...limits, currentTerm, votedFor, snapshot, log });
     const timers = serverTimers.map(() => -1);
@@ -250,7 +253,7 @@ export class Run {
     return server;
   }
 
-  /** One step of the core, and the check for harm. */
+  /** Runs one step of the core and checks safety. */
   #step(
     server: SearchedServer,
     event: ServerEvent | Timeout | null,
@@ -272,21 +275,21 @@ export class Run {
       this.harm.judgeApplied(live, entry, server.machineIndex);
       server.machineIndex = entry.index;
     }
-    for (const answer of effects.answers) this.#judgeAnswer(server, answer);
-    this.#judgeLeadership(server, event, hasWon(server.live, before));
+    for (const answer of effects.answers) this.#checkResponse(server, answer);
+    this.#checkLeases(server, event, hasWon(server.live, before));
     if (observer !== undefined)
       observer.stepped(this, { server, event, sent: this.messages.slice(sentBefore), effects });
   }
 
-  #judgeAnswer(server: SearchedServer, answer: Answer): void {
+  #checkResponse(server: SearchedServer, answer: Answer): void {
     this.harm.judgeAnswer(server.live, answer);
     const { token, count } = answer;
     if (server.openRequests.length > 0)
       server.openRequests = server.openRequests.filter((open) => open < token || open >= token + count);
   }
 
-  /** A server must not be sure to lead when another one leads a later term. */
-  #judgeLeadership(server: SearchedServer, event: ServerEvent | Timeout | null, isNew: boolean): void {
+  /** A leader's lease must not be valid once another server leads a later term. */
+  #checkLeases(server: SearchedServer, event: ServerEvent | Timeout | null, isNew: boolean): void {
     const { live } = server;
     if (this.settings.limits.leaseLimits !== null) {
       const beganMs = event?.type === 'HeartbeatRequested' ? event.atMs : undefined;
@@ -305,7 +308,7 @@ export class Run {
   }
 
   /** Each request gets a token and, with leases, a time. */
-  #numbered(server: SearchedServer, event: ServerEvent): ServerEvent {
+  #withToken(server: SearchedServer, event: ServerEvent): ServerEvent {
     const hasTime = event.type === 'ClientRead' || event.type === 'HeartbeatRequested';
     const time = hasTime && this.settings.limits.leaseLimits ? { atMs: this.clockOf(server) } : {};
     if (!('token' in event)) return hasTime ? { ...event, ...time } : event;
@@ -316,8 +319,8 @@ export class Run {
     if (isProposal) this.harm.propose(token, event.commands);
     if (event.type === 'ClientRead') this.harm.beginRead(token);
     if (event.type === 'ReconfigurationRequested') this.harm.requestChange(token, event.changes);
-    for (let place = 0; place < count; place += 1)
-      server.openRequests = [...server.openRequests, token + place];
+    for (let index = 0; index < count; index += 1)
+      server.openRequests = [...server.openRequests, token + index];
     return { ...event, ...time, token } as ServerEvent;
   }
 
@@ -339,13 +342,13 @@ export class Run {
     this.servers[place] = this.#boot(place, server.disk);
   }
 
-  /** Ends the work of the server, except that of slow parts. */
+  /** Completes the server's pending work, except in slow components. */
   #settle(server: SearchedServer, actionSlowness: number): void {
     const slowness = actionSlowness | server.slowParts;
     for (let round = 0; round < MAX_ROUNDS && this.harm.violation === null; round += 1) {
       const { live, disk } = server;
       const isSlow = (slowness & slowDisk) !== 0;
-      // A snapshot is written beside the log, and may be complete first.
+      // Snapshots are written independently of the log, and may complete first.
       if (isSlow) disk.beginWrite();
       if ((slowness & slowMachine) === 0 && server.isApplying)
         this.#step(server, { type: 'EntriesApplied', index: live.applyingIndex });
@@ -376,10 +379,10 @@ export class Run {
 }
 
 /** The configuration that a server is started with. */
-function firstConfiguration(settings: ClusterSettings, place: number): Configuration {
+function firstConfiguration(settings: ClusterSettings, index: number): Configuration {
   const { size, voters, hasLearners, learnersBecomeVoters } = settings;
   const servers = Array.from({ length: size }, (_, other) => nameOfServer(other));
-  const first = simpleConfiguration(place < voters || hasLearners ? servers.slice(0, voters) : []);
+  const first = simpleConfiguration(index < voters || hasLearners ? servers.slice(0, voters) : []);
   const kind = learnersBecomeVoters ? 'addFutureVoter' : 'addLearner';
   const learners = servers.slice(voters).map((id): MemberChange => ({ kind, id, address: '' }));
   return (hasLearners && changedConfiguration(first, learners)) || first;

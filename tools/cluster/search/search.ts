@@ -1,6 +1,6 @@
 /**
- * Searches small clusters for harm, in rounds. Each round has a cluster and a selection of events of its own,
- * because a few kinds of events reach rarer states than all kinds together.
+ * Searches small clusters for safety and liveness violations, in rounds. Each round has its own cluster and a
+ * subset of the event kinds, because a subset reaches rarer states than all kinds together.
  */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
@@ -9,12 +9,12 @@ import { SeededRandom } from '../../explore/seeded-random.ts';
 import { listActions } from './actions.ts';
 import { AttackSearch } from './attack-search.ts';
 import { attack, letRivalsWin } from './attacks.ts';
-import { hasFalseBelief } from './beliefs.ts';
+import { hasInconsistentView } from './beliefs.ts';
 import { DesignRules, violationOf } from './design-rules.ts';
 import { elect } from './elections.ts';
-import { type Finding, findingOf, repeat, repeatActions, STANDSTILL, standstillAfter } from './finding.ts';
+import { checkLiveness, type Finding, findingOf, repeat, repeatActions, STANDSTILL } from './finding.ts';
 import { KeptRuns } from './kept-runs.ts';
-import { findLockHarm, type LockFinding } from './locks/find-lock-harm.ts';
+import { findLockViolation, type LockFinding } from './locks/find-lock-harm.ts';
 import { type Comparison, PhaseComparison } from './phase-comparison.ts';
 import { everyone, takePhase } from './phases.ts';
 import { forgetfulRestart } from './restart.ts';
@@ -30,15 +30,15 @@ import { kindOfState } from './state-kinds.ts';
 export interface SearchOptions {
   readonly core: ServerCore;
   readonly seed: number;
-  /** Asked after each phase: the number of phases so far. */
+  /** Called after each phase with the number of phases so far. */
   readonly mayContinue: (phases: number) => boolean;
   /** The core from before the edit. The search continues from phases in which the two differ. */
   readonly oldCore?: ServerCore | null;
-  /** Branches of the charts that an edit affects. Runs that have taken one are continued more often. */
+  /** Transitions of the charts that an edit affects. Runs that have taken one are continued more often. */
   readonly affectedBranches?: ReadonlySet<number>;
   /**
-   * A cluster that stands still may also lose data, so the search goes on for this many phases. Default:
-   * 40,000.
+   * After a liveness violation, the search continues for this many phases, because the same bug may also lose
+   * data. Default: 40,000.
    */
   readonly phasesAfterStandstill?: number;
   /** The number of short runs with attacks before the other ones, see attack-search.ts. Default: none. */
@@ -49,12 +49,12 @@ export interface SearchOptions {
 
 export interface SearchResult {
   readonly harm: Finding | LockFinding | null;
-  /** A run for each design rule that was broken. */
+  /** One run for each internal invariant that was broken. */
   readonly brokenRules: readonly Finding[];
   readonly phases: number;
-  /** The branches that were taken, by their numbers in searched-branches.ts. */
+  /** The transitions that were taken, by their numbers in searched-branches.ts. */
   readonly branches: ReadonlySet<number>;
-  /** How often branches were taken that the edit affects. */
+  /** How often transitions were taken that the edit affects. */
   readonly affectedCount: number;
   /** Null without an old core. */
   readonly comparison: Comparison | null;
@@ -63,31 +63,31 @@ export interface SearchResult {
 const ROUND_PHASES = 400;
 /** Runs of requests for a lock in each round. A hundred times more if an edit affects locks. */
 const LOCK_RUNS = 30;
-/** The share of the new kinds of states whose runs are checked against the design rules. */
+/** The fraction of new state classes whose runs are checked against the internal invariants. */
 const RULES_SHARE = 0.1;
-/** The same, if the old core has done something else before. */
+/** The same fraction for runs that continue from a divergence or a suspicious state. */
 const RULES_SHARE_AFTER_CHANGE = 0.3;
-/** Of the states in which a server without the committed entries could lead, the share in which it tries. */
+/** The probability that a server which could be elected without a committed entry is made to campaign. */
 const RIVAL_SHARE = 0.6;
-/** The share of the new kinds of states in which a server restarts, to see whether it forgets something. */
+/** The fraction of new state classes in which a server is restarted to check that it loses no state. */
 const RESTART_SHARE = 0.3;
-/** The number of steps in a run that people can follow easily. */
+/** A counterexample of at most this many steps is not simplified further. */
 const SHORT_RUN = 15;
 const SIMPLER_ROUNDS = 6;
-/** If an edit affects only locks. */
-const PHASES_BESIDE_LOCKS = 200;
-/** Phases after a broken rule of the design. */
+/** The phases per round if an edit affects only locks. */
+const LOCK_ONLY_PHASES = 200;
+/** The phases to continue for after an internal invariant is broken. */
 const FOLLOWING_PHASES = 1000;
 const PHASES_AFTER_STANDSTILL = 40_000;
-/** Phases after one in which the edited core has done something else than the old one. */
+/** The phases to continue for from a divergence or a suspicious state. */
 const CHANGED_PHASES = 150;
 /** After this many differences, fewer phases are compared. */
 const WELL_KNOWN = 300;
-/** The share of the phases without affected branches that are compared. */
+/** The share of the phases without affected transitions that are compared. */
 const COMPARED_SHARE = 0.1;
 
 interface SearchedRound extends Round {
-  /** Instead of the usual share of runs that are checked against the design rules. */
+  /** Overrides the fraction of runs that are checked against the internal invariants. */
   readonly rulesShare?: number;
 }
 
@@ -104,36 +104,36 @@ class Search {
   readonly #rules: DesignRules;
   readonly #taken = new Set<number>();
   readonly #affected: ReadonlySet<number>;
-  /** Rounds in which affected branches were taken. */
+  /** Rounds in which affected transitions were taken. */
   readonly #affectedRounds: Round[] = [];
   /** Rounds in which the cores have differed. */
   readonly #changedRounds: Round[] = [];
-  /** How often each coarse kind of state was new in a round. */
+  /** How often each coarse state class was new in a round. */
   readonly #seenKinds = new Map<number, number>();
   readonly #comparison: PhaseComparison | null;
   /** Runs before and after a phase in which the cores differ. */
   readonly #changedRuns: KeptRuns;
-  /** Runs in which a server is wrong about something. */
-  readonly #doubtfulRuns: KeptRuns;
+  /** Runs in a suspicious state, see beliefs.ts. */
+  readonly #suspiciousRuns: KeptRuns;
   #phases = 0;
   #rounds = 0;
-  /** The number of the round in which the present runs began, see kept-runs.ts. */
+  /** The number of the round in which the current runs began, see kept-runs.ts. */
   #family = 0;
   #maxPhases = Number.POSITIVE_INFINITY;
-  /** The first run whose cluster stands still. */
-  #standstill: Finding | null = null;
-  /** How often affected branches were taken. */
+  /** The first liveness violation. */
+  #livenessViolation: Finding | null = null;
+  /** How often affected transitions were taken. */
   #affectedCount = 0;
-  /** The search goes on from a broken rule. */
+  /** True while the search continues from a broken internal invariant. */
   #isFollowing = false;
-  /** The harm is known. */
+  /** True while the search looks for a shorter counterexample. */
   #isSimplifying = false;
 
   constructor(options: SearchOptions) {
     this.#options = options;
     this.#random = new SeededRandom(options.seed, 'search');
     this.#changedRuns = new KeptRuns(this.#random);
-    this.#doubtfulRuns = new KeptRuns(this.#random);
+    this.#suspiciousRuns = new KeptRuns(this.#random);
     this.#context = { core: options.core, effects: this.#effects };
     this.#rules = new DesignRules(this.#context);
     this.#affected = options.affectedBranches ?? new Set();
@@ -143,7 +143,7 @@ class Search {
   run(): SearchResult {
     let harm: SearchResult['harm'] = this.#repeatKnownRuns() ?? this.#searchWithAttacks();
     while (harm === null && this.#mayContinue()) harm = this.#searchLocks() ?? this.#searchRound();
-    harm ??= this.#standstill;
+    harm ??= this.#livenessViolation;
     return {
       harm: harm?.kind === 'cluster' ? this.#simplest(harm) : harm,
       brokenRules: [...this.#rules.broken.values()].map((rule) => this.#shortenRule(rule)),
@@ -165,7 +165,7 @@ class Search {
   #repeatKnownRuns(): Finding | null {
     for (const known of this.#options.knownRuns ?? []) {
       const run = repeatActions(known, this.#context);
-      const harm = findingOf(run) ?? this.#harmWithoutFaults(run);
+      const harm = findingOf(run) ?? this.#checkFaultFree(run);
       if (harm !== null) return harm;
     }
     return null;
@@ -183,14 +183,14 @@ class Search {
         this.#countBranches();
         return this.#mayContinue();
       },
-      harmWithoutFaults: (run) => this.#harmWithoutFaults(run),
+      harmWithoutFaults: (run) => this.#checkFaultFree(run),
     });
     return attacks.search(attackRuns);
   }
 
   #searchLocks(): LockFinding | null {
     const isAffected = [...this.#affected].some(isLockBranch);
-    return findLockHarm(this.#random, isAffected ? LOCK_RUNS * 100 : LOCK_RUNS, this.#taken);
+    return findLockViolation(this.#random, isAffected ? LOCK_RUNS * 100 : LOCK_RUNS, this.#taken);
   }
 
   /** A long run is hard to follow, so the search looks for a shorter one in simpler clusters. */
@@ -200,9 +200,9 @@ class Search {
     this.#isSimplifying = true;
     for (let round = 0; round < SIMPLER_ROUNDS && shortest.actions.length > SHORT_RUN; round += 1) {
       const simpler = simplerRound(harm.settings, this.#random);
-      this.#standstill = null;
+      this.#livenessViolation = null;
       const first = Run.start(simpler.settings, this.#context);
-      const found = this.#continue(first, simpler, ROUND_PHASES) ?? this.#standstill;
+      const found = this.#continue(first, simpler, ROUND_PHASES) ?? this.#livenessViolation;
       const other = found?.violation.id === harm.violation.id ? shortened(found) : shortest;
       if (other.actions.length < shortest.actions.length) shortest = other;
     }
@@ -215,12 +215,12 @@ class Search {
   }
 
   /**
-   * Half of the rounds repeat, with other random runs, those in which the cores have differed or affected
-   * branches were taken.
+   * Half of the rounds reuse the settings of an earlier round in which the cores diverged or affected
+   * transitions were taken.
    */
   #searchRound(): Finding | null {
     const random = this.#random;
-    for (const runs of [this.#doubtfulRuns, this.#changedRuns])
+    for (const runs of [this.#suspiciousRuns, this.#changedRuns])
       if (!runs.isEmpty && random.chance(0.4)) return this.#continueKept(runs.draw());
     this.#rounds += 1;
     this.#family = this.#rounds;
@@ -228,15 +228,15 @@ class Search {
     const isRepeated = known.length > 0 && random.chance(0.5);
     const round = isRepeated ? random.pick(known) : drawRound(random);
     const [countBefore, differencesBefore] = [this.#affectedCount, this.#comparison?.differences];
-    const isBesideLocks = this.#affected.size > 0 && [...this.#affected].every(isLockBranch);
-    const phases = isBesideLocks ? PHASES_BESIDE_LOCKS : ROUND_PHASES;
+    const isLockOnly = this.#affected.size > 0 && [...this.#affected].every(isLockBranch);
+    const phases = isLockOnly ? LOCK_ONLY_PHASES : ROUND_PHASES;
     const harm = this.#continue(Run.start(round.settings, this.#context), round, phases);
     if (this.#affectedCount > countBefore && !isRepeated) this.#affectedRounds.push(round);
     if (this.#comparison?.differences !== differencesBefore && !isRepeated) this.#changedRounds.push(round);
     return harm;
   }
 
-  /** Random phases, from this run and all that follow from it. */
+  /** Runs random phases from this run and its descendants. */
   #continue(first: Run, round: SearchedRound, phases: number): Finding | null {
     if (first.harm.violation !== null) return findingOf(first);
     const random = this.#random;
@@ -250,14 +250,14 @@ class Search {
       this.#compare(before, run);
       const isNewGroup =
         run.harm.violation === null && pool.add(run, this.#effects.branches) && this.#isRare(run);
-      const harm = findingOf(run) ?? this.#judge(run, round, isNewGroup);
+      const harm = findingOf(run) ?? this.#probe(run, round, isNewGroup);
       this.#countBranches();
       if (harm !== null) return harm;
     }
     return null;
   }
 
-  /** Most kinds of states are new in many rounds. It is enough to judge some of them. */
+  /** Most state classes recur in many rounds, so checking a sample of the recurrences is enough. */
   #isRare(run: Run): boolean {
     const { coarse } = kindOfState(run);
     const count = this.#seenKinds.get(coarse) ?? 0;
@@ -265,7 +265,7 @@ class Search {
     return count < 3 || this.#random.chance(0.25);
   }
 
-  /** Other events than in the round that has found the run may do harm. */
+  /** Continues a kept run with other event kinds than those of the round that found it. */
   #continueKept({ run, round: family }: ReturnType<KeptRuns['draw']>): Finding | null {
     this.#family = family;
     const { kinds, loss } = drawRound(this.#random).habits;
@@ -276,12 +276,12 @@ class Search {
   }
 
   /**
-   * Keeps the run if a server is wrong about something. If the cores differ, keeps the run at that step, and
-   * the one before it, because it may also go on otherwise.
+   * Keeps the run if its state is suspicious. If the cores diverge, keeps the run at that step and also the
+   * one before the phase, which may diverge in other ways.
    */
   #compare(before: Run, after: Run): void {
     if (after.harm.violation !== null) return;
-    if (hasFalseBelief(after)) this.#doubtfulRuns.add(after, this.#family);
+    if (hasInconsistentView(after)) this.#suspiciousRuns.add(after, this.#family);
     const changed = this.#isCompared() ? this.#comparison?.firstDifference(before, after) : null;
     if (!changed) return;
     this.#changedRuns.add(before, this.#family);
@@ -304,8 +304,8 @@ class Search {
     branches.length = 0;
   }
 
-  /** Tries what may follow from the run. It stays as it is. */
-  #judge(run: Run, round: SearchedRound, isNewGroup: boolean): Finding | null {
+  /** Tries continuations that may expose a violation. The run itself is not modified. */
+  #probe(run: Run, round: SearchedRound, isNewGroup: boolean): Finding | null {
     const random = this.#random;
     const rivals = findRivals(run);
     if (rivals.length > 0 && random.chance(RIVAL_SHARE)) {
@@ -322,19 +322,25 @@ class Search {
     if (!isNewGroup) return null;
     const forgetful = random.chance(RESTART_SHARE) ? forgetfulRestart(run, random) : null;
     if (forgetful?.harm.violation) return findingOf(forgetful);
-    if (forgetful) this.#doubtfulRuns.add(forgetful, this.#family);
+    if (forgetful) this.#suspiciousRuns.add(forgetful, this.#family);
     const isLed = random.chance(0.5);
-    const harm = random.chance(0.5) ? this.#harmWithoutFaults(isLed ? this.#withLeader(run) : run) : null;
-    return harm ?? (random.chance(round.rulesShare ?? RULES_SHARE) ? this.#judgeRules(run, round) : null);
+    const harm = random.chance(0.5) ? this.#checkFaultFree(isLed ? this.#withLeader(run) : run) : null;
+    return (
+      harm ??
+      (random.chance(round.rulesShare ?? RULES_SHARE) ? this.#checkInternalInvariants(run, round) : null)
+    );
   }
 
-  /** Keeps the first run that stands still, and goes on. */
-  #harmWithoutFaults(run: Run): Finding | null {
-    const found = standstillAfter(run);
+  /**
+   * Checks a fault-free continuation. Returns a safety violation; the first liveness violation is only
+   * recorded, so that the search continues.
+   */
+  #checkFaultFree(run: Run): Finding | null {
+    const found = checkLiveness(run);
     if (found?.violation.id !== STANDSTILL) return found;
     const { phasesAfterStandstill = PHASES_AFTER_STANDSTILL } = this.#options;
-    if (this.#standstill === null) this.#maxPhases = this.#phases + phasesAfterStandstill;
-    this.#standstill ??= found;
+    if (this.#livenessViolation === null) this.#maxPhases = this.#phases + phasesAfterStandstill;
+    this.#livenessViolation ??= found;
     return null;
   }
 
@@ -346,8 +352,8 @@ class Search {
     return led;
   }
 
-  /** Harm may follow from a broken rule of the design, so the search goes on from there. */
-  #judgeRules(run: Run, round: SearchedRound): Finding | null {
+  /** A broken internal invariant may lead to a violation, so the search continues from it. */
+  #checkInternalInvariants(run: Run, round: SearchedRound): Finding | null {
     if (this.#isFollowing) return null;
     const broken = this.#rules.judge(run.settings, listActions(run.lastAction));
     if (broken === null) return null;

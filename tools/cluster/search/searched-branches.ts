@@ -1,4 +1,7 @@
-/** One table of the branches that searches take: those of a cluster, and those of a request for a lock. */
+/**
+ * One table of all transitions that the search can take: those of the cluster's charts and of the lock
+ * request chart.
+ */
 
 import type { Branch } from '../../../generated/branch.ts';
 import { branches } from '../../../generated/lock-request/branches.ts';
@@ -13,7 +16,7 @@ export const searchedBranches: readonly Branch[] = [
   })),
 ];
 
-/** The number in `searchedBranches` of a branch of the chart for locks. */
+/** The number in `searchedBranches` of a transition of the lock request chart. */
 export function numberOfLockBranch(branch: number): number {
   return allBranches.length + branch;
 }

@@ -1,6 +1,6 @@
 /**
- * The disk of a server in a searched run, with the writes and messages that wait for it. The order is that of
- * runtime/raft/effects/ordered-effects.ts.
+ * The disk model of the search, with its queued writes and the messages that wait for them. The ordering is
+ * that of runtime/raft/effects/ordered-effects.ts.
  */
 
 import {
@@ -20,7 +20,7 @@ import { type SnapshotWrite, withSnapshot } from '../explore/snapshot-writes.ts'
 
 type Ballot = Pick<BootImage, 'currentTerm' | 'votedFor'>;
 
-/** Something that the server has ordered, in the order in which it must happen. */
+/** A queued write, or a message that must wait for the writes before it. */
 export type Order =
   | { readonly kind: 'ballot'; readonly ballot: Ballot }
   | { readonly kind: 'entry'; readonly entry: LogEntry }
@@ -39,7 +39,7 @@ export class SearchedDisk {
   /** Immutable. */
   contents: DiskView = emptyDisk;
   orders: Order[] = [];
-  /** The number of orders in the write that has begun. Later ones wait for its end. */
+  /** The number of queued items in the write in progress. Later items wait for it to complete. */
   underWay = 0;
   /** A full disk takes no new entries. */
   isFull = false;
@@ -67,15 +67,15 @@ export class SearchedDisk {
     );
   }
 
-  /** Everything that was ordered so far is written at once, unless an earlier write has not ended. */
+  /** Starts one write for everything queued so far, unless a write is already in progress. */
   beginWrite(): void {
     if (this.underWay === 0) this.underWay = this.orders.length;
   }
 
   /**
-   * The write that has begun becomes durable, and `send` gets the messages that waited for it. A full disk
-   * keeps the entries waiting, and drops the messages that depend on them. Returns the event for the server;
-   * or a sentence if an order is impossible.
+   * Makes the write in progress durable, and passes the messages that waited for it to `send`. A full disk
+   * keeps the entries queued and drops the messages that depend on them. Returns the event for the server, or
+   * an error message if a write is invalid.
    */
   endWrite(send: (to: NodeId, message: ServerMessage) => void): EntriesSaved | string {
     const orders = this.orders.splice(0, this.underWay);
@@ -88,7 +88,7 @@ export class SearchedDisk {
         if (claimedIndex(order.message) <= settled) send(order.to, order.message);
         continue;
       }
-      const refusal = waiting.includes(order) ? null : this.#carryOut(order);
+      const refusal = waiting.includes(order) ? null : this.#persist(order);
       if (refusal !== null) return refusal;
     }
     const { log, logStart, currentTerm } = this.contents;
@@ -105,13 +105,13 @@ export class SearchedDisk {
   }
 
   /**
-   * The power fails after the first `keptCount` orders. Returns a sentence if one of them is impossible.
-   * Opening the disk removes entries that do not follow its snapshot. @paper §7
+   * A power failure after the first `keptCount` queued items. Returns an error message if one of them is
+   * invalid. Recovery discards entries that do not continue the snapshot. @paper §7
    */
   crash(keptCount: number, keepsSnapshot: boolean): string | null {
     let refusal: string | null = null;
     for (const order of this.orders.slice(0, keptCount))
-      if (order.kind !== 'message') refusal ??= this.#carryOut(order);
+      if (order.kind !== 'message') refusal ??= this.#persist(order);
     if (keepsSnapshot && this.snapshot?.isWhole === true && !this.isFull) this.writeSnapshot();
     this.snapshot = null;
     this.underWay = 0;
@@ -122,7 +122,7 @@ export class SearchedDisk {
     return refusal;
   }
 
-  #carryOut(order: Exclude<Order, { readonly kind: 'message' }>): string | null {
+  #persist(order: Exclude<Order, { readonly kind: 'message' }>): string | null {
     const disk = this.contents;
     if (order.kind === 'ballot') this.contents = { ...disk, ...order.ballot };
     if (order.kind === 'entry') {
@@ -141,7 +141,7 @@ export class SearchedDisk {
   }
 }
 
-/** Up to this index, the log on the disk is as it will be after these orders. */
+/** The index up to which these writes leave the log on disk unchanged. */
 function settledIndex(orders: readonly Order[]): number {
   let settled = Number.POSITIVE_INFINITY;
   for (const order of orders) {

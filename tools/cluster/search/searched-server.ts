@@ -1,4 +1,4 @@
-/** One server of a searched run. Runs share servers until they change them. */
+/** One server of a run. Runs share servers copy-on-write. */
 
 import type { Server } from '../../../generated/server/role.ts';
 import { copyServerState } from '../../../generated/vocabulary.ts';
@@ -13,15 +13,15 @@ export class SearchedServer {
   readonly disk: SearchedDisk;
   /** When each timer of the server's chart was started, on the clock of the server; −1: it does not run. */
   readonly timers: number[];
-  /** The parts that are slow until the next action `work`. */
+  /** The components that are slow until the next action `work`. */
   slowParts: Slowness = 0;
   /** The last entry that the state machine was given, or that its snapshot contains. */
   machineIndex = 0;
   /** Immutable. */
   rounds: LeaseRounds = noRounds;
-  /** The numbers of the client requests without an answer. Immutable. */
+  /** The tokens of the pending client requests. Immutable. */
   openRequests: readonly number[] = [];
-  /** Numbers for the kind of state, see state-kinds.ts. 0: not known yet. */
+  /** Cached hashes of the state class, see state-kinds.ts; 0 if not computed yet. */
   kind = 0;
   coarseKind = 0;
 

@@ -1,8 +1,8 @@
-/** Leaves out the actions of a run that its violation does not need. */
+/** Shrinks a counterexample by removing the actions that its violation does not need. */
 
 /**
- * `repeat` returns the run if it still violates the same property, and otherwise null. If any one action of
- * the result is left out, it no longer does.
+ * `repeat` returns the run if it still violates the same property, and otherwise null. The result is minimal:
+ * removing any single action makes the violation disappear.
  */
 export function shorten<Finding extends { readonly actions: readonly unknown[] }>(
   finding: Finding,

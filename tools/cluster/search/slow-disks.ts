@@ -7,12 +7,12 @@ import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { slowDisk } from './actions.ts';
 import { changeFor, crashFor, heartbeatFor, proposalFor, snapshotFor } from './drawn-events.ts';
 import { anyLeader, elect } from './elections.ts';
-import { deliverAmong, everyone, type Habits } from './phases.ts';
+import { deliverAmong, type EventMix, everyone } from './phases.ts';
 import { slowDisks } from './prepared-clusters.ts';
 import type { Run } from './run.ts';
 
 /** A leader appends something, and before it is on all disks, another server wants to lead. */
-export function decideDuringWrites(run: Run, random: SeededRandom, { kinds }: Habits): void {
+export function decideDuringWrites(run: Run, random: SeededRandom, { kinds }: EventMix): void {
   const leader = anyLeader(run, random);
   if (leader === null || run.servers.length < 2) return;
   const candidate = random.pick([...run.servers.keys()].filter((server) => server !== leader));

@@ -1,7 +1,10 @@
-/** Tells why a cluster stands still: who could lead or commit if nothing fails, and why it does not. */
+/**
+ * Explains a liveness violation: which servers campaign once the faults have ended, and why they fail to lead
+ * or commit.
+ */
 
 import { lastIndexOf } from '../../../spec/cluster-view.ts';
-import { standstillOf } from './fair-run.ts';
+import { livenessViolationOf } from './fair-run.ts';
 import { type Finding, repeatActions } from './finding.ts';
 import { leads } from './harm-watch.ts';
 import type { ObservedStep, Run, RunContext } from './run.ts';
@@ -11,7 +14,7 @@ import { searchedBranches } from './searched-branches.ts';
 interface Answer {
   readonly voter: string;
   readonly isGranted: boolean;
-  /** The transition that gave the answer. */
+  /** The transition that produced the response. */
   readonly because: string;
 }
 
@@ -30,7 +33,7 @@ export function storyOfStandstill(
   const elections = new ElectionObserver(context.effects.branches);
   const run = repeatActions(finding, { ...context, observer: elections });
   elections.isWatching = true;
-  standstillOf(run);
+  livenessViolationOf(run);
   // A server that was never a member can neither vote nor lead.
   const members = run.servers.filter(({ live }) => live.configuration.voters.length > 0);
   const ids = new Set<string>(members.map(({ live }) => live.id));

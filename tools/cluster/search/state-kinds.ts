@@ -1,4 +1,4 @@
-/** Numbers for the kinds of states, so that a search keeps one run for each. */
+/** Hashes states into classes, so that a search keeps one run per class. */
 
 import { entryIn, lastIndexOf, termIn } from '../../../spec/cluster-view.ts';
 import type { Run } from './run.ts';
@@ -39,7 +39,9 @@ function countLogEnds(servers: readonly SearchedServer[]): number {
   return ends.size;
 }
 
-/** The sum of squares does not depend on the order, and differs more than the sum of the numbers. */
+/**
+ * Squaring before summing keeps the hash independent of server order, with fewer collisions than a plain sum.
+ */
 const squared = (hash: number) => Math.imul(hash, hash | 1);
 
 const mixed = (hash: number, value: number) => Math.imul(hash ^ value, 0x0100_0193) ^ (hash >>> 13);
@@ -87,8 +89,8 @@ function numberOfName(name: string): number {
 }
 
 /**
- * A bit for each field that is present: true, not null, not empty. Fields that an edit adds are included.
- * Numbers and names are not, because most of them grow.
+ * One bit per field that is set: true, non-null or non-empty. Fields added by an edit are included. Numbers
+ * and strings are skipped, because most of them keep changing.
  */
 function situationsIn(state: object): number {
   let bits = 0;

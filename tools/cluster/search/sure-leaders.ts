@@ -1,4 +1,7 @@
-/** Which servers are sure to lead. Only they run jobs, see runtime/raft/leadership. @thesis §6.4.1 */
+/**
+ * Determines which leaders are certain of their leadership. Only these run jobs, see runtime/raft/leadership.
+ * @thesis §6.4.1
+ */
 
 import {
   cannotBeReplaced,
@@ -9,7 +12,7 @@ import {
 } from '../../../generated/vocabulary.ts';
 import type { SearchedServer } from './searched-server.ts';
 
-/** The rounds of heartbeats that a server has begun to renew its lease. */
+/** The heartbeat rounds that a leader has started to renew its lease. */
 export interface LeaseRounds {
   /** The oldest one that a majority has not confirmed. */
   readonly pending: LeaseRound | null;
@@ -19,7 +22,10 @@ export interface LeaseRounds {
 
 export const noRounds: LeaseRounds = { pending: null, confirmed: null };
 
-/** To be called after each step. `beganMs`: when the server was asked for heartbeats, if it was. */
+/**
+ * Call after each step. `beganMs` is the time at which heartbeats were requested, if this step requested
+ * them.
+ */
 export function roundsAfterStep({ live, rounds }: SearchedServer, beganMs: number | undefined): LeaseRounds {
   const { pending, confirmed } = rounds;
   if (pending === null) {

@@ -5,16 +5,16 @@
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import { slowDisk } from './actions.ts';
-import { nameOfServer, placeOfServer, TIMEOUT_MS } from './cluster-settings.ts';
+import { indexOfServer, nameOfServer, TIMEOUT_MS } from './cluster-settings.ts';
 import { drawConnected, drawQuorum } from './connected-servers.ts';
 import { changeFor, crashFor, type Drawing, heartbeatFor, proposalFor, readFor } from './drawn-events.ts';
 import { elect, quorumTimer } from './elections.ts';
 import { leads } from './harm-watch.ts';
 import { leadAgain } from './lead-again.ts';
-import { deliver, deliverAmong, deliverLate, drawMoment, everyone, type Habits } from './phases.ts';
+import { deliver, deliverAmong, deliverLate, drawMoment, type EventMix, everyone } from './phases.ts';
 import type { Run } from './run.ts';
 
-export function surpassLeader(run: Run, random: SeededRandom, habits: Habits): void {
+export function surpassLeader(run: Run, random: SeededRandom, habits: EventMix): void {
   const top = (random.chance(0.2) ? leadAgain(run, random) : null) ?? mostAdvanced(run, random);
   const others = [...run.servers.keys()].filter((server) => server !== top);
   if (others.length === 0) return;
@@ -48,7 +48,7 @@ interface Attacked {
   readonly top: number;
   readonly others: readonly number[];
   readonly random: SeededRandom;
-  readonly habits: Habits;
+  readonly habits: EventMix;
 }
 
 /**
@@ -104,5 +104,5 @@ function handOver(run: Run, server: number, target: number): number {
   const sending = run.messages[order()];
   if (sending === undefined) return target;
   deliver(run, order());
-  return placeOfServer(sending.to);
+  return indexOfServer(sending.to);
 }

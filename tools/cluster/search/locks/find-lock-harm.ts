@@ -1,4 +1,4 @@
-/** Searches for two processes that have the same lock at the same time. */
+/** Searches for two processes that hold the same lock at the same time. */
 
 import type { Violation } from '../../../../spec/invariants.ts';
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
@@ -15,23 +15,27 @@ export interface LockFinding {
 const ACTIONS = 60;
 const usualActions: ReadonlySet<string> = new Set(['time', 'edge', 'effect', 'answer', 'turn', 'expiry']);
 const PROCESSES = 3;
-/** The share of the runs that end with a time without faults. */
-const CALM_SHARE = 0.05;
+/** The fraction of runs that end with a fault-free period, to check liveness. */
+const FAULT_FREE_SHARE = 0.05;
 
-/** Adds the branches that were taken to `taken`. A thousand runs take about a tenth of a second. */
-export function findLockHarm(random: SeededRandom, runs: number, taken: Set<number>): LockFinding | null {
+/** Adds the transitions that were taken to `taken`. A thousand runs take about a tenth of a second. */
+export function findLockViolation(
+  random: SeededRandom,
+  runs: number,
+  taken: Set<number>,
+): LockFinding | null {
   for (let count = 0; count < runs; count += 1) {
     const settings = drawSettings(random);
-    // A few kinds of events reach rarer states than all kinds together.
+    // A subset of the event kinds reaches rarer states than all kinds together.
     const kinds = lockActions.filter((kind) => usualActions.has(kind) || random.chance(0.4));
     const run = new LockRun(settings);
     const actions: LockAction[] = [];
     while (actions.length < ACTIONS && run.violation === null) {
-      const place = random.below(PROCESSES);
-      const action = { kind: random.pick(kinds), place, ms: random.pick([5, 20, 50]) };
+      const index = random.below(PROCESSES);
+      const action = { kind: random.pick(kinds), place: index, ms: random.pick([5, 20, 50]) };
       if (run.take(action)) actions.push(action);
     }
-    if (run.violation === null && random.chance(CALM_SHARE)) {
+    if (run.violation === null && random.chance(FAULT_FREE_SHARE)) {
       actions.push({ kind: 'calm', place: 0, ms: 0 });
       run.take(actions[actions.length - 1] as LockAction);
     }

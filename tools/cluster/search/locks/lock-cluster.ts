@@ -1,6 +1,6 @@
 /**
- * The queue of one lock, as a few servers see it. All apply the same commands, each at its own pace. The last
- * server to lead removes a request that was not renewed for too long, by its own clock.
+ * A model of one lock's queue on several servers. All apply the same commands, each at its own pace. The
+ * current leader removes a request whose TTL has expired by its own clock.
  */
 
 import { requestHasExpired } from '../../../../generated/lock-vocabulary.ts';
@@ -50,7 +50,7 @@ export class LockCluster {
     return this.#queues[server]?.[0]?.token;
   }
 
-  /** This server leads, and removes the requests that have expired. */
+  /** Acts as the leader on this server, and removes the expired requests. */
   removeExpired(server: number): boolean {
     this.catchUp(server);
     const nowMs = this.#clockOf(server);
@@ -69,9 +69,9 @@ export class LockCluster {
       queue.push({ token: index, renewalSeenMs });
       return;
     }
-    const place = queue.findIndex(({ token }) => token === command.token);
-    if (place < 0) return;
-    if (command.kind === 'leave') queue.splice(place, 1);
-    else (queue[place] as SeenRequest).renewalSeenMs = renewalSeenMs;
+    const position = queue.findIndex(({ token }) => token === command.token);
+    if (position < 0) return;
+    if (command.kind === 'leave') queue.splice(position, 1);
+    else (queue[position] as SeenRequest).renewalSeenMs = renewalSeenMs;
   }
 }

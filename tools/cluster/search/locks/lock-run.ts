@@ -1,6 +1,6 @@
 /**
- * Several processes want one lock. Each has a server and a clock that is as wrong as allowed. Calls to the
- * cluster take any time, and their answers may be lost.
+ * Several processes compete for one lock. Each has a server and a clock that drifts by up to the allowed
+ * maximum. Calls to the cluster take arbitrarily long, and their responses may be lost.
  */
 
 import { chartEvents } from '../../../../generated/event-fields.ts';
@@ -22,7 +22,7 @@ export interface LockSettings {
 export interface LockAction {
   /** One of `lockActions`. */
   readonly kind: string;
-  /** The place of the process. */
+  /** The index of the process. */
   readonly place: number;
   readonly ms: number;
 }
@@ -30,27 +30,27 @@ export interface LockAction {
 const TTL_MS = 100;
 const MOMENT_MS = 0.1;
 
-/** What a process has asked the cluster for. */
+/** A call from a process to the cluster. */
 interface Call {
   readonly kind: 'join' | 'renew' | 'leave';
   readonly sentMs: number;
-  /** Of the request. For `join`, the cluster chooses it. */
+  /** The token of the lock request. For `join`, the cluster assigns it. */
   token: number;
-  /** Null: it has no effect yet. False: the request was not in the queue any more. */
+  /** Null until the call is applied. False if the request had already left the queue. */
   succeeded: boolean | null;
 }
 
-/** One program with its request. */
+/** A process with its current lock request. */
 interface Process {
   request: LockRequest;
   effects: StepEffects;
   readonly calls: Call[];
   isRenewing: boolean;
-  /** A job that was told to end no longer counts as a holder of the lock. */
+  /** An aborted job no longer counts as a holder of the lock. */
   job: 'none' | 'running' | 'aborted';
-  /** What has become of the job of the present request. */
+  /** The status of the current request's job. */
   course: 'not started' | 'started' | 'told to end';
-  /** The program has the result of the present request. */
+  /** True once the current request has settled. */
   isSettled: boolean;
   /** The number of jobs that were started. */
   jobs: number;
@@ -68,11 +68,11 @@ const courseOf: Readonly<Record<LockOutcome, Process['course']>> = {
   leaderless: 'not started',
 };
 
-/** In a calm time, every process renews its request once in each round. */
-const CALM_ROUNDS = 30;
-const CALM_ROUND_MS = 15;
+/** In the fault-free period, every process renews its request once per round. */
+const FAULT_FREE_ROUNDS = 30;
+const FAULT_FREE_ROUND_MS = 15;
 
-/** These report a fact, and would be wrong at any other time. */
+/** These events report facts, so they cannot be injected at arbitrary times. */
 const facts: ReadonlySet<string> = new Set<LockRequestEvent['type']>([
   'RequestQueued',
   'RequestRefused',
@@ -84,7 +84,10 @@ const facts: ReadonlySet<string> = new Set<LockRequestEvent['type']>([
   'JobEnded',
 ]);
 
-/** Wishes of the program, what a server thinks of its leader, and every event that an edit adds. */
+/**
+ * Events that can occur at any time: application requests, changes of the known leader, and events that an
+ * edit adds.
+ */
 const otherEvents = chartEvents.lockRequest.filter((type) => !facts.has(type));
 
 export const lockActions: readonly string[] = [
@@ -104,9 +107,9 @@ export const lockActions: readonly string[] = [
 
 export class LockRun {
   violation: Violation | null = null;
-  /** What has happened, in sentences. */
+  /** A human-readable log of the run. */
   readonly story: string[] = [];
-  /** The branches that were taken, by their numbers in searched-branches.ts. */
+  /** The transitions that were taken, by their numbers in searched-branches.ts. */
   readonly branches: number[] = [];
   readonly #settings: LockSettings;
   readonly #cluster: LockCluster;
@@ -118,7 +121,7 @@ export class LockRun {
     const { clockRates } = settings;
     this.#cluster = new LockCluster(clockRates.length, TTL_MS, (server) => this.#clockOf(server));
     this.#processes = clockRates.map(() => ({ calls: [], isRenewing: false, job: 'none', jobs: 0 }) as never);
-    for (const place of clockRates.keys()) this.#begin(place);
+    for (const index of clockRates.keys()) this.#begin(index);
   }
 
   /** Returns false if the action is not possible now. */
@@ -132,7 +135,7 @@ export class LockRun {
       case 'edge':
         return this.#passAlmostToEnd(place);
       case 'effect':
-        return this.#carryOut(
+        return this.#applyCall(
           place,
           calls.find(({ succeeded }) => succeeded === null),
         );
@@ -151,11 +154,11 @@ export class LockRun {
         if (process.isRenewing) calls.push({ kind: 'renew', sentMs, token: request.token, succeeded: null });
         return process.isRenewing;
       case 'expiry':
-        // This server catches up, also if nothing has expired.
+        // This server catches up, even if nothing has expired.
         this.#cluster.removeExpired(place);
         return true;
       case 'turn':
-        // Later steps depend on it, also if it is not the turn of the process yet.
+        // Later steps depend on the catch-up, even if the process is not yet first in the queue.
         this.#cluster.catchUp(place);
         this.#checkTurn(place);
         return true;
@@ -166,18 +169,18 @@ export class LockRun {
       case 'timeout':
         return this.#send(place, { type: 'Timeout', timer: 'leaderTimeout' });
       case 'calm':
-        this.#passCalmTime();
+        this.#runFaultFree();
         return true;
       default:
         return this.#send(place, { type: kind } as LockRequestEvent);
     }
   }
 
-  /** Nothing fails, so every process must get the lock. */
-  #passCalmTime(): void {
+  /** Without faults, every process must eventually get the lock. */
+  #runFaultFree(): void {
     const jobsBefore = this.#processes.map(({ jobs }) => jobs);
-    for (let round = 0; round < CALM_ROUNDS && this.violation === null; round += 1) {
-      for (const place of this.#processes.keys())
+    for (let round = 0; round < FAULT_FREE_ROUNDS && this.violation === null; round += 1) {
+      for (const index of this.#processes.keys())
         for (const kind of [
           'LeaderFound',
           'jobEnd',
@@ -189,66 +192,66 @@ export class LockRun {
           'expiry',
           'turn',
         ])
-          this.take({ kind, place, ms: 0 });
-      this.#pass(CALM_ROUND_MS);
+          this.take({ kind, place: index, ms: 0 });
+      this.#pass(FAULT_FREE_ROUND_MS);
     }
-    const place = this.#processes.findIndex(({ jobs }, at) => jobs === jobsBefore[at]);
-    if (place >= 0) this.#report(place, lockLiveness, 'It never gets the lock, although nothing fails.');
+    const index = this.#processes.findIndex(({ jobs }, at) => jobs === jobsBefore[at]);
+    if (index >= 0) this.#report(index, lockLiveness, 'It never gets the lock, although nothing fails.');
   }
 
-  #report(place: number, property: Pick<Violation, 'id' | 'name'>, seen: string): void {
-    this.violation ??= { ...property, server: nameOfServer(place), seen };
+  #report(index: number, property: Pick<Violation, 'id' | 'name'>, seen: string): void {
+    this.violation ??= { ...property, server: nameOfServer(index), seen };
   }
 
-  #clockOf = (place: number) => this.#nowMs * (this.#settings.clockRates[place] as number);
+  #clockOf = (index: number) => this.#nowMs * (this.#settings.clockRates[index] as number);
 
-  /** A process learns in time that another one may soon get its lock. */
+  /** Advances time. A holder whose lock has run out by its own clock is notified at once. */
   #pass(ms: number): boolean {
     this.#nowMs += ms;
-    for (const [place, { job, request }] of this.#processes.entries())
-      if (job === 'running' && this.#clockOf(place) >= lockEndMs(request))
-        this.#send(place, { type: 'LockTimeEnded' });
+    for (const [index, { job, request }] of this.#processes.entries())
+      if (job === 'running' && this.#clockOf(index) >= lockEndMs(request))
+        this.#send(index, { type: 'LockTimeEnded' });
     return true;
   }
 
-  /** Afterwards the lock of this process is certain only for a moment. */
-  #passAlmostToEnd(place: number): boolean {
-    const { job, request } = this.#processes[place] as Process;
+  /** Advances time to just before this process's lock runs out. */
+  #passAlmostToEnd(index: number): boolean {
+    const { job, request } = this.#processes[index] as Process;
     if (job !== 'running') return false;
-    const leftMs = (lockEndMs(request) - this.#clockOf(place)) / (this.#settings.clockRates[place] as number);
+    const leftMs = (lockEndMs(request) - this.#clockOf(index)) / (this.#settings.clockRates[index] as number);
     return this.#pass(Math.max(0, leftMs - MOMENT_MS));
   }
 
-  #send(place: number, event: LockRequestEvent | Timeout): boolean {
-    const { request, effects } = this.#processes[place] as Process;
+  #send(index: number, event: LockRequestEvent | Timeout): boolean {
+    const { request, effects } = this.#processes[index] as Process;
     const { role } = request;
     const name = event.type === 'Timeout' ? event.timer : event.type;
     step(request, event, effects);
-    this.#tell(place, `${name}: ${role === request.role ? role : `${role} → ${request.role}`}`);
+    this.#log(index, `${name}: ${role === request.role ? role : `${role} → ${request.role}`}`);
     if (request.role !== 'ended') return true;
-    if (!(this.#processes[place] as Process).isSettled)
-      this.#report(place, trueResult, 'Its program never gets a result.');
-    this.#begin(place);
+    if (!(this.#processes[index] as Process).isSettled)
+      this.#report(index, trueResult, 'Its program never gets a result.');
+    this.#begin(index);
     return true;
   }
 
-  #tell(place: number, text: string): void {
-    this.story.push(`${nameOfServer(place)}, ${Math.round(this.#nowMs)} ms: ${text}`);
+  #log(index: number, text: string): void {
+    this.story.push(`${nameOfServer(index)}, ${Math.round(this.#nowMs)} ms: ${text}`);
   }
 
-  #begin(place: number): void {
-    const process = this.#processes[place] as Process;
+  #begin(index: number): void {
+    const process = this.#processes[index] as Process;
     process.isSettled = false;
     process.course = 'not started';
     const state = { ttlMs: TTL_MS, clockDrift: this.#settings.clockDrift, token: 0 };
-    process.effects = this.#effectsOf(place);
+    process.effects = this.#effectsOf(index);
     process.request = start({ ...state, renewedMs: Number.NEGATIVE_INFINITY }, process.effects);
   }
 
-  #effectsOf(place: number): StepEffects {
-    const process = this.#processes[place] as Process;
+  #effectsOf(index: number): StepEffects {
+    const process = this.#processes[index] as Process;
     const call = (kind: Call['kind'], token: number) =>
-      process.calls.push({ kind, sentMs: this.#clockOf(place), token, succeeded: null });
+      process.calls.push({ kind, sentMs: this.#clockOf(index), token, succeeded: null });
     return {
       joinQueue: () => {
         process.isRenewing = false;
@@ -259,26 +262,26 @@ export class LockRun {
         if (token > 0) call('leave', token);
       },
       startJob: () => {
-        this.#tell(place, 'its job begins');
+        this.#log(index, 'its job begins');
         process.job = 'running';
         process.course = 'started';
         process.jobs += 1;
         if (process.isSettled)
-          this.#report(place, trueResult, 'It begins a job for a request that has ended.');
-        this.#judge(place);
+          this.#report(index, trueResult, 'It begins a job for a request that has ended.');
+        this.#checkExclusion(index);
       },
       abortJob: () => {
-        this.#tell(place, 'its job is told to end');
+        this.#log(index, 'its job is told to end');
         process.isRenewing = false;
         process.job = 'aborted';
         process.course = 'told to end';
       },
       settle: (outcome) => {
-        if (process.isSettled) this.#report(place, trueResult, 'Its program gets two results.');
+        if (process.isSettled) this.#report(index, trueResult, 'Its program gets two results.');
         process.isSettled = true;
         if (process.course !== courseOf[outcome])
           this.#report(
-            place,
+            index,
             trueResult,
             `Its program gets the result "${outcome}", but its job was ${process.course}.`,
           );
@@ -289,55 +292,55 @@ export class LockRun {
     };
   }
 
-  #judge(place: number): void {
+  #checkExclusion(index: number): void {
     const others = [...this.#processes.entries()].filter(
-      ([other, { job }]) => job === 'running' && other !== place,
+      ([other, { job }]) => job === 'running' && other !== index,
     );
     const [other] = others;
     if (other === undefined) return;
-    this.#report(place, lockSafety, `Its job begins while that of ${nameOfServer(other[0])} still runs.`);
+    this.#report(index, lockSafety, `Its job begins while that of ${nameOfServer(other[0])} still runs.`);
   }
 
-  #carryOut(place: number, call: Call | undefined): boolean {
+  #applyCall(index: number, call: Call | undefined): boolean {
     if (call === undefined) return false;
     const { kind } = call;
-    // The answer comes from the leader, which is any server that knows every command.
+    // The response comes from the leader, which has applied every command.
     const isKnown = kind === 'join' || this.#cluster.has(call.token);
     if (kind === 'join') call.token = this.#cluster.commit({ kind });
     else if (isKnown) this.#cluster.commit({ kind, token: call.token });
     call.succeeded = isKnown;
-    this.#tell(place, `its call to ${kind} takes effect${isKnown ? '' : ' too late'}`);
+    this.#log(index, `its call to ${kind} takes effect${isKnown ? '' : ' too late'}`);
     return true;
   }
 
-  #answer(place: number, at: number): boolean {
-    const process = this.#processes[place] as Process;
+  #answer(index: number, at: number): boolean {
+    const process = this.#processes[index] as Process;
     const [call] = at < 0 ? [] : process.calls.splice(at, 1);
     if (call === undefined) return false;
     const { kind, token, sentMs, succeeded } = call;
     if (kind === 'leave') return true;
     if (kind === 'join') {
       process.isRenewing = true;
-      this.#send(place, { type: 'RequestQueued', token, sentMs });
+      this.#send(index, { type: 'RequestQueued', token, sentMs });
     } else if (token !== process.request.token) return true;
-    else if (succeeded === false) this.#send(place, { type: 'RequestExpired' });
-    else this.#send(place, { type: 'RequestRenewed', sentMs });
-    this.#checkTurn(place);
+    else if (succeeded === false) this.#send(index, { type: 'RequestExpired' });
+    else this.#send(index, { type: 'RequestRenewed', sentMs });
+    this.#checkTurn(index);
     return true;
   }
 
-  #loseAnswer(place: number): boolean {
-    const process = this.#processes[place] as Process;
+  #loseAnswer(index: number): boolean {
+    const process = this.#processes[index] as Process;
     const call = process.calls.shift();
     if (call === undefined) return false;
-    if (call.kind === 'join') this.#send(place, { type: 'QueueUnanswered' });
+    if (call.kind === 'join') this.#send(index, { type: 'QueueUnanswered' });
     return true;
   }
 
-  /** By what the server of the process has applied. */
-  #checkTurn(place: number): boolean {
-    const { token } = (this.#processes[place] as Process).request;
-    if (token === 0 || this.#cluster.firstToken(place) !== token) return false;
-    return this.#send(place, { type: 'TurnReached', atMs: this.#clockOf(place) });
+  /** Notifies the process if it is first in the queue, as far as its own server has applied the log. */
+  #checkTurn(index: number): boolean {
+    const { token } = (this.#processes[index] as Process).request;
+    if (token === 0 || this.#cluster.firstToken(index) !== token) return false;
+    return this.#send(index, { type: 'TurnReached', atMs: this.#clockOf(index) });
   }
 }

@@ -24,7 +24,7 @@ const bytes = 20_480;
 /** The tool tries each damage; here each position of a bit gets its share. */
 const step = 11;
 
-describe('a damage of a small log', () => {
+describe('a corruption of a small log', () => {
   let subject: Subject;
   let found: Survey;
 
@@ -33,7 +33,7 @@ describe('a damage of a small log', () => {
     found = await survey(subject, { from: 0, to: damageCount(subject), step });
   });
 
-  it('is refused with its place, changes nothing, or leaves the batches that stand before the end of the file', () => {
+  it('is rejected with its location, is harmless, or keeps the batches before the truncation', () => {
     const counts = found.endings.reduce((sum, { count }) => sum + count, 0);
 
     expect(found.violations).toEqual([]);
@@ -52,7 +52,7 @@ describe('a damage of a small log', () => {
     expect(new Set(proofs.map(({ refused }) => refused))).toEqual(new Set([true, false]));
   });
 
-  it('is the same in parts as in one piece', async () => {
+  it('has the same outcomes if the survey is split into ranges', async () => {
     const [from, middle, to] = [32_000, 33_000, 34_000];
     const parts = [
       await survey(subject, { from, to: middle }),
@@ -63,7 +63,7 @@ describe('a damage of a small log', () => {
   });
 });
 
-it('a sample of damages of the vote is withChecksums or refused, and never brings another vote', async () => {
+it('a corrupted vote record is repaired or rejected, and never yields another vote', async () => {
   const subject = await subjectNamed('vote', bytes);
   const outcomes = new Set<string>();
   for (let damage = 0; damage < damageCount(subject); damage += 173)
@@ -120,7 +120,7 @@ describe.each([
   { name: 'snapshot', shortened: [], least: 3 },
   { name: 'restarts', shortened: ['truncation'], least: 3 },
 ] as const)('a damaged $name', ({ name, shortened, least }) => {
-  it('is refused with its place, changes nothing, or leaves what the newest snapshot goes on with', async () => {
+  it('is rejected with its location, is harmless, or keeps a log that continues the snapshot', async () => {
     const subject = await subjectNamed(name, 65_536);
     const step = name === 'snapshot' ? 13 : 811;
     const outcomes: { readonly kind: string; readonly outcome: string }[] = [];
@@ -135,7 +135,7 @@ describe.each([
     if (name === 'snapshot') expect(outcomes.filter(({ outcome }) => outcome === 'whole')).toEqual([]);
   });
 
-  it('without damage is whole, and a lost snapshot is a violation or a refusal', async () => {
+  it('recovers fully if intact, and a lost snapshot is a violation or is rejected', async () => {
     const subject = await subjectNamed(name, 65_536);
     const noDamage = damageCount(subject);
 

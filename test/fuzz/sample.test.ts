@@ -44,13 +44,13 @@ describe('fuzzing', () => {
     expect(await report()).toEqual(await report());
   });
 
-  it('reports a seed that is refused: then nothing would get through', async () => {
+  it('reports a rejected seed, since no mutation of it would be accepted', async () => {
     const deaf: FuzzTarget = { ...targetNamed(targets, 'handshake-hello'), check: () => 'refused' };
 
     const { finding, inputs } = await fuzzTarget(deaf, { seed, runs: 10 });
 
     expect(inputs).toBe(1);
-    expect(finding?.reason).toContain('refused');
+    expect(finding?.reason).toContain('seed input was rejected');
   });
 
   it('shrinks a damaged image to the one byte that matters, and leaves the rest as it was', async () => {

@@ -8,14 +8,14 @@ export type Settings = ReturnType<typeof readCommandLine>;
 
 export function fuzzCommand(): Command {
   return scriptCommand('fuzz')
-    .description('Gives random and damaged input to every decoder, and to the recovery of a server.')
+    .description('Feeds random and corrupted input to every decoder and to storage recovery.')
     .option('--runs <N>', 'the number of inputs for each target', '20000')
     .option('--seed <N>', 'the seed of the inputs', '1')
     .option('--target <name>', 'only this target, without the injected bugs')
     .option('--replay <file>', 'run one saved input of that target')
     .option(
       '--exhaustive <what>',
-      `instead: every flipped bit and every truncation of ${subjectNames.join(' or ')}`,
+      `instead, try every bit flip and truncation of ${subjectNames.join(' or ')}`,
     )
     .option('--bytes <N>', 'the size of the log for --exhaustive, 1024 to 1048576', '65536')
     .option('--workers <N>', 'the number of threads, 1 to 16', '2')
@@ -24,7 +24,7 @@ export function fuzzCommand(): Command {
 
 type Flags = Readonly<Partial<Record<string, string>>>;
 
-/** Throws an Error that says which flag is wrong. */
+/** Throws an Error that names the invalid flag. */
 export function readCommandLine(given: readonly string[], command = fuzzCommand()) {
   command.parse(given, { from: 'user' });
   const { seed = '', runs = '', workers = '', bytes = '', ...flags } = command.opts<Flags>();
@@ -48,11 +48,11 @@ export function readCommandLine(given: readonly string[], command = fuzzCommand(
 function subjectOf(text: string): SubjectName {
   const found = subjectNames.find((name) => name === text);
   if (found !== undefined) return found;
-  throw new Error(`--exhaustive takes ${subjectNames.join(' or ')}, and not "${text}".`);
+  throw new Error(`--exhaustive takes ${subjectNames.join(' or ')}, not "${text}".`);
 }
 
 function wholeNumber(name: string, text: string, [least, most]: readonly [number, number]): number {
   const number = Number(text);
   if (text !== '' && Number.isSafeInteger(number) && number >= least && number <= most) return number;
-  throw new Error(`${name} takes a whole number from ${least} to ${most}, and not "${text}".`);
+  throw new Error(`${name} takes a whole number from ${least} to ${most}, not "${text}".`);
 }

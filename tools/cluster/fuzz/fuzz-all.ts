@@ -23,14 +23,14 @@ export interface TargetLine extends FuzzReport {
   readonly canary: boolean;
   /** True for a real target without a finding, and for a canary with the expected one. */
   readonly isFine: boolean;
-  /** The command that repeats the finding; null without one. */
+  /** The command that replays the finding; null without one. */
   readonly replay: string | null;
 }
 
 export async function fuzzAll(
   targets: readonly FuzzTarget[],
   settings: FuzzSettings,
-  tell: (text: string) => void,
+  onProgress: (text: string) => void,
 ): Promise<readonly TargetLine[]> {
   const { seed, runs, workers } = settings;
   const jobs = targets.map(({ name }): FuzzJob => ({ kind: 'fuzz', target: name, seed, runs }));
@@ -38,11 +38,11 @@ export async function fuzzAll(
   let done = 0;
   const outcomes = await runJobs(jobs, workers, (count) => {
     done += count;
-    tell(`${done} of about ${expected} inputs`);
+    onProgress(`${done} of about ${expected} inputs`);
   });
   const lines: TargetLine[] = [];
-  for (const [place, target] of targets.entries())
-    lines.push(lineOf(target, await reportOf(target, settings, outcomes[place] as Outcome<FuzzJob>)));
+  for (const [index, target] of targets.entries())
+    lines.push(lineOf(target, await reportOf(target, settings, outcomes[index] as Outcome<FuzzJob>)));
   return lines;
 }
 

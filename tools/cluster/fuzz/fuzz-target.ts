@@ -1,23 +1,23 @@
-/** Draws inputs for one target and checks them, until one breaks the promise. */
+/** Generates inputs for one target and checks them, until one violates its property. */
 
 import { SeededRandom } from '../../explore/seeded-random.ts';
 import { drawInput } from './mutation.ts';
 import type { FindingKind, FuzzTarget, Verdict } from './target.ts';
 
 /** An input that takes longer is a finding. Most inputs take less than a millisecond. */
-const PATIENCE_MS = 2000;
-/** More memory is a finding. It is more than the largest input and its decoded value need. */
-const MOST_BYTES = 128 * 1024 * 1024;
+const TIMEOUT_MS = 2000;
+/** Allocating more is a finding. The largest input and its decoded value need less. */
+const MAX_ALLOCATED_BYTES = 128 * 1024 * 1024;
 
 export interface Finding {
   readonly kind: FindingKind;
   readonly reason: string;
-  /** The input as it was drawn. `input` is as small as possible; for a hang, the two are equal. */
+  /** The input as generated. `input` is its minimized form; for a hang, the two are equal. */
   readonly drawn: Uint8Array;
   readonly input: Uint8Array;
 }
 
-export interface FuzzOrder {
+export interface FuzzOptions {
   readonly seed: number;
   readonly runs: number;
   /** Called before each input, with its number. */
@@ -32,23 +32,23 @@ export interface FuzzReport {
   readonly finding: Finding | null;
 }
 
-/** First checks the seeds, and then inputs that are drawn from them. Equal orders give equal reports. */
-export async function fuzzTarget(target: FuzzTarget, order: FuzzOrder): Promise<FuzzReport> {
+/** Checks the seeds, and then inputs mutated from them. Deterministic for equal options. */
+export async function fuzzTarget(target: FuzzTarget, options: FuzzOptions): Promise<FuzzReport> {
   const seeds = await target.seeds();
   const counts = { accepted: 0, refused: 0 };
-  for (let number = 0; number < seeds.length + order.runs; number += 1) {
-    order.onInput?.(number);
-    const drawn = inputOf(target, seeds, order.seed, number);
+  for (let number = 0; number < seeds.length + options.runs; number += 1) {
+    options.onInput?.(number);
+    const drawn = inputOf(target, seeds, options.seed, number);
     const result = await examineTwice(target, drawn);
     const inputs = number + 1;
     if (result === 'accepted' || (result === 'refused' && number >= seeds.length)) counts[result] += 1;
     else {
       const problem = result === 'refused' ? refusedSeed : result;
-      const finding = await small(target, seeds, { ...problem, drawn });
+      const finding = await minimize(target, seeds, { ...problem, drawn });
       return { target: target.name, inputs, ...counts, finding };
     }
   }
-  return { target: target.name, inputs: seeds.length + order.runs, ...counts, finding: null };
+  return { target: target.name, inputs: seeds.length + options.runs, ...counts, finding: null };
 }
 
 /** The input depends only on the seed and its number, so it can be drawn without the earlier ones. */
@@ -71,9 +71,9 @@ interface Problem {
   readonly reason: string;
 }
 
-const refusedSeed: Problem = { kind: 'broken', reason: 'A seed, which is a real encoding, was refused.' };
+const refusedSeed: Problem = { kind: 'broken', reason: 'A valid seed input was rejected.' };
 
-/** Examines the input again after a problem, because a busy machine may be slow once. */
+/** Retries an input that looked like a hang, because a loaded machine may be slow once. */
 async function examineTwice(target: FuzzTarget, input: Uint8Array): Promise<Verdict | Problem> {
   const result = await examine(target, input);
   return typeof result === 'object' && result.kind === 'hang' ? examine(target, input) : result;
@@ -91,13 +91,14 @@ export async function examine(target: FuzzTarget, input: Uint8Array): Promise<Ve
     verdict = { kind: 'broken', reason };
   }
   const took = performance.now() - began;
-  if (took > PATIENCE_MS) return { kind: 'hang', reason: `It took ${Math.round(took)} ms.` };
+  if (took > TIMEOUT_MS) return { kind: 'hang', reason: `It took ${Math.round(took)} ms.` };
   const grown = process.memoryUsage().arrayBuffers - bytesBefore;
-  if (grown > MOST_BYTES) return { kind: 'memory', reason: `It took ${Math.round(grown / 2 ** 20)} MiB.` };
+  if (grown > MAX_ALLOCATED_BYTES)
+    return { kind: 'memory', reason: `It took ${Math.round(grown / 2 ** 20)} MiB.` };
   return verdict;
 }
 
-async function small(
+async function minimize(
   target: FuzzTarget,
   seeds: readonly Uint8Array[],
   found: Problem & { readonly drawn: Uint8Array },
@@ -112,7 +113,7 @@ async function small(
   return { ...found, input: await shrunk(found.drawn, seeds, fails) };
 }
 
-/** Problems with equal texts, apart from numbers, count as the same. */
+/** Failures whose messages differ only in numbers count as the same. */
 function withoutNumbers({ kind, reason }: Problem): string {
   return `${kind} ${reason.replace(/[0-9a-f]*\d[0-9a-f]*/g, '#').slice(0, 80)}`;
 }
@@ -121,9 +122,9 @@ function withoutNumbers({ kind, reason }: Problem): string {
 const MAX_TRIES = 3000;
 
 /**
- * First undoes differences from a seed, then removes bytes, and then sets bytes to zero. If the input is as
- * long as a seed and cannot be shorter, it stays, because its few differences explain the failure best.
- * `fails` gets a copy, and returns true if it fails like the first input.
+ * Minimizes an input: reverts differences from a seed, removes bytes, and then zeroes bytes. An input that
+ * still has the length of a seed is not zeroed, because its few differences explain the failure best. `fails`
+ * gets a copy, and returns true if it fails like the original.
  */
 async function shrunk(
   input: Uint8Array,
@@ -142,7 +143,7 @@ async function shrunk(
     best = await shorter(best, budgeted);
     if (best.length === near) return best;
     const before = best;
-    best = await plainer(best, budgeted);
+    best = await zeroed(best, budgeted);
     if (Buffer.compare(before, best) === 0) return best;
   }
 }
@@ -165,7 +166,7 @@ async function closerTo(seed: Uint8Array, input: Uint8Array, fails: Fails): Prom
   return best;
 }
 
-/** Removes parts: first halves, and finally single bytes. */
+/** Removes byte ranges: first halves, and finally single bytes. */
 async function shorter(input: Uint8Array, fails: Fails): Promise<Uint8Array> {
   let best = input;
   for (let size = Math.ceil(best.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
@@ -178,7 +179,7 @@ async function shorter(input: Uint8Array, fails: Fails): Promise<Uint8Array> {
 }
 
 /** Sets bytes to zero if the input still fails. */
-async function plainer(input: Uint8Array, fails: Fails): Promise<Uint8Array> {
+async function zeroed(input: Uint8Array, fails: Fails): Promise<Uint8Array> {
   let best = input;
   for (let at = 0; at < best.length; at += 1) {
     if (best[at] === 0) continue;

@@ -1,4 +1,4 @@
-/** The jobs of worker threads. They run in threads because a hanging job can be ended there. */
+/** The jobs of worker threads. They run in threads because a hanging job can be terminated there. */
 
 import { type SubjectName, subjectNamed } from './exhaustive/subject.ts';
 import { type Survey, survey } from './exhaustive/survey.ts';
@@ -23,7 +23,7 @@ export interface SurveyJob {
 export type Job = FuzzJob | SurveyJob;
 export type JobResult<Given extends Job> = Given extends FuzzJob ? FuzzReport : Survey;
 
-/** `onStep` is called before each input or damaged image. */
+/** `onStep` is called before each input or corrupted image. */
 export async function carryOut(job: Job, onStep: () => void): Promise<FuzzReport | Survey> {
   if (job.kind === 'survey') {
     const { from, to } = job;

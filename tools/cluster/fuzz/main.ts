@@ -1,4 +1,4 @@
-/** `npm run fuzz`: gives random and damaged input to every decoder, and to the recovery of a server. */
+/** `npm run fuzz`: feeds random and corrupted input to every decoder and to storage recovery. */
 
 import { isMainThread } from 'node:worker_threads';
 import { reportFailure } from '../../build/script-command.ts';
@@ -48,7 +48,7 @@ async function run(settings: Settings): Promise<boolean> {
 
 const number = (count: number) => count.toLocaleString('en');
 
-/** Prints the findings as text. */
+/** Formats the findings as text. */
 function textOfLines(lines: readonly TargetLine[]): string {
   return lines.map(textOfLine).join('\n');
 }
@@ -61,12 +61,12 @@ function textOfLine(line: TargetLine): string {
   return [
     `${target}: ${finding.kind.toUpperCase()} after ${figures}`,
     `  ${finding.reason}`,
-    `  ${finding.input.length} bytes of ${finding.drawn.length} are enough: ${replay}`,
+    `  minimized from ${finding.drawn.length} to ${finding.input.length} bytes: ${replay}`,
   ].join('\n');
 }
 
 const clusterLine = (kept: number, count: number) =>
-  `${kept} of ${count} endings leave a cluster of three with everything`;
+  `${kept} of ${count} outcomes lose no acknowledged command in a cluster of three`;
 
 function textOfExhaustive(report: ExhaustiveReport): string {
   const { subject, bytes, batches, entries, flips, truncations, violations, proofs } = report;
@@ -75,7 +75,7 @@ function textOfExhaustive(report: ExhaustiveReport): string {
     `${subject}: ${number(bytes)} bytes, ${batches} batches, ${entries} entries at the end; ` +
       `${number(flips)} flips, ${number(truncations)} truncations`,
     ...report.endings.map(({ kind, outcome, count }) => `  ${kind}, ${number(count)}: ${outcome}`),
-    `acknowledged batches missing in silence: ${number(report.shortened)}`,
+    `acknowledged batches silently lost: ${number(report.shortened)}`,
     ...(proofs.length === 0 ? [] : [clusterLine(proofs.length - broken.length, proofs.length)]),
     ...broken.map((proof) => `  BROKEN, ${proof.damage} (${proof.outcome}): ${proof.broken}`),
     ...violations.map((violation) => `  VIOLATION, ${violation}`),

@@ -1,12 +1,12 @@
 /**
- * Files in memory for the file storage. They can be opened thousands of times per second, and calls can be
- * made to fail.
+ * An in-memory file system for `FileStorage`. It can be opened thousands of times per second, and supports
+ * fault injection.
  */
 
 import { basename, dirname, relative } from 'node:path';
 import type { FileSystem } from '../../../runtime/node/storage/file-system.ts';
 
-/** The content may be replaced, so that all names of a file share this object. */
+/** The inode: all hard links share this object, while `bytes` may be replaced. */
 export interface MemoryFile {
   bytes: Buffer;
 }
@@ -20,7 +20,7 @@ export class MemoryFileSystem implements FileSystem {
   readonly #descriptors = new Map<number, MemoryFile>();
   #lastDescriptor = 2;
   protected readonly directory: string;
-  /** Called before each of these calls. The call throws the same error as this function. */
+  /** Called before each fallible call. Throw from it to make that call fail. */
   beforeCall: (call: FallibleCall, path: string) => void = () => undefined;
 
   constructor(directory: string, files: ReadonlyMap<string, Buffer> = new Map()) {
@@ -75,7 +75,7 @@ export class MemoryFileSystem implements FileSystem {
     this.#descriptors.delete(descriptor);
   }
 
-  /** Writes at most 5,000 bytes per call, as a disk may. */
+  /** Writes at most 5,000 bytes per call, to exercise short writes. */
   writeSync(descriptor: number, bytes: Buffer, position: number): number {
     const file = this.fileAt(descriptor);
     this.beforeCall('write', this.pathOf(file));
@@ -158,5 +158,5 @@ export class MemoryFileSystem implements FileSystem {
 
 /** An error like those of Node.js. */
 export function failure(code: string, path: string): Error {
-  return Object.assign(new Error(`${code}: as the test has it, '${path}'`), { code });
+  return Object.assign(new Error(`${code}: simulated error, '${path}'`), { code });
 }

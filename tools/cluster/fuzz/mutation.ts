@@ -1,4 +1,4 @@
-/** Draws inputs from real encodings, with the damage of disks, networks, faulty programs and attackers. */
+/** Mutates valid encodings in the ways that disks, networks, faulty programs and attackers corrupt data. */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 
@@ -6,53 +6,53 @@ import type { SeededRandom } from '../../explore/seeded-random.ts';
 const MAX_INPUT_BYTES = 192 * 1024;
 const MAX_RANDOM_BYTES = 200;
 
-type Change = (bytes: Buffer, random: SeededRandom, seeds: readonly Uint8Array[]) => Buffer;
+type Mutation = (bytes: Buffer, random: SeededRandom, seeds: readonly Uint8Array[]) => Buffer;
 
 /** One input in sixteen is random bytes. The others are seeds with one to four changes. */
 export function drawInput(random: SeededRandom, seeds: readonly Uint8Array[]): Uint8Array {
   if (random.below(16) === 0) return noise(random, random.below(MAX_RANDOM_BYTES));
   let bytes: Buffer = Buffer.from(random.pick(seeds));
   for (let left = random.between(1, 4); left > 0; left -= 1)
-    bytes = random.pick(changes)(bytes, random, seeds);
+    bytes = random.pick(mutations)(bytes, random, seeds);
   return Uint8Array.from(bytes.subarray(0, MAX_INPUT_BYTES));
 }
 
-const changes: readonly Change[] = [
-  /** Listed twice, because flipped bits are the most frequent damage. */
+const mutations: readonly Mutation[] = [
+  /** Listed twice, because flipped bits are the most frequent corruption. */
   flipBit,
   flipBit,
-  (bytes, random) => overwrite(bytes, placeIn(bytes, random), Buffer.from([random.below(256)])),
-  (bytes, random) => overwrite(bytes, placeIn(bytes, random), random.pick(extremes)),
-  (bytes, random) => insert(bytes, placeIn(bytes, random), random.pick(extremes)),
-  (bytes, random) => insert(bytes, placeIn(bytes, random), noise(random, random.between(1, 16))),
-  /** Repeats a part, or nests it. Parsers are recursive in the one case, and search in the other. */
+  (bytes, random) => overwrite(bytes, offsetIn(bytes, random), Buffer.from([random.below(256)])),
+  (bytes, random) => overwrite(bytes, offsetIn(bytes, random), random.pick(extremes)),
+  (bytes, random) => insert(bytes, offsetIn(bytes, random), random.pick(extremes)),
+  (bytes, random) => insert(bytes, offsetIn(bytes, random), noise(random, random.between(1, 16))),
+  /** Repeats a few bytes many times, which causes deep recursion or long scans in parsers. */
   (bytes, random) => {
-    const at = placeIn(bytes, random);
+    const at = offsetIn(bytes, random);
     const few = bytes.subarray(at, at + random.between(1, 3));
     return insert(bytes, at, Buffer.alloc(few.length * 2 ** random.below(13), few));
   },
   (bytes, random) => {
-    const { from, to } = partOf(bytes, random);
+    const { from, to } = rangeIn(bytes, random);
     return Buffer.concat([bytes.subarray(0, from), bytes.subarray(to)]);
   },
   (bytes, random) => {
-    const { from, to } = partOf(bytes, random);
-    return insert(bytes, placeIn(bytes, random), bytes.subarray(from, to));
+    const { from, to } = rangeIn(bytes, random);
+    return insert(bytes, offsetIn(bytes, random), bytes.subarray(from, to));
   },
   (bytes, random) => {
-    const { from, to } = partOf(bytes, random);
+    const { from, to } = rangeIn(bytes, random);
     const middle = random.between(from, to);
     const parts = [bytes.subarray(0, from), bytes.subarray(middle, to), bytes.subarray(from, middle)];
     return Buffer.concat([...parts, bytes.subarray(to)]);
   },
-  (bytes, random) => Buffer.from(bytes.subarray(0, placeIn(bytes, random))),
+  (bytes, random) => Buffer.from(bytes.subarray(0, offsetIn(bytes, random))),
   /** Clears a block, as if it had never been written. */
   (bytes, random) => {
-    const { from, to } = partOf(bytes, random);
+    const { from, to } = rangeIn(bytes, random);
     return Buffer.from(bytes).fill(0, from, to);
   },
-  (bytes, random, seeds) => overwrite(bytes, placeIn(bytes, random), slice(random.pick(seeds), random)),
-  (bytes, random, seeds) => insert(bytes, placeIn(bytes, random), slice(random.pick(seeds), random)),
+  (bytes, random, seeds) => overwrite(bytes, offsetIn(bytes, random), slice(random.pick(seeds), random)),
+  (bytes, random, seeds) => insert(bytes, offsetIn(bytes, random), slice(random.pick(seeds), random)),
   (bytes, random, seeds) => splice(bytes, random.pick(seeds), random),
 ];
 
@@ -83,24 +83,24 @@ function flipBit(bytes: Buffer, random: SeededRandom): Buffer {
  * block.
  */
 function splice(bytes: Buffer, other: Uint8Array, random: SeededRandom): Buffer {
-  const at = placeIn(bytes, random);
+  const at = offsetIn(bytes, random);
   if (random.below(2) === 0) return Buffer.concat([bytes.subarray(0, at), slice(other, random)]);
   const block = at - (at % 4096);
   return Buffer.concat([bytes.subarray(0, block), other.subarray(block)]);
 }
 
 function slice(bytes: Uint8Array, random: SeededRandom): Uint8Array {
-  const { from, to } = partOf(bytes, random);
+  const { from, to } = rangeIn(bytes, random);
   return bytes.subarray(from, to);
 }
 
-function placeIn(bytes: Uint8Array, random: SeededRandom): number {
+function offsetIn(bytes: Uint8Array, random: SeededRandom): number {
   return random.below(bytes.length + 1);
 }
 
-/** Most parts are short, because a long part leaves little of the structure. */
-function partOf(bytes: Uint8Array, random: SeededRandom): { from: number; to: number } {
-  const from = placeIn(bytes, random);
+/** Most ranges are short, because a long one leaves little of the structure. */
+function rangeIn(bytes: Uint8Array, random: SeededRandom): { from: number; to: number } {
+  const from = offsetIn(bytes, random);
   const length = random.below(4) === 0 ? random.below(bytes.length + 1) : random.between(1, 32);
   return { from, to: Math.min(bytes.length, from + length) };
 }

@@ -1,32 +1,34 @@
-/** A target of fuzzing: a decoder, valid inputs, and the promise that it keeps for every input. */
+/** A fuzz target: a decoder, valid inputs, and a property that must hold for every input. */
 
 /** The result for an input. An exception is a finding. */
 export type Verdict = 'accepted' | 'refused';
 
 export interface FuzzTarget {
   readonly name: string;
-  /** A sentence that holds for every input. */
+  /** The property that must hold for every input. */
   readonly promise: string;
   /**
-   * Valid encodings from the shipped code. Each must be accepted; otherwise no input would get past the first
-   * check.
+   * Valid encodings from the production code. Each must be accepted; otherwise no input would get past the
+   * first check.
    */
   readonly seeds: () => readonly Uint8Array[] | Promise<readonly Uint8Array[]>;
   /**
-   * Corrects lengths and checksums in place, so that the code behind them is tested, too. This is done to
+   * Recomputes lengths and checksums in place, so that the code behind them is tested, too. This is done to
    * half of the inputs.
    */
   readonly fixChecksums?: (input: Uint8Array) => void;
-  /** Throws if the promise is broken. It may change the input, which is a copy. */
+  /** Throws if the property is violated. It may change the input, which is a copy. */
   readonly check: (input: Uint8Array) => Verdict | Promise<Verdict>;
   /** The finding that this target must have, because it contains an injected bug. */
   readonly canary?: FindingKind;
 }
 
-/** `broken`: the promise does not hold. `hang`: the check never ends. `memory`: it uses far too much. */
+/**
+ * `broken`: the property is violated. `hang`: the check does not terminate. `memory`: it allocates too much.
+ */
 export type FindingKind = 'broken' | 'hang' | 'memory';
 
-/** The decoder returned a value, but broke its promise. */
+/** The decoder returned a value, but violated its property. */
 export class BrokenPromise extends Error {
   override readonly name = 'BrokenPromise';
 }

@@ -1,10 +1,10 @@
-/** Runs jobs in worker threads. A job that hangs or uses all memory is ended and reported. */
+/** Runs jobs in worker threads. A job that hangs or runs out of memory is terminated and reported. */
 
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { carryOut, type Job, type JobResult } from './job.ts';
 
-/** A job is ended if one of its steps takes longer. */
-const PATIENCE_MS = 15_000;
+/** A job is terminated if one of its steps takes longer. */
+const TIMEOUT_MS = 15_000;
 const POLL_MS = 500;
 const HEAP_MIB = 1024;
 
@@ -34,8 +34,8 @@ export async function runJobs<Each extends Job>(
   const outcomes: Outcome<Each>[] = [];
   let next = 0;
   const lane = async () => {
-    for (let place = next++; place < jobs.length; place = next++)
-      outcomes[place] = await supervise(jobs[place] as Each, onSteps);
+    for (let index = next++; index < jobs.length; index = next++)
+      outcomes[index] = await supervise(jobs[index] as Each, onSteps);
   };
   await Promise.all(Array.from({ length: workers }, lane));
   return outcomes;
@@ -50,7 +50,7 @@ function supervise<Each extends Job>(job: Each, onSteps: (count: number) => void
   });
   return new Promise((resolve, reject) => {
     const watch = watching(steps, onSteps, () =>
-      end({ kind: 'hang', reason: `No end in ${PATIENCE_MS} ms.` }),
+      end({ kind: 'hang', reason: `No progress in ${TIMEOUT_MS} ms.` }),
     );
     const end = (lost: Omit<Lost, 'step'>) => {
       clearInterval(watch);
@@ -69,7 +69,7 @@ function supervise<Each extends Job>(job: Each, onSteps: (count: number) => void
   });
 }
 
-/** Checks the progress of a worker twice per second, and ends it if it makes none. */
+/** Checks the progress of a worker twice per second, and terminates it if it makes none. */
 function watching(
   steps: Int32Array,
   onSteps: (count: number) => void,
@@ -81,7 +81,7 @@ function watching(
     if (count !== seen) {
       onSteps(count - seen);
       [seen, since] = [count, performance.now()];
-    } else if (count > 0 && performance.now() - since > PATIENCE_MS) onHang();
+    } else if (count > 0 && performance.now() - since > TIMEOUT_MS) onHang();
   }, POLL_MS);
 }
 

@@ -1,4 +1,6 @@
-/** Writes the directory of a server with the shipped storage, and opens it with the shipped recovery. */
+/**
+ * Writes the directory of a server with the production storage, and opens it with the production recovery.
+ */
 
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import {
@@ -87,7 +89,7 @@ export async function writeLog(plan: LogPlan, nodeId = 'n1'): Promise<WrittenLog
   };
 }
 
-/** The batches that a server was told to write. */
+/** Writes random batches, and records the log after each of them. */
 class History {
   readonly votedFor = 'n2' as NodeId;
   term = 1 as Term;
@@ -142,23 +144,27 @@ class History {
   /** The server receives a snapshot from a leader that is ahead. */
   async #restart(): Promise<void> {
     const { before, log } = this.#present;
-    const place = { index: (before + log.length + 3) as LogIndex, term: this.term };
+    const position = { index: (before + log.length + 3) as LogIndex, term: this.term };
     const configuration = simpleConfiguration([...voters] as NodeId[]);
     const writer = this.#storage.createSnapshot({
-      lastIncludedIndex: place.index,
-      lastIncludedTerm: place.term,
+      lastIncludedIndex: position.index,
+      lastIncludedTerm: position.term,
       configuration,
     });
     this.snapshotData = Uint8Array.from({ length: 900 }, () => this.#random.below(256));
     await writer.append(this.snapshotData);
     this.#mark = await writer.commit();
-    const entries = drawEntries(this.#random, { first: place.index + 1, term: place.term, isNewTerm: false });
+    const entries = drawEntries(this.#random, {
+      first: position.index + 1,
+      term: position.term,
+      isNewTerm: false,
+    });
     await this.#storage.write({
       termAndVote: null,
-      logStart: { ...place, keepsRest: false },
+      logStart: { ...position, keepsRest: false },
       entries: [entries],
     });
-    this.#states.push({ before: place.index, log: entries });
+    this.#states.push({ before: position.index, log: entries });
   }
 }
 
@@ -206,9 +212,9 @@ export type Recovery =
 export type Refusal = DamagedStorageError | ForeignStorageError | OutdatedStorageError | StorageLockedError;
 
 /**
- * Opens a server's directory with the shipped code. Throws unless the result is a consistent image, or a
- * refusal that names the damage and its position. A refusal must leave every file unchanged, except a copy of
- * the vote that is repaired from the other copy.
+ * Opens a server's directory with the production code. Throws unless the result is a consistent image, or an
+ * error that describes the corruption and its location. A failed recovery must not modify any file, except to
+ * repair one copy of the vote record from the other.
  */
 export async function recover(files: Files, segmentBytes: number): Promise<Recovery> {
   const memory = new MemoryFileSystem(directory, files);
@@ -228,17 +234,17 @@ export async function recover(files: Files, segmentBytes: number): Promise<Recov
     return { image, snapshotData, files: memory.files(), refusal: null };
   } catch (cause) {
     const refusal = typedRefusal(cause);
-    mustHold(writes === 0, 'The directory was refused, and changed.');
+    mustHold(writes === 0, 'Recovery failed, but modified the directory.');
     mustHold(memory.openCount === 0, `${memory.openCount} files were left open.`);
     return { image: null, refusal };
   }
 }
 
 function readSnapshot(storage: FileStorage, byteLength: number): Uint8Array {
-  const pieces: Uint8Array[] = [];
-  for (let at = 0; at < byteLength; at += pieces.at(-1)?.length ?? 1)
-    pieces.push(storage.readSnapshot(at, 4096));
-  return Buffer.concat(pieces);
+  const chunks: Uint8Array[] = [];
+  for (let at = 0; at < byteLength; at += chunks.at(-1)?.length ?? 1)
+    chunks.push(storage.readSnapshot(at, 4096));
+  return Buffer.concat(chunks);
 }
 
 function typedRefusal(cause: unknown): Refusal {
@@ -246,9 +252,9 @@ function typedRefusal(cause: unknown): Refusal {
   if (cause instanceof OutdatedStorageError) return cause;
   if (!(cause instanceof DamagedStorageError)) throw cause;
   const { path, offset, expected, actual } = cause;
-  const isPlaced =
+  const hasLocation =
     (path === directory || path.startsWith(`${directory}/`)) && Number.isSafeInteger(offset) && offset >= 0;
-  mustHold(isPlaced && expected !== '' && actual !== '', `A refusal without a place: ${cause.message}`);
+  mustHold(hasLocation && expected !== '' && actual !== '', `The error has no location: ${cause.message}`);
   return cause;
 }
 
@@ -262,7 +268,7 @@ function checkImage({ currentTerm, snapshot, log }: DiskImage): void {
   const first = log[0]?.index ?? covered + 1;
   mustHold(first <= covered + 1, `The log begins at ${first}, and the snapshot ends at ${covered}.`);
   const agrees = snapshot === null || continuesSnapshot(snapshot, { before: first - 1, entries: log });
-  mustHold(agrees, 'The log does not go on from the snapshot.');
+  mustHold(agrees, 'The log does not continue the snapshot.');
   let term = 0;
   log.forEach((entry, position) => {
     mustHold(entry.index === first + position, `Entry ${entry.index} is at position ${position}.`);

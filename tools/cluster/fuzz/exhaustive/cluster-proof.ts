@@ -1,5 +1,5 @@
 /**
- * Starts a cluster of three real nodes, one of them with a damaged disk. All of them must apply everything
+ * Starts a cluster of three real nodes, one of them with a corrupted disk. All of them must apply everything
  * that was acknowledged.
  */
 
@@ -38,7 +38,7 @@ interface Member {
   readonly id: string;
   readonly node: RaftNode;
   readonly journal: Journal;
-  /** Null if the disk was not refused. */
+  /** The error with which recovery failed, or null. */
   readonly refusal: RaftError | null;
 }
 
@@ -106,7 +106,7 @@ class Cluster {
 
 export interface ClusterDisks {
   readonly segmentBytes: number;
-  /** The disks of n1, which is damaged, n2 and n3. */
+  /** The disks of n1, which is corrupted, n2 and n3. */
   readonly disks: readonly [Files, Files, Files];
   /** All acknowledged commands, in order. */
   readonly commands: readonly Uint8Array[];
@@ -114,8 +114,8 @@ export interface ClusterDisks {
 
 /**
  * Throws unless every running server applies all acknowledged commands in order, without others between them,
- * and then a new one. If the damaged server starts, it is the first to request votes. Returns true if its
- * disk was refused.
+ * and then a new one. If the corrupted server starts, it is the first to request votes. Returns true if its
+ * disk was rejected.
  */
 export async function proveCluster({ segmentBytes, disks, commands }: ClusterDisks): Promise<boolean> {
   const cluster = new Cluster();
@@ -125,7 +125,7 @@ export async function proveCluster({ segmentBytes, disks, commands }: ClusterDis
   try {
     mustHold(
       others.every(({ refusal }) => refusal === null),
-      'A server with a whole disk did not start.',
+      'A server with an intact disk did not start.',
     );
     if (victim?.refusal === null) victim.node.trigger({ type: 'ElectionRequested' });
     await cluster.pass(0);
@@ -138,7 +138,10 @@ export async function proveCluster({ segmentBytes, disks, commands }: ClusterDis
     mustHold(await cluster.until(expected.length), missing(cluster, expected.length));
     await answer;
     for (const { id, journal } of cluster.running)
-      mustHold(isSame(journal.commands, expected), `${id} has applied something else than was acknowledged.`);
+      mustHold(
+        isSame(journal.commands, expected),
+        `${id} has applied other commands than were acknowledged.`,
+      );
     mustHold(cluster.failures.length === 0, `A server failed: ${cluster.failures[0]}`);
     return victim?.refusal !== null;
   } finally {
@@ -148,7 +151,7 @@ export async function proveCluster({ segmentBytes, disks, commands }: ClusterDis
 
 function missing({ running }: Cluster, wanted: number): string {
   const applied = running.map(({ id, journal }) => `${id} ${journal.commands.length}`).join(', ');
-  return `Of ${wanted} acknowledged commands these have been applied: ${applied}.`;
+  return `Applied out of ${wanted} acknowledged commands: ${applied}.`;
 }
 
 function isSame(one: readonly string[], other: readonly string[]): boolean {
@@ -158,7 +161,7 @@ function isSame(one: readonly string[], other: readonly string[]): boolean {
 export interface Proof {
   readonly outcome: string;
   readonly damage: string;
-  /** True if the damaged server did not start. */
+  /** True if the corrupted server did not start. */
   readonly refused: boolean;
   /** Null if all running servers have applied every acknowledged command. */
   readonly broken: string | null;

@@ -9,34 +9,35 @@ import { proveEndings } from './cluster-proof.ts';
 import { damageCount, describeDamage, type SubjectName, subjectNamed } from './subject.ts';
 import { isShortened, joined, type Survey } from './survey.ts';
 
-const PART = 16_384;
+const JOB_SIZE = 16_384;
 
 export type ExhaustiveReport = Awaited<ReturnType<typeof exhaust>>;
 
 export async function exhaust(
   name: SubjectName,
   settings: { readonly bytes: number; readonly workers: number },
-  tell: (text: string) => void,
+  onProgress: (text: string) => void,
 ) {
   const { bytes, workers } = settings;
   const subject = await subjectNamed(name, bytes);
   const count = damageCount(subject);
-  const jobs = Array.from({ length: Math.ceil(count / PART) }, (_, part): SurveyJob => {
-    const [from, to] = [part * PART, Math.min(count, (part + 1) * PART)];
+  const jobs = Array.from({ length: Math.ceil(count / JOB_SIZE) }, (_, part): SurveyJob => {
+    const [from, to] = [part * JOB_SIZE, Math.min(count, (part + 1) * JOB_SIZE)];
     return { kind: 'survey', subject: name, bytes, from, to };
   });
   let done = 0;
   const outcomes = await runJobs(jobs, workers, (steps) => {
     done += steps;
-    tell(`${done} of ${count} damages`);
+    onProgress(`${done} of ${count} corruptions`);
   });
   const lost = outcomes.flatMap(({ lost: each }, part) =>
-    each === null ? [] : [{ damage: part * PART + each.step, reason: each.reason }],
+    each === null ? [] : [{ damage: part * JOB_SIZE + each.step, reason: each.reason }],
   );
   const whole = outcomes
     .flatMap(({ result }): Survey[] => (result === null ? [] : [result]))
     .reduce(joined, { endings: [], violations: lost });
-  // A cluster is started only if there is no snapshot, because its commands are then all acknowledged ones.
+  // Clusters are started only without a snapshot, because only then does the log contain all acknowledged
+  // commands.
   const proofs = subject.log.snapshotData === null ? await proveEndings(subject, whole.endings) : [];
   const shortened = whole.endings.filter(({ outcome }) => isShortened(outcome));
   return {
@@ -47,7 +48,7 @@ export async function exhaust(
     flips: 8 * subject.whole.length,
     truncations: subject.whole.length,
     endings: whole.endings.map(({ kind, outcome, count: times }) => ({ kind, outcome, count: times })),
-    /** Number of damages after which recovery succeeded without acknowledged batches. */
+    /** The number of corruptions after which recovery succeeded but lost acknowledged batches. */
     shortened: shortened.reduce((sum, ending) => sum + ending.count, 0),
     violations: whole.violations.map(({ damage, reason }) => `${describeDamage(subject, damage)}: ${reason}`),
     proofs,

@@ -1,4 +1,4 @@
-/** The file that is damaged, with the other files on the server's disk. */
+/** The file that is corrupted, with the other files on the server's disk. */
 
 import { type Files, type WrittenLog, writeLog } from '../written-log.ts';
 
@@ -9,12 +9,12 @@ export type SubjectName = (typeof subjectNames)[number];
 export interface Subject {
   readonly name: SubjectName;
   readonly log: WrittenLog;
-  /** The name and the bytes of the damaged file. */
+  /** The name and the bytes of the corrupted file. */
   readonly file: string;
   readonly whole: Buffer;
 }
 
-/** The damage also affects this many bytes of allocated space that was never written. */
+/** The corruption also affects this many bytes of allocated space that was never written. */
 const ROOM_BYTES = 4096;
 
 /** The result is equal on every machine. */
@@ -48,7 +48,7 @@ export function describeDamage(subject: Subject, damage: number): string {
   return damage < bits ? `bit ${damage} flipped` : `cut after ${damage - bits} bytes`;
 }
 
-/** The files with one damage. */
+/** The files with one corruption. */
 export function damaged(subject: Subject, damage: number): Files {
   const { whole, file, log } = subject;
   const bits = 8 * whole.length;

@@ -1,17 +1,15 @@
-/** Recovers from every damage of one file, and groups the outcomes. */
+/** Recovers from every corruption of one file, and groups the outcomes. */
 
 import { mustHold } from '../target.ts';
 import { isSameLog, recover } from '../written-log.ts';
 import { type DamageKind, damaged, kindOf, type Subject } from './subject.ts';
 
-/**
- * An outcome of recovery: `whole`, `kept 12 of 40 batches`, or the text of the refusal without its numbers.
- */
+/** An outcome of recovery: `whole`, `kept 12 of 40 batches`, or the error message without its numbers. */
 export interface Ending {
   readonly kind: DamageKind;
   readonly outcome: string;
   count: number;
-  /** The number of the first damage with this outcome. */
+  /** The number of the first corruption with this outcome. */
   readonly example: number;
 }
 
@@ -28,11 +26,11 @@ export interface Survey {
 
 const MOST_VIOLATIONS = 20;
 
-/** A range of damages; `to` is not included. `onDamage` is called before each of them. */
+/** A range of corruptions; `to` is not included. `onDamage` is called before each of them. */
 export interface Part {
   readonly from: number;
   readonly to: number;
-  /** Distance between two damages; 1 if absent. */
+  /** Distance between two corruptions; 1 if absent. */
   readonly step?: number;
   readonly onDamage?: () => void;
 }
@@ -55,15 +53,18 @@ export async function survey(subject: Subject, { from, to, step = 1, onDamage }:
 }
 
 /**
- * Throws unless the damage is refused with its position, or recovery finds the log after some batch, with the
- * latest term and vote.
+ * Throws unless recovery either rejects the corruption and reports its location, or returns the log as of
+ * some batch with the latest term and vote.
  */
 export async function outcomeOf(subject: Subject, damage: number): Promise<string> {
   const { log, file } = subject;
   const recovery = await recover(damaged(subject, damage), log.segmentBytes);
   if (recovery.refusal !== null) {
     const { name, message, path } = recovery.refusal;
-    mustHold(path.endsWith(file) || name === 'ForeignStorageError', `The refusal names ${path}: ${message}`);
+    mustHold(
+      path.endsWith(file) || name === 'ForeignStorageError',
+      `The error names another file, ${path}: ${message}`,
+    );
     return `${name}: ${'actual' in recovery.refusal ? withoutNumbers(recovery.refusal.actual) : ''}`;
   }
   const { image, files, snapshotData } = recovery;
@@ -75,10 +76,10 @@ export async function outcomeOf(subject: Subject, damage: number): Promise<strin
   );
   mustHold(image.votedFor === log.votedFor, `The vote is for ${image.votedFor}, not for ${log.votedFor}.`);
   const kept = log.logs.findLastIndex((each) => isSameLog(each, image.log));
-  mustHold(kept >= 0, 'The log is not that after any batch.');
+  mustHold(kept >= 0, 'The recovered log does not match the log after any batch.');
   const again = await recover(files, log.segmentBytes);
   const isFound = again.refusal === null && isSameLog(again.image.log, image.log);
-  mustHold(isFound, 'What recovery left is not what it found.');
+  mustHold(isFound, 'A second recovery returned a different log.');
   const batches = log.logs.length - 1;
   return kept === batches ? 'whole' : `kept ${kept} of ${batches} batches`;
 }
@@ -99,7 +100,7 @@ function count(
   else endings.set(`${kind} ${outcome}`, { kind, outcome, count: 1, example: damage });
 }
 
-/** Joins the surveys of two parts. The first part has the smaller numbers. */
+/** Merges the surveys of two ranges. The first range has the smaller numbers. */
 export function joined(one: Survey, other: Survey): Survey {
   const endings = new Map(one.endings.map((ending) => [`${ending.kind} ${ending.outcome}`, { ...ending }]));
   for (const ending of other.endings) {

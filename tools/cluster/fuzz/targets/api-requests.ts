@@ -1,4 +1,4 @@
-/** Requests of clients: bodies of the JSON gateway, and messages of gRPC. */
+/** Client requests: JSON gateway bodies and gRPC messages. */
 
 import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
@@ -20,7 +20,7 @@ import { type FuzzTarget, mustHold, type Verdict } from '../target.ts';
 
 const MAX_REQUEST_BYTES = 64 * 1024;
 
-/** A complete answer. */
+/** A complete response. */
 interface Answer {
   readonly status: number;
   readonly body: Buffer;
@@ -90,7 +90,7 @@ function servedNode(): EtcdBackend {
   };
 }
 
-/** Sends one body through `handle`, and returns the answer. No unexpected error may occur. */
+/** Sends one body through `handle`, and returns the response. No unexpected error may occur. */
 async function call(
   input: Uint8Array,
   headers: Readonly<Record<string, string>>,
@@ -105,7 +105,7 @@ async function call(
   const response = new Response();
   await handle(services, request as never, response as never);
   mustHold(failures.length === 0, `An unexpected error: ${failures[0]}`);
-  mustHold(response.answer !== null, 'There is no answer.');
+  mustHold(response.answer !== null, 'No response was sent.');
   const { status, body: text } = response.answer;
   mustHold(status !== 500 || text.includes(UNREADABLE), `Internal error: ${text}`);
   return response.answer;
@@ -135,7 +135,7 @@ async function checkProtobuf(input: Uint8Array): Promise<Verdict> {
     await rpcHandlers(services, MAX_REQUEST_BYTES).get(PUT_PATH)?.(request, response);
   });
   if (status !== 200) return 'refused';
-  mustHold(fromBinary(PutResponseSchema, body).header !== undefined, 'The answer has no header.');
+  mustHold(fromBinary(PutResponseSchema, body).header !== undefined, 'The response has no header.');
   return 'accepted';
 }
 
@@ -162,13 +162,13 @@ const json = [
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'gateway-json',
-    promise: 'A body gets an answer in JSON, or an error in JSON that is the fault of the client.',
+    promise: 'Every body gets a JSON response or a JSON client error.',
     seeds: () => json.map((text) => Buffer.from(text)),
     check: checkJson,
   },
   {
     name: 'protobuf-calls',
-    promise: 'A message gets an answer, or an error that is the fault of the client.',
+    promise: 'Every message gets a response or a client error.',
     seeds: () => [putBytes(), ...otherBytes()],
     check: checkProtobuf,
   },

@@ -2,8 +2,8 @@
 
 import { BrokenPromise, type FuzzTarget, mustEqualBytes, type Verdict } from '../target.ts';
 
-/** A text with its length before it, read without checking the length. */
-interface Careless {
+/** The bugs to enable in a decoder of length-prefixed strings. */
+interface Bugs {
   readonly trailing?: boolean;
   readonly throws?: boolean;
   readonly believes?: boolean;
@@ -14,30 +14,30 @@ function encode(text: Uint8Array): Uint8Array {
   return Uint8Array.of(text.length, ...text);
 }
 
-function decode(input: Uint8Array, careless: Careless): Uint8Array | null {
+function decode(input: Uint8Array, bugs: Bugs): Uint8Array | null {
   const length = input[0];
   if (length === undefined || length > 100) return null;
-  if (careless.throws && length === 0 && input.length > 1) throw new RangeError('An unexpected error.');
-  if (careless.believes && input.length - 1 < length) return new Uint8Array((16 + length) * 2 ** 24);
-  if (careless.loops) for (let at = 0; at < length; ) at += input.length > length ? 1 : 0;
-  const isWhole = careless.trailing ? input.length > length : input.length === length + 1;
+  if (bugs.throws && length === 0 && input.length > 1) throw new RangeError('An unexpected error.');
+  if (bugs.believes && input.length - 1 < length) return new Uint8Array((16 + length) * 2 ** 24);
+  if (bugs.loops) for (let at = 0; at < length; ) at += input.length > length ? 1 : 0;
+  const isWhole = bugs.trailing ? input.length > length : input.length === length + 1;
   return isWhole ? input.subarray(1, length + 1) : null;
 }
 
-function check(input: Uint8Array, careless: Careless): Verdict {
-  const text = decode(input, careless);
+function check(input: Uint8Array, bugs: Bugs): Verdict {
+  const text = decode(input, bugs);
   if (text === null) return 'refused';
-  if (text.length > 1000) throw new BrokenPromise('It was the memory that should have been noticed.');
-  mustEqualBytes(encode(text), input, 'It was read, and is not written like this.');
+  if (text.length > 1000) throw new BrokenPromise('The excessive allocation was not detected.');
+  mustEqualBytes(encode(text), input, 'The input does not round-trip.');
   return 'accepted';
 }
 
-function canary(name: string, careless: Careless, kind: FuzzTarget['canary'] & string): FuzzTarget {
+function canary(name: string, bugs: Bugs, kind: FuzzTarget['canary'] & string): FuzzTarget {
   return {
     name: `canary-${name}`,
-    promise: 'This one is broken on purpose and must be found.',
+    promise: 'A canary with an injected bug, which must be detected.',
     seeds: () => [encode(Buffer.from('canary')), encode(Buffer.from('bird'))],
-    check: (input) => check(input, careless),
+    check: (input) => check(input, bugs),
     canary: kind,
   };
 }

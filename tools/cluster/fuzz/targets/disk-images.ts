@@ -37,7 +37,7 @@ async function recoverWith(name: string, input: Uint8Array, base: WrittenLog) {
   const { image } = recovery;
   const again = await recover(recovery.files, segmentBytes);
   const isFound = again.refusal === null && isSameLog(again.image.log, image.log);
-  mustHold(isFound, 'What recovery left is not what it found.');
+  mustHold(isFound, 'A second recovery returned a different log.');
   return image;
 }
 
@@ -95,7 +95,7 @@ async function checkDamagedVotes(input: Uint8Array): Promise<Verdict> {
   return 'accepted';
 }
 
-/** The identity must be read again as it was written. */
+/** The cluster id must survive a write and a reopen. */
 async function checkIdentity(input: Uint8Array): Promise<Verdict> {
   const token = Buffer.from(input).toString('utf16le');
   const files = new MemoryFileSystem(directory);
@@ -121,39 +121,39 @@ const mark = { boot: '6f1c', start: '4711' };
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'log-segments',
-    promise: 'A damaged segment is refused with its place, or gives only entries that were written.',
+    promise: 'A corrupted segment is rejected with its location, or yields only entries that were written.',
     seeds: () => bytesOf(segmentOf),
     check: checkDamagedSegment,
   },
   {
     name: 'log-segments-with-right-checksums',
-    promise: 'A segment with right checksums is refused with its place, or gives a log that makes sense.',
+    promise: 'A segment with valid checksums is rejected with its location, or yields a consistent log.',
     seeds: () => bytesOf(segmentOf),
     fixChecksums: fixSegmentChecksums,
     check: async (input) => ((await checkSegment(input)) === null ? 'refused' : 'accepted'),
   },
   {
     name: 'term-and-vote',
-    promise: 'A damaged record is refused with its place, or gives a term and a vote that were saved.',
+    promise: 'A corrupted record is rejected with its location, or yields a term and vote that were saved.',
     seeds: () => bytesOf(() => VOTE),
     check: checkDamagedVotes,
   },
   {
     name: 'term-and-vote-with-right-checksums',
-    promise: 'A record with checksums that are right is refused with its place, or makes sense.',
+    promise: 'A record with valid checksums is rejected with its location, or is consistent.',
     seeds: () => bytesOf(() => VOTE),
     fixChecksums: sumVotes,
     check: recovers(VOTE),
   },
   {
     name: 'directory-locks',
-    promise: 'Whatever a lock says, the directory opens, or a living process holds it.',
+    promise: 'With any lock file, the directory opens unless a live process holds the lock.',
     seeds: () => ['', JSON.stringify({ pid: 4_194_305, ...mark })].map((text) => Buffer.from(text)),
     check: recovers(LOCK),
   },
   {
     name: 'cluster-ids',
-    promise: 'Any token is refused, or gives an id that a disk gives back as it was.',
+    promise: 'A cluster token is rejected, or yields an id that survives a restart.',
     seeds: () => [textOf('orchard'), textOf(`${'ключ-'.repeat(12)}🌳`)],
     check: checkIdentity,
   },

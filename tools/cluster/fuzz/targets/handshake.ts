@@ -20,7 +20,7 @@ const content = (frame: Uint8Array) => frame.slice(4);
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'handshake-hello',
-    promise: 'A hello is encoded like this, or it is refused by a name.',
+    promise: 'A hello round-trips, or is rejected with a named reason.',
     seeds: () => [
       content(
         encodeHello({ clusterId, from, to, asMember: true, address: 'host:1', initialVotersId: 'abc' }),
@@ -30,13 +30,13 @@ export const targets: readonly FuzzTarget[] = [
       const hello = decodeHello(input, 0, input.length);
       if (hello === 'notRaftchart' || hello instanceof OtherVersion) return 'refused';
       mustHold(input.length <= MAX_HANDSHAKE_BYTES, 'It is longer than a handshake may be.');
-      mustEqualBytes(content(encodeHello(hello)), input, 'It was read, and is not written like this.');
+      mustEqualBytes(content(encodeHello(hello)), input, 'The input does not round-trip.');
       return 'accepted';
     },
   },
   {
     name: 'handshake-reply',
-    promise: 'A reply is encoded like this, or it is refused by a name.',
+    promise: 'A reply round-trips, or is rejected with a named reason.',
     seeds: () => [
       content(encodeReply({ refusal: null, clusterId, from })),
       content(encodeReply({ refusal: 'wrongCluster', clusterId, from: to })),
@@ -45,7 +45,7 @@ export const targets: readonly FuzzTarget[] = [
       const reply = decodeReply(input, 0, input.length);
       if (reply === 'notRaftchart' || reply instanceof OtherVersion) return 'refused';
       mustHold(input.length <= MAX_HANDSHAKE_BYTES, 'It is longer than a handshake may be.');
-      mustEqualBytes(content(encodeReply(reply)), input, 'It was read, and is not written like this.');
+      mustEqualBytes(content(encodeReply(reply)), input, 'The input does not round-trip.');
       return 'accepted';
     },
   },

@@ -34,11 +34,11 @@ function echo(stream: ServerStream): void {
   };
 }
 
-/** Returns all that the server sends if the client sends the pieces. */
-async function answerTo(pieces: readonly Uint8Array[]): Promise<Buffer> {
+/** Returns all that the server sends if the client sends the chunks. */
+async function responseTo(chunks: readonly Uint8Array[]): Promise<Buffer> {
   const socket = new MemorySocket();
   const connection = new ServerConnection(socket, { pacer: new CallPacer(), onRequest: echo });
-  for (const piece of pieces) socket.push(piece);
+  for (const chunk of chunks) socket.push(chunk);
   for (let quiet = 0; quiet < QUIET_TURNS; ) {
     const writes = socket.writes.length;
     await new Promise(setImmediate);
@@ -49,16 +49,16 @@ async function answerTo(pieces: readonly Uint8Array[]): Promise<Buffer> {
 }
 
 /** Checks the order of the frames of each response, and returns the code of GOAWAY. */
-function checkFrames(answer: Buffer): number | undefined {
+function checkFrames(response: Buffer): number | undefined {
   const open = new Set<number>();
   const ended = new Set<number>();
   let goAway: number | undefined;
-  for (let at = 0; at < answer.length; ) {
-    const length = answer.readUIntBE(at, 3);
-    const [type, flags = 0] = answer.subarray(at + 3);
-    const streamId = answer.readUInt32BE(at + 5) & LARGEST_INTEGER;
+  for (let at = 0; at < response.length; ) {
+    const length = response.readUIntBE(at, 3);
+    const [type, flags = 0] = response.subarray(at + 3);
+    const streamId = response.readUInt32BE(at + 5) & LARGEST_INTEGER;
     mustHold(goAway === undefined, 'A frame follows GOAWAY.');
-    if (type === FrameType.goAway) goAway = answer.readUInt32BE(at + 13);
+    if (type === FrameType.goAway) goAway = response.readUInt32BE(at + 13);
     if (type === FrameType.headers || type === FrameType.data) {
       mustHold(!ended.has(streamId), 'A frame follows the end of its response.');
       mustHold(type === FrameType.headers || open.has(streamId), 'Data comes before the header.');
@@ -71,12 +71,12 @@ function checkFrames(answer: Buffer): number | undefined {
 }
 
 async function check(input: Uint8Array): Promise<Verdict> {
-  const answer = await answerTo([input]);
+  const response = await responseTo([input]);
   const half = input.length >> 1;
-  const inPieces = [input.subarray(0, 1), input.subarray(1, half), input.subarray(half)];
-  mustEqualBytes(await answerTo(inPieces), answer, 'The answer depends on how the bytes are split.');
-  const error = checkFrames(answer);
-  mustHold(error !== ErrorCode.internalError, 'The server blames itself.');
+  const inChunks = [input.subarray(0, 1), input.subarray(1, half), input.subarray(half)];
+  mustEqualBytes(await responseTo(inChunks), response, 'The response depends on how the bytes are split.');
+  const error = checkFrames(response);
+  mustHold(error !== ErrorCode.internalError, 'The server reported an internal error.');
   return error === undefined ? 'accepted' : 'refused';
 }
 
@@ -133,7 +133,7 @@ const seeds = () => [
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'http2-connections',
-    promise: 'The frames of a client get valid responses or the error of the client, however they are split.',
+    promise: 'Client frames get valid responses or a client error, however they are split.',
     seeds: () => seeds().map((frames) => Buffer.concat([start, ...frames])),
     check,
   },

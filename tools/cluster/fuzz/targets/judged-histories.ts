@@ -1,4 +1,4 @@
-/** The formats of histories that the judge reads: our NDJSON, Jepsen's log, and EDN. */
+/** The formats of histories that the linearizability checker reads: our NDJSON, Jepsen's log, and EDN. */
 
 import { MalformedHistory } from '../../../judge/formats/malformed.ts';
 import { readHistory } from '../../../judge/formats/read-history.ts';
@@ -62,7 +62,7 @@ function check(input: Uint8Array): Verdict {
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'judged-histories',
-    promise: 'A text is a history that gets a verdict, or it is malformed, with the line.',
+    promise: 'An input gets a verdict, or is rejected as malformed with a line number.',
     seeds: () =>
       [ndjson, registers, log, store, keyed, indented].map((lines) => Buffer.from(lines.join('\n'))),
     check,

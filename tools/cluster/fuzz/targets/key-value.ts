@@ -1,4 +1,4 @@
-/** The encoding of the commands, queries and answers of the key-value store. */
+/** The encoding of the commands, queries and responses of the key-value store. */
 
 import { decodeAnswer, encodeAnswer } from '../../../../runtime/store/answer-encoding.ts';
 import type { KeyValue, KvAnswer } from '../../../../runtime/store/answers.ts';
@@ -44,40 +44,40 @@ const answers: readonly KvAnswer[] = [
   { kind: 'refused', refusal: 'keyNotFound' },
 ];
 
-/** The store answers every request, the answer can be decoded, and the input does not change. */
+/** The store must return a decodable response to any input, and must not modify the input. */
 function checkMachine(input: Uint8Array, request: KvRequest | undefined): Verdict {
   const machine = new KeyValueMachine();
   machine.apply(encodeRequest(put('key', value)));
   const before = input.slice();
   for (const bytes of [machine.apply(input), machine.query(input)])
-    mustHold(decodeAnswer(bytes) !== undefined, 'The answer of the machine cannot be read.');
-  mustEqualBytes(input, before, 'The machine changed what it was given.');
+    mustHold(decodeAnswer(bytes) !== undefined, 'The response of the state machine cannot be decoded.');
+  mustEqualBytes(input, before, 'The state machine modified its input.');
   if (request === undefined) return 'refused';
-  mustEqualBytes(encodeRequest(request), input, 'It was read, and is not written like this.');
+  mustEqualBytes(encodeRequest(request), input, 'The input does not round-trip.');
   return 'accepted';
 }
 
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'key-value-commands',
-    promise: 'Bytes that decode as a command encode to the same bytes. The machine answers every input.',
+    promise: 'A command round-trips or is rejected. The state machine responds to every input.',
     seeds: () => commands.map((command) => encodeRequest(command)),
     check: (input) => checkMachine(input, decodeCommand(input)),
   },
   {
     name: 'key-value-queries',
-    promise: 'A query is encoded like this, or it is none; the machine answers both.',
+    promise: 'A query round-trips or is rejected. The state machine responds to every input.',
     seeds: () => queries.map((query) => encodeRequest(query)),
     check: (input) => checkMachine(input, decodeQuery(input)),
   },
   {
     name: 'key-value-answers',
-    promise: 'An answer is encoded like this, or it is none.',
+    promise: 'A response round-trips or is rejected.',
     seeds: () => answers.map(encodeAnswer),
     check: (input) => {
       const answer = decodeAnswer(input);
       if (answer === undefined) return 'refused';
-      mustEqualBytes(encodeAnswer(answer), input, 'It was read, and is not written like this.');
+      mustEqualBytes(encodeAnswer(answer), input, 'The input does not round-trip.');
       return 'accepted';
     },
   },

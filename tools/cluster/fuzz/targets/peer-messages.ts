@@ -32,9 +32,9 @@ function checkMessage(input: Uint8Array): Verdict {
   const message = codec.decodePeerMessage(input, 0, input.length);
   if (isMessageRefusal(message)) return 'refused';
   const complaint = refusePeerMessage(message);
-  mustHold(complaint === null, `It was read, and is not well formed: ${complaint?.detail}`);
+  mustHold(complaint === null, `The decoded message is malformed: ${complaint?.detail}`);
   // A copy has no sealed bytes yet, so it is encoded again.
-  mustEqualBytes(encoded(structuredClone(message)), input, 'It was read, and is not written like this.');
+  mustEqualBytes(encoded(structuredClone(message)), input, 'The input does not round-trip.');
   return 'accepted';
 }
 
@@ -42,7 +42,7 @@ function checkEntry(input: Uint8Array): Verdict {
   const opened = codec.openLogEntry(input, 0, input.length);
   if (isMessageRefusal(opened)) return 'refused';
   const sealed = codec.sealLogEntry({ ...opened });
-  mustEqualBytes(sealed, input.subarray(0, sealed.length), 'It was read, and is not sealed like this.');
+  mustEqualBytes(sealed, input.subarray(0, sealed.length), 'The input does not round-trip.');
   return 'accepted';
 }
 
@@ -50,7 +50,7 @@ function checkMark(input: Uint8Array): Verdict {
   const opened = codec.openSnapshotMetadata(input, 0, input.length);
   if (isMessageRefusal(opened)) return 'refused';
   const sealed = codec.sealSnapshotMetadata({ ...opened });
-  mustEqualBytes(sealed, input.subarray(0, sealed.length), 'It was read, and is not sealed like this.');
+  mustEqualBytes(sealed, input.subarray(0, sealed.length), 'The input does not round-trip.');
   return 'accepted';
 }
 
@@ -71,7 +71,7 @@ function framesOf(batches: readonly (readonly PeerMessage[])[], maxFrameBytes = 
   return Uint8Array.from(Buffer.concat(parts));
 }
 
-/** Reads the stream in two pieces, as a socket may deliver it. */
+/** Reads the stream in two chunks, as a socket may deliver it. */
 function checkFrames(input: Uint8Array): Verdict {
   const assembler = new FrameAssembler(MAX_FRAME_BYTES);
   const reader = new FrameReader(codec, zlibChecksum, sampleSender);
@@ -81,19 +81,19 @@ function checkFrames(input: Uint8Array): Verdict {
     const refusal = reader.read(bytes, start, end, (message) => read.push(message));
     mustHold(
       refusal !== null || read.every((message) => message.from === sampleSender),
-      'Another server sent it.',
+      'A message with another sender was accepted.',
     );
     refused ||= refusal !== null;
     if (refusal !== null || read.length === 0) return refusal === null;
     const again = framesOf([structuredClone(read)]).subarray(4);
-    mustEqualBytes(again, bytes.subarray(start, end), 'A frame was read, and is not written like this.');
+    mustEqualBytes(again, bytes.subarray(start, end), 'The frame does not round-trip.');
     return true;
   };
   const middle = input.length >> 1;
   for (const piece of [input.subarray(0, middle), input.subarray(middle)]) {
     if (refused) break;
     const tooLarge = assembler.push(piece, take);
-    mustHold(tooLarge === null || tooLarge > MAX_FRAME_BYTES, 'A frame that fits was too large.');
+    mustHold(tooLarge === null || tooLarge > MAX_FRAME_BYTES, 'A frame within the limit was rejected.');
     refused ||= tooLarge !== null;
   }
   return refused ? 'refused' : 'accepted';
@@ -114,7 +114,7 @@ function fixFrameChecksums(input: Uint8Array): void {
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'peer-frames',
-    promise: 'A stream is cut into frames that are written like this, all of one server, or it is refused.',
+    promise: 'A stream splits into frames from one sender that round-trip, or is rejected.',
     // One message in each frame, and several.
     seeds: () => [framesOf(sampleMessages.map((message) => [message])), framesOf([sampleMessages])],
     fixChecksums: fixFrameChecksums,
@@ -122,20 +122,20 @@ export const targets: readonly FuzzTarget[] = [
   },
   {
     name: 'peer-messages',
-    promise: 'A message is well formed and is encoded like this, or it is refused with reason and field.',
+    promise: 'A message is well formed and round-trips, or is rejected with reason and field.',
     seeds: () => sampleMessages.map(encoded),
     check: checkMessage,
   },
   {
     name: 'log-entries',
-    promise: 'A sealed entry is sealed like this, or it is refused.',
+    promise: 'A sealed entry round-trips or is rejected.',
     seeds: () => entries.map((entry) => codec.sealLogEntry({ ...entry }).slice()),
     fixChecksums: fixSeal,
     check: checkEntry,
   },
   {
     name: 'snapshot-marks',
-    promise: 'A sealed mark of a snapshot is sealed like this, or it is refused.',
+    promise: 'Sealed snapshot metadata round-trips or is rejected.',
     seeds: () => marks.map((mark) => codec.sealSnapshotMetadata({ ...mark }).slice()),
     fixChecksums: fixSeal,
     check: checkMark,

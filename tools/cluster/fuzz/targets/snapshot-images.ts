@@ -35,7 +35,7 @@ async function checkSnapshot(input: Uint8Array): Promise<Verdict> {
   mustEqualBytes(
     recovery.snapshotData ?? new Uint8Array(0),
     snapshotData ?? new Uint8Array(0),
-    'Another snapshot.',
+    'Recovery returned different snapshot data.',
   );
   return 'accepted';
 }
@@ -58,13 +58,13 @@ function fixHeaderChecksum(input: Uint8Array): void {
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'snapshots',
-    promise: 'A damaged snapshot is refused with its place; only the one that was written is accepted.',
+    promise: 'A corrupted snapshot is rejected with its location; only the original is accepted.',
     seeds: seedsOf('snapshot-'),
     check: checkSnapshot,
   },
   {
     name: 'snapshots-with-right-checksums',
-    promise: 'A snapshot whose header has the right checksum is refused with its place, or makes sense.',
+    promise: 'A snapshot with a valid header checksum is rejected with its location, or is consistent.',
     seeds: seedsOf('snapshot-'),
     fixChecksums: fixHeaderChecksum,
     check: async (input) => ((await recoverWith('snapshot-', input)) === null ? 'refused' : 'accepted'),
@@ -72,13 +72,13 @@ export const targets: readonly FuzzTarget[] = [
   {
     name: 'restarted-logs',
     promise:
-      'A damaged log that restarts is refused with its place, or gives only entries that were written.',
+      'A corrupted log after a snapshot is rejected with its location, or yields only written entries.',
     seeds: seedsOf('log-'),
     check: checkLog,
   },
   {
     name: 'restarted-logs-with-right-checksums',
-    promise: 'A log that restarts, with right checksums, is refused with its place, or makes sense.',
+    promise: 'With valid checksums, such a log is rejected with its location, or is consistent.',
     seeds: seedsOf('log-'),
     fixChecksums: fixSegmentChecksums,
     check: async (input) => ((await recoverWith('log-', input)) === null ? 'refused' : 'accepted'),

@@ -68,7 +68,7 @@ function seal(input: Uint8Array): void {
 
 type Restore = (machine: KeyValueMachine, input: Uint8Array) => void;
 
-/** Restores the snapshot from a short piece, a longer one and the rest. */
+/** Restores the snapshot from a short chunk, a longer one and the rest. */
 const restore: Restore = (machine, input) => {
   const sink = machine.restore();
   for (const [from, to] of [[0, 3], [3, 100], [100]]) sink.write(input.subarray(from, to));
@@ -94,25 +94,25 @@ function check(input: Uint8Array, restoreBy: Restore): Verdict {
     restoreBy(machine, input);
   } catch (thrown) {
     if (!(thrown instanceof DamagedSnapshotError)) throw thrown;
-    mustHold(thrown.offset <= input.length, 'The damage is said to be after the end.');
-    mustEqualBytes(snapshotOf(machine), before, 'It was refused, and the state has changed.');
+    mustHold(thrown.offset <= input.length, 'The reported offset is beyond the end of the input.');
+    mustEqualBytes(snapshotOf(machine), before, 'A rejected snapshot changed the state.');
     return 'refused';
   }
-  mustEqualBytes(snapshotOf(machine), input, 'It was read, and is not written like this.');
+  mustEqualBytes(snapshotOf(machine), input, 'The input does not round-trip.');
   return 'accepted';
 }
 
 export const targets: readonly FuzzTarget[] = [
   {
     name: 'key-value-snapshots',
-    promise: 'A snapshot is written like this, or it is refused by name and leaves the old state.',
+    promise: 'A snapshot round-trips, or is rejected with a typed error and changes nothing.',
     seeds: () => histories.map(snapshotAfter),
     fixChecksums: seal,
     check: (input) => check(input, restore),
   },
   {
     name: 'canary-snapshot-goes-on',
-    promise: 'This one is broken on purpose and must be found.',
+    promise: 'A canary with an injected bug, which must be detected.',
     seeds: () => histories.slice(0, 2).map(snapshotAfter),
     check: (input) => check(input, restoreCarelessly),
     canary: 'broken',

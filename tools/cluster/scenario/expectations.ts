@@ -1,10 +1,10 @@
-/** What a script expects of a server: how it is written, and whether it holds. */
+/** Parses and checks the `expect` command. */
 
 import { formatSnapshot } from '../../trace/format-message.ts';
 import type { ScenarioServer } from './scenario-server.ts';
 import { formatLog } from './trace.ts';
 
-/** Field by field what is expected of one server, as written. */
+/** One expected field value of a server, as written in the script. */
 export interface Expectation {
   readonly field: string;
   readonly of: string | null;
@@ -12,27 +12,39 @@ export interface Expectation {
 }
 
 const scalars = [
-  ...['term', 'vote', 'commit', 'applied', 'durable', 'log', 'disk', 'leaderId'],
-  ...['snapshot', 'machine', 'voters', 'oldVoters', 'learners', 'futureVoters'],
+  'term',
+  'vote',
+  'commit',
+  'applied',
+  'durable',
+  'log',
+  'disk',
+  'leaderId',
+  'snapshot',
+  'machine',
+  'voters',
+  'oldVoters',
+  'learners',
+  'futureVoters',
 ];
 const roles = ['follower', 'preCandidate', 'candidate', 'leader', 'halted', 'down'];
 
-/** What is expected of a leader's view of another server. */
+/** The fields of a leader's progress for a follower. */
 const ofFollower: readonly string[] = ['next', 'match', 'progress', 'inFlight'];
 
-/** Null if they cannot be read. */
+/** Returns null on a syntax error. */
 export function readExpectations(words: readonly string[]): readonly Expectation[] | null {
   const expectations: Expectation[] = [];
-  for (let place = 0; place < words.length; place += 1) {
-    const [field = '', second, third] = words.slice(place, place + 3);
+  for (let index = 0; index < words.length; index += 1) {
+    const [field = '', second, third] = words.slice(index, index + 3);
     if (roles.includes(field.split('.')[0] as string))
       expectations.push({ field: 'role', of: null, value: field });
     else if (scalars.includes(field) && second !== undefined) {
       expectations.push({ field, of: null, value: second });
-      place += 1;
+      index += 1;
     } else if (ofFollower.includes(field) && second !== undefined && third !== undefined) {
       expectations.push({ field, of: second, value: third });
-      place += 2;
+      index += 2;
     } else return null;
   }
   return expectations.length > 0 ? expectations : null;
@@ -46,7 +58,7 @@ export function compare(one: ScenarioServer, expectation: Expectation): void {
   if (actual !== value) throw new Error(`Expected ${one.id} to have ${name} ${value}; it has ${actual}.`);
 }
 
-/** The expectation as it was if it holds, and otherwise with the value that the server has. */
+/** Returns the expectation unchanged if it holds, and otherwise with the server's actual value. */
 export function revised(one: ScenarioServer, expectation: Expectation): Expectation {
   const { field, of, value } = expectation;
   const actual = actualValue(one, field, of);

@@ -1,16 +1,16 @@
-/** Lines of a scenario for the guided tours of the page: what a step points at, and the task at the end. */
+/** Parses the lines for the inspector's guided tours: what a step highlights, and the final task. */
 
 import { type Condition, readConditions } from './task-conditions.ts';
 
-/** A part of the page. */
+/** An element of the inspector. */
 export type Target =
   | { readonly kind: 'server'; readonly server: string }
-  /** The moment at which this server begins to lead: the step ends there, and the page explains it. */
+  /** The moment at which this server becomes leader: the step ends there, and the inspector explains it. */
   | { readonly kind: 'election'; readonly server: string }
   | { readonly kind: 'link'; readonly from: string; readonly to: string }
   | { readonly kind: 'entry'; readonly server: string; readonly index: number }
   | { readonly kind: 'chart' | 'explanation' }
-  /** A question that the page can answer at this moment: 'Why is x=1 not committed?' */
+  /** A question that the inspector can answer at this moment: 'Why is x=1 not committed?' */
   | { readonly kind: 'question'; readonly text: string };
 
 export type Guide =
@@ -36,7 +36,7 @@ const usages = {
 
 export const guideVerbs = Object.keys(usages) as readonly Guide['verb'][];
 
-/** Null: the line has another verb. A text: how it should have been written. */
+/** Returns null if the line has another verb, and a usage string on a syntax error. */
 export function readGuide(line: string): Guide | string | null {
   const [verb = ''] = line.split(' ');
   const rest = line.slice(verb.length).trim();

@@ -1,18 +1,18 @@
-/** Performs a command of the language of scenarios on a cluster. */
+/** Executes a scenario command on a cluster. */
 
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { compare } from './expectations.ts';
 import type { ScenarioCluster } from './scenario-cluster.ts';
 import type { Command } from './script.ts';
 
-/** What an operator wants, and the server then does. */
-const wishes = {
+/** The event for each operator command. */
+const operatorEvents = {
   snapshot: 'CompactionRequested',
   elect: 'ElectionRequested',
   heartbeat: 'HeartbeatRequested',
 } as const;
 
-/** Throws what makes the command impossible. */
+/** Throws if the command is impossible in the current state, or an expectation fails. */
 export function perform(
   cluster: ScenarioCluster,
   command: Exclude<Command, { readonly verb: 'cluster' }>,
@@ -60,7 +60,7 @@ export function perform(
     case 'snapshot':
     case 'elect':
     case 'heartbeat':
-      return cluster.step(command.server, { type: wishes[command.verb] });
+      return cluster.step(command.server, { type: operatorEvents[command.verb] });
     case 'heal':
     case 'settle':
       return cluster[command.verb]();

@@ -1,7 +1,4 @@
-/**
- * A cluster in one process in which nothing happens by itself, and whose invariants are asked after every
- * step.
- */
+/** An in-process cluster that advances only on command. The invariants are checked after every step. */
 
 import type { Timeout, TimerName } from '../../../generated/server/role.ts';
 import { nameOfEvent, type StepView } from '../../../spec/cluster-view.ts';
@@ -15,22 +12,28 @@ import { type InFlight, ScenarioNetwork } from './scenario-network.ts';
 import { defaultObserver, type ScenarioObserver } from './scenario-observer.ts';
 import { ScenarioServer } from './scenario-server.ts';
 import { ImpossibleCommand, type Limits, type Selection, usualLimits } from './script.ts';
-import { formatChanges, formatLog, formatOrders, glimpse, Requests } from './trace.ts';
+import { captureBefore, formatChanges, formatLog, formatOrders, Requests } from './trace.ts';
 
-/** Settling is bounded: a cluster in which messages never end is told so. */
+/** `settle` throws after this many steps, so that an endless message exchange does not hang the scenario. */
 const settlingLimit = 2000;
 
-/** Those that only describe this design, and those whose violation is harm in itself. */
-const designRules = invariants.filter(({ isHarm }) => isHarm !== true);
-const harms = invariants.filter(({ isHarm }) => isHarm === true);
+/** Internal invariants are checked separately from safety properties. */
+const internalInvariants = invariants.filter(({ isHarm }) => isHarm !== true);
+const safetyProperties = invariants.filter(({ isHarm }) => isHarm === true);
 
 export class ScenarioCluster {
   readonly servers = new Map<NodeId, ScenarioServer>();
-  /** What has happened since it was last emptied, line by line. */
+  /** The transcript lines since the caller last cleared them. */
   trace: string[] = [];
   readonly network = new ScenarioNetwork();
-  /** Each is removed after its first violation. Harm is still found after a rule of the design was broken. */
-  readonly #checkers = new Set([new InvariantChecker(designRules), new InvariantChecker(harms)]);
+  /**
+   * A checker is removed after its first violation. There are two, so that safety is still checked after an
+   * internal invariant has failed.
+   */
+  readonly #checkers = new Set([
+    new InvariantChecker(internalInvariants),
+    new InvariantChecker(safetyProperties),
+  ]);
   readonly #requests = new Requests();
   readonly #limits: Limits;
   readonly #observer: ScenarioObserver;
@@ -60,10 +63,10 @@ export class ScenarioCluster {
 
   #start(id: string): void {
     const one = this.get(id);
-    this.#happen(one, null, () => one.start());
+    this.#runStep(one, null, () => one.start());
   }
 
-  /** A server with an empty disk, which knows no members; perhaps under the name of one that has died. */
+  /** Starts a server with an empty disk and no configuration. It may reuse the id of a crashed server. */
   add(id: string): void {
     if (this.servers.get(id as NodeId)?.running)
       throw new ImpossibleCommand(`${id} is running: crash it first.`);
@@ -72,7 +75,7 @@ export class ScenarioCluster {
     this.#start(id);
   }
 
-  /** A server that starts with this on its disk, as if it had a past: one entry of each of these terms. */
+  /** Restarts a server with this term on its disk, and a log with one entry for each of `terms`. */
   given(id: string, term: number, terms: readonly number[]): void {
     const one = this.get(id);
     one.crash(true);
@@ -90,7 +93,7 @@ export class ScenarioCluster {
 
   crash(id: string, losingUnsynced: boolean): void {
     const one = this.#running(id);
-    this.#happen(one, null, () => one.crash(losingUnsynced));
+    this.#runStep(one, null, () => one.crash(losingUnsynced));
     this.trace.push(`${id} is down; its disk has term ${one.disk.currentTerm}, log ${formatLog(one.disk)}`);
   }
 
@@ -106,32 +109,32 @@ export class ScenarioCluster {
 
   step(id: string, event: ServerEvent | Timeout): void {
     const one = this.#awake(id);
-    this.#happen(one, nameOfEvent(event), () => one.step(event));
+    this.#runStep(one, nameOfEvent(event), () => one.step(event));
   }
 
   propose(id: string, commands: readonly string[]): void {
-    this.#ask(id, () => this.#requests.proposal(commands));
+    this.#request(id, () => this.#requests.proposal(commands));
   }
 
   reconfigure(id: string, changes: readonly MemberChange[]): void {
-    this.#ask(id, () => this.#requests.reconfiguration(changes));
+    this.#request(id, () => this.#requests.reconfiguration(changes));
   }
 
   transfer(id: string, target: string | null): void {
-    this.#ask(id, () => this.#requests.transfer(target));
+    this.#request(id, () => this.#requests.transfer(target));
   }
 
   read(id: string, atMs: number | null): void {
-    this.#ask(id, () => this.#requests.read(atMs));
+    this.#request(id, () => this.#requests.read(atMs));
   }
 
-  /** What defaultObserver could be asked has no number. */
-  #ask(id: string, request: () => ServerEvent): void {
+  /** Checks the server first, so that an impossible command does not use up a request number. */
+  #request(id: string, request: () => ServerEvent): void {
     this.#awake(id);
     this.step(id, request());
   }
 
-  /** It takes no step until it is resumed: messages, timers and its disk wait for it. */
+  /** The server takes no steps until it is resumed. Its messages, timers and writes wait. */
   pause(id: string): void {
     this.#awake(id).isPaused = true;
     this.trace.push(`${id} is paused`);
@@ -144,17 +147,17 @@ export class ScenarioCluster {
     this.trace.push(`${id} goes on`);
   }
 
-  /** Its state machine takes its time from now on. */
+  /** Stalls the server's state machine. */
   lag(id: string): void {
     this.#running(id).machineLags = true;
   }
 
-  /** Its state machine has caught up. */
+  /** Applies all pending entries, and ends the stall. */
   applied(id: string): void {
-    this.#happen(this.#awake(id), 'EntriesApplied', () => this.get(id).catchUp());
+    this.#runStep(this.#awake(id), 'EntriesApplied', () => this.get(id).catchUp());
   }
 
-  /** The snapshot that a server writes is durable, or could not be written. */
+  /** Completes the server's snapshot write, or fails it. */
   snapshotted(id: string, failing = false): void {
     const one = this.#awake(id);
     const { unsaved } = one;
@@ -164,14 +167,14 @@ export class ScenarioCluster {
       `${id} ${how} the snapshot through ${formatSnapshot(unsaved.mark)}, ${unsaved.mark.bytes} bytes`,
     );
     const event = failing ? 'SnapshotFailed' : 'SnapshotSaved';
-    this.#happen(one, event, () => (failing ? one.failSnapshot() : one.completeSnapshot()));
+    this.#runStep(one, event, () => (failing ? one.failSnapshot() : one.completeSnapshot()));
   }
 
   saved(...ids: readonly string[]): void {
     const saving = ids.map((id) => this.#awake(id));
     const idle = saving.find((one) => !one.hasUnsaved);
     if (idle !== undefined) throw new ImpossibleCommand(`${idle.id} has nothing to save.`);
-    for (const one of saving) this.#happen(one, 'EntriesSaved', () => one.completeWrites());
+    for (const one of saving) this.#runStep(one, 'EntriesSaved', () => one.completeWrites());
   }
 
   deliver(selection: Selection): void {
@@ -181,7 +184,7 @@ export class ScenarioCluster {
   duplicate(selection: Selection): void {
     const copies = this.network.take(selection);
     for (const one of copies) this.network.add(one, { ...one });
-    this.#tellEach('twice', copies);
+    this.#recordEach('twice', copies);
   }
 
   drop(selection: Selection): void {
@@ -189,11 +192,11 @@ export class ScenarioCluster {
   }
 
   hold(selection: Selection): void {
-    this.#tellEach('held up', this.network.hold(selection));
+    this.#recordEach('held up', this.network.hold(selection));
   }
 
   release(selection: Selection): void {
-    this.#tellEach('goes on', this.network.release(selection));
+    this.#recordEach('goes on', this.network.release(selection));
   }
 
   partition(sides: readonly (readonly string[])[]): void {
@@ -201,7 +204,7 @@ export class ScenarioCluster {
     this.#loseCut();
   }
 
-  /** From there to here everything is lost; the other direction stays as it is. */
+  /** Drops all messages in one direction of a link. */
   cut(from: string, to: string): void {
     this.network.cuts.add(`${this.get(from).id}->${this.get(to).id}`);
     this.#loseCut();
@@ -217,7 +220,7 @@ export class ScenarioCluster {
     this.network.cuts.clear();
   }
 
-  /** Completes every write and delivers every message, oldest first, until nothing moves. */
+  /** Completes every write and delivers every message, oldest first, until the cluster is idle. */
   settle(): void {
     for (let count = 0; count < settlingLimit; count += 1) {
       const awake = [...this.servers.values()].filter((one) => !one.isPaused);
@@ -238,7 +241,7 @@ export class ScenarioCluster {
     return one;
   }
 
-  /** One that takes steps. */
+  /** Returns the server, or throws if it is down or paused. */
   #awake(id: string): ScenarioServer {
     const one = this.#running(id);
     if (one.isPaused) throw new ImpossibleCommand(`${id} is paused: resume it first.`);
@@ -264,23 +267,23 @@ export class ScenarioCluster {
     for (const one of this.network.takeCut()) this.#lose(one, 'cut off');
   }
 
-  #tellEach(what: string, messages: readonly InFlight[]): void {
+  #recordEach(what: string, messages: readonly InFlight[]): void {
     for (const { from, to, message } of messages)
       this.trace.push(`${what}: ${from} -> ${to} ${formatMessage(message)}`);
   }
 
-  /** One step of one server, told, and then doubted. */
-  #happen(one: ScenarioServer, event: string | null, act: () => void): void {
-    const before = glimpse(one.running ? one.server : { ...one.server, role: 'down' });
+  /** Runs one step of a server, adds it to the transcript, checks the invariants and sends the messages. */
+  #runStep(one: ScenarioServer, event: string | null, act: () => void): void {
+    const before = captureBefore(one.running ? one.server : { ...one.server, role: 'down' });
     act();
-    if (one.running) this.#tell(one, before, event);
+    if (one.running) this.#recordStep(one, before, event);
     const sent = one.orders.flatMap((order) => (order.kind === 'left' ? [order] : []));
     const applied = one.orders.flatMap((order) => (order.kind === 'applied' ? order.entries : []));
-    this.#doubt({ server: one.id, event, sent, applied, touchedTimers: one.touchedTimers });
+    this.#checkInvariants({ server: one.id, event, sent, applied, touchedTimers: one.touchedTimers });
     for (const { to, message } of sent) this.#dispatch({ from: one.id, to, message });
   }
 
-  #tell(one: ScenarioServer, before: ReturnType<typeof glimpse>, event: string | null): void {
+  #recordStep(one: ScenarioServer, before: ReturnType<typeof captureBefore>, event: string | null): void {
     if (event === 'EntriesSaved') {
       const { currentTerm, votedFor } = one.disk;
       this.trace.push(
@@ -289,12 +292,12 @@ export class ScenarioCluster {
     }
     if (event === 'EntriesApplied')
       this.trace.push(`${one.id} has applied all through ${one.server.lastApplied}`);
-    const known = before.role === 'down' ? { ...before, ...glimpse(one.server), role: 'down' } : before;
+    const known = before.role === 'down' ? { ...before, ...captureBefore(one.server), role: 'down' } : before;
     this.trace.push(...formatChanges(one.id, known, one.server));
     this.trace.push(...formatOrders(one.id, one.orders));
   }
 
-  #doubt(step: StepView): void {
+  #checkInvariants(step: StepView): void {
     const servers = new Map([...this.servers].map(([id, one]) => [id, one.view()]));
     for (const checker of this.#checkers) {
       const violation = checker.check({ servers, step });
@@ -303,7 +306,7 @@ export class ScenarioCluster {
       const { id, name, server, seen } = violation;
       this.#observer.onViolation(
         violation,
-        harms.some((harm) => harm.id === id),
+        safetyProperties.some((property) => property.id === id),
       );
       this.trace.push(`${server} violates ${id} (${name}): ${seen}`);
     }

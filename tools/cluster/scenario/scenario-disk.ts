@@ -1,4 +1,4 @@
-/** What survives a crash in a scenario: votes, the log, and the newest whole snapshot. */
+/** The durable state of a scenario server: term and vote, the log, and the newest complete snapshot. */
 
 import { bootServerState } from '../../../spec/boot.ts';
 import type { DiskView } from '../../../spec/cluster-view.ts';
@@ -14,32 +14,32 @@ import type {
 } from '../../../spec/vocabulary.ts';
 import type { Limits } from './script.ts';
 
-/** A write that the disk has not done yet. */
+/** A pending write. */
 export type Write =
   | { readonly kind: 'saveTermAndVote'; readonly currentTerm: Term; readonly votedFor: NodeId | null }
   | { readonly kind: 'saveEntries'; readonly entries: readonly LogEntry[] }
   | { readonly kind: 'saveLogStart'; readonly start: LogPosition; readonly keepsRest: boolean };
 
-/** Who a server is, and what it was told when it was started. */
+/** A server's id and startup options. */
 export interface Beginning {
   readonly id: NodeId;
   readonly configuration: Configuration;
   readonly limits: Limits;
 }
 
-/** The largest error of the clocks that leases allow for. */
+/** The maximum clock drift that leases tolerate. */
 const CLOCK_DRIFT = 0.2;
 
 export class ScenarioDisk implements DiskView {
   currentTerm = 0 as Term;
   votedFor: NodeId | null = null;
   snapshot: SnapshotMetadata | null = null;
-  /** Of the snapshot. */
+  /** The snapshot's data. */
   content = new Uint8Array(0);
   logStart: LogPosition = { index: 0 as LogIndex, term: 0 as Term };
   log: LogEntry[] = [];
 
-  /** What a server starts with; of the log only that stays on the disk which goes on from the snapshot. */
+  /** Returns the state at startup. Entries that do not continue the snapshot are discarded from the disk. */
   boot({ id, configuration, limits }: Beginning): ServerState {
     const { maxBatchEntries, preferred, leaseMs, ...compactionLimits } = limits;
     const state = bootServerState({
@@ -78,15 +78,15 @@ export class ScenarioDisk implements DiskView {
     }
   }
 
-  /** A past in which only terms count: the command of an entry tells its place. */
+  /** Fills the log with entries of these terms. Each command is the entry's `index@term`. */
   fill(term: number, terms: readonly number[]): void {
     this.currentTerm = term as Term;
-    this.log = terms.map((each, place) => ({
-      index: (place + 1) as LogIndex,
+    this.log = terms.map((each, index) => ({
+      index: (index + 1) as LogIndex,
       term: each as Term,
       kind: 'command',
       configuration: null,
-      command: new TextEncoder().encode(`${place + 1}@${each}`),
+      command: new TextEncoder().encode(`${index + 1}@${each}`),
     }));
   }
 

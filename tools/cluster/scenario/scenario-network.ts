@@ -1,4 +1,4 @@
-/** The links between the servers of a scenario: what is in flight on them, what is held up, what is cut. */
+/** The network of a scenario: messages in flight, held messages, and cut links. */
 
 import type { ServerMessage } from '../../../spec/messages.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
@@ -13,23 +13,23 @@ export interface InFlight {
 export class ScenarioNetwork {
   /** Oldest first. */
   inFlight: readonly InFlight[] = [];
-  /** They are passed by all that comes later, until they are released. */
+  /** Later messages overtake these until they are released. */
   held: readonly InFlight[] = [];
   sides: readonly (readonly string[])[] = [];
-  /** Links that lead nowhere, in one direction: 'n1->n2'. */
+  /** Links that are cut in one direction, such as 'n1->n2'. */
   readonly cuts = new Set<string>();
 
   add(...messages: readonly InFlight[]): void {
     this.inFlight = [...this.inFlight, ...messages];
   }
 
-  /** Whether messages from there to here are lost. */
+  /** True if messages on this link are dropped. */
   isCut({ from, to }: Pick<InFlight, 'from' | 'to'>): boolean {
     const sideOf = (id: string) => this.sides.findIndex((side) => side.includes(id));
     return sideOf(from) !== sideOf(to) || this.cuts.has(`${from}->${to}`);
   }
 
-  /** Takes out what is under way on links that are cut, held up or not. */
+  /** Removes and returns all messages on cut links, including held ones. */
   takeCut(): readonly InFlight[] {
     const cut = [...this.inFlight, ...this.held].filter((one) => this.isCut(one));
     this.inFlight = without(this.inFlight, cut);
@@ -37,7 +37,7 @@ export class ScenarioNetwork {
     return cut;
   }
 
-  /** A link names its oldest message; a star, all that are in flight there. Throws if there is none. */
+  /** Removes and returns the selected message, or all matching ones for a `*`. Throws if there is none. */
   take(selection: Selection, isPossible = (_: InFlight) => true): readonly InFlight[] {
     const chosen = choose(this.inFlight.filter(isPossible), selection, 'in flight');
     this.inFlight = without(this.inFlight, chosen);
@@ -50,7 +50,7 @@ export class ScenarioNetwork {
     return chosen;
   }
 
-  /** They go on as if they had just been sent. */
+  /** Requeues held messages as if they had just been sent. */
   release(selection: Selection): readonly InFlight[] {
     const chosen = choose(this.held, selection, 'held up');
     this.held = without(this.held, chosen);

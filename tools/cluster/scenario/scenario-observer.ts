@@ -6,22 +6,22 @@ import type { NodeId } from '../../../spec/vocabulary.ts';
 import type { InFlight } from './scenario-network.ts';
 
 export interface ScenarioObserver {
-  /** Called for each server, and again if a server is added in place of another. */
+  /** Called for each server, and again if a server is added to replace another. */
   coreOf(id: NodeId): ServerCore;
   onLost(one: InFlight, why: string): void;
   /**
-   * Called for the first rule of the design that is broken, and for the first harm: see `Invariant.isHarm`. May
-   * throw to end the scenario.
+   * Called for the first broken internal invariant and for the first safety violation (see
+   * `Invariant.isHarm`). May throw to end the scenario.
    */
   onViolation(violation: Violation, isHarm: boolean): void;
 }
 
-/** A run has violated an invariant whose violation is harm in itself. */
+/** A scenario has violated a safety property. */
 export class HarmDone extends Error {
   override readonly name = 'HarmDone';
 }
 
-/** Harm ends the scenario. A broken rule of the design is only a line of the trace. */
+/** A safety violation ends the scenario. A broken internal invariant only adds a line to the transcript. */
 export const defaultObserver: ScenarioObserver = {
   coreOf: () => generatedCore,
   onLost: () => undefined,

@@ -43,9 +43,9 @@ export type Order =
   | { readonly kind: 'startedTimer'; readonly timer: string }
   | { readonly kind: 'halted'; readonly brokenInvariant: BrokenInvariant };
 
-type TimerOrder = [timer: TimerName] | [timer: FollowerTimer, follower: NodeId];
+type TimerArguments = [timer: TimerName] | [timer: FollowerTimer, follower: NodeId];
 
-/** Waits for the disk: a write, or a message that must not leave before the writes ordered earlier. */
+/** Waits for the disk: a write, or a message that must not be sent before earlier writes are durable. */
 type Waiting = Write | Extract<Order, { readonly kind: 'held' }>;
 
 /** A snapshot that is not durable yet. */
@@ -81,7 +81,7 @@ export class ScenarioServer implements StepEffects {
   readonly #beginning: Beginning;
   /** The pending writes, and the messages that wait for them, in order. */
   waiting: readonly Waiting[] = [];
-  #pieces: Unsaved | null = null;
+  #chunks: Unsaved | null = null;
   /** True: the state machine applies nothing until the script says so. */
   machineLags = false;
   /** Entries that the state machine was given, but has not applied. */
@@ -111,7 +111,7 @@ export class ScenarioServer implements StepEffects {
     return this.running && this.waiting.length > 0;
   }
 
-  /** Completes all writes: sends the messages that waited for them, and tells the server. */
+  /** Completes all writes: sends the messages that waited for them, and notifies the server. */
   completeWrites(): void {
     this.#begin();
     const later = this.disk.after(this.waiting.filter((one) => one.kind !== 'held'));
@@ -125,7 +125,7 @@ export class ScenarioServer implements StepEffects {
     this.#take({ type: 'EntriesSaved', index, term: termIn(later, index), currentTerm });
   }
 
-  /** Makes the current snapshot durable, and tells the server. */
+  /** Makes the current snapshot durable, and notifies the server. */
   completeSnapshot(): void {
     const { mark, content } = this.unsaved as Unsaved;
     this.#begin();
@@ -140,17 +140,17 @@ export class ScenarioServer implements StepEffects {
     const { lastIncludedIndex } = (this.unsaved as Unsaved).mark;
     this.#begin();
     this.unsaved = null;
-    this.#pieces = null;
+    this.#chunks = null;
     this.#take({ type: 'SnapshotFailed', lastIncludedIndex });
   }
 
-  /** If only the process dies, the system completes its writes. A power failure loses them. */
+  /** If only the process dies, the operating system completes its writes. A power failure loses them. */
   crash(losingUnsynced: boolean): void {
     this.#begin();
     for (const one of this.waiting) if (one.kind !== 'held' && !losingUnsynced) this.disk.write(one);
     this.waiting = [];
     this.unsaved = null;
-    this.#pieces = null;
+    this.#chunks = null;
     this.#unapplied = [];
     this.machineLags = false;
     this.timers.clear();
@@ -204,20 +204,20 @@ export class ScenarioServer implements StepEffects {
 
   takeSnapshot(mark: SnapshotMetadata): void {
     const content = writeMachine(this.machine);
-    this.#pieces = null;
+    this.#chunks = null;
     this.unsaved = { mark: { ...mark, bytes: content.length }, content };
     this.orders.push({ kind: 'takeSnapshot', mark });
   }
 
   savePiece(mark: SnapshotMetadata, offset: number, data: Uint8Array): void {
-    const before = offset === 0 || this.#pieces === null ? new Uint8Array(0) : this.#pieces.content;
+    const before = offset === 0 || this.#chunks === null ? new Uint8Array(0) : this.#chunks.content;
     this.unsaved = null;
-    this.#pieces = { mark, content: Uint8Array.of(...before, ...data) };
+    this.#chunks = { mark, content: Uint8Array.of(...before, ...data) };
     this.orders.push({ kind: 'savePiece', mark, offset, byteCount: data.length });
   }
 
   saveSnapshot(mark: SnapshotMetadata): void {
-    this.unsaved = this.#pieces;
+    this.unsaved = this.#chunks;
     this.orders.push({ kind: 'saveSnapshot', mark });
   }
 
@@ -258,14 +258,14 @@ export class ScenarioServer implements StepEffects {
     this.orders.push({ kind: 'halted', brokenInvariant });
   }
 
-  startTimer(...given: TimerOrder): void {
+  startTimer(...given: TimerArguments): void {
     const timer = timerKey(given);
     this.touchedTimers = true;
     this.timers.add(timer);
     if (given.length === 1) this.orders.push({ kind: 'startedTimer', timer });
   }
 
-  cancelTimer(...given: TimerOrder): void {
+  cancelTimer(...given: TimerArguments): void {
     this.touchedTimers = true;
     this.timers.delete(timerKey(given));
   }

@@ -1,6 +1,6 @@
 /**
- * The language of scenarios: a command per line; lines that begin with # tell the story; indented lines below
- * a command are the trace that it must leave. README.md of this folder lists the commands.
+ * Parses scenario files: one command per line, comments that start with #, and the expected transcript
+ * indented below each command. README.md in this folder lists the commands.
  */
 
 import { type Guide, guideVerbs, readGuide } from './guide.ts';
@@ -12,13 +12,13 @@ export type ScriptLine =
   | { readonly kind: 'guide'; readonly text: string; readonly place: string; readonly guide: Guide }
   | { readonly kind: 'command'; readonly text: string; readonly place: string; readonly command: Command };
 
-/** Throws ScenarioError. The traces in the text are not kept: they are compared as text, after a run. */
+/** Throws ScenarioError. Transcript lines are skipped, because they are compared as text after the run. */
 export function parseScript(text: string, file: string): readonly ScriptLine[] {
   const lines: ScriptLine[] = [];
-  // Not every caller has read the file with readTextFile, which leaves the byte-order mark out.
+  // Not every caller has read the file with readTextFile, which strips the byte-order mark.
   const content = text.replace(/^\ufeff/, '');
-  content.split('\n').forEach((raw, place) => {
-    const where = `${file}:${place + 1}`;
+  content.split('\n').forEach((raw, index) => {
+    const where = `${file}:${index + 1}`;
     const line = raw.trimEnd();
     if (line === '') lines.push({ kind: 'blank' });
     else if (line.startsWith('#')) lines.push({ kind: 'story', text: line });
@@ -34,14 +34,16 @@ export function parseScript(text: string, file: string): readonly ScriptLine[] {
   return lines;
 }
 
-const parseCommandLine = (text: string, place: string): ScriptLine => ({
-  ...{ kind: 'command', text, place },
-  command: parseCommand(text, place, guideVerbs),
+const parseCommandLine = (text: string, location: string): ScriptLine => ({
+  kind: 'command',
+  text,
+  place: location,
+  command: parseCommand(text, location, guideVerbs),
 });
 
 /** Null if the line is a command. */
-function parseGuide(text: string, place: string): ScriptLine | null {
+function parseGuide(text: string, location: string): ScriptLine | null {
   const guide = readGuide(text);
-  if (typeof guide === 'string') throw new ScenarioError(place, `It reads: ${guide}`);
-  return guide === null ? null : { kind: 'guide', text, place, guide };
+  if (typeof guide === 'string') throw new ScenarioError(location, `It reads: ${guide}`);
+  return guide === null ? null : { kind: 'guide', text, place: location, guide };
 }

@@ -1,6 +1,4 @@
-/**
- * The commands of the language of scenarios. README.md of this folder lists them.
- */
+/** Parses scenario commands. README.md in this folder lists them. */
 
 import { delays } from '../../../generated/delays.ts';
 import { visibleText } from '../../../runtime/raft/trace/visible-text.ts';
@@ -8,7 +6,7 @@ import type { MemberChange } from '../../../spec/events.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { type Expectation, readExpectations } from './expectations.ts';
 
-/** The command cannot be carried out in the present state of the cluster. It has changed nothing. */
+/** The command cannot be carried out in the current state of the cluster. It has changed nothing. */
 export class ImpossibleCommand extends Error {
   override readonly name = 'ImpossibleCommand';
 }
@@ -18,17 +16,17 @@ export interface Selection {
   readonly from: string;
   readonly to: string;
   readonly type: string | null;
-  /** 2: not the oldest of them, but the one after it. */
+  /** Selects the nth oldest matching message, from 1. */
   readonly place?: number;
 }
 
-/** How much goes into a message, and when the log gets shorter. Seldom, unless the script says otherwise. */
+/** The options of the `cluster` command. By default, batches are large and compaction is rare. */
 export interface Limits {
   readonly maxBatchEntries: number;
   readonly maxEntries: number;
   readonly keptEntries: number;
   readonly pieceBytes: number;
-  /** The number of the server that should rather lead; 0 if all are equal. */
+  /** The number of the preferred leader; 0 for none. */
   readonly preferred: number;
   /** The minimum election timeout that leases for reads rely on; 0: there are no leases. */
   readonly leaseMs: number;
@@ -73,32 +71,35 @@ type OneServerVerb =
   | ('pause' | 'resume' | 'restart' | 'lag' | 'applied')
   | ('elect' | 'heartbeat' | 'add' | 'snapshot');
 
-/** What is wrong with a scenario, and where: `file:line: …`. */
+/** An error in a scenario, with its location: `file:line: …`. */
 export class ScenarioError extends Error {
   override readonly name = 'ScenarioError';
 
-  constructor(place: string, problem: string, options?: ErrorOptions) {
-    super(`${visibleText(place)}: ${problem}`, options);
+  constructor(location: string, problem: string, options?: ErrorOptions) {
+    super(`${visibleText(location)}: ${problem}`, options);
   }
 }
 
-/** Throws ScenarioError if it cannot be read. `otherVerbs` are possible here, too, and are no commands. */
-export function parseCommand(text: string, place: string, otherVerbs: readonly string[] = []): Command {
+/**
+ * Throws ScenarioError on a syntax error. `otherVerbs` are also valid on this line, and are listed in the
+ * message.
+ */
+export function parseCommand(text: string, location: string, otherVerbs: readonly string[] = []): Command {
   const words = text.match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? [];
   const [verb = '', ...rest] = words;
   const read = readers[verb];
   if (read === undefined) {
     throw new ScenarioError(
-      place,
+      location,
       `No command is called "${visibleText(verb)}". There are: ${[...Object.keys(readers), ...otherVerbs].join(', ')}.`,
     );
   }
   const command = read(rest);
-  if (typeof command === 'string') throw new ScenarioError(place, `It reads: ${command}`);
+  if (typeof command === 'string') throw new ScenarioError(location, `It reads: ${command}`);
   return command;
 }
 
-/** A command, or how it should have been written. */
+/** Returns the command, or a usage string on a syntax error. */
 type Reader = (words: readonly string[]) => Command | string;
 
 const timers = Object.keys(delays.server);
@@ -108,8 +109,8 @@ const areNames = (words: readonly string[]) => words.length > 0 && words.every(i
 
 const readers: Readonly<Record<string, Reader>> = {
   cluster: (words) => {
-    const place = words.findIndex((word) => word in limitNames);
-    const servers = place === -1 ? words : words.slice(0, place);
+    const index = words.findIndex((word) => word in limitNames);
+    const servers = index === -1 ? words : words.slice(0, index);
     const limits = readLimits(words.slice(servers.length));
     if (!areNames(servers) || limits === null)
       return 'cluster n1 n2 n3 [batching 1] [compacting 5] [keeping 1] [pieces 10]';
@@ -145,7 +146,7 @@ const readers: Readonly<Record<string, Reader>> = {
   saved: (words) => (areNames(words) ? { verb: 'saved', servers: words } : 'saved n1 n2'),
   propose: ([server, ...commands]) => {
     const read = commands.map(readQuoted);
-    if (!isName(server) || commands.length === 0 || !areTexts(read)) return 'propose n1 "x" "y"';
+    if (!isName(server) || commands.length === 0 || !areStrings(read)) return 'propose n1 "x" "y"';
     return { verb: 'propose', server, commands: read };
   },
   crash: ([server, ...how]) => {
@@ -200,9 +201,9 @@ const readers: Readonly<Record<string, Reader>> = {
   },
 };
 
-const areTexts = (words: readonly (string | null)[]): words is readonly string[] => !words.includes(null);
+const areStrings = (words: readonly (string | null)[]): words is readonly string[] => !words.includes(null);
 
-/** Null if it is not a string as JSON writes it. */
+/** Returns null unless the word is a JSON string. */
 function readQuoted(word: string): string | null {
   try {
     return word.startsWith('"') ? (JSON.parse(word) as string) : null;
@@ -220,12 +221,12 @@ const limitNames: Readonly<Record<string, keyof Limits>> = {
   leasing: 'leaseMs',
 };
 
-/** Null if the words are not pairs of a name and a number. */
+/** Returns null unless the words are name-number pairs. */
 function readLimits(words: readonly string[]): Limits | null {
   const limits: Record<keyof Limits, number> = { ...usualLimits };
-  for (let place = 0; place < words.length; place += 2) {
-    const name = limitNames[words[place] as string];
-    const number = Number(words[place + 1]);
+  for (let index = 0; index < words.length; index += 2) {
+    const name = limitNames[words[index] as string];
+    const number = Number(words[index + 1]);
     if (name === undefined || !(number >= 0)) return null;
     limits[name] = number;
   }
@@ -233,11 +234,15 @@ function readLimits(words: readonly string[]): Limits | null {
 }
 
 const changeKinds: readonly string[] = [
-  ...['addLearner', 'addFutureVoter', 'addVoter'],
-  ...['promote', 'remove', 'update'],
+  'addLearner',
+  'addFutureVoter',
+  'addVoter',
+  'promote',
+  'remove',
+  'update',
 ];
 
-/** Null if they are not pairs of a kind and a name, with commas between them. */
+/** Returns null unless the words are comma-separated pairs of a change kind and a server id. */
 function readChanges(words: readonly string[]): readonly MemberChange[] | null {
   const pairs = words
     .join(' ')
@@ -255,14 +260,14 @@ function oneServer(verb: OneServerVerb, [server, ...more]: readonly string[]): C
 }
 
 function selecting(verb: SelectingVerb, words: readonly string[]): Command | string {
-  const [link = '', type, place, ...more] = words;
+  const [link = '', type, index, ...more] = words;
   const ends = /^(\w+|\*)->(\w+|\*)$/.exec(link);
-  const isPlace = place === undefined || (/^[1-9]\d*$/.test(place) && !link.includes('*'));
+  const isPlace = index === undefined || (/^[1-9]\d*$/.test(index) && !link.includes('*'));
   if (ends === null || !isPlace || more.length > 0)
     return `${verb} n1->n2 [AppendEntriesRequest [2]]; * stands for any server`;
   const [, from, to] = ends as unknown as [string, string, string];
   const selection = { from, to, type: type ?? null };
-  return { verb, selection: place === undefined ? selection : { ...selection, place: Number(place) } };
+  return { verb, selection: index === undefined ? selection : { ...selection, place: Number(index) } };
 }
 
 function oneLink(verb: LinkVerb, [link = '', ...more]: readonly string[]): Command | string {

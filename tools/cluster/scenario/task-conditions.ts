@@ -1,4 +1,4 @@
-/** The conditions of a task, in words. A cluster solves the task when all of them hold at the same time. */
+/** Parses the conditions of a tour's task. The task is solved when all of them hold at once. */
 
 import type { LogEntry } from '../../../spec/vocabulary.ts';
 import type { ScenarioCluster } from './scenario-cluster.ts';
@@ -55,7 +55,7 @@ const readers: readonly Reader[] = [
   ],
 ];
 
-/** Null if one of them cannot be read. */
+/** Returns null if a condition has a syntax error. */
 export function readConditions(text: string): readonly Condition[] | null {
   const conditions = text.split(', ').map(readCondition);
   return conditions.includes(null) ? null : (conditions as readonly Condition[]);

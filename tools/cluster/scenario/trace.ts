@@ -1,4 +1,4 @@
-/** How a trace tells what happened: one line for each thing, in the words of Figure 2. */
+/** Formats the transcript of a scenario: one line per event or effect, in the terms of Figure 2. */
 
 import { entryIn, type LogView } from '../../../spec/cluster-view.ts';
 import type { Answer } from '../../../spec/effects.ts';
@@ -13,15 +13,15 @@ import {
 } from '../../trace/format-message.ts';
 import type { Order } from './scenario-server.ts';
 
-/** `..3@1,4@2`: it begins after 3@1. */
+/** Example: `..3@1,4@2` is a log that begins after 3@1. */
 export function formatLog({ logStart, log }: LogView): string {
-  const places = log.map(({ index, term }) => `${index}@${term}`);
-  if (logStart.index > 0) places.unshift(`..${logStart.index}@${logStart.term}`);
-  return places.join(',') || 'empty';
+  const positions = log.map(({ index, term }) => `${index}@${term}`);
+  if (logStart.index > 0) positions.unshift(`..${logStart.index}@${logStart.term}`);
+  return positions.join(',') || 'empty';
 }
 
 /**
- * Tokens: proposals from 1 on, changes of the members from 101 on, transfers from 201 on, reads from 301 on.
+ * Request tokens start at 1 for proposals, 101 for membership changes, 201 for transfers and 301 for reads.
  */
 export const firstChange = 101;
 export const firstTransfer = 201;
@@ -42,7 +42,7 @@ function formatAnswer(answer: Answer): string {
   return `${which}: refused, ${reason === 'notLeader' ? `ask ${leaderId ?? 'another'}` : reason}`;
 }
 
-/** In order; the timers that were started come last, together. */
+/** Formats the effects in order, except that all started timers share one final line. */
 export function formatOrders(id: string, orders: readonly Order[]): readonly string[] {
   const lines = orders.flatMap((order) => (order.kind === 'startedTimer' ? [] : [formatOrder(id, order)]));
   const timers = new Set(orders.flatMap((order) => (order.kind === 'startedTimer' ? [order.timer] : [])));
@@ -84,7 +84,7 @@ function formatPosition({ index, term }: LogPosition): string {
   return `${index}@${term}`;
 }
 
-/** What a step may change, as it was before. */
+/** The fields that a step may change, as they were before it. */
 export interface Before {
   readonly role: string;
   readonly currentTerm: number;
@@ -111,11 +111,11 @@ export function formatChanges(id: string, before: Before, server: Live): readonl
   return lines;
 }
 
-export function glimpse({ role, currentTerm, votedFor, commitIndex, log }: Live): Before {
+export function captureBefore({ role, currentTerm, votedFor, commitIndex, log }: Live): Before {
   return { role, currentTerm, votedFor, commitIndex, log: log.slice() };
 }
 
-/** What clients and operators ask of the servers of a scenario, numbered as its trace tells them. */
+/** Creates client and operator requests, numbered as the transcript shows them. */
 export class Requests {
   #proposals = 0;
   #changes = 0;
@@ -134,7 +134,7 @@ export class Requests {
     return { type: 'ReconfigurationRequested', token: firstChange + this.#changes - 1, changes };
   }
 
-  /** `target` null: the leader chooses the best prepared server. */
+  /** If `target` is null, the leader chooses the most suitable server. */
   transfer(target: string | null): ServerEvent {
     this.#transfers += 1;
     const token = firstTransfer + this.#transfers - 1;

@@ -1,4 +1,4 @@
-/** One table of all branches: those of the server's chart, and then those of the follower's chart. */
+/** One table of all transitions: those of the server's chart, and then those of the follower's chart. */
 
 import type { Branch } from '../../generated/branch.ts';
 import { branches as followerBranches } from '../../generated/follower-progress/branches.ts';
@@ -13,7 +13,7 @@ export const allBranches: readonly Branch[] = [
   })),
 ];
 
-/** The number in `allBranches` of a branch of the follower's chart. */
+/** The number in `allBranches` of a transition of the follower's chart. */
 export function numberInAll(followerBranch: number): number {
   return serverBranches.length + followerBranch;
 }

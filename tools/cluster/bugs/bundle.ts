@@ -6,11 +6,11 @@ import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import { type Edit, nodesIn, Source, ts } from './syntax.ts';
 
-/** Complete texts by path, relative to the root. They replace the files on the disk. */
+/** Full file contents by path relative to the root. They override the files on disk. */
 export type Overlay = Readonly<Record<string, string>>;
 
 export interface Program {
-  /** The text of the first module, with paths relative to the root. */
+  /** The source of the entry module, with imports relative to the root. */
   readonly entry: string;
   /** Modules to import instead of others. */
   readonly alias?: Readonly<Record<string, string>>;
@@ -69,9 +69,9 @@ function overlaid(root: string, overlay: Overlay): Plugin {
 
 const endingIn = (name: string) => new RegExp(`/${name.replaceAll('.', '\\.')}$`);
 
-/** The text of a module, ready to run in another place and with limits for its loops. */
+/** The source of a module, made relocatable and with loop limits added. */
 export const preparedText = (root: string, path: string, text: string) =>
-  withPlace(root, path, withLimits(path, text));
+  withOriginalUrl(root, path, withLimits(path, text));
 
 const withLimitsByText = new Map<string, string>();
 
@@ -86,8 +86,8 @@ function withLimits(path: string, text: string): string {
   return limited;
 }
 
-/** The code runs in another place, so each file gets its original URL. */
-function withPlace(root: string, path: string, text: string): string {
+/** The code runs from another location, so `import.meta.url` is replaced with the file's original URL. */
+function withOriginalUrl(root: string, path: string, text: string): string {
   return text.replaceAll('import.meta.url', JSON.stringify(pathToFileURL(join(root, path)).href));
 }
 

@@ -25,8 +25,9 @@ const requirePackage = createRequire(join(repository, 'package.json'));
 export type LoadedModules = Map<string, { exports: object }>;
 
 /**
- * The exports of these modules, together. Each call evaluates all modules anew, so that no two edits share
- * state. Calls with the same `kept` share the modules that depend on no edit, which V8 has optimized by then.
+ * Returns the merged exports of the entry modules. Each call re-evaluates the modules, so that no two edits
+ * share state. Calls with the same `kept` share the modules that depend on no edit, which V8 has optimized by
+ * then.
  */
 export async function loadEdited(
   overlay: Overlay,
@@ -52,7 +53,7 @@ export async function loadEdited(
   return Object.assign({}, ...entries.map(load));
 }
 
-/** These modules, and all that import one of them, also through others. */
+/** These modules and their transitive importers. */
 function dependentsOf(paths: readonly string[], compiled: ReadonlyMap<string, CompiledModule>): Set<string> {
   const found = new Set(paths);
   for (const path of found)

@@ -1,4 +1,4 @@
-/** The search for harm with an edited specification. */
+/** Loads the random search with an edited spec. */
 
 import type { generatedCore } from '../../../runtime/raft/server-core.ts';
 import type { search } from '../search/search.ts';

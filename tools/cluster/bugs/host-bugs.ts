@@ -1,4 +1,4 @@
-/** Mistakes in hosts and tables. `npm run simulate -- --tables --inject-bug ID` must find each of them. */
+/** Bugs in hosts and tables. `npm run simulate -- --tables --inject-bug ID` must detect each of them. */
 
 import type { KnownBug } from './known-bug.ts';
 
@@ -9,7 +9,7 @@ const restBugs: readonly KnownBug[] = [
   {
     id: 'lost-connection-wakes-no-group',
     name: 'resting groups are not woken when a connection is lost',
-    why: 'The followers of a failed leader elect no other one (TiKV #16429).',
+    why: 'The followers of a failed leader never elect a new one (TiKV #16429).',
     path: 'runtime/groups/host-transport.ts',
     from: 'onConnection();',
     to: 'if (!reachable) return this.calls.onLost(peer);\nonConnection();',
@@ -17,7 +17,7 @@ const restBugs: readonly KnownBug[] = [
   {
     id: 'closed-group-wakes-no-member',
     name: 'a server that is closed while its host goes on does not wake the other members',
-    why: 'They lose no connection, so they elect no other leader.',
+    why: 'They lose no connection, so they never elect a new leader.',
     path: 'runtime/groups/resting-groups.ts',
     from: 'this.#wake(peers);',
     to: ';',
@@ -25,7 +25,7 @@ const restBugs: readonly KnownBug[] = [
   {
     id: 'rests-without-majority',
     name: 'a leader rests although it is cut off',
-    why: 'It never steps down, and its program still treats it as the leader.',
+    why: 'It never steps down, and its application still treats it as the leader.',
     path: rest,
     from: ' && isMajority(state.configuration, new Set([state.id, ...connected]))',
     to: '',
@@ -33,7 +33,7 @@ const restBugs: readonly KnownBug[] = [
   {
     id: 'last-answer-ends-rest',
     name: 'the answer to its last heartbeat wakes a leader',
-    why: 'If the network is slow, an answer is always in flight, and no group rests.',
+    why: 'If the network is slow, a response is always in flight, and no group quiesces.',
     path: rest,
     from: "return type === 'AppendEntriesResponse';",
     to: 'return false;',
@@ -41,7 +41,7 @@ const restBugs: readonly KnownBug[] = [
   {
     id: 'rests-with-lock',
     name: 'a group rests while a process has one of its locks',
-    why: 'The timers that renew and expire the lock stand still.',
+    why: 'The timers that renew and expire the lock are stopped.',
     path: 'runtime/shared/raft-node.ts',
     from: ' || this.locks.isUsed',
     to: '',
@@ -49,7 +49,7 @@ const restBugs: readonly KnownBug[] = [
   {
     id: 'job-trusts-its-timer',
     name: 'a job counts as the only one until a timer or a step ends it',
-    why: 'Timers stand still in a paused process and in a resting group.',
+    why: 'Timers do not fire in a paused process or a quiesced group.',
     path: 'runtime/raft/leadership/job-run.ts',
     from: 'const isHeld = () => this.#isHeld();',
     to: 'const isHeld = () => !this.#isLost;',
@@ -60,7 +60,7 @@ const tableBugs: readonly KnownBug[] = [
   {
     id: 'serves-before-last-changes',
     name: 'the new part serves before the last changes are copied',
-    why: 'Writes that the old part has acknowledged are lost.',
+    why: 'Writes that the source shard has acknowledged are lost.',
     path: handover,
     from: '[...last, putState(next)]',
     to: '[putState(next)]',
@@ -68,7 +68,7 @@ const tableBugs: readonly KnownBug[] = [
   {
     id: 'former-stamp-accepted',
     name: 'the new part accepts copies with the stamp of a former leader',
-    why: 'A late copy overwrites newer values.',
+    why: 'A delayed migration write overwrites newer values.',
     path: handover,
     from: 'changeIf(target, [isOurs], operations)',
     to: 'changeIf(target, [], operations)',
@@ -76,7 +76,7 @@ const tableBugs: readonly KnownBug[] = [
   {
     id: 'old-part-keeps-places',
     name: 'the old part does not give up the places',
-    why: 'Two parts answer for the same keys.',
+    why: 'Two shards serve the same keys.',
     path: handover,
     from: 'places: without(known.places, places)',
     to: 'places: known.places',
@@ -84,7 +84,7 @@ const tableBugs: readonly KnownBug[] = [
   {
     id: 'sealed-handover-not-continued',
     name: 'the next leader gives up if the old part has given up the places already',
-    why: 'No part answers for them any more (redis #4937).',
+    why: 'No shard serves the key range any more (redis #4937).',
     path: handover,
     from: 'return succeeded ? revision : null;',
     to: 'return succeeded && !isSealed ? revision : null;',
@@ -92,7 +92,7 @@ const tableBugs: readonly KnownBug[] = [
   {
     id: 'removes-before-records-are-known',
     name: 'a host removes a part when it has applied the directory, before it has read the records',
-    why: 'A host that has started a minute before the others deletes copies that are in use.',
+    why: 'A host that has started a minute before the others deletes replicas that are in use.',
     path: 'runtime/tables/host-tables.ts',
     from: 'await this.#readRecords();',
     to: 'if (!(await this.#directory.sharedStore.isUpToDate())) return;',
@@ -100,7 +100,7 @@ const tableBugs: readonly KnownBug[] = [
   {
     id: 'removal-not-repeated',
     name: 'a host does not try again to remove a part if the directory has not answered',
-    why: 'The part keeps its memory and its disk space until the table changes.',
+    why: 'The shard keeps its memory and its disk space until the table changes.',
     path: 'runtime/tables/host-tables.ts',
     from: 'this.isClosed || this.#retire(id)',
     to: 'undefined',
@@ -108,7 +108,7 @@ const tableBugs: readonly KnownBug[] = [
   {
     id: 'changes-one-by-one',
     name: 'changeAll changes its first key in a command of its own',
-    why: 'Readers see a part of the changes.',
+    why: 'Readers see only some of the changes.',
     path: 'runtime/tables/table.ts',
     from: 'const comparisons = changes.flatMap(',
     to: "if (!('expected' in first)) await this.#change(place, success.shift()!);\nconst comparisons = changes.flatMap(",
@@ -162,7 +162,7 @@ const dataBugs: readonly KnownBug[] = [
   {
     id: 'group-directory-not-synced',
     name: 'the name of the directory of a group is not synced',
-    why: 'A power loss takes a snapshot after which the log begins.',
+    why: 'A power loss loses the snapshot on which the compacted log depends.',
     path: 'runtime/node/storage/shared-log/group-storage.ts',
     from: 'files.flushDirectory(this.#options.directory), ',
     to: '',

@@ -1,8 +1,10 @@
-/** A bug as exact replacements in the sources. It is an error if the code that a bug replaces is gone. */
+/**
+ * A bug, defined as exact text replacements in the sources. Injection fails if the text is no longer there.
+ */
 
 interface NamedBug {
   /**
-   * The number in the list of bugs of real implementations, and a letter if the same mistake can be made in
+   * The number in the list of bugs of real implementations, and a letter if the same bug can be made in
    * several ways. A bug that is not in the list has a name instead.
    */
   readonly id: string;
@@ -23,7 +25,7 @@ export type KnownBug = NamedBug & (Replacement | { readonly changes: readonly Re
 
 export const changesOf = (bug: KnownBug): readonly Replacement[] => ('changes' in bug ? bug.changes : [bug]);
 
-/** The complete texts of the changed files, by path. */
+/** The full contents of the changed files, by path. */
 export function textsWith(bug: KnownBug, read: (path: string) => string): Readonly<Record<string, string>> {
   const texts: Record<string, string> = {};
   for (const change of changesOf(bug)) {
@@ -33,7 +35,7 @@ export function textsWith(bug: KnownBug, read: (path: string) => string): Readon
   return texts;
 }
 
-/** Matches the text with other line breaks, too, because the formatter may move them. */
+/** Matches the text regardless of line breaks, because the formatter may move them. */
 export function asPattern(from: string): RegExp {
   const [, start = '', code = '', end = ''] = /^(\s*)(.*?)(\s*)$/s.exec(from) ?? [];
   const words = code.split(/\s+/).map((word) => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
@@ -45,7 +47,7 @@ function replaced(id: string, text: string, { path, from, to }: Replacement): st
   const count = text.match(pattern)?.length ?? 0;
   if (count === 1) return text.replace(pattern, () => to);
   throw new Error(
-    `Cannot make the bug ${id} in ${path}: the code that it replaces occurs ${count} times instead of once:\n${from}\n` +
+    `Cannot inject the bug ${id} in ${path}: the code that it replaces occurs ${count} times instead of once:\n${from}\n` +
       'Update the quotation in tools/cluster/bugs/.',
   );
 }

@@ -1,4 +1,4 @@
-/** B89 and B90: leaders that use a lease for longer than its followers keep their promise. */
+/** B89 and B90: leaders that rely on a lease after their followers have become free to vote. */
 
 import type { KnownBug } from './known-bug.ts';
 

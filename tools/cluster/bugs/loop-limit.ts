@@ -1,13 +1,13 @@
 /**
- * Ends endless loops of edited sources. The limit is a number of rounds and not of seconds, so that all
- * machines give the same verdict.
+ * Aborts infinite loops in edited sources. The limit counts iterations rather than seconds, so that the
+ * verdict is the same on every machine.
  */
 
 export class LoopLimitExceeded extends Error {
   override readonly name = 'LoopLimitExceeded';
 }
 
-/** The loops of the unchanged specification take far fewer than a thousand rounds per step. */
+/** The loops of the unchanged specification take far fewer than a thousand iterations per step. */
 const MAX_ROUNDS_PER_STEP = 100_000;
 
 let rounds = 0;
@@ -17,7 +17,7 @@ export function resetRounds(): void {
   rounds = 0;
 }
 
-/** Called in every round of every loop of the rules and of the generated code. */
+/** Called in every iteration of every loop of the rules and of the generated code. */
 export function countRound(): void {
   rounds += 1;
   if (rounds > MAX_ROUNDS_PER_STEP)

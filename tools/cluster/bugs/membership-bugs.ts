@@ -1,4 +1,4 @@
-/** B40, and B56 to B73: changes of the cluster's members. */
+/** B40, and B56 to B73: membership changes. */
 
 import type { KnownBug } from './known-bug.ts';
 

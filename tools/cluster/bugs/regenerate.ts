@@ -1,4 +1,4 @@
-/** Runs the generator on an edited specification, in a folder of its own. */
+/** Runs the generator on an edited specification, in a temporary folder. */
 
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,14 +13,17 @@ import { nodesIn, Source, ts } from './syntax.ts';
 
 export type Regenerated = { readonly overlay: Overlay } | { readonly refusal: string };
 
-/** Only then the generated code changes. */
+/** True if the edit changes a chart. Only then must the code be regenerated. */
 export const touchesChart = (texts: Overlay) =>
   Object.keys(texts).some((path) => path.startsWith('spec/machines/'));
 
 /** The files that list the rules of the charts. */
 const setups = ['spec/machines/server-setup.ts', 'spec/machines/follower-progress.machine.ts'];
 
-/** The texts, and the code that the generator makes of them. Throws an Error if it refuses them. */
+/**
+ * Returns the edited files together with the code generated from them. Throws an Error if the generator
+ * rejects them.
+ */
 export async function withGenerated(texts: Overlay): Promise<Overlay> {
   mkdirSync(join(repository, '.cache'), { recursive: true });
   const folder = mkdtempSync(join(repository, '.cache', 'edit-'));
@@ -45,8 +48,8 @@ export async function regenerate(root: string, texts: Overlay, folder: string): 
 }
 
 /**
- * If an edit removes the last use of a rule, the rule is also removed from the setup. Otherwise the
- * generator would refuse the unused name, and the edit could not run.
+ * If an edit removes the last use of a rule, the rule is also removed from the setup. Otherwise the generator
+ * would reject the unused name, and the edit could not run.
  */
 async function translated(root: string, texts: Overlay, folder: string): Promise<readonly GeneratedFile[]> {
   try {
@@ -97,7 +100,7 @@ function sourceIn(copy: string, root: string, texts: Overlay): SpecSource {
   return source;
 }
 
-/** The declared names that are not used. Null if the generator refuses anything else, too. */
+/** The names that are declared but unused. Null if the generator reported any other error. */
 function unusedNamesIn({ refusals }: ChartRefused): ReadonlySet<string> | null {
   const names = refusals.map(({ problem }) => / '(\w+)' is declared in setup\(\)/.exec(problem)?.[1]);
   return names.every((name) => name !== undefined) ? new Set(names) : null;
@@ -108,9 +111,9 @@ function withoutDeclared(path: string, text: string, names: ReadonlySet<string>)
   const edits = nodesIn(source.tree)
     .filter(ts.isObjectLiteralExpression)
     .flatMap(({ properties }) =>
-      properties.flatMap((property, place) =>
+      properties.flatMap((property, index) =>
         property.name !== undefined && names.has(property.name.getText())
-          ? [source.remove(properties, place)]
+          ? [source.remove(properties, index)]
           : [],
       ),
     );

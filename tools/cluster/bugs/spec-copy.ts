@@ -1,4 +1,4 @@
-/** A copy of the specification with a history of its own, in which one edit after the other is made. */
+/** A copy of the spec in its own git repository, to which edits are applied one at a time. */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ export class SpecCopy {
 
   /**
    * `path` is that of a patch, relative to the root of the repository. Returns the changed files. Throws an
-   * Error if the patch does not fit.
+   * Error if the patch does not apply.
    */
   apply(path: string): Overlay {
     const counts = this.#git('apply', '--numstat', '--apply', join(repository, path));

@@ -77,7 +77,7 @@ export function propertyOf(object: ts.ObjectLiteralExpression, name: string) {
   );
 }
 
-/** Shortens a text to one line of at most 60 characters. */
+/** Shortens a string to one line of at most 60 characters. */
 export function snippet(text: string): string {
   const line = text.replace(/\s+/g, ' ');
   return line.length <= 60 ? line : `${line.slice(0, 57)}…`;

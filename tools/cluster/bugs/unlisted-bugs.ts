@@ -1,6 +1,6 @@
 /**
- * Bugs that are not in the list of bugs of real implementations, and faults of the machines and programs
- * around the servers. Only the simulator runs them.
+ * Bugs that are not in the list of bugs of real implementations, and faults of the simulated disks, network
+ * and applications. Only the simulator runs them.
  */
 
 import type { KnownBug, Replacement } from './known-bug.ts';
@@ -17,7 +17,7 @@ function bug(name: string, why: string, ...changes: readonly Replacement[]): Kno
   return { id: name, injectAs: name, name, why, changes };
 }
 
-/** The disk confirms such a write at once, but saves it only with the next one. */
+/** The disk acknowledges matching writes at once, but persists them only with the next write. */
 function confirmsEarly(name: string, why: string, condition: string): KnownBug {
   const from = '    const failure = this.#disk.takeFailure();\n';
   return bug(name, why, { path: storage, from, to: `    if (${condition}) return;\n${from}` });
@@ -238,7 +238,7 @@ const ofSessions: readonly KnownBug[] = [
   }),
 ];
 
-/** Some leases of the store end too early, and some never. */
+/** Bugs in store leases, request limits and locks. */
 const ofOwners: readonly KnownBug[] = [
   bug('lease-renewed-without-majority', 'The next leader may end the lease early.', {
     path: expiry,

@@ -1,4 +1,4 @@
-/** The patches in spec/variants, with the verdicts that their pages give. */
+/** The patches in spec/variants, with their documented verdicts. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -12,7 +12,7 @@ import { snapshotBugs } from './snapshot-bugs.ts';
 import { storageBugs } from './storage-bugs.ts';
 import { unlistedBugs } from './unlisted-bugs.ts';
 
-/** The bugs with a number. `npm run mutate -- --named` runs them through all layers of tests. */
+/** The bugs with a number. `test/mutate/found-bugs.test.ts` checks that each is found. */
 export const namedBugs: readonly KnownBug[] = [
   ...electionBugs,
   ...replicationBugs,

@@ -234,7 +234,7 @@ describe('while entries are being applied', () => {
     expect(server.server).toMatchObject({ lastApplied: 4, applyingIndex: 5 });
   });
 
-  test('a membership change is not finished, and a removed leader still leads (§6, thesis §4.2.2)', () => {
+  test('a change of members is not finished, and a removed leader still leads (§6, thesis §4.2.2)', () => {
     const leading = settled(undefined, lagging).step(entriesApplied(2)).step(reconfiguration(4, 'remove n1'));
     everywhere(leading, 'n2', 'n3');
     everywhere(leading, 'n2', 'n3');

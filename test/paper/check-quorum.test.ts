@@ -56,7 +56,7 @@ test.each([
   expect(leading.last.started).toEqual(['electionTimeout']);
 });
 
-test('a response counts only in its own check-quorum period (thesis §6.2)', () => {
+test('an answer counts only in its own check-quorum period (thesis §6.2)', () => {
   const leading = settledLeader();
 
   leading.timeout('minimumElectionTimeout');
@@ -199,7 +199,7 @@ test('a leader that steps down clears the state of a leader (Figure 2)', () => {
   expect([leading.server.followers.size, leading.server.recentlyActive.size]).toEqual([0, 0]);
 });
 
-test('a response from an unknown server is not recorded (thesis §6.2)', () => {
+test('an answer from an unknown server is not recorded (thesis §6.2)', () => {
   const leading = settledLeader();
 
   leading.step(accepted({ from: 'n9', term: 2 })).step(rejected({ from: 'n9', term: 2, conflictIndex: 1 }));

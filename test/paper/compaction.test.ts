@@ -36,7 +36,7 @@ describe('while a follower receives the leader’s snapshot', () => {
     expect(leading.last.takenSnapshots).toEqual([]);
   });
 
-  test('a follower that is silent for a long time no longer delays the next one (§7)', () => {
+  test('a follower that is silent for long no longer delays the next one (§7)', () => {
     const leading = sending()
       .step(proposal(1, 7, 8))
       .saved();
@@ -171,7 +171,7 @@ describe('the log after a snapshot', () => {
 describe('a server has one snapshot in progress, its own or the leader’s', () => {
   const ahead = snapshotMark(9, 1);
 
-  test('a chunk from the leader stops its own (§7)', () => {
+  test('a piece from the leader stops its own (§7)', () => {
     const server = applied(2).step(compact).step(installSnapshot(ahead, 0));
 
     expect(server.server).toMatchObject({ takingSnapshot: null, incomingSnapshot: { offset: 10 } });

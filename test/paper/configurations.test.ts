@@ -258,7 +258,7 @@ describe('a server without a vote', () => {
     expect(leading.timeout('minimumElectionTimeout').server.role).toBe('follower.silent');
   });
 
-  test('the response of a learner does not confirm a read (thesis §4.2.1, §6.4)', () => {
+  test('the answer of a learner does not confirm a read (thesis §4.2.1, §6.4)', () => {
     const leading = settled(configuration).step({ type: 'ClientRead', token: 5, count: 1 });
 
     leading.step(accepted({ from: 'n4', term: 2, matchIndex: 2, readRound: 1 }));

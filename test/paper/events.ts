@@ -31,7 +31,7 @@ import type {
   Term,
 } from '../../spec/vocabulary.ts';
 
-/** The same fields without their branded types. */
+/** The same fields without their brands. */
 type Unbranded<Event> = {
   readonly [Field in keyof Event]: Event[Field] extends number
     ? number
@@ -42,7 +42,7 @@ type Unbranded<Event> = {
 
 type Plain<Event> = Partial<Unbranded<Event>>;
 
-/** Every field is required, so the compiler points to any function below that lacks a new field. */
+/** Every field must be given: so the compiler names the function below that lacks a new field. */
 const branded = <Event>(fields: Unbranded<Event>) => fields as unknown as Event;
 
 /** Replaced by the current session of the leader with the sender: see ServerUnderTest. */
@@ -155,7 +155,7 @@ export function snapshotMark(
   return { ...place, configuration, bytes };
 }
 
-/** A chunk of 10 bytes, or the shorter last one. */
+/** A piece of 10 bytes, or the shorter last one. */
 export function installSnapshot(
   snapshot: SnapshotMetadata,
   offset: number,

@@ -26,7 +26,7 @@ const unreachable = { type: 'PeerUnreachable', peer: 'n2' as NodeId } as const;
 const lost = rejected({ term: 5, prevLogIndex: 3, conflictIndex: 2 });
 
 describe('while the leader does not know where a follower’s log matches', () => {
-  test('it sends one message, and the next one after the response (§5.3)', () => {
+  test('it sends one message, and the next one after the answer (§5.3)', () => {
     const leading = leader({ term: 5, log: [1, 1, 1, 1], maxBatchEntries: 1 });
 
     const whileAsking = entriesTo(leading.step(proposal(1, 7)));
@@ -36,7 +36,7 @@ describe('while the leader does not know where a follower’s log matches', () =
     expect(view(leading)).toMatchObject({ role: 'probe.paused', nextIndex: 1, inFlight: [] });
   });
 
-  test('it resends a late message when a response shows that it was lost (§5.3)', () => {
+  test('it resends a late message when an answer shows that it was lost (§5.3)', () => {
     const leading = leader({ term: 5 });
     const without = accepted({ term: 5, prevLogIndex: 0, matchIndex: 0 });
 
@@ -50,7 +50,7 @@ describe('while the leader does not know where a follower’s log matches', () =
     expect(view(leading).role).toBe('probe.paused');
   });
 
-  test('while a response is late, it sends heartbeats that need no disk space (§5.2)', () => {
+  test('while an answer is late, it sends heartbeats that need no disk space (§5.2)', () => {
     const leading = leader({ term: 5, log: [1, 1, 1] }).followerTimeout('n2', 'probeRetry');
 
     expect(leading.timeout('heartbeatInterval').last.to('n2')).toMatchObject([
@@ -58,7 +58,7 @@ describe('while the leader does not know where a follower’s log matches', () =
     ]);
   });
 
-  test('a late response still moves nextIndex, in either direction (§5.3)', () => {
+  test('a late answer still moves nextIndex, in either direction (§5.3)', () => {
     const late = () => leader({ term: 5, log: [1, 1, 1] }).followerTimeout('n2', 'probeRetry');
 
     const on = late().step(accepted({ term: 5, prevLogIndex: 3, matchIndex: 3 }));
@@ -104,7 +104,7 @@ describe('while the leader does not know where a follower’s log matches', () =
     expect(leading.last.orders).toEqual([]);
   });
 
-  test('a response that shows a complete log starts replication (§5.3)', () => {
+  test('an answer that shows a complete log starts replication (§5.3)', () => {
     const leading = steady().step(unreachable);
 
     leading.step(accepted({ term: 5, prevLogIndex: 1, matchIndex: 1 }));
@@ -178,7 +178,7 @@ describe('while entries are pipelined', () => {
     expect(view(leading)).toMatchObject({ matchIndex: 3, inFlight: [4] });
   });
 
-  test('a response that only confirms a read round frees nothing (thesis §6.4, §10.2.1)', () => {
+  test('an answer that only confirms a round of reads frees nothing (thesis §6.4, §10.2.1)', () => {
     const leading = steady().step(proposal(1, 7)).step({ type: 'ClientRead', token: 9, count: 1 });
 
     leading.step(accepted({ term: 5, prevLogIndex: 1, matchIndex: 1, readRound: 1 }));

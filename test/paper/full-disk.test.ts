@@ -79,7 +79,7 @@ describe('a follower whose disk is full', () => {
     expect(server.server.role).toBe('halted');
   });
 
-  test('stays a follower when its disk fills, and when it has free space again (§5.2)', () => {
+  test('stays a follower when its disk fills, and when it has room again (§5.2)', () => {
     for (const change of [filled, freed]) {
       const server = follower({ term: 1 }).step(appendEntries({}));
 
@@ -90,7 +90,7 @@ describe('a follower whose disk is full', () => {
     }
   });
 
-  test('appends entries when it has free space again (thesis §10.2.1)', () => {
+  test('appends entries when it has room again (thesis §10.2.1)', () => {
     const server = freed(full()).step(appendEntries(news));
 
     expect(server.last.savedEntries.map(({ index }) => index)).toEqual([3]);

@@ -23,14 +23,14 @@ function round(leading: ServerUnderTest, matchIndex = 2): ServerUnderTest {
 }
 
 describe('a learner that was added as a future voter', () => {
-  test('is acknowledged when it is added, and has no vote yet (thesis §4.2.1)', () => {
+  test('is answered for when it is added, and has no vote yet (thesis §4.2.1)', () => {
     const leading = everywhere(settled().step(reconfiguration(7, 'addFutureVoter n4')), 'n2');
 
     expect(leading.last.answers).toEqual([{ outcome: 'done', token: 7, count: 1, index: 3 }]);
     expect(leading.server.configuration).toEqual(members('n1 n2 n3 + n4^'));
   });
 
-  test('is promoted when it has caught up, without a request or a response (thesis §4.2.1)', () => {
+  test('is promoted when it has caught up, without a request or an answer (thesis §4.2.1)', () => {
     const leading = round(settled(members('n1 n2 n3 + n4^')));
 
     leading.step(answerOf('n4', 2));
@@ -73,7 +73,7 @@ describe('a learner that was added as a future voter', () => {
     for (const from of ['n4', 'n5', 'n6']) leading.step(answerOf(from, 2));
     round(leading);
 
-    // The first learner's response starts a change, and the second has to wait until it completes.
+    // With the first one's answer a change is under way; the next one waits for its end.
     leading.step(answerOf('n6', 2)).step(answerOf('n4', 2));
     const first = last(leading);
     everywhere(everywhere(leading, 'n2', 'n3', 'n6'), 'n2', 'n3', 'n6');

@@ -3,8 +3,8 @@ import { appendEntries, installSnapshot, snapshotFailed, snapshotMark } from './
 import { answerOf, empty, mark, received } from './received-snapshot.ts';
 import { candidate, follower, leader, preCandidate, type ServerUnderTest } from './server-fixture.ts';
 
-describe('the chunks of a snapshot', () => {
-  test('the first chunk begins a new snapshot, and the response asks for the next one (Figure 13)', () => {
+describe('the pieces of a snapshot', () => {
+  test('the first piece begins a new snapshot, and the response asks for the next one (Figure 13)', () => {
     const server = empty().step(installSnapshot(mark, 0, { session: 7, readRound: 3 }));
 
     expect(server.last.pieces).toMatchObject([{ mark, offset: 0 }]);
@@ -20,7 +20,7 @@ describe('the chunks of a snapshot', () => {
     ]);
   });
 
-  test('the last chunk completes it, and is answered when the snapshot is durable (§7, Figure 13)', () => {
+  test('the last piece completes it, and is answered when the snapshot is durable (§7, Figure 13)', () => {
     const server = received(empty());
 
     expect(server.last.orders).toEqual(['savePiece', 'saveSnapshot']);
@@ -28,7 +28,7 @@ describe('the chunks of a snapshot', () => {
     expect(server.server.lastApplied).toBe(0);
   });
 
-  test('a single chunk can begin and complete a snapshot (Figure 13)', () => {
+  test('a single piece can begin and complete a snapshot (Figure 13)', () => {
     const small = snapshotMark(4, 1, 0);
 
     expect(empty().step(installSnapshot(small, 0)).last.orders).toEqual(['savePiece', 'saveSnapshot']);
@@ -47,14 +47,14 @@ describe('the chunks of a snapshot', () => {
     },
   );
 
-  test('a server that has restarted asks for the first chunk (Figure 13)', () => {
+  test('a server that has restarted asks for the first piece (Figure 13)', () => {
     const server = empty().step(installSnapshot(mark, 10));
 
     expect(server.last.pieces).toEqual([]);
     expect(answerOf(server)).toMatchObject([{ offset: 0 }]);
   });
 
-  test('the first chunk of another snapshot replaces an incomplete one (Figure 13)', () => {
+  test('the first piece of another snapshot replaces an incomplete one (Figure 13)', () => {
     const newer = snapshotMark(6, 1);
     const server = empty().step(installSnapshot(mark, 0)).step(installSnapshot(newer, 0));
 
@@ -66,7 +66,7 @@ describe('the chunks of a snapshot', () => {
     ['index', snapshotMark(5, 1)],
     ['term', { ...mark, lastIncludedTerm: snapshotMark(4, 2).lastIncludedTerm }],
     ['length', snapshotMark(4, 1, 26)],
-  ])('a later chunk of a snapshot with another %s is never mixed in (Figure 13)', (_what, other) => {
+  ])('a later piece of a snapshot with another %s is never mixed in (Figure 13)', (_what, other) => {
     const server = empty()
       .step(installSnapshot(mark, 0))
       .step(installSnapshot(other, 10, { term: 2 }));
@@ -92,7 +92,7 @@ describe('the chunks of a snapshot', () => {
     expect(server.step(installSnapshot(mark, 0)).last.pieces).toHaveLength(1);
   });
 
-  test('every chunk restarts the election timer (§5.2)', () => {
+  test('every piece restarts the election timer (§5.2)', () => {
     for (const offset of [0, 20]) {
       const server = empty().step(installSnapshot(mark, offset));
 
@@ -121,7 +121,7 @@ function holding(heard: { from?: string; term?: number }): ServerUnderTest {
   return server.step(appendEntries({ ...heard, prevLogIndex: 4, prevLogTerm: 1 }));
 }
 
-describe('the sender of a chunk', () => {
+describe('the sender of a piece', () => {
   test('learns the newer term if it is the leader of an older one (§5.1, Figure 13)', () => {
     const server = follower({ term: 3 }).step(
       installSnapshot(mark, 0, { term: 2, session: 4, readRound: 2 }),
@@ -133,7 +133,7 @@ describe('the sender of a chunk', () => {
     ]);
   });
 
-  test('with a newer term is followed first, and then its chunk is stored (§5.1)', () => {
+  test('with a newer term is followed first, and then its piece is stored (§5.1)', () => {
     const server = empty().step(installSnapshot(mark, 0, { term: 2 }));
 
     expect(server.last.orders).toEqual(['saveTermAndVote', 'savePiece', 'send']);
@@ -143,7 +143,7 @@ describe('the sender of a chunk', () => {
   test.each([
     ['candidate', () => candidate({ term: 2 })],
     ['pre-candidate', () => preCandidate({ term: 2 })],
-  ])('is followed by a %s of its term, which stores the chunk (§5.2)', (_role, make) => {
+  ])('is followed by a %s of its term, which stores the piece (§5.2)', (_role, make) => {
     const server = make().step(installSnapshot(mark, 0, { term: 2 }));
 
     expect(server.server.role).toBe('follower.hearing');

@@ -53,7 +53,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.last.restored).toEqual([]);
   });
 
-  test('is acknowledged to the last sender, in the session of its last chunk (§7)', () => {
+  test('is acknowledged to the last sender, in the session of its last piece (§7)', () => {
     const server = received(empty());
     server.step(installSnapshot(mark, 20, { from: 'n3', term: 2, session: 9 })).step(snapshotSaved(mark));
 
@@ -139,7 +139,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.server).toMatchObject({ commitIndex: 5, lastApplied: 4, durableIndex: 4 });
   });
 
-  test('is not installed before all chunks have arrived (Figure 13)', () => {
+  test('is not installed before all pieces have arrived (Figure 13)', () => {
     const server = empty().step(installSnapshot(mark, 0)).step(snapshotSaved(mark));
 
     expect(server.last.orders).toEqual([]);

@@ -77,7 +77,7 @@ describe('committed entries', () => {
     expect(cluster.violated('n1')).toBe('I12');
   });
 
-  test('I12 finds a follower that has confirmed a read round before it began (thesis §6.4)', () => {
+  test('I12 finds a follower that has confirmed a round of reads before it began (thesis §6.4)', () => {
     const cluster = new PlantedCluster();
 
     cluster.plant('n1', { ...leader, term: 1, vote: 'n1', match: { n2: 0 }, confirmed: { n2: 1 } });

@@ -1,4 +1,4 @@
-/** How long a leader can be sure of its leadership, and which election requests respect that lease. */
+/** How long a leader can be sure that it leads, and which requests for an election respect that. */
 
 import { describe, expect, test } from 'vitest';
 import { leadershipEndMs, roundIsConfirmed } from '../../spec/rules/leadership.ts';
@@ -26,7 +26,7 @@ function leading(given: Given = {}): ServerUnderTest {
 const renewal = (atMs: number) => ({ type: 'HeartbeatRequested', atMs }) as const;
 const answered = (readRound: number) => accepted({ term: 2, matchIndex: 2, readRound });
 
-/** The latest read round that the server has started, with the given start time. */
+/** The round that the server has begun last, at that time. */
 function roundOf({ server }: ServerUnderTest, beganMs: number): LeaseRound {
   return { term: server.currentTerm, round: server.readRound, beganMs };
 }
@@ -39,7 +39,7 @@ describe('a heartbeat that renews the lease (thesis §6.4.1)', () => {
     expect(server.server.role).toBe('leader.supported.heartbeat');
   });
 
-  test('does not wait for the responses to the round before, which reads may have begun', () => {
+  test('does not wait for the answers to the round before, which reads may have begun', () => {
     const server = leading().step({ type: 'ClientRead', token: 1, count: 1 }).step(renewal(1000));
 
     expect(server.server.readRound).toBe(2);
@@ -63,7 +63,7 @@ describe('a heartbeat that renews the lease (thesis §6.4.1)', () => {
   });
 });
 
-describe('a leader is sure of its leadership (thesis §6.4.1)', () => {
+describe('a leader is sure to lead (thesis §6.4.1)', () => {
   test('when a majority has answered a round, and not before', () => {
     const server = leading({ voters: ['n1', 'n2', 'n3', 'n4', 'n5'] }).step(renewal(1000));
     const round = roundOf(server, 1000);
@@ -74,7 +74,7 @@ describe('a leader is sure of its leadership (thesis §6.4.1)', () => {
     expect([afterOne, afterTwo]).toEqual([false, true]);
   });
 
-  test('from the start of that round, for an election timeout minus the drift of two clocks', () => {
+  test('from the start of that round, for an election timeout less the error of two clocks', () => {
     const server = leading().step(renewal(1000));
 
     expect(leadershipEndMs(server.server, roundOf(server, 1000))).toBe(1080);
@@ -121,7 +121,7 @@ describe('an operator’s request for an election, if leases yield to it (thesis
     ['a follower that hears no leader', () => follower({ leaseLimits: yielding })],
     ['a pre-candidate', () => preCandidate({ leaseLimits: yielding })],
     ['a candidate', () => candidate({ leaseLimits: yielding })],
-  ])('makes %s campaign even against a leader', (_, given) => {
+  ])('makes %s run also against a leader', (_, given) => {
     const server = given().step({ type: 'ElectionRequested' });
 
     expect(server.server.role).toBe('candidate.nominee');

@@ -31,7 +31,7 @@ function read(token: number, atMs?: number): ClientRead {
 
 const readable = (token: number) => ({ outcome: 'readable', token, count: 1 });
 
-/** A leader in term 2 that has committed its noop, and has started no read round. */
+/** A leader in term 2 that has committed its noop, and has started no round of reads. */
 function leading(given: Given = {}): ServerUnderTest {
   return leader({ leaseLimits, term: 2, log: [1], ...given })
     .saved()
@@ -40,7 +40,7 @@ function leading(given: Given = {}): ServerUnderTest {
 
 const answered = (round: number) => accepted({ term: 2, matchIndex: 2, readRound: round });
 
-/** Its read round began at 1000, and a majority has answered it. */
+/** Its round of reads began at 1000, and a majority has answered it. */
 function leasing(): ServerUnderTest {
   return leading().step(read(1, 1000)).step(answered(1));
 }
@@ -63,7 +63,7 @@ describe('a leader', () => {
     expect(server.last.answers).toMatchObject([readable(2)]);
   });
 
-  test('counts a lease from the start of the round, even if the responses are late (thesis §6.4.1)', () => {
+  test('counts a lease from the start of the round, even if the answers are late (thesis §6.4.1)', () => {
     const server = leading().step(read(1, 1000)).step(read(2, 1500));
 
     server.step(answered(1));
@@ -131,7 +131,7 @@ describe('a leader', () => {
     expect(server.server).toMatchObject({ roundBeganMs: null, leaseIsRevoked: false });
   });
 
-  test('needs both majorities for a lease when a membership change begins (paper §6, thesis §6.4.1)', () => {
+  test('needs both majorities for a lease when a change of members begins (paper §6, thesis §6.4.1)', () => {
     const server = leasing();
     server.step(reconfiguration(9, 'addVoter n4', 'addVoter n5', 'remove n2'));
     expect(server.server.configuration.oldVoters).toEqual(['n1', 'n2', 'n3']);

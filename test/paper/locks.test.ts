@@ -1,4 +1,4 @@
-/** A lock request, whose TTL works like a leader lease (§6.4.1 of the thesis). */
+/** A request for a lock, which has a time limit like the lease of a leader (§6.4.1 of the thesis). */
 
 import { describe, expect, test } from 'vitest';
 import type { StepEffects } from '../../generated/lock-request/role.ts';
@@ -6,14 +6,12 @@ import { start, step } from '../../generated/lock-request/step.ts';
 import type { LockRequestEvent } from '../../spec/locks.ts';
 import { renewalsAreUnconfirmed, requestHasExpired } from '../../spec/rules/locks.ts';
 
-/**
- * The lock is safe to use for 800 of these 1200 ms: the client's clock may be slow, and the servers' fast.
- */
+/** The request is certain for 800 of these 1200 ms: its clock may be slow, that of the servers fast. */
 const ttlMs = 1200;
 const clockDrift = 0.2;
 
 class RequestUnderTest {
-  /** The effects, in order: 'startJob 7', 'settle done'. */
+  /** 'startJob 7', 'settle done': in their order. */
   readonly orders: string[] = [];
   readonly #effects: StepEffects = {
     joinQueue: () => void this.orders.push('joinQueue'),
@@ -31,7 +29,7 @@ class RequestUnderTest {
     return this.#request.role;
   }
 
-  /** The effects of these events. */
+  /** The orders of these events. */
   step(...events: readonly LockRequestEvent[]): readonly string[] {
     this.orders.splice(0);
     for (const event of events) step(this.#request, event, this.#effects);
@@ -65,7 +63,7 @@ describe('a request for a lock', () => {
     expect(new RequestUnderTest().orders).toEqual(['joinQueue']);
   });
 
-  test('gets the lock when it is the oldest one, with its fencing token (§6.4.1)', () => {
+  test('gets the lock when it is the oldest one, with its token (§6.4.1)', () => {
     expect(requestAfter().step(queued(7, 100))).toEqual([]);
     expect(requestAfter(queued(7, 100)).step(turn(100))).toEqual(['startJob 7']);
   });
@@ -78,7 +76,7 @@ describe('a request for a lock', () => {
     expect(request.step(renewed(500), turn(900))).toEqual(['startJob 7']);
   });
 
-  test('counts from the latest renewal, in whatever order the responses arrive (§6.4.1)', () => {
+  test('counts from the latest renewal, in whatever order the answers arrive (§6.4.1)', () => {
     expect(requestAfter(queued(7, 100), renewed(500), renewed(300)).step(turn(1299))).toEqual(['startJob 7']);
   });
 

@@ -35,7 +35,7 @@ describe('a new version of the state machine', () => {
     expect(answers(leading.step(raise('n1', 'n2', 'n3', 'n4')))).toEqual([]);
   });
 
-  test('waits for a membership change, and no server joins before it is committed (§6)', () => {
+  test('waits for a change of members, and no server joins before it is committed (§6)', () => {
     const joining = settled().step(reconfiguration(1, 'addLearner n4'));
     const raising = settled().step(raise('n1', 'n2', 'n3'));
 

@@ -15,14 +15,14 @@ const changesOf = (...texts: string[]): readonly MemberChange[] => reconfigurati
 const changed = (from: string, ...texts: string[]) =>
   changedConfiguration(members(from), changesOf(...texts));
 
-describe('a membership change', () => {
+describe('a change of members', () => {
   test.each([
     ['addLearner n4', 'n1 n2 n3 + n4'],
     ['addFutureVoter n4', 'n1 n2 n3 + n4^'],
     ['addVoter n4', 'n1 n2 n3 n4'],
     ['remove n3', 'n1 n2'],
     ['remove n1', 'n2 n3'],
-  ])('%s turns three voters into: %s (§6, thesis §4.2)', (change, expected) => {
+  ])('%s makes of three voters: %s (§6, thesis §4.2)', (change, expected) => {
     expect(changed('n1 n2 n3', change)).toEqual(members(expected));
   });
 

@@ -19,7 +19,7 @@ function periodsOf(leading: ServerUnderTest): number {
   return 20;
 }
 
-describe('a leader whose disk does not respond (thesis §10.2.1)', () => {
+describe('a leader whose disk does not answer (thesis §10.2.1)', () => {
   test.each([
     ['n1', 11],
     ['n1 n2', 11],
@@ -34,7 +34,7 @@ describe('a leader whose disk does not respond (thesis §10.2.1)', () => {
     expect(periodsOf(leading)).toBe(periods);
   });
 
-  test('restarts the count after each completed write', () => {
+  test('begins to count again after each write that ends', () => {
     const leading = settled(members('n1')).step(proposal(1, 1));
 
     for (let period = 0; period < 30; period += 1) {

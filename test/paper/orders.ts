@@ -29,7 +29,7 @@ export class Orders implements StepEffects {
     [];
   readonly savedSnapshots: SnapshotMetadata[] = [];
   readonly restored: SnapshotMetadata[] = [];
-  /** The size of each chunk that was sent. The requests are in `sent`. */
+  /** The size of each piece that was sent. The requests are in `sent`. */
   readonly pieceLengths: number[] = [];
   readonly configurations: Configuration[] = [];
   readonly applied: LogEntry[] = [];

@@ -1,4 +1,4 @@
-/** A cluster whose server states are set by a test, to check which invariant they violate. */
+/** A cluster whose servers have any state that a test sets, to see which invariant it violates. */
 
 import { bootServerState } from '../../spec/boot.ts';
 import type { ServerView, StepView } from '../../spec/cluster-view.ts';

@@ -144,7 +144,7 @@ describe('a leader with a lower priority than another voter', () => {
       expect(equals(target).timeout('minimumElectionTimeout').server.transfer).toMatchObject({ target });
   });
 
-  test('waits for the end of a membership change (§6)', () => {
+  test('waits for the end of a change of members (§6)', () => {
     const server = ready().step(reconfiguration(7, 'addLearner n4'));
 
     expect(isHandingOver(server.timeout('minimumElectionTimeout'))).toBe(false);

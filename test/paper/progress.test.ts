@@ -57,7 +57,7 @@ test('a leader without the conflicting term goes back to its start in the follow
   expect(leading.last.to('n2')).toMatchObject([{ prevLogIndex: 1, prevLogTerm: 1 }]);
 });
 
-test('a proposal without commands writes nothing and gets no response (§5.3)', () => {
+test('a proposal without commands writes nothing and gets no answer (§5.3)', () => {
   const leading = leader({ term: 5 }).saved();
 
   leading.step(proposal(1));

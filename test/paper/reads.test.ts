@@ -34,7 +34,7 @@ test('a leader answers a read when a majority has answered a later heartbeat (th
   expect(leading.last.answers).toMatchObject([readable(7)]);
 });
 
-test('a response to an earlier heartbeat does not confirm a read (thesis §6.4)', () => {
+test('an answer to an earlier heartbeat does not confirm a read (thesis §6.4)', () => {
   const leading = settledLeader().step(read(7));
 
   leading.step(accepted({ term: 2, matchIndex: 2, readRound: 0 }));
@@ -42,7 +42,7 @@ test('a response to an earlier heartbeat does not confirm a read (thesis §6.4)'
   expect(leading.last.answers).toEqual([]);
 });
 
-test('repeated responses of one follower are not a majority (thesis §6.4)', () => {
+test('repeated answers of one follower are not a majority (thesis §6.4)', () => {
   const leading = leader({ ...five, term: 2 })
     .saved()
     .step(accepted({ from: 'n2', term: 2, matchIndex: 1 }))
@@ -77,7 +77,7 @@ test('a rejection without new information also confirms the leader (thesis §6.4
 test.each([
   ['of an older term', { term: 1 }],
   ['of an unknown server', { term: 2, from: 'n9' }],
-])('a response %s confirms no read (thesis §6.4)', (_whose, fields) => {
+])('an answer %s confirms no read (thesis §6.4)', (_whose, fields) => {
   const leading = settledLeader().step(read(7));
 
   leading.step(accepted({ ...fields, readRound: 1 }));
@@ -171,7 +171,7 @@ test('the next heartbeat repeats a round whose messages were lost (thesis §6.4)
   expect(leading.last.sent).toMatchObject([{ message: { readRound: 1 } }, { message: { readRound: 1 } }]);
 });
 
-test('a late response does not undo a confirmation (thesis §6.4)', () => {
+test('a late answer does not undo a confirmation (thesis §6.4)', () => {
   const leading = leader({ ...five, term: 2 })
     .saved()
     .step(accepted({ from: 'n2', term: 2, matchIndex: 1 }))

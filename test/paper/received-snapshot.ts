@@ -1,7 +1,7 @@
 import { installSnapshot, snapshotMark } from './events.ts';
 import { follower, type ServerUnderTest } from './server-fixture.ts';
 
-/** Covers index 4, and has 25 bytes: chunks of 10, 10 and 5. */
+/** Covers index 4, and has 25 bytes: pieces of 10, 10 and 5. */
 export const mark = snapshotMark(4, 1);
 export const empty = () => follower({ term: 1 });
 

@@ -36,7 +36,7 @@ test.each(inVain)('%s does not change when it refuses a %s (§8)', (_name, _type
   expect(timersOf(server)).toEqual([]);
 });
 
-describe('a leader that refuses a membership change', () => {
+describe('a leader that refuses a change of members', () => {
   const refusal = (reason: string) => [{ outcome: 'refused', token: 7, count: 1, reason, leaderId: 'n1' }];
   const early = () => leader({ term: 2, log: [1] }).saved();
   const changing = () => settled().step(reconfiguration(1, 'addLearner n4'));
@@ -105,7 +105,7 @@ test.each(everyRole)(
   },
 );
 
-test('a newer term in a response to a chunk is written once, without other effects (§5.1)', () => {
+test('a newer term in a response to a piece is written once, without other effects (§5.1)', () => {
   const server: ServerUnderTest = follower({ term: 3 }).step(snapshotAnswer({ term: 9, session: 1 }));
 
   expect(server.last.orders).toEqual(['saveTermAndVote']);

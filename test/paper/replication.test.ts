@@ -247,7 +247,7 @@ test('nextIndex is always greater than matchIndex (§5.3)', () => {
   expect(leading.last.to('n2')).toMatchObject([{ prevLogIndex: 2 }]);
 });
 
-test('a follower whose log is unknown gets entries after its response, not with every proposal (§5.3)', () => {
+test('a follower whose log is unknown gets entries after its answer, not with every proposal (§5.3)', () => {
   const leading = leader({ term: 5, log: [1, 1, 1, 1], maxBatchEntries: 2 });
   leading.step(rejected({ term: 5, prevLogIndex: 4, conflictIndex: 1 }));
   const first = appended(leading);

@@ -18,7 +18,7 @@ const silent = (given: Given) => follower({ term: 2, ...given }).timeout('minimu
 describe.each(cases)('a server that an operator asks to start an election, %s', (_leases, limits) => {
   const given: Given = limits === undefined ? {} : { leaseLimits: limits };
 
-  test('starts it in a new term, if it is a voter and its disk has free space (§5.2)', () => {
+  test('starts it in a new term, if it is a voter and its disk has room (§5.2)', () => {
     const server = silent(given).step(asked);
 
     expect(server.server).toMatchObject({ currentTerm: 3, votedFor: 'n1' });

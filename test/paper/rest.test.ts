@@ -1,4 +1,4 @@
-/** When the servers of an idle group may quiesce, that is, stop their timers. */
+/** When the servers of an unused group may stop their timers. */
 
 import { describe, expect, test } from 'vitest';
 import { followerMayRest, isDroppedAtRest, leaderMayRest, type RestPoint } from '../../spec/rules/rest.ts';
@@ -10,7 +10,7 @@ import { everywhere, settled } from './settled-leader.ts';
 const ids = (...names: string[]) => names as NodeId[];
 
 describe('a leader', () => {
-  test('may quiesce when all followers have its log (§5.3)', () => {
+  test('may rest when all followers have its log (§5.3)', () => {
     expect(leaderMayRest(settled().server, ids('n2', 'n3'))).toBe(true);
   });
 
@@ -20,25 +20,25 @@ describe('a leader', () => {
     expect([leaderMayRest(server, ids('n2', 'n3')), leaderMayRest(server, ids('n2'))]).toEqual([false, true]);
   });
 
-  test('does not quiesce without a connection to a majority, so that it steps down (thesis §6.2)', () => {
+  test('does not rest without a connection to a majority, so that it steps down (thesis §6.2)', () => {
     expect(leaderMayRest(settled().server, ids())).toBe(false);
   });
 
-  test('does not quiesce during a transfer, which its timer may have to end (thesis §3.10)', () => {
+  test('does not rest during a transfer, which its timer may have to end (thesis §3.10)', () => {
     expect(leaderMayRest(settled().step(transferTo('n2')).server, ids('n2', 'n3'))).toBe(false);
   });
 
-  test('does not quiesce before it has applied its log (§5.3)', () => {
+  test('does not rest before it has applied its log (§5.3)', () => {
     expect(leaderMayRest(settled(undefined, { machineLags: true }).server, ids('n2', 'n3'))).toBe(false);
   });
 
-  test('does not quiesce while it writes a snapshot (§7)', () => {
+  test('does not rest while it writes a snapshot (§7)', () => {
     const { server } = settled().step({ type: 'CompactionRequested' });
 
     expect(leaderMayRest(server, ids('n2', 'n3'))).toBe(false);
   });
 
-  test('that is quiesced drops responses to its heartbeats, but no request (§5.1)', () => {
+  test('that rests drops answers to its heartbeats, but no request (§5.1)', () => {
     const messages = [accepted({}), preVote({}), appendEntries({})];
 
     expect(messages.map(isDroppedAtRest)).toEqual([true, false, false]);
@@ -54,7 +54,7 @@ describe('a follower', () => {
       .server;
   }
 
-  test('may quiesce when it has applied the log of its leader (§5.3)', () => {
+  test('may rest when it has applied the log of its leader (§5.3)', () => {
     expect(followerMayRest(following(2), point as RestPoint)).toBe(true);
   });
 
@@ -64,15 +64,15 @@ describe('a follower', () => {
     ['has not applied the last entry', following(2, { machineLags: true }), {}],
     ['knows a later term', following(2), { term: 1 }],
     ['knows no leader, or another one', following(2), { leaderId: 'n3' }],
-  ])('does not quiesce if it %s (§5.2, §5.3)', (_, server, asked) => {
+  ])('does not rest if it %s (§5.2, §5.3)', (_, server, asked) => {
     expect(followerMayRest(server, { ...point, ...asked } as RestPoint)).toBe(false);
   });
 
-  test('that is the only voter does not quiesce, because its timer makes it the leader (§5.2)', () => {
+  test('that is the only voter does not rest, because its timer makes it the leader (§5.2)', () => {
     expect(leaderMayRest(follower({ voters: ['n1'] }).server, ids())).toBe(false);
   });
 
-  test('never asks the others to quiesce (§5.2)', () => {
+  test('never asks the others to rest (§5.2)', () => {
     expect(leaderMayRest(following(2), ids('n2', 'n3'))).toBe(false);
   });
 });

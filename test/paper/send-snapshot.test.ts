@@ -5,7 +5,7 @@ import { leader } from './server-fixture.ts';
 import { asks, hears, installed, mark, pieces, role, sending } from './snapshot-sender.ts';
 
 describe('a leader without the entries that a follower needs', () => {
-  test('sends its snapshot from the first chunk on, without waiting for its own disk (§7, Figure 13)', () => {
+  test('sends its snapshot from the first piece on, without waiting for its own disk (§7, Figure 13)', () => {
     const leading = sending();
 
     expect(pieces(leading)).toEqual([[0, 10, false]]);
@@ -42,14 +42,14 @@ describe('a leader without the entries that a follower needs', () => {
     ]);
   });
 
-  test('sends the next chunk when the follower asks for it, and the last one may be shorter (Figure 13)', () => {
+  test('sends the next piece when the follower asks for it, and the last one may be shorter (Figure 13)', () => {
     const leading = sending();
 
     expect(pieces(leading.step(asks(10)))).toEqual([[10, 10, false]]);
     expect(pieces(leading.step(asks(20)))).toEqual([[20, 5, true]]);
   });
 
-  test('sends an empty snapshot as one chunk (Figure 13)', () => {
+  test('sends an empty snapshot as one piece (Figure 13)', () => {
     const leading = leader({ term: 2, snapshot: snapshotMark(3, 1, 0) });
 
     leading.step(rejected({ from: 'n3', term: 2, prevLogIndex: 3, conflictIndex: 1 }));
@@ -68,13 +68,13 @@ describe('a leader without the entries that a follower needs', () => {
     expect(role(leading)).toBe('snapshot.taking.waiting');
   });
 
-  test('has one chunk in flight, and sends none for a duplicate response (Figure 13)', () => {
+  test('has one piece in flight, and sends none for a duplicate answer (Figure 13)', () => {
     const leading = sending().step(asks(10)).step(asks(10));
 
     expect(leading.last.orders).toEqual([]);
   });
 
-  test('sends nothing after the last chunk, while the follower writes (Figure 13)', () => {
+  test('sends nothing after the last piece, while the follower writes (Figure 13)', () => {
     const leading = sending().step(asks(20)).step(asks(25));
 
     expect(leading.last.orders).toEqual([]);

@@ -111,7 +111,7 @@ export class ServerUnderTest {
     return this.step({ type: 'FollowerTimeout', id: id as NodeId, timer });
   }
 
-  /** Makes all requested writes durable. */
+  /** All ordered writes are durable. */
   saved(): this {
     const { server } = this;
     const [index, term] = [lastLogIndex(server), lastLogTerm(server)];

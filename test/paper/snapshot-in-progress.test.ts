@@ -13,7 +13,7 @@ describe('while a follower receives a snapshot', () => {
     expect(leading.last.sent.every(({ ahead }) => ahead)).toBe(true);
   });
 
-  test('a late chunk is sent again when a response shows that it was lost (§7)', () => {
+  test('a late piece is sent again when an answer shows that it was lost (§7)', () => {
     const leading = sending().step(asks(10));
 
     const early = pieces(leading.timeout('heartbeatInterval').step(hears));
@@ -24,7 +24,7 @@ describe('while a follower receives a snapshot', () => {
     expect([early, late, again, atOnce]).toEqual([[], [], [[10, 10, false]], []]);
   });
 
-  test('a follower that was silent for a long time gets a chunk no sooner than others (§7)', () => {
+  test('a follower that was silent for long gets a piece no sooner than others (§7)', () => {
     const leading = sending().step(asks(10)).followerTimeout('n3', 'snapshotPatience');
 
     const atOnce = pieces(leading.step(hears));
@@ -32,7 +32,7 @@ describe('while a follower receives a snapshot', () => {
     expect([atOnce, role(leading)]).toEqual([[], 'snapshot.paused.waiting']);
   });
 
-  test('a follower that was silent for a long time gets one chunk at a time (§7)', () => {
+  test('a follower that was silent for long gets one piece at a time (§7)', () => {
     const leading = sending().step(asks(10)).followerTimeout('n3', 'snapshotPatience');
     leading.followerTimeout('n3', 'probeRetry');
 
@@ -58,7 +58,7 @@ describe('while a follower receives a snapshot', () => {
     },
   );
 
-  test('after a lost connection, the leader asks again for its progress (§7)', () => {
+  test('after a lost connection, the leader asks again how far it is (§7)', () => {
     const leading = sending().step(asks(10));
 
     leading.step({ type: 'PeerUnreachable', peer: 'n3' as NodeId });
@@ -70,13 +70,13 @@ describe('while a follower receives a snapshot', () => {
     expect(pieces(leading.step(asks(20)))).toEqual([[20, 5, true]]);
   });
 
-  test('a response restarts both timers, for the chunk and for the snapshot (§7)', () => {
+  test('an answer restarts both timers, for the piece and for the snapshot (§7)', () => {
     const leading = sending().step(asks(10));
 
     expect(leading.last.started).toEqual(['snapshotPatience/n3', 'probeRetry/n3']);
   });
 
-  test('every response counts for check quorum, and confirms its read round (thesis §6.2, §6.4)', () => {
+  test('every answer counts for check quorum, and confirms its round of reads (thesis §6.2, §6.4)', () => {
     const leading = sending()
       .timeout('minimumElectionTimeout')
       .step({ type: 'ClientRead', token: 9, count: 1 });
@@ -89,7 +89,7 @@ describe('while a follower receives a snapshot', () => {
     expect(leading.server.role).toBe('leader.supported.heartbeat');
   });
 
-  test('a response without progress also counts for check quorum (thesis §6.2)', () => {
+  test('an answer without progress also counts for check quorum (thesis §6.2)', () => {
     const leading = sending()
       .timeout('minimumElectionTimeout')
       .step(asks(0))
@@ -108,26 +108,26 @@ describe('while a follower receives a snapshot', () => {
     expect(leading.step(asks(20)).last.orders).toEqual([]);
   });
 
-  test('a newer term in a response ends leadership (§5.1)', () => {
+  test('a newer term in an answer ends leadership (§5.1)', () => {
     const leading = sending().step(asks(0, { term: 3, lastIncludedIndex: 0 }));
 
     expect(leading.server).toMatchObject({ role: 'follower.silent', currentTerm: 3 });
   });
 
-  test('a response of an older term is ignored (§5.1)', () => {
+  test('an answer of an older term is ignored (§5.1)', () => {
     const leading = sending().step(asks(10, { term: 1 }));
 
     expect(leading.last.orders).toEqual([]);
   });
 
-  test('a follower that accepts entries after all needs no more chunks (§5.3, §7)', () => {
+  test('a follower that accepts entries after all needs no more pieces (§5.3, §7)', () => {
     const leading = sending().step(accepted({ from: 'n3', term: 2, matchIndex: 4 }));
 
     expect(leading.step(asks(10)).last.orders).toEqual([]);
     expect(leading.server.followers.get('n3' as NodeId)).toMatchObject({ snapshotIndex: 0, matchIndex: 4 });
   });
 
-  test('a follower that has the entry before the log needs no more chunks (§5.3, §7)', () => {
+  test('a follower that has the entry before the log needs no more pieces (§5.3, §7)', () => {
     const leading = sending().step(accepted({ from: 'n3', term: 2, prevLogIndex: 3, matchIndex: 3 }));
 
     expect(leading.server.followers.get('n3' as NodeId)).toMatchObject({

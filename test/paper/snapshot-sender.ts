@@ -5,7 +5,7 @@ import type { NodeId } from '../../spec/vocabulary.ts';
 import { accepted, rejected, snapshotAnswer, snapshotMark } from './events.ts';
 import { leader, type ServerUnderTest } from './server-fixture.ts';
 
-/** Covers index 3, and has 25 bytes: chunks of 10, 10 and 5. */
+/** Covers index 3, and has 25 bytes: pieces of 10, 10 and 5. */
 export const mark = snapshotMark(3, 1);
 
 /** A leader of term 2 whose log begins after index 3. Its noop has index 4 and is committed. */

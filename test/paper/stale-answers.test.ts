@@ -20,7 +20,7 @@ test('a rejection of a newer term ends leadership (§5.1)', () => {
   expect(leading.server).toMatchObject({ role: 'follower.silent', currentTerm: 6 });
 });
 
-test('a response with more progress than expected is processed before more is sent (§5.3)', () => {
+test('an answer with more progress than expected is processed before more is sent (§5.3)', () => {
   const leading = leader({ term: 5, log: [1, 1, 1], maxBatchEntries: 1 });
   leading.step(rejected({ term: 5, prevLogIndex: 3, conflictIndex: 1 }));
 

@@ -15,7 +15,7 @@ import { entryOf } from './server-fixture.ts';
 const lastTerm = Number.MAX_SAFE_INTEGER - 2;
 const tooHigh = `Term ${lastTerm + 1} is too high: no further election would be possible.`;
 
-describe('a chunk of a snapshot', () => {
+describe('a piece of a snapshot', () => {
   const mark = snapshotMark(4, 2, 25);
   const refuse = (offset: number, fields: object = {}, snapshot = mark) =>
     refuseInstallSnapshotRequest({

@@ -11,13 +11,13 @@ import type { Condition } from '../../tools/cluster/scenario/task-conditions.ts'
 type GuideLine = Extract<ScriptLine, { readonly kind: 'guide' }>;
 type CommandLine = Extract<ScriptLine, { readonly kind: 'command' }>;
 
-/** Returns the script with its actual transcript. Throws ScenarioError if it cannot continue. */
+/** Returns the script with the trace that it leaves. Throws ScenarioError where it cannot go on. */
 export const play = (text: string, file: string) => playLines(text, file, false);
 
 /**
- * Returns the script updated to the current behaviour: with new transcripts, with actual values in place of
- * failed expectations, and without impossible commands. If nothing has changed, the text is the same. Throws
- * ScenarioError after a safety violation, or if it cannot continue.
+ * Returns the script as the servers behave now: with the new traces, with the values that they have where an
+ * expectation does not hold, and without the commands that are impossible. If nothing has changed, this is
+ * the same text. Throws ScenarioError after harm, and where no command can go on.
  */
 export const revise = (text: string, file: string) => playLines(text, file, true);
 
@@ -51,7 +51,7 @@ interface Task {
 const isSolved = ({ conditions }: Task, cluster: ScenarioCluster | null) =>
   cluster !== null && conditions.every((holds) => holds(cluster));
 
-/** Returns null if the command is not a task. Throws ScenarioError if the task is already solved. */
+/** Null: it is no task. Throws ScenarioError if it is solved already. */
 function openTask({ guide, place }: GuideLine, cluster: ScenarioCluster | null): Task | null {
   if (guide.verb !== 'task') return null;
   const task = { place, conditions: guide.conditions };
@@ -62,7 +62,7 @@ function openTask({ guide, place }: GuideLine, cluster: ScenarioCluster | null):
   return task;
 }
 
-/** Returns null if the command is impossible and changed nothing. A revised script omits it. */
+/** Null: the command is impossible, and has changed nothing. A revised script leaves it out. */
 function attempt(
   cluster: ScenarioCluster | null,
   command: CommandLine,

@@ -6,7 +6,7 @@ import { play, revise } from './play.ts';
 
 const folder = new URL('.', import.meta.url);
 const files = readdirSync(folder).filter((name) => name.endsWith('.scenario.txt'));
-/** UPDATE_SCENARIOS=1 rewrites the transcripts. Review the diff before you commit it. */
+/** UPDATE_SCENARIOS=1 writes the traces anew; read the difference before you commit it. */
 const mayUpdate = process.env.UPDATE_SCENARIOS === '1';
 
 /** The first line of a scenario is its title. */

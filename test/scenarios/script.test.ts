@@ -6,7 +6,7 @@ import { play, revise } from './play.ts';
 const anywhere = { type: null } as const;
 
 describe('the scenario language', () => {
-  test('an unknown command is reported with its location and the known commands', () => {
+  test('an unknown command is reported with its place and the known commands', () => {
     const script = '# a story\ncluster n1\nelekt n1';
 
     expect(() => play(script, 'a.scenario.txt')).toThrow(
@@ -41,7 +41,7 @@ describe('the scenario language', () => {
     expect(playing).toThrow(`a.scenario.txt:2: It reads: ${usage}`);
   });
 
-  test('an indented line without a command is rejected with its location', () => {
+  test('an indented line without a command is refused with its place', () => {
     const script = '# a story\n    n1: follower => leader';
 
     expect(() => play(script, 'a.scenario.txt')).toThrow(
@@ -116,7 +116,7 @@ describe('the lines for tours', () => {
     ['hint while n2 is happy: Cheer it up.', 'It reads: hint [while n2 is up, n1 leads:] Select n2'],
     ['task n1 leads', 'The task is solved before it begins. Choose another condition.'],
     ['task n2 leads', 'The commands below the task do not solve it.'],
-  ])('an invalid line is rejected with its location: %s', (line, problem) => {
+  ])('a wrong line is refused with its place: %s', (line, problem) => {
     for (const run of [play, revise])
       expect(() => run(elected + line, 'a.scenario.txt')).toThrow(`a.scenario.txt:4: ${problem}`);
   });
@@ -248,7 +248,7 @@ describe('a revised scenario', () => {
 });
 
 describe('the checks of scenarios', () => {
-  test('a violated internal invariant is traced, and a later safety violation ends the scenario', () => {
+  test('a broken rule of the design is a line of the trace, and later harm ends the scenario', () => {
     const cluster = new ScenarioCluster(['n1', 'n2', 'n3']);
     cluster.step('n1', { type: 'ElectionRequested' });
     cluster.settle();

@@ -20,7 +20,7 @@ const projects = [
     name: 'protocol',
     include: ['test/{paper,scenarios}/**/*.test.ts'],
     // An edit of the spec may change what these tests expect: see tools/edit/verify/differences.
-    runner: './tools/edit/verify/differences/sentence-runner.ts',
+    runner: './tools/edit/verify/differences/protocol-test-runner.ts',
   },
   { name: 'cluster', include: ['test/process/killed-leader.test.ts'], globalSetup: bundledServer },
   {
@@ -42,7 +42,7 @@ const projects = [
     include: [
       'test/fuzz/**/*.test.ts',
       'test/auth/{new-passwords,signing-key}.test.ts',
-      'test/groups/{handover,hosts,resting-groups,snapshot-turns,table-limits,tables}.test.ts',
+      'test/groups/{hosts,migration,quiescer,snapshot-throttle,table-limits,tables}.test.ts',
       'test/storage/{format-5,lock-namespaces,released-cluster,shared-log-sizes,writer-limits}.test.ts',
       // These try damage at every byte, or a crash at every step.
       'test/storage/{log-damage,snapshot-crash,snapshot-damage,torn-write,vote-damage}.test.ts',
@@ -57,7 +57,7 @@ const projects = [
     include: [
       'test/{bench,inspect,judge,operation,packaging,project,system,terminal,trace}/**/*.test.ts',
       'test/{explore,mutate,search,simulate,variants,verify}/**/*.test.ts',
-      'test/generator/{labyrinth,many-guards,refused-children,single-mistakes}.test.ts',
+      'test/generator/{labyrinth,many-guards,refused-children,single-errors}.test.ts',
       'test/model/server/{cluster-sizes,path-to-target,random-walks}.test.ts',
       'test/model/explore.test.ts',
     ],
@@ -82,15 +82,13 @@ const projects = [
 const longFiles = [
   'variants/variants',
   'model/server/graphs',
-  'inspect/spec-watch',
   'project/new-projects',
   'packaging/packed-package',
   'model/server/cluster-sizes',
   'simulate/injected-bugs',
   'verify/self-check',
-  'generator/single-mistakes',
-  'inspect/variants-differ',
-  'mutate/explored-bugs',
+  'generator/single-errors',
+  'mutate/found-bugs',
   'simulate/hosts',
   'explore/closed',
   'simulate/sample',
@@ -115,7 +113,7 @@ class LongFilesFirst extends BaseSequencer {
 
 const root = posix.dirname(import.meta.dirname.replaceAll('\\', '/'));
 /** `tsc -b` writes no code for the page, and the others import TypeScript while they run. */
-const onlyAsSource = /^tools\/(inspect\/(page|watch)|generate|edit|project|cluster\/bugs)\//;
+const onlyAsSource = /^tools\/(inspect\/page|generate|edit|project|cluster\/bugs)\//;
 
 /**
  * With `--mode compiled`, tests import what `tsc -b` has written to dist/, as users do. From the sources, vitest

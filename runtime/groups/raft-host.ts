@@ -4,14 +4,14 @@
 import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock, Random } from '../raft/clock/clock.ts';
 import { InvalidOptionsError, NodeStoppedError, type RaftError } from '../raft/errors.ts';
-import { refuseOptions, type TypesOf } from '../raft/option-checks.ts';
+import { type TypesOf, validateOptions } from '../raft/option-checks.ts';
 import { numericOptions } from '../raft/option-ranges.ts';
 import { commonOptions, definedOptions } from '../raft/passed-options.ts';
 import {
   type CloseOptions,
   closeOptions,
   type RaftNodeOptions,
-  refuseName,
+  validateName,
 } from '../raft/raft-node-options.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import { RaftNode } from '../shared/raft-node.ts';
@@ -19,7 +19,7 @@ import { GroupClock } from './group-clock.ts';
 import type { HostClock } from './host-clock.ts';
 import type { HostStorage } from './host-storage.ts';
 import type { HostTransport } from './host-transport.ts';
-import { type OpenGroup, Quiescer } from './resting-groups.ts';
+import { type OpenGroup, Quiescer } from './quiescer.ts';
 
 /** The options that `openGroup` passes on to RaftNode. */
 const passedOptions = [...commonOptions, 'onLeader'] as const;
@@ -141,8 +141,8 @@ export class RaftHost {
    * opened. See docs/library/groups.md.
    */
   async openGroup(name: string, options: OpenGroupOptions = {}): Promise<RaftNode> {
-    refuseOptions('openGroup', options, openGroupOptions);
-    refuseName(name, 'group');
+    validateOptions('openGroup', options, openGroupOptions);
+    validateName(name, 'group');
     if (name.startsWith(OWN_GROUPS))
       throw new InvalidOptionsError(
         `Cannot open the group "${name}": the prefix "${OWN_GROUPS}" is reserved for tables. Choose another name.`,
@@ -186,7 +186,7 @@ export class RaftHost {
 
   /** Closes all groups as `RaftNode.close` does, and then the host's connections and storage. */
   async close(options: CloseOptions = {}): Promise<void> {
-    refuseOptions('close', options, closeOptions);
+    validateOptions('close', options, closeOptions);
     this.#isClosed = true;
     this.#quiescer.stop();
     const { storage, transport } = this.#dependencies;

@@ -39,7 +39,7 @@ export class CutLinks {
   }
 }
 
-export type FaultOrder =
+export type FaultRequest =
   /** Starts an election, sends heartbeats, or takes a snapshot now. */
   | { order: 'elect' | 'heartbeat' | 'snapshot' }
   /** Transfers leadership; if `to` is null, to the follower with the longest log. */
@@ -49,7 +49,7 @@ export type FaultOrder =
 
 export interface ServedFaults {
   /** Injects the fault. Rejects with a RaftError that gives the reason if that is not possible. */
-  obey(order: FaultOrder): Promise<void>;
+  obey(order: FaultRequest): Promise<void>;
 }
 
 const triggers = {

@@ -59,7 +59,7 @@ export function doublingBounds(first: number, count: number): readonly number[] 
 }
 
 /** Estimates the p99 in milliseconds, interpolating within its bucket. Null if there are no observations. */
-export function ninetyNinthMs(buckets: HistogramBuckets): number | null {
+export function estimateP99Ms(buckets: HistogramBuckets): number | null {
   const sorted = [...buckets].sort(([one], [other]) => one - other);
   const total = sorted.at(-1)?.[1] ?? 0;
   if (total === 0) return null;

@@ -5,9 +5,9 @@ import type { NodeId } from '../../generated/vocabulary.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import { InvalidOptionsError } from '../raft/errors.ts';
 import { guardedCallback } from '../raft/node-problem.ts';
-import { refuseOptions } from '../raft/option-checks.ts';
+import { validateOptions } from '../raft/option-checks.ts';
 import { commonOptions, definedOptions } from '../raft/passed-options.ts';
-import { type RaftNodeOptions, refuseName } from '../raft/raft-node-options.ts';
+import { type RaftNodeOptions, validateName } from '../raft/raft-node-options.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import { sealedEntryCodec } from '../raft/storage/entry-codec.ts';
 import type { DiskImage, SaveBatch } from '../raft/storage/storage.ts';
@@ -115,7 +115,7 @@ export interface OpenNodeOptions
  * TransportFailedError if it cannot listen. After a rejection nothing is left open.
  */
 export async function openNode(givenOptions: OpenNodeOptions): Promise<RaftNode> {
-  refuseOptions('openNode', givenOptions, openNodeOptions);
+  validateOptions('openNode', givenOptions, openNodeOptions);
   const options = withCurrentNames(givenOptions);
   // Validate the options before the directory is modified.
   refuseEmptyPath(options.dataDir);
@@ -337,7 +337,7 @@ export function peersOf({
   if (kindOf(peers) !== 'Object') throw noPeers(peers);
   const names = Object.keys(peers);
   if (!Object.hasOwn(peers, id)) throw notAmongPeers(id, names);
-  for (const name of names) refuseName(name);
+  for (const name of names) validateName(name);
   return new Map(names.map((name) => [name as NodeId, addressOf(`server "${name}"`, peers[name] ?? '')]));
 }
 

@@ -40,7 +40,7 @@ export class OutdatedProgramError extends RaftError {
     const version = Number.isFinite(wanted) ? `version ${wanted}` : 'a later version';
     super(
       `This program supports version ${supported} of the state machine, and the cluster uses ${version}, which all its ` +
-        'members have supported. Start the latest program on this server.',
+        'members have supported. Start the latest version on this server.',
     );
   }
 }

@@ -23,7 +23,7 @@ import {
   type Term,
 } from '../../generated/vocabulary.ts';
 import { type HeldSend, type OrderedBatch, OrderedSaves } from './effects/ordered-saves.ts';
-import { atLeast, numbersAs, refuseOptions, type TypesOf, withDefaults } from './option-checks.ts';
+import { atLeast, numbersAs, type TypesOf, validateOptions, withDefaults } from './option-checks.ts';
 import { MemoryLog } from './storage/memory-log.ts';
 import type { DiskImage } from './storage/storage.ts';
 
@@ -105,7 +105,7 @@ export class ManualServer implements StepEffects {
 
   /** Throws InvalidOptionsError. */
   constructor(options: ManualServerOptions) {
-    refuseOptions('ManualServer', options, manualServerOptions);
+    validateOptions('ManualServer', options, manualServerOptions);
     const { id, voters } = options;
     const configuration = simpleConfiguration((voters ?? []) as readonly NodeId[]);
     const state = bootServerState({

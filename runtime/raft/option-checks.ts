@@ -62,7 +62,7 @@ interface Scope {
  * Throws InvalidOptionsError. `call` is the name of the function, for the message. An undefined option counts
  * as omitted. Options may be inherited or getters. Symbols and unknown inherited properties are ignored.
  */
-export function refuseOptions<Options extends object>(
+export function validateOptions<Options extends object>(
   call: string,
   given: unknown,
   types: TypesOf<Options>,

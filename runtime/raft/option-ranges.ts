@@ -77,7 +77,7 @@ export function validateDrift({ clockDrift }: LeaseReads): void {
 }
 
 /** Throws InvalidOptionsError. */
-export function refuseTimers(timers: TimerLengths): void {
+export function validateTimers(timers: TimerLengths): void {
   const { electionTimeoutMs, heartbeatIntervalMs } = timers;
   if (electionTimeoutMs >= 5 * heartbeatIntervalMs) return;
   throw new InvalidOptionsError(

@@ -17,13 +17,13 @@ import { InvalidOptionsError, type NodeStoppedError } from './errors.ts';
 import { formatValue } from './format-value.ts';
 import type { VersionedMachine } from './machine-version.ts';
 import { guardedCallback, type ReportProblem } from './node-problem.ts';
-import { refuseOptions, type TypesOf, withDefaults } from './option-checks.ts';
+import { type TypesOf, validateOptions, withDefaults } from './option-checks.ts';
 import {
   MAX_TIMER_MS,
   numericOptions,
   preferredServers,
-  refuseTimers,
   validateDrift,
+  validateTimers,
   versionRange,
 } from './option-ranges.ts';
 import { type LeaseReads, leaseLimitsOf } from './requests/lease-reads.ts';
@@ -181,12 +181,12 @@ export const defaultRequestLimits: RequestLimits = {
 
 /** Fills in the defaults. Throws InvalidOptionsError. */
 export function checkedOptions(options: RaftNodeOptions) {
-  refuseOptions('RaftNode', options, raftNodeOptions);
+  validateOptions('RaftNode', options, raftNodeOptions);
   validateVoters(options.voters);
   const configuration = configurationOf(options);
   const onProblem = guardedCallback('onProblem', options.onProblem);
   const timers = withDefaults(defaultTimers, options.timers);
-  refuseTimers(timers);
+  validateTimers(timers);
   if (options.leaseReads) validateDrift(options.leaseReads);
   const settings = {
     id: options.id as NodeId,
@@ -249,7 +249,7 @@ function compactionLimitsOf({ stateMachine, compactionLimits }: RaftNodeOptions)
 const MAX_NAME_BYTES = 64;
 
 /** Throws InvalidOptionsError if the name is invalid. `what` is the kind of thing that it names. */
-export function refuseName(name: unknown, what = 'server'): void {
+export function validateName(name: unknown, what = 'server'): void {
   const problem = nameProblem(name);
   if (problem === null) return;
   throw new InvalidOptionsError(
@@ -272,7 +272,7 @@ function validateVoters(voters: unknown): void {
         'servers, including this one, or none if this server joins an existing cluster.',
     );
   }
-  for (const name of voters) refuseName(name);
+  for (const name of voters) validateName(name);
   const duplicate = voters.find((name, position) => voters.indexOf(name) !== position);
   if (duplicate === undefined) return;
   throw new InvalidOptionsError(

@@ -14,7 +14,7 @@ import { type KnownLeader, LeaderChanges } from './leadership/leader-changes.ts'
 import { type LeaderJob, LeaderJobs, type WhileLeadingOptions } from './leadership/leader-jobs.ts';
 import { encodeVersion } from './machine-version.ts';
 import { type NodeStatus, statusOf } from './node-status.ts';
-import { refuseOptions } from './option-checks.ts';
+import { validateOptions } from './option-checks.ts';
 import {
   assertCanCompact,
   type CloseOptions,
@@ -271,7 +271,7 @@ export class RaftServer {
    * within the same time. Rejects with the errors of stop().
    */
   async close(options: CloseOptions = {}): Promise<void> {
-    refuseOptions('close', options, closeOptions);
+    validateOptions('close', options, closeOptions);
     const { handOver = false, timeoutMs = CLOSE_MS } = options;
     const { clock, id } = this.settings;
     const reason = new NodeStoppedError(`Server ${id} is being closed. End the job.`);

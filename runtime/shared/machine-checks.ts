@@ -79,7 +79,7 @@ export function isLogOfSessions({ snapshot, log }: Pick<DiskImage, 'snapshot' | 
 /**
  * For a log written with sessions. Throws InvalidOptionsError if an `open` command did not open a session.
  */
-export function refuseAnswerWithoutSessions(command: Uint8Array, response: Uint8Array): void {
+export function refuseResponseWithoutSessions(command: Uint8Array, response: Uint8Array): void {
   const isOpened = response[0] === 0 && response.length === 1 + Float64Array.BYTES_PER_ELEMENT;
   if (isOpened || decodeCommand(command)?.kind !== 'open') return;
   throw new InvalidOptionsError(

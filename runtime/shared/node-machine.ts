@@ -24,8 +24,8 @@ import {
   isLogOfSessions,
   misreadingOf,
   missingHalves,
-  refuseAnswerWithoutSessions,
   refuseLogWithoutSessions,
+  refuseResponseWithoutSessions,
 } from './machine-checks.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
@@ -88,7 +88,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   }
 
   misreadingOf(command: Uint8Array, response: Uint8Array): string | null {
-    if (this.#requiresSessions) refuseAnswerWithoutSessions(command, response);
+    if (this.#requiresSessions) refuseResponseWithoutSessions(command, response);
     if (!hasPrefix(command)) return misreadingOf(this.#machine, command, response);
     return misreadingOf(isForStore(command) ? this.#store : this.#machine, withoutMark(command), response);
   }

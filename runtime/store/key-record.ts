@@ -1,9 +1,9 @@
 /** A key with its latest version. */
 import type { ByteString } from './byte-string.ts';
-import type { Placed } from './value-arena.ts';
+import type { ValueOwner } from './value-arena.ts';
 
 /** A version of a key. A reference to the latest version is valid only until the key changes again. */
-export interface KeyVersion extends Placed {
+export interface KeyVersion extends ValueOwner {
   /** The revision of the put or deletion. */
   modRevision: number;
   /** 0 for a deletion. */

@@ -1,7 +1,7 @@
 /** The state machine of the key-value store. Commands, queries and responses are bytes. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { crc32 } from '../raft/checksum.ts';
-import { atLeast, refuseOptions, type TypesOf, withDefaults } from '../raft/option-checks.ts';
+import { atLeast, type TypesOf, validateOptions, withDefaults } from '../raft/option-checks.ts';
 import type { SlicedWork, SnapshotSink, SnapshotSource, StateMachine } from '../raft/state-machine.ts';
 import { encodeAnswer, encodePutAnswer } from './answer-encoding.ts';
 import type { Refusal } from './answers.ts';
@@ -9,7 +9,7 @@ import { admittedCommand, admittedQuery, withoutCaller } from './auth/admission.
 import type { Access, ReadableAuth } from './auth/auth-state.ts';
 import type { Caller } from './auth/caller.ts';
 import { callerEnd, mayWrite } from './auth/caller-of-put.ts';
-import { refusalOfLease } from './auth/request-rights.ts';
+import { refusalOfLease } from './auth/request-permissions.ts';
 import { byteString } from './byte-string.ts';
 import type { ValueFiles } from './disk-values.ts';
 import type { KeyValueStore, ReadableStore } from './key-value-store.ts';
@@ -124,7 +124,7 @@ export class KeyValueMachine implements StateMachine {
   #unfinished: SlicedRequest | undefined;
 
   constructor(options: KeyValueMachineOptions = {}) {
-    refuseOptions('KeyValueMachine', options, machineOptions);
+    validateOptions('KeyValueMachine', options, machineOptions);
     const { later, checksum = crc32, limits, space, files } = options;
     this.#later = later;
     this.#checksum = checksum;

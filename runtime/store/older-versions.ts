@@ -4,7 +4,7 @@
  */
 import { DiskValues } from './disk-values.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
-import type { Placed, ValueLocation } from './value-arena.ts';
+import type { ValueLocation, ValueOwner } from './value-arena.ts';
 
 const BLOCK_ROWS = 1024;
 
@@ -125,7 +125,7 @@ export class OlderVersions {
   }
 
   /** Records the new location of a value. */
-  move(row: number, { chunk, offset }: Pick<Placed, 'chunk' | 'offset'>): void {
+  move(row: number, { chunk, offset }: Pick<ValueOwner, 'chunk' | 'offset'>): void {
     const block = this.#blockOf(row) as Block;
     const at = row % BLOCK_ROWS;
     block.chunks[at] = chunk;

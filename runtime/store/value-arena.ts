@@ -28,7 +28,7 @@ export interface Chunk {
    * The owner of each value: an object, or the row of an old version. Some values may since have been moved
    * or freed.
    */
-  readonly owners: (Placed | number)[];
+  readonly owners: (ValueOwner | number)[];
   /** How many owners the evacuation has processed, or undefined if the chunk is not being evacuated. */
   evacuated: number | undefined;
   /** Whether views of the bytes may exist. They must never change, so such a chunk is not recycled. */
@@ -38,7 +38,7 @@ export interface Chunk {
 export type ValueLocation = Chunk | DiskValues;
 
 /** The owner of a value in the arena. Only the arena changes these fields. */
-export interface Placed {
+export interface ValueOwner {
   chunk: ValueLocation | undefined;
   /** The index in the chunk's `owners`. */
   slot: number;
@@ -93,13 +93,13 @@ export class ValueArena {
   }
 
   /** Copies `value` into the arena as the value of `owner`, which loses its previous value. */
-  place(owner: Placed, value: Uint8Array): void {
+  place(owner: ValueOwner, value: Uint8Array): void {
     this.release(owner);
     if (value.length > 0) this.#allocate(owner, value);
   }
 
   /** Transfers the value of `owner` to a row of old versions, which already records its location. */
-  handOver(owner: Placed, row: number): void {
+  handOver(owner: ValueOwner, row: number): void {
     if (owner.chunk === undefined || owner.chunk instanceof DiskValues) return;
     owner.chunk.owners[owner.slot] = row;
     this.#olderBytes += owner.length;
@@ -108,7 +108,7 @@ export class ValueArena {
   }
 
   /** Releases the value of an old version whose row has been freed. */
-  releaseOlder(version: Placed): void {
+  releaseOlder(version: ValueOwner): void {
     const { chunk, length } = version;
     if (chunk instanceof DiskValues) {
       this.#diskBytes -= length;
@@ -131,7 +131,7 @@ export class ValueArena {
   }
 
   /** Returns the value of `owner` as a view that never changes, by excluding its chunk from recycling. */
-  valueOf(owner: Placed): Uint8Array {
+  valueOf(owner: ValueOwner): Uint8Array {
     const { chunk } = owner;
     if (chunk === undefined) return NOTHING;
     if (chunk instanceof DiskValues) return chunk.read(owner.offset, owner.length);
@@ -142,13 +142,13 @@ export class ValueArena {
   }
 
   /** Copies a value that is in memory to `target`. */
-  copy({ chunk, offset, length }: Placed, target: Uint8Array, start: number): void {
+  copy({ chunk, offset, length }: ValueOwner, target: Uint8Array, start: number): void {
     if (chunk !== undefined && !(chunk instanceof DiskValues))
       target.set(chunk.bytes.subarray(offset, offset + length), start);
   }
 
   /** Deletes the value of `owner`. */
-  release(owner: Placed): void {
+  release(owner: ValueOwner): void {
     const { chunk } = owner;
     if (chunk !== undefined && !(chunk instanceof DiskValues)) this.#deallocate(owner, chunk);
     if (this.#sparse.length > 0 && !this.isMovingToDisk) this.evacuate(EVACUATION_BATCH);
@@ -166,7 +166,7 @@ export class ValueArena {
     }
   }
 
-  #allocate(owner: Placed, value: Uint8Array): void {
+  #allocate(owner: ValueOwner, value: Uint8Array): void {
     const chunk = this.#chunkFor(value.length);
     owner.chunk = chunk;
     owner.offset = chunk.used;
@@ -178,7 +178,7 @@ export class ValueArena {
     owner.slot = chunk.owners.push(owner) - 1;
   }
 
-  #deallocate(owner: Placed, chunk: Chunk): void {
+  #deallocate(owner: ValueOwner, chunk: Chunk): void {
     chunk.live -= owner.length;
     this.#liveBytes -= owner.length;
     owner.chunk = undefined;
@@ -246,7 +246,7 @@ export class ValueArena {
     this.handOver(version, row);
   }
 
-  #move(owner: Placed, chunk: Chunk): void {
+  #move(owner: ValueOwner, chunk: Chunk): void {
     const value = chunk.bytes.subarray(owner.offset, owner.offset + owner.length);
     this.#deallocate(owner, chunk);
     this.#allocate(owner, value);

@@ -6,9 +6,9 @@
 import type { NodeProblem } from '../raft/node-problem.ts';
 import type { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import type { Directory } from './directory.ts';
-import { readState } from './part-state.ts';
 import { startMigration } from './rebalance.ts';
-import { isBusy, type NewShard, planMove, runningParts, type ShardRecord } from './table-record.ts';
+import { readState } from './shard-state.ts';
+import { activeShards, isBusy, type NewShard, planMove, type ShardRecord } from './table-record.ts';
 
 const POLL_INTERVAL_MS = 1000;
 /** After this time the next shard is repaired, even if the current repair is still waiting for a host. */
@@ -55,7 +55,7 @@ export class DamagedReplicas {
   /** A linearizable read succeeds only if the shard has a leader with a majority. */
   async #hasMajority(id: number): Promise<boolean> {
     try {
-      await (await this.#tables.part(id)).store.read(readState);
+      await (await this.#tables.shard(id)).store.read(readState);
       return true;
     } catch {
       return false;
@@ -65,7 +65,7 @@ export class DamagedReplicas {
   #isUsed(name: string, id: number): boolean {
     const record = this.#tables.record(name);
     return (
-      !this.#tables.isClosed && record !== undefined && runningParts(record).some((shard) => shard.id === id)
+      !this.#tables.isClosed && record !== undefined && activeShards(record).some((shard) => shard.id === id)
     );
   }
 }

@@ -2,7 +2,7 @@
 
 import type { SharedStore } from '../shared/shared-store.ts';
 import type { HostLoad } from './host-load.ts';
-import type { ShardClient } from './part-client.ts';
+import type { ShardClient } from './shard-client.ts';
 import type { NewShard, TableRecord } from './table-record.ts';
 
 export interface OpenShard {
@@ -34,7 +34,7 @@ export interface Directory {
   /** Allocates unused shard ids, and chooses `replicas` hosts for each of the new shards. */
   newShards(count: number, replicas: number): Promise<readonly NewShard[]>;
   /** The local replica of a shard, or a proxy for the remote ones. The shard must be in a known record. */
-  part(id: number): Promise<OpenShard>;
+  shard(id: number): Promise<OpenShard>;
   /** Resolves at the next change of a table record or of a local shard's state, or after `ms`. */
   changed(ms: number, signal?: AbortSignal): Promise<void>;
 }

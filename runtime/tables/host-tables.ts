@@ -15,14 +15,14 @@ import { DamagedReplicas, damageProblem } from './damaged-replicas.ts';
 import type { Directory, OpenShard } from './directory.ts';
 import { HostLoad } from './host-load.ts';
 import { openDirectory, serveJoins } from './join.ts';
-import { ShardClient } from './part-client.ts';
-import { watchState } from './part-state.ts';
 import { remoteStore, serveShardCalls } from './remote-shard.ts';
+import { ShardClient } from './shard-client.ts';
 import { runShard } from './shard-leader.ts';
-import { type NewShard, runningParts, type TableRecord } from './table-record.ts';
+import { watchState } from './shard-state.ts';
+import { activeShards, type NewShard, type TableRecord } from './table-record.ts';
 
 /** The name of a shard's group is this prefix followed by the shard id. */
-export const PART = `${OWN_GROUPS}part/`;
+export const SHARD_GROUP_PREFIX = `${OWN_GROUPS}part/`;
 /** How long a shard is kept after its whole range has migrated, for hosts with a stale table record. */
 const RETENTION_MS = 60_000;
 /** How often `waitForHosts` checks the connections. */
@@ -61,7 +61,7 @@ export class HostTables implements Directory {
     serveJoins(host, directory);
     // Shards may have been retired while this host was down. `#remove` keeps those that are still in use.
     for (const name of host.groupNames)
-      if (name.startsWith(PART)) this.#retire(Number(name.slice(PART.length)));
+      if (name.startsWith(SHARD_GROUP_PREFIX)) this.#retire(Number(name.slice(SHARD_GROUP_PREFIX.length)));
   }
 
   /** Opens the host's directory on the first call. Later calls return the same instance. */
@@ -137,7 +137,7 @@ export class HostTables implements Directory {
   }
 
   /** Falls back to the other hosts if there is no usable local replica. */
-  async part(id: number): Promise<OpenShard> {
+  async shard(id: number): Promise<OpenShard> {
     return (await this.#local.get(id)) ?? this.#remoteShard(id);
   }
 
@@ -176,7 +176,7 @@ export class HostTables implements Directory {
     // Records arrive from the watch, from reads and from updates, so an older one may follow a newer one.
     if ((this.#records.get(name)?.version ?? 0) >= record.version) return;
     this.#records.set(name, record);
-    for (const shard of runningParts(record))
+    for (const shard of activeShards(record))
       if (shard.members.includes(this.#host.id) && !this.#local.has(shard.id))
         this.#open(name, shard, record);
     for (const id of this.#local.keys()) if (!this.#isUsed(id)) this.#retire(id);
@@ -189,7 +189,7 @@ export class HostTables implements Directory {
   }
 
   #allShards(): readonly NewShard[] {
-    return [...this.#records.values()].flatMap(runningParts);
+    return [...this.#records.values()].flatMap(activeShards);
   }
 
   #isUsed(id: number): boolean {
@@ -209,29 +209,31 @@ export class HostTables implements Directory {
       const detail = `A replica of the table "${name}" has stopped, until the host is opened again. ${message}`;
       this.#host.onProblem({ kind: 'damagedPart', peer: null, detail });
     };
-    const opening = this.#host.openOwnGroup(`${PART}${id}`, { members, priorities, onFailure }).then(
-      (node) => {
-        // The preferred leader of a new shard campaigns at once instead of waiting for an election timeout.
-        if (members[0] === this.#host.id && node.status().currentTerm === 0)
-          node.trigger({ type: 'ElectionRequested' });
-        void runShard({ name, id, node, tables: this });
-        const store = node.sharedStore;
-        store.limitHistory(partBytes);
-        const client = new ShardClient(store);
-        watchState(store, (state) => {
-          client.updateState(state);
-          this.#wake();
-        });
-        return { store, client };
-      },
-      (cause: unknown) => {
-        if (cause instanceof DamagedStorageError) return onDamage(cause);
-        // This host has already removed the shard. After a restart it replays old records, which still list
-        // the shard, so fetch the current ones.
-        if (cause instanceof InvalidOptionsError) return this.#readRecords().then(noReplica, noReplica);
-        throw cause;
-      },
-    );
+    const opening = this.#host
+      .openOwnGroup(`${SHARD_GROUP_PREFIX}${id}`, { members, priorities, onFailure })
+      .then(
+        (node) => {
+          // The preferred leader of a new shard campaigns at once instead of waiting for an election timeout.
+          if (members[0] === this.#host.id && node.status().currentTerm === 0)
+            node.trigger({ type: 'ElectionRequested' });
+          void runShard({ name, id, node, tables: this });
+          const store = node.sharedStore;
+          store.limitHistory(partBytes);
+          const client = new ShardClient(store);
+          watchState(store, (state) => {
+            client.updateState(state);
+            this.#wake();
+          });
+          return { store, client };
+        },
+        (cause: unknown) => {
+          if (cause instanceof DamagedStorageError) return onDamage(cause);
+          // This host has already removed the shard. After a restart it replays old records, which still list
+          // the shard, so fetch the current ones.
+          if (cause instanceof InvalidOptionsError) return this.#readRecords().then(noReplica, noReplica);
+          throw cause;
+        },
+      );
     this.#local.set(id, opening);
     // Callers that await the shard get the error. This only prevents an unhandled rejection.
     opening.catch(() => undefined);
@@ -245,7 +247,7 @@ export class HostTables implements Directory {
 
   /** Deletes the local replica unless a table still uses the shard. */
   async #remove(id: number): Promise<void> {
-    const name = `${PART}${id}`;
+    const name = `${SHARD_GROUP_PREFIX}${id}`;
     if (!this.#host.groupNames.includes(name)) return;
     // After a restart the local records may be stale or missing, for example while this is the only host that
     // is up. Without a linearizable read, it would delete replicas that are in use.

@@ -4,19 +4,19 @@ import type { SharedStore } from '../shared/shared-store.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Directory } from './directory.ts';
-import { placeOfRow, rowsOf } from './part-state.ts';
 import { keyAfterPrefix, minShards, splitKeyFor } from './shard-keys.ts';
 import { canMerge, type ShardPlanner } from './shard-planner.ts';
+import { rowsOf, shardKeyOfRow } from './shard-state.ts';
 import {
   addMigration,
   isBusy,
   keyRangeOf,
   type MigrationPlan,
   type NewShard,
-  type Places,
   planMerge,
   planMove,
   planSplit,
+  type ShardRange,
   type ShardRecord,
   type TableRecord,
 } from './table-record.ts';
@@ -61,7 +61,7 @@ async function chooseSplitKey(
   record: TableRecord,
   hasMinuteEnded: boolean,
 ): Promise<ByteString | undefined> {
-  const keyRange = keyRangeOf(record, id) as Places;
+  const keyRange = keyRangeOf(record, id) as ShardRange;
   const hostWrites = () => [...tables.writes.values()].reduce((sum, writes) => sum + writes, 0);
   let shardKey: ByteString | undefined;
   if (planner.isLarge) shardKey = await splitKeyBySize(store, record, keyRange);
@@ -74,7 +74,7 @@ async function chooseSplitKey(
 async function splitKeyBySize(
   store: SharedStore,
   record: TableRecord,
-  keyRange: Places,
+  keyRange: ShardRange,
 ): Promise<ByteString | undefined> {
   const median = await medianKey(store, keyRange);
   if (median === undefined || splitKeyFor(record, median) > keyRange.start) return median;
@@ -123,7 +123,7 @@ export async function startMigration(
 }
 
 /** The shard key of the median row. Undefined if there are fewer than two rows. */
-async function medianKey(store: SharedStore, keyRange: Places): Promise<ByteString | undefined> {
+async function medianKey(store: SharedStore, keyRange: ShardRange): Promise<ByteString | undefined> {
   const rows = rowsOf(keyRange);
   const counted = await store.read(range(rows, { countOnly: true }));
   let left = counted.kind === 'range' ? Math.floor(counted.count / 2) : 0;
@@ -134,19 +134,19 @@ async function medianKey(store: SharedStore, keyRange: Places): Promise<ByteStri
     if (last === undefined) return undefined;
     left -= limit - 1;
     key = last;
-    if (left === 0) return placeOfRow(key);
+    if (left === 0) return shardKeyOfRow(key);
   }
   return undefined;
 }
 
 /** The shard key of the first row in the range. Undefined if there is none. */
-async function firstKey(store: SharedStore, keyRange: Places): Promise<ByteString | undefined> {
+async function firstKey(store: SharedStore, keyRange: ShardRange): Promise<ByteString | undefined> {
   const response = await store.read(range(rowsOf(keyRange), { limit: 1, keysOnly: true }));
   const key = response.kind === 'range' ? response.kvs[0]?.key : undefined;
-  return key && placeOfRow(key);
+  return key && shardKeyOfRow(key);
 }
 
 /** The shard keys of the latest writes, with one element per write. */
-function latestWrites(store: SharedStore, keyRange: Places): readonly ByteString[] {
-  return store.latestKeys(rowsOf(keyRange), SAMPLED_WRITES).map(placeOfRow);
+function latestWrites(store: SharedStore, keyRange: ShardRange): readonly ByteString[] {
+  return store.latestKeys(rowsOf(keyRange), SAMPLED_WRITES).map(shardKeyOfRow);
 }

@@ -3,10 +3,10 @@
 import { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
 import type { Directory } from './directory.ts';
-import { migrate } from './handover.ts';
-import { beginPart } from './part-state.ts';
+import { migrate } from './migration.ts';
 import { rebalance } from './rebalance.ts';
 import { ShardPlanner } from './shard-planner.ts';
+import { initializeShard } from './shard-state.ts';
 import { completeMigration, keyRangeOf, type Migration } from './table-record.ts';
 
 /** How often the loop runs if no table record changes. */
@@ -45,7 +45,7 @@ export async function runShard(shard: LocalShard): Promise<void> {
 /** Stores the shard's initial state. The new target of a migration starts without a key range. */
 async function initialize({ name, id, node, tables }: LocalShard): Promise<void> {
   const record = tables.record(name);
-  if (record !== undefined) await beginPart(node.sharedStore, keyRangeOf(record, id));
+  if (record !== undefined) await initializeShard(node.sharedStore, keyRangeOf(record, id));
 }
 
 function leads(node: RaftNode): boolean {
@@ -68,7 +68,7 @@ async function runMigration(shard: LocalShard): Promise<void> {
   const { name, node, tables } = shard;
   const migration = migrationOf(shard);
   if (migration === undefined) return;
-  const target = (await tables.part(migration.to)).store;
+  const target = (await tables.shard(migration.to)).store;
   const pause = (ms: number) => tables.changed(ms);
   const hasLostLeadership = () => !leads(node);
   if (!(await migrate({ migration, source: node.sharedStore, target, hasLostLeadership, pause }))) return;

@@ -36,7 +36,7 @@ export interface ShardRecord {
 }
 
 /** The half-open range of shard keys [start, end). An `end` of null means no upper bound. */
-export interface Places {
+export interface ShardRange {
   readonly start: ByteString;
   readonly end: ByteString | null;
 }
@@ -50,10 +50,10 @@ export interface Migration {
   /** The members of the shard `to`. */
   readonly members: readonly string[];
   /** The key range to transfer. */
-  readonly places: Places;
+  readonly places: ShardRange;
 }
 
-export function includes(keyRange: Places | null, shardKey: string): boolean {
+export function includes(keyRange: ShardRange | null, shardKey: string): boolean {
   return (
     keyRange !== null && shardKey >= keyRange.start && (keyRange.end === null || shardKey < keyRange.end)
   );
@@ -65,14 +65,14 @@ export function shardAt({ parts: shards }: TableRecord, shardKey: string): Shard
 }
 
 /** The key range of a shard according to the record; null if it has none. */
-export function keyRangeOf({ parts: shards }: TableRecord, id: number): Places | null {
+export function keyRangeOf({ parts: shards }: TableRecord, id: number): ShardRange | null {
   const at = shards.findIndex((shard) => shard.id === id);
   const shard = shards[at];
   return shard === undefined ? null : { start: shard.start, end: shards[at + 1]?.start ?? null };
 }
 
 /** All shards whose groups must be running: those of the table, and the new targets of migrations. */
-export function runningParts({ parts: shards, underWay }: TableRecord): readonly NewShard[] {
+export function activeShards({ parts: shards, underWay }: TableRecord): readonly NewShard[] {
   const added = underWay.filter(({ to }) => !shards.some(({ id }) => id === to));
   return [...shards, ...added.map(({ to, members }) => ({ id: to, members }))];
 }

@@ -5,10 +5,10 @@ import type { KeyValue, RangeAnswer } from '../store/answers.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { DEFAULT_PAGE_BYTES } from '../store/page-query.ts';
-import type { ShardClient } from './part-client.ts';
-import { placeOfRow, rowsOf } from './part-state.ts';
+import type { ShardClient } from './shard-client.ts';
 import { keyAt, keyPrefix } from './shard-keys.ts';
-import type { Places, TableRecord } from './table-record.ts';
+import { rowsOf, shardKeyOfRow } from './shard-state.ts';
+import type { ShardRange, TableRecord } from './table-record.ts';
 
 const ROWS_PER_PAGE = 500;
 
@@ -40,7 +40,7 @@ export class TableScan {
   /** Reads the next page. Resolves with undefined if the shard does not own `next`. */
   async readPage(shard: ShardClient): Promise<readonly KeyValue[] | undefined> {
     const start = this.#start as ByteString;
-    const request = (owned: Places, epoch: number) => {
+    const request = (owned: ShardRange, epoch: number) => {
       const pinned = this.#pinned;
       const revision = pinned?.shard === shard && pinned.epoch === epoch ? pinned.revision : 0;
       this.#pinned = { shard, epoch, revision };
@@ -58,10 +58,10 @@ export class TableScan {
     }
   }
 
-  #advance({ kvs, more, revision }: RangeAnswer, owned: Places): readonly KeyValue[] {
+  #advance({ kvs, more, revision }: RangeAnswer, owned: ShardRange): readonly KeyValue[] {
     const rows = more ? this.#withoutLastPrefix(kvs) : kvs;
     const last = more ? rows.at(-1) : undefined;
-    this.#start = last === undefined ? owned.end : (`${placeOfRow(last.key)}\0` as ByteString);
+    this.#start = last === undefined ? owned.end : (`${shardKeyOfRow(last.key)}\0` as ByteString);
     if (this.#pinned?.revision === 0) this.#pinned = { ...this.#pinned, revision };
     return rows;
   }
@@ -72,7 +72,7 @@ export class TableScan {
    */
   #withoutLastPrefix(rows: readonly KeyValue[]): readonly KeyValue[] {
     if (this.#table.keepTogether === null) return rows;
-    const prefixes = rows.map(({ key }) => keyPrefix(this.#table, keyAt(this.#table, placeOfRow(key))));
+    const prefixes = rows.map(({ key }) => keyPrefix(this.#table, keyAt(this.#table, shardKeyOfRow(key))));
     const count = prefixes.findLastIndex((prefix) => prefix !== prefixes.at(-1)) + 1;
     return count === 0 ? rows : rows.slice(0, count);
   }

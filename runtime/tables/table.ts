@@ -3,7 +3,7 @@
 import type { RaftHost } from '../groups/raft-host.ts';
 import { RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
 import { formatValue } from '../raft/format-value.ts';
-import { invalidArgument, refuseOptions, type TypesOf } from '../raft/option-checks.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
 import { defaultRequestLimits } from '../raft/raft-node-options.ts';
 import { decode, encode } from '../shared/maps/map-values.ts';
 import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
@@ -13,9 +13,9 @@ import type { ByteString } from '../store/byte-string.ts';
 import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import { HostTables } from './host-tables.ts';
-import { SeparatedKeys, type ShardClient, type ShardResponse } from './part-client.ts';
-import { placeOfRow, readState, rowKey } from './part-state.ts';
+import { SeparatedKeys, type ShardClient, type ShardResponse } from './shard-client.ts';
 import { keyAt, keyPrefix, minShards, shardKeyOf, splitKeyFor, withEqualRanges } from './shard-keys.ts';
+import { readState, rowKey, shardKeyOfRow } from './shard-state.ts';
 import {
   addMigration,
   includes,
@@ -108,7 +108,7 @@ export async function openTable<Value>(
   name: string,
   options: TableOptions,
 ): Promise<Table<Value>> {
-  refuseOptions('openTable', options, tableOptions);
+  validateOptions('openTable', options, tableOptions);
   const { splitBy, keepTogether = null } = options;
   if (!isName(name)) throw invalidArgument(`Cannot use ${formatValue(name)} as the name of a table.`);
   if (splitBy !== 'range' && splitBy !== 'hash')
@@ -146,7 +146,9 @@ async function createTable(
   // Several hosts may create the table at once. The first record wins, and the other shard ids stay unused.
   const record = (await tables.change(name, (known) => known ?? first)) as TableRecord;
   // Wait until the new shards have elected leaders. Failures are ignored: some hosts may not be up yet.
-  await Promise.allSettled(record.parts.map(async ({ id }) => (await tables.part(id)).store.read(readState)));
+  await Promise.allSettled(
+    record.parts.map(async ({ id }) => (await tables.shard(id)).store.read(readState)),
+  );
   return record;
 }
 
@@ -208,11 +210,11 @@ export class Table<Value> {
   async changeAll(changes: readonly TableChange<Value>[]): Promise<boolean> {
     if (!Array.isArray(changes))
       throw invalidArgument(`Cannot make the changes ${formatValue(changes)}: they are not an array.`);
-    for (const change of changes) refuseOptions('changeAll', change, changeOptions);
+    for (const change of changes) validateOptions('changeAll', change, changeOptions);
     const [first] = changes;
     if (first === undefined) return true;
     if (changes.length > MAX_CHANGES) throw tooManyChanges(changes.length);
-    const place = this.#shardKeyOf(first.key);
+    const shardKey = this.#shardKeyOf(first.key);
     const success = changes.map(({ key, value }) => operationOn(rowKey(this.#shardKeyOf(key)), value));
     this.#checkDistinctKeys(changes);
     this.#checkCommonPrefix(changes);
@@ -220,10 +222,10 @@ export class Table<Value> {
       'expected' in change ? [hasExpected(rowKey(this.#shardKeyOf(change.key)), change.expected)] : [],
     );
     try {
-      const { response } = await this.#change(place, { kind: 'txn', comparisons, success, failure: [] });
+      const { response } = await this.#change(shardKey, { kind: 'txn', comparisons, success, failure: [] });
       return (response as TxnAnswer).succeeded;
     } catch (cause) {
-      throw cause instanceof SeparatedKeys ? this.#separated(place, cause.shardKey) : cause;
+      throw cause instanceof SeparatedKeys ? this.#separated(shardKey, cause.shardKey) : cause;
     }
   }
 
@@ -235,7 +237,7 @@ export class Table<Value> {
   async *entries(
     options: EntriesOptions = {},
   ): AsyncGenerator<{ key: string; value: Value }, void, undefined> {
-    refuseOptions('entries', options, entriesOptions);
+    validateOptions('entries', options, entriesOptions);
     const { from, to } = options;
     const { splitBy } = this.#record;
     if (splitBy === 'hash' && (from !== undefined || to !== undefined))
@@ -246,7 +248,7 @@ export class Table<Value> {
     const scan = new TableScan(this.#record, keyOfText(from ?? ''), end);
     for (let next = scan.next; next !== null; next = scan.next) {
       for (const { key, value } of await this.#route(next, (shard) => scan.readPage(shard)))
-        yield { key: keyAt(this.#record, placeOfRow(key)), value: decode(value) };
+        yield { key: keyAt(this.#record, shardKeyOfRow(key)), value: decode(value) };
     }
   }
 
@@ -354,8 +356,8 @@ export class Table<Value> {
   async #candidateShards(shardKey: ByteString): Promise<readonly ShardClient[]> {
     const record = this.#record;
     const migration = record.underWay.find(({ places: keyRange }) => includes(keyRange, shardKey));
-    const { client: from } = await this.#tables.part(shardAt(record, shardKey).id);
-    const to = migration && (await this.#tables.part(migration.to)).client;
+    const { client: from } = await this.#tables.shard(shardAt(record, shardKey).id);
+    const to = migration && (await this.#tables.shard(migration.to)).client;
     // The record may have changed during the awaits, and may no longer list these shards.
     if (this.#record !== record) return await this.#candidateShards(shardKey);
     if (migration === undefined || to === undefined) return [from];

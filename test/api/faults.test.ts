@@ -2,14 +2,14 @@
 
 import { request } from 'node:http';
 import { describe, expect, it } from 'vitest';
-import type { FaultOrder } from '../../runtime/node/faults.ts';
+import type { FaultRequest } from '../../runtime/node/faults.ts';
 import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
 import { post, serve } from './served.ts';
 
 /** A server that allows fault injection, and the requests that it received. */
 async function disturbed() {
-  const orders: FaultOrder[] = [];
-  const obey = async (order: FaultOrder) => {
+  const orders: FaultRequest[] = [];
+  const obey = async (order: FaultRequest) => {
     if (order.order === 'snapshot') throw new InvalidOptionsError('Cannot make the log shorter.');
     orders.push(order);
   };

@@ -83,7 +83,7 @@ describe('hashedPassword', () => {
 
     const { error } = await server.call('auth/user/add', { name: 'bob', hashedPassword });
 
-    expect(error).toContain('replace the program of n1');
+    expect(error).toContain('replace the binary of n1');
   });
 
   it('does not raise the version if the call is rejected or the upgrade is on hold', async () => {

@@ -134,7 +134,7 @@ describe('an operator rotates the key', () => {
     const server = await openServer(cluster, 'n1', { timers });
     const token = await server.enable();
 
-    expect((await server.call('auth/rotate-key', {}, token)).error).toContain('replace the program of n2');
+    expect((await server.call('auth/rotate-key', {}, token)).error).toContain('replace the binary of n2');
     await server.must('auth/disable', {}, token);
     await server.must('auth/enable');
 

@@ -101,7 +101,7 @@ describe('raftchart top', () => {
     const { code, stdout, stderr } = await run('top', '--once', '--endpoints', '127.0.0.1:1', ...longTimeout);
 
     expect(stderr).toMatch(
-      /^raftchart: Cannot show the cluster: no server answers at http:\/\/127\.0\.0\.1:1 \(.+\)\. Start the servers, or correct --endpoints: it needs their addresses for clients\.\n$/,
+      /^raftchart: Cannot show the cluster: no server answers at http:\/\/127\.0\.0\.1:1 \(.+\)\. Start the servers, or correct --endpoints: it takes their client URLs\.\n$/,
     );
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
   });
@@ -151,7 +151,7 @@ describe('raftchart trace', () => {
       '      1      0.007  ◆  ClientRead 1+1  …',
       '',
     ]);
-    expect(refusal.stderr).toContain(`raftchart: Cannot draw ${bad}:2: this is no JSON: `);
+    expect(refusal.stderr).toContain(`raftchart: Cannot draw ${bad}:2: this is not JSON: `);
     expect(width.stderr).toContain('"all" is not a whole number of at least 20.');
     expect([drawing.code, refusal.code, width.code]).toEqual([0, 1, 2]);
   });

@@ -94,7 +94,7 @@ describe('a reduction changes how many states there are, not what is found', () 
     const bounds: Bounds = { ...oneTerm, elections: 2, requests: 1, log: 2 };
 
     const all = statesSeen(bounds, { forgetDead: false });
-    const some = statesSeen(bounds, { lessons: [300] });
+    const some = statesSeen(bounds, { learningRounds: [300] });
 
     expect(all.found.closed && some.found.closed).toBe(true);
     expect(some.found.distinct).toBeLessThan(all.found.distinct);

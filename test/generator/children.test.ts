@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { BranchTable } from '../../tools/chart/branch-table.ts';
 import { timerKey } from '../../tools/chart/child-and-timer-names.ts';
-import { branchesTaken, recordOrders } from '../../tools/chart/order.ts';
+import { branchesTaken, recordEffectCalls } from '../../tools/chart/effect-call.ts';
 import { emitCharts } from '../../tools/generate/chart/emit-chart.ts';
 import { generate } from '../../tools/generate/generate.ts';
 import { explore } from '../../tools/paths/explore.ts';
@@ -113,7 +113,7 @@ it('draws a picture and writes a table of each machine, the parent before its ch
 it('keeps the children of two parents apart that share their effects', async () => {
   const { start, step } = await loadCode();
   const notes: string[] = [];
-  const effects = recordOrders(({ type, given }) => notes.push(`${type} ${given.join('/')}`));
+  const effects = recordEffectCalls(({ type, given }) => notes.push(`${type} ${given.join('/')}`));
   const one = start({ lines: new Map(), log: [] }, effects);
   const other = start({ lines: new Map(), log: [] }, effects);
 
@@ -127,7 +127,7 @@ it('keeps the children of two parents apart that share their effects', async () 
 
 it('stops a parent that gives an order to a child that is not there, and says which', async () => {
   const { connect, start } = await loadCode();
-  const effects = recordOrders(() => {});
+  const effects = recordEffectCalls(() => {});
   const { lines } = connect(start({ lines: new Map(), log: [] }, effects), effects);
   lines.open('a', { rings: 0, words: [] });
 

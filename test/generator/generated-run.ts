@@ -1,7 +1,7 @@
 /** Runs generated code step by step, and records the same data as the reference run. */
 
 import type { Branch } from '../../generated/branch.ts';
-import { type Order, recordOrders } from '../../tools/chart/order.ts';
+import { type EffectCall, recordEffectCalls } from '../../tools/chart/effect-call.ts';
 import type { Workshop } from './workshop.ts';
 
 type LiveState = { role: string };
@@ -20,13 +20,13 @@ export async function loadGenerated(workshop: Workshop, folder: string) {
 }
 
 /** 'startTimer closing' */
-export const orderText = ({ type, given }: Order) => [type, ...given].join(' ');
+export const orderText = ({ type, given }: EffectCall) => [type, ...given].join(' ');
 
 export class GeneratedRun {
   readonly #code: GeneratedCode;
   readonly #live: LiveState;
   readonly #log: string[] = [];
-  readonly #effects = recordOrders<object>((order) => this.#log.push(orderText(order)));
+  readonly #effects = recordEffectCalls<object>((order) => this.#log.push(orderText(order)));
 
   constructor(code: GeneratedCode, state: object) {
     this.#code = code;

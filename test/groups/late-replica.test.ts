@@ -5,12 +5,12 @@ import type { SlicedWork } from '../../runtime/raft/state-machine.ts';
 import { bytesOfText, textOfBytes } from '../../runtime/shared/store-keys.ts';
 import { deletion, onlyKey, range } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
-import { migrate } from '../../runtime/tables/handover.ts';
-import { ShardClient } from '../../runtime/tables/part-client.ts';
-import { beginPart, rowKey } from '../../runtime/tables/part-state.ts';
+import { migrate } from '../../runtime/tables/migration.ts';
+import { ShardClient } from '../../runtime/tables/shard-client.ts';
+import { initializeShard, rowKey } from '../../runtime/tables/shard-state.ts';
 import { eventually } from '../process/eventually.ts';
 import { Journal } from '../process/opened-nodes.ts';
-import { hasLostLeadership, migrationOf, pause, places, rowsIn, write } from './handed-parts.ts';
+import { hasLostLeadership, migrationOf, pause, places, rowsIn, write } from './migrated-shards.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 /** A replica with this machine applies nothing after the command 'wait' until it is released. */
@@ -37,7 +37,7 @@ async function openParts() {
   const [leader, , behind] = await Promise.all([open('h1'), open('h2'), open('h3')]);
   const [second] = await hosts.group('second');
   if (second === undefined) throw new Error('h1 has not opened the second group.');
-  await beginPart(leader.sharedStore, places);
+  await initializeShard(leader.sharedStore, places);
   await eventually('h1 leads', () => leader.status().leaderId === 'h1');
   return { leader, late, source: leader.sharedStore, behind: behind.sharedStore, target: second.sharedStore };
 }

@@ -4,9 +4,9 @@ import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import type { Directory } from '../../runtime/tables/directory.ts';
 import { HostLoad } from '../../runtime/tables/host-load.ts';
-import { rowKey } from '../../runtime/tables/part-state.ts';
 import { rebalance } from '../../runtime/tables/rebalance.ts';
 import { ShardPlanner } from '../../runtime/tables/shard-planner.ts';
+import { rowKey } from '../../runtime/tables/shard-state.ts';
 import {
   completeMigration,
   includes,

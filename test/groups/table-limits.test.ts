@@ -2,7 +2,7 @@
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { revisionOf, SharedStore } from '../../runtime/shared/shared-store.ts';
-import { readState } from '../../runtime/tables/part-state.ts';
+import { readState } from '../../runtime/tables/shard-state.ts';
 import { eventually } from '../process/eventually.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 

@@ -1,7 +1,7 @@
 /** What the view "Health" says about hosts with many groups, from their answers. */
 
 import { describe, expect, it } from 'vitest';
-import { HOST_HEALTH, type HostHealth, type PartKeys } from '../../runtime/node/metrics/host-health.ts';
+import { HOST_HEALTH, type HostHealth, type ShardKeys } from '../../runtime/node/metrics/host-health.ts';
 import { eventsIn } from '../../tools/inspect/health/events.ts';
 import { HostSampler } from '../../tools/inspect/health/hosts/host-sampler.ts';
 import { laneOf } from '../../tools/inspect/health/lanes.ts';
@@ -11,7 +11,7 @@ import { otherProblems, verdictOn } from '../../tools/inspect/health/verdict.ts'
 /** Hosts are given by their digits: '125' are h1, h2 and h5. */
 interface Cluster {
   readonly groups: Readonly<Record<string, string>>;
-  readonly parts?: readonly Omit<PartKeys, 'members'>[];
+  readonly parts?: readonly Omit<ShardKeys, 'members'>[];
 }
 
 interface Poll {

@@ -54,9 +54,9 @@ const PHASES = 40;
 
 test.each([1, 2, 3, 4, 5, 6])('in the random run %i', async (seed) => {
   const random = new SeededRandom(seed, 'run');
-  const { settings, habits } = drawRound(random);
+  const { settings, eventMix } = drawRound(random);
   const run = Run.start(settings, { core: generatedCore, effects: new RunEffects() });
-  for (let phase = 0; phase < PHASES; phase += 1) takePhase(run, random, habits);
+  for (let phase = 0; phase < PHASES; phase += 1) takePhase(run, random, eventMix);
   const violation = { id: '', name: '', server: nameOfServer(0), seen: '' };
   const actions = listActions(run.lastAction);
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { gapsIn, periodOf } from '../../tools/inspect/health/lanes.ts';
 import { Sampler } from '../../tools/inspect/health/sampler.ts';
-import type { ListedMember, ServerAnswer } from '../../tools/members/ask-server.ts';
+import type { ListedMember, MemberResponse } from '../../tools/members/ask-server.ts';
 import type { MemberStatus } from '../../tools/members/cluster-status.ts';
 import { metricsIn } from '../../tools/members/metrics-text.ts';
 import { samplesOf, times } from './health-samples.ts';
@@ -41,7 +41,7 @@ function poll(timeMs: number, [lastIndex, lag]: readonly [number, number], write
       members: [member('n1', null), member('n2', lag)],
       notes: [],
     },
-    answers: new Map([['n1', { metrics, members: [] as readonly ListedMember[] } as ServerAnswer]]),
+    answers: new Map([['n1', { metrics, members: [] as readonly ListedMember[] } as MemberResponse]]),
     isStoreFull: false,
     certificates: new Map<string, number>(),
   };

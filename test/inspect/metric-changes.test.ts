@@ -1,7 +1,7 @@
 /** The view "Health" counts what happened between two readings of metrics. */
 
 import { expect, it } from 'vitest';
-import { ninetyNinthMs } from '../../runtime/node/histogram.ts';
+import { estimateP99Ms } from '../../runtime/node/histogram.ts';
 import { bucketsOf, increase, joinedBuckets } from '../../tools/inspect/health/metric-changes.ts';
 import { metricsIn } from '../../tools/members/metrics-text.ts';
 
@@ -30,9 +30,9 @@ it('finds the time within which 99 of 100 calls of all servers were answered', (
   const first = bucketsOf({ before: timesWith([10, 10, 10]), after: timesWith([110, 110, 110]) }, 't');
   const second = bucketsOf({ before: undefined, after: timesWith([0, 100, 100]) }, 't');
 
-  expect(ninetyNinthMs(first)).toBeCloseTo(9.9);
-  expect(ninetyNinthMs(joinedBuckets([first, second]))).toBeCloseTo(98.2);
+  expect(estimateP99Ms(first)).toBeCloseTo(9.9);
+  expect(estimateP99Ms(joinedBuckets([first, second]))).toBeCloseTo(98.2);
   expect(
-    ninetyNinthMs(bucketsOf({ before: timesWith([1, 1, 1]), after: timesWith([1, 1, 1]) }, 't')),
+    estimateP99Ms(bucketsOf({ before: timesWith([1, 1, 1]), after: timesWith([1, 1, 1]) }, 't')),
   ).toBeNull();
 });

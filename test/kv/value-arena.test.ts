@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { DiskValues } from '../../runtime/store/disk-values.ts';
 import { type KeyRecord, newRecord } from '../../runtime/store/key-record.ts';
 import { OlderVersions } from '../../runtime/store/older-versions.ts';
-import { type Placed, ValueArena } from '../../runtime/store/value-arena.ts';
+import { ValueArena, type ValueOwner } from '../../runtime/store/value-arena.ts';
 import { key } from './kv-driver.ts';
 
 const OWNERS = 300;
@@ -36,10 +36,10 @@ it('values are correct after any sequence of writes, and need at most about twic
         if (step % 5 > 0) freeOne(kept, at, { arena, older });
       });
 
-      const versions = [...kept.keys()].map((row) => older.read(row) as Placed);
+      const versions = [...kept.keys()].map((row) => older.read(row) as ValueOwner);
       for (const [owner, value] of expected) expect(Buffer.compare(arena.valueOf(owner), value)).toBe(0);
       [...kept.values()].forEach((value, at) => {
-        expect(Buffer.compare(arena.valueOf(versions[at] as Placed), value)).toBe(0);
+        expect(Buffer.compare(arena.valueOf(versions[at] as ValueOwner), value)).toBe(0);
       });
       const all = [...owners, ...versions];
       expect(arena.liveBytes).toBe(liveBytes(all));
@@ -67,7 +67,7 @@ it('a value that was read never changes, although the memory of others is used a
 it('a key that never changes does not keep the memory of other keys', () => {
   const { arena } = emptyArena();
   const hot = anOwner();
-  const cold: Placed[] = [];
+  const cold: ValueOwner[] = [];
 
   for (let i = 0; i < 200; i++) {
     const owner = anOwner();
@@ -94,17 +94,17 @@ const anOwner = (): KeyRecord => ({ ...newRecord(key('a')), modRevision: 2 });
 function freeOne(kept: Map<number, Uint8Array>, at: number, { arena, older }: ArenaWithRows): void {
   const row = [...kept.keys()][at];
   if (row === undefined) return;
-  arena.releaseOlder(older.remove(row) as Placed);
+  arena.releaseOlder(older.remove(row) as ValueOwner);
   kept.delete(row);
 }
 
-function heldBytes(owners: readonly Placed[]): number {
+function heldBytes(owners: readonly ValueOwner[]): number {
   const chunks = new Set(
     owners.flatMap(({ chunk }) => (chunk === undefined || chunk instanceof DiskValues ? [] : [chunk])),
   );
   return [...chunks].reduce((sum, { bytes }) => sum + bytes.length, 0);
 }
 
-function liveBytes(owners: readonly Placed[]): number {
+function liveBytes(owners: readonly ValueOwner[]): number {
   return owners.reduce((sum, { chunk, length }) => sum + (chunk === undefined ? 0 : length), 0);
 }

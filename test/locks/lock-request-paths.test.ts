@@ -8,7 +8,7 @@ import { start, step } from '../../generated/lock-request/step.ts';
 import type { LockRequestEvent, LockRequestState } from '../../spec/locks.ts';
 import { lockRequestMachine } from '../../spec/machines/lock-request.machine.ts';
 import { BranchTable } from '../../tools/chart/branch-table.ts';
-import type { Order } from '../../tools/chart/order.ts';
+import type { EffectCall } from '../../tools/chart/effect-call.ts';
 import { BranchCoverage } from '../../tools/paths/branch-coverage.ts';
 import { derivePaths } from '../../tools/paths/derive-paths.ts';
 import { explore, type Model } from '../../tools/paths/explore.ts';
@@ -82,7 +82,9 @@ describe('the generated code of a lock request', () => {
 describe('on every path, a request', () => {
   const walks = fc.array(fc.nat({ max: 10_000 }), { minLength: 2, maxLength: 30 });
 
-  function onEveryPath(check: (orders: readonly Order[], edges: readonly Edge<LockRequestState>[]) => void) {
+  function onEveryPath(
+    check: (orders: readonly EffectCall[], edges: readonly Edge<LockRequestState>[]) => void,
+  ) {
     fc.assert(
       fc.property(walks, (picks) => {
         const walk = [...walkOf(model, picks)];

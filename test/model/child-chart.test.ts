@@ -128,7 +128,7 @@ describe('the oracle of a parent', () => {
 
     const { trace } = oracle.step(shift.snapshot, { type: 'RoundCall' });
 
-    const calls = trace.filter(({ type }) => type === 'took').map(({ given }) => table.titleOfOrder(given));
+    const calls = trace.filter(({ type }) => type === 'took').map(({ given }) => table.titleOfCall(given));
     expect(calls).toEqual([
       'staffed × RoundCall (switchboard chart: staffed.on.RoundCall[0])',
       'line:a: idle × Called (line chart: idle.on.Called[0])',

@@ -3,7 +3,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openNode } from '../../runtime/node/open-node.ts';
 import { InvalidOptionsError } from '../../runtime/raft/errors.ts';
-import { atLeast, refuseOptions, withDefaults } from '../../runtime/raft/option-checks.ts';
+import { atLeast, validateOptions, withDefaults } from '../../runtime/raft/option-checks.ts';
 import { NodeCluster } from './node-cluster.ts';
 
 const numbers = { options: { electionTimeoutMs: atLeast(1), heartbeatIntervalMs: atLeast(1) } };
@@ -17,7 +17,7 @@ const types = {
 
 const messageFor = (options: unknown) => {
   try {
-    refuseOptions('openIt', options, types);
+    validateOptions('openIt', options, types);
     return null;
   } catch (thrown) {
     expect(thrown).toBeInstanceOf(InvalidOptionsError);
@@ -98,7 +98,7 @@ it('accepts methods of an object in the options, if all options there are data',
 
   expect(messageFor({ timers })).toBeNull();
   expect(messageFor({ onEnd: () => 1 })).toContain('The options are');
-  expect(() => refuseOptions('openIt', { onLeadr: () => 1 }, { onLeader: 'function' })).toThrow(
+  expect(() => validateOptions('openIt', { onLeadr: () => 1 }, { onLeader: 'function' })).toThrow(
     /mean onLeader\?/,
   );
 });

@@ -38,14 +38,14 @@ describe('the scenario language', () => {
 
     const playing = () => play(script, 'a.scenario.txt');
 
-    expect(playing).toThrow(`a.scenario.txt:2: It reads: ${usage}`);
+    expect(playing).toThrow(`a.scenario.txt:2: Usage: ${usage}`);
   });
 
   test('an indented line without a command is refused with its place', () => {
     const script = '# a story\n    n1: follower => leader';
 
     expect(() => play(script, 'a.scenario.txt')).toThrow(
-      'a.scenario.txt:2: A trace stands directly under its command.',
+      'a.scenario.txt:2: A transcript must directly follow its command.',
     );
   });
 
@@ -106,14 +106,11 @@ describe('the lines for tours', () => {
   const elected = 'cluster n1 n2 n3\nelect n1\nsettle\n';
 
   test.each([
-    [
-      'point n1',
-      'It reads: point at n1, n1->n2, entry 2 of n3, the election of n1, the chart, the explanation',
-    ],
-    ['point at entry n1', 'It reads: point at n1'],
-    ['task n2 is happy', 'It reads: task n2 leads, "x=5" is committed, n3 is down'],
-    ['hint', 'It reads: hint [while n2 is up, n1 leads:] Select n2'],
-    ['hint while n2 is happy: Cheer it up.', 'It reads: hint [while n2 is up, n1 leads:] Select n2'],
+    ['point n1', 'Usage: point at n1, n1->n2, entry 2 of n3, the election of n1, the chart, the explanation'],
+    ['point at entry n1', 'Usage: point at n1'],
+    ['task n2 is happy', 'Usage: task n2 leads, "x=5" is committed, n3 is down'],
+    ['hint', 'Usage: hint [while n2 is up, n1 leads:] Select n2'],
+    ['hint while n2 is happy: Cheer it up.', 'Usage: hint [while n2 is up, n1 leads:] Select n2'],
     ['task n1 leads', 'The task is solved before it begins. Choose another condition.'],
     ['task n2 leads', 'The commands below the task do not solve it.'],
   ])('a wrong line is refused with its place: %s', (line, problem) => {

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { etcdError } from '../../runtime/server/api/etcd/etcd-errors.ts';
 import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
-import { askServer, type ServerAnswer } from '../../tools/members/ask-server.ts';
+import { askServer, type MemberResponse } from '../../tools/members/ask-server.ts';
 import { busyFollower } from '../api/fake-node.ts';
 import { serve } from '../api/served.ts';
 import { by, serveUsers } from '../auth/served-users.ts';
@@ -24,7 +24,7 @@ describe('a request to a server', () => {
       lastApplied: 6,
       members: [{ id: '2', name: 'n2', isLearner: false }, { name: 'n1' }],
     });
-    const { metrics } = answer as ServerAnswer;
+    const { metrics } = answer as MemberResponse;
     expect(metrics.get('raftchart_last_log_index')).toEqual([{ labels: {}, value: 9 }]);
     expect(metrics.get('raftchart_follower_match_index')).toEqual([{ labels: { member: '2' }, value: 8 }]);
   });

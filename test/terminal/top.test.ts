@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { durationText, tableOf } from '../../tools/command-line/top/table.ts';
-import type { NoAnswer, ServerAnswer } from '../../tools/members/ask-server.ts';
+import type { MemberResponse, NoResponse } from '../../tools/members/ask-server.ts';
 import type { ClusterStatus } from '../../tools/members/cluster-status.ts';
 import { ClusterWatcher } from '../../tools/members/cluster-watcher.ts';
 import { metricsIn } from '../../tools/members/metrics-text.ts';
@@ -35,7 +35,7 @@ function follower(member: number, progress: string, [next, match, messages, byte
   ];
 }
 
-function answerOf(number: number, more: Partial<ServerAnswer> = {}): ServerAnswer {
+function answerOf(number: number, more: Partial<MemberResponse> = {}): MemberResponse {
   return {
     clusterId: 'c1',
     memberId: `${number}`,
@@ -63,7 +63,7 @@ const leader = answerOf(1, {
 /** A watcher whose answers and clock the test controls. */
 class Watched {
   nowMs = 1_000_000;
-  readonly answers = new Map<string, ServerAnswer | NoAnswer>();
+  readonly answers = new Map<string, MemberResponse | NoResponse>();
   readonly asked: string[] = [];
   readonly #watcher: ClusterWatcher;
 
@@ -79,7 +79,7 @@ class Watched {
     });
   }
 
-  setAnswers(...numbers: readonly [number, ServerAnswer][]): void {
+  setAnswers(...numbers: readonly [number, MemberResponse][]): void {
     for (const [number, answer] of numbers) this.answers.set(at(number), answer);
   }
 

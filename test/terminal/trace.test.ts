@@ -242,9 +242,9 @@ describe('the command refuses, with the line of the error,', () => {
       ['{"name":"raftchart"}'],
       /:1: the file is not a trace\. Give a file that `raftchart serve --trace`/,
     ],
-    ['a file that is not JSON', ['step by step'], /:1: this is no JSON: /],
+    ['a file that is not JSON', ['step by step'], /:1: this is not JSON: /],
     ['an empty file', [], /:1: the file is empty\./],
-    ['a line that is cut off', broken, /:6: this is no JSON: /],
+    ['a line that is cut off', broken, /:6: this is not JSON: /],
     [
       'a step with a field of the wrong type',
       [...story, { ...simulated(70, 'n1', 'boot'), term: '1' }],

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
-import { beginPart } from '../../runtime/tables/part-state.ts';
-import type { Places } from '../../runtime/tables/table-record.ts';
+import { initializeShard } from '../../runtime/tables/shard-state.ts';
+import type { ShardRange } from '../../runtime/tables/table-record.ts';
 import { SeededRandom } from '../../tools/explore/seeded-random.ts';
-import { sharedPlace } from '../../tools/processes/torture/tables/part-owners.ts';
+import { doublyOwnedKey } from '../../tools/processes/torture/tables/shard-owners.ts';
 import { tortureTables } from '../../tools/processes/torture/tables/torture-tables.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 
@@ -34,11 +34,11 @@ it('detects two shards that serve the same key', async () => {
   const hosts = await OpenedHosts.open();
   const groups = await Promise.all(['first', 'second', 'third'].map((name) => hosts.group(name)));
   const [first, second, third] = groups.map(([node]) => node?.sharedStore as SharedStore);
-  const places = (start: string, end: string | null) => ({ start, end }) as Places;
-  await beginPart(first as SharedStore, places('a', 'k'));
-  await beginPart(second as SharedStore, places('k', null));
-  await beginPart(third as SharedStore, places('j', 'k'));
+  const places = (start: string, end: string | null) => ({ start, end }) as ShardRange;
+  await initializeShard(first as SharedStore, places('a', 'k'));
+  await initializeShard(second as SharedStore, places('k', null));
+  await initializeShard(third as SharedStore, places('j', 'k'));
 
-  expect(await sharedPlace([second, first] as SharedStore[])).toBeNull();
-  expect(await sharedPlace([second, third, first] as SharedStore[])).toBe('j');
+  expect(await doublyOwnedKey([second, first] as SharedStore[])).toBeNull();
+  expect(await doublyOwnedKey([second, third, first] as SharedStore[])).toBe('j');
 });

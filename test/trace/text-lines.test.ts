@@ -95,7 +95,7 @@ describe('the lines of a trace', () => {
   });
 
   it.each([
-    [`${life}\n\n${step},`, 3, 'this is no JSON'],
+    [`${life}\n\n${step},`, 3, 'this is not JSON'],
     [`\n[${life}]x`, 2, 'this begins a JSON array. Put each object'],
   ])('that were changed are not taken for torn ones: %j', async (text, line, message) => {
     await expect(valuesOf(text)).rejects.toThrow(

@@ -199,7 +199,7 @@ describe('validation', () => {
 
   it.each([
     ['', ':1: cannot be judged: it is empty: no server has started.'],
-    ['hello\n', ':1: cannot be judged: this is no JSON: '],
+    ['hello\n', ':1: cannot be judged: this is not JSON: '],
     ['{"kind":"end","steps":0,"dropped":0,"time":1}\n', ':1: cannot be judged: it is empty'],
     ['{"kind":"life","version":1}\n', ':1: cannot be judged: this is not a valid trace line (format: '],
   ])('of %j is refused with a reason', async (text, words) => {
@@ -216,7 +216,7 @@ describe('validation', () => {
     [
       'garbage in the middle',
       (lines: string[]) => lines.splice(3, 1, 'garbage'),
-      ':4: cannot be judged: this is no JSON',
+      ':4: cannot be judged: this is not JSON',
     ],
     [
       'another version of the format',

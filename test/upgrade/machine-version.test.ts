@@ -99,7 +99,7 @@ it('once it is raised, an older binary stops with a reason, from the log and fro
   await expect(cluster.open('n1', first())).rejects.toThrow(
     /supports version 1 .* the cluster uses version 2/,
   );
-  expect(reasons).toEqual([expect.stringMatching(/supports version 1 .* Start the latest program/)]);
+  expect(reasons).toEqual([expect.stringMatching(/supports version 1 .* Start the latest version/)]);
   const last = await cluster.open('n1', second());
   expect(hasVersion(2)(last)).toBe(true);
   expect(await proposeText(last, 'b')).toBe('AB');

@@ -87,7 +87,7 @@ const lastLine = (...members: readonly Partial<Report['members'][number]>[]) => 
 
 it('the next version names the servers that must be upgraded first', () => {
   expect(lastLine({}, { supported: 1, build: null }, { supported: 0, build: null })).toBe(
-    'For version 2, replace the program of n2, and start n3.',
+    'For version 2, replace the binary of n2, and start n3.',
   );
   expect(lastLine({}, { forMs: DAY_MS / 2 })).toContain('it begins in 12 h 0 min, or with');
 });

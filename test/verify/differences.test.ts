@@ -33,13 +33,13 @@ const files = {
   'test/scenarios/scenarios.test.ts': `
     import { readFileSync } from 'node:fs';
     import { describe, expect, test } from 'vitest';
-    import { HarmDone } from '../../tools/cluster/scenario/scenario-observer.ts';
+    import { SafetyViolationError } from '../../tools/cluster/scenario/scenario-observer.ts';
     const written = readFileSync(new URL('commit.scenario.txt', import.meta.url), 'utf8');
 
     describe('scenarios', () => {
       test('A commit [commit.scenario.txt]', () => expect('settle\\n    n1: commit 1').toBe(written));
       test('Two leaders [leaders.scenario.txt]', () => {
-        throw new Error('line 7: n2 leads, too', { cause: new HarmDone() });
+        throw new Error('line 7: n2 leads, too', { cause: new SafetyViolationError() });
       });
     });`,
   'test/scenarios/commit.scenario.txt': 'settle\n    n1: commit 0',

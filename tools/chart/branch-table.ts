@@ -66,7 +66,7 @@ export class BranchTable {
    * The title of the branch that a `took` call reports. `given` holds the branch number, preceded for a child
    * chart by the child's name and id.
    */
-  titleOfOrder(given: readonly unknown[]): string {
+  titleOfCall(given: readonly unknown[]): string {
     if (given.length === 1) return this.titleOf(given[0] as number);
     const [child, id, number] = given as [string, string, number];
     return `${addressOf(child, id)}: ${this.child(child)?.titleOf(number) ?? `branch ${number}`}`;

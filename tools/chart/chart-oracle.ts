@@ -13,13 +13,13 @@ import {
   type InspectionEvent,
 } from 'xstate';
 import { roleOfValue } from '../../spec/machines/role-path.ts';
-import type { Order } from './order.ts';
+import type { EffectCall } from './effect-call.ts';
 import { limitMicrosteps, recordingScope } from './xstate-scope.ts';
 
 /** The snapshot of a machine after a step, and the effect calls that the step made. */
 export interface ChartStep {
   readonly snapshot: AnyMachineSnapshot;
-  readonly trace: readonly Order[];
+  readonly trace: readonly EffectCall[];
 }
 
 /**
@@ -33,7 +33,7 @@ export class ChartOracle {
   readonly #numberOf: (transition: AnyTransitionDefinition) => number;
   readonly #observe: Observer | undefined;
   readonly #scope: AnyActorScope;
-  #trace: Order[] = [];
+  #trace: EffectCall[] = [];
   /** The snapshot before the current microstep. Undefined during the boot, which is not observed. */
   #before: AnyMachineSnapshot | undefined;
   /** The index in the trace at which the current microstep begins. */
@@ -49,7 +49,7 @@ export class ChartOracle {
     this.#observe = observe;
     limitMicrosteps(machine);
     this.#scope = recordingScope(machine, {
-      onAction: (action) => this.#trace.push(...ordersOf(action).map((order) => this.#numbered(order))),
+      onAction: (action) => this.#trace.push(...effectCallsOf(action).map((order) => this.#numbered(order))),
       onInspection: (inspected) => this.#inspect(inspected),
     });
   }
@@ -58,7 +58,7 @@ export class ChartOracle {
   boot(input: unknown): ChartStep {
     this.#before = undefined;
     const [entered] = getInitialMicrosteps(this.machine, input as never);
-    const entryOrders = entered?.[1].flatMap(ordersOf).length ?? 0;
+    const entryOrders = entered?.[1].flatMap(effectCallsOf).length ?? 0;
     return this.#record(entryOrders, () => this.machine.getInitialSnapshot(this.#scope, input));
   }
 
@@ -92,7 +92,7 @@ export class ChartOracle {
   }
 
   /** A child chart reports a branch as an XState transition. Replaces it with the branch number. */
-  #numbered({ type, given }: Order): Order {
+  #numbered({ type, given }: EffectCall): EffectCall {
     if (type !== 'took') return { type, given };
     const [child, id, transition] = given;
     return { type, given: [child, id, this.#numberOf(transition as AnyTransitionDefinition)] };
@@ -100,9 +100,9 @@ export class ChartOracle {
 }
 
 /** XState starts a timer of a state with a delayed `raise`, and stops it with `cancel`. */
-function ordersOf(action: { readonly type: string; readonly params: unknown }): readonly Order[] {
+function effectCallsOf(action: { readonly type: string; readonly params: unknown }): readonly EffectCall[] {
   const params = action.params as { event?: unknown; delay?: number; sendId?: string };
-  if (action.type === 'xstate.emit') return [params.event as Order];
+  if (action.type === 'xstate.emit') return [params.event as EffectCall];
   if (action.type === 'xstate.cancel')
     return [{ type: 'cancelTimer', given: [timerOf(params.sendId ?? '')] }];
   if (action.type !== 'xstate.raise')

@@ -148,7 +148,7 @@ export class Actions<Local, Message extends Addressed, Event, Step extends Local
     const sent = steps.flatMap((step) => step.sent.map((one) => space.messages.numberOf(one)));
     const action: Action<Step> = {
       number: this.list.length,
-      actor: space.placeOf(last.after),
+      actor: space.actorIndexOf(last.after),
       steps,
       before: local,
       after: last.afterNumber,

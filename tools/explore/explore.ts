@@ -1,9 +1,9 @@
 /** Bounded model checking: explores every state that a system can reach within its bounds. */
 
-import { longestState } from './packed-state.ts';
+import { maxStateLength } from './packed-state.ts';
 import { initialState, type Progress, Search, type SearchLimits, type SearchResult } from './search.ts';
 import { SeededRandom } from './seeded-random.ts';
-import { type Knowledge, Successors, type Visitor } from './successors.ts';
+import { type SearchModel, Successors, type Visitor } from './successors.ts';
 
 export interface ExploreOptions {
   /** The search stops after this many states, in which case `closed` is false. */
@@ -18,7 +18,7 @@ export interface ExploreOptions {
    * The state limits of the preliminary searches that learn which messages are dead. The more of them are
    * known, the fewer states the final search has.
    */
-  readonly lessons?: readonly number[];
+  readonly learningRounds?: readonly number[];
   /** Called after every 65,536 explored states. */
   readonly onProgress?: (progress: Progress) => void;
 }
@@ -30,7 +30,7 @@ export interface Exploration<Step, Violation> extends SearchResult<Step, Violati
   readonly isShortest: boolean;
 }
 
-const usualLessons = [20_000, 200_000, 2_000_000, 20_000_000];
+const defaultLearningRounds = [20_000, 200_000, 2_000_000, 20_000_000];
 
 /**
  * The state limit of a quick breadth-first search, which finds most violations before the full search runs.
@@ -39,7 +39,7 @@ const quickSearchStates = 5_000;
 
 /** Deterministic: the same system and options give the same result. */
 export function explore<Step, Violation>(
-  knowledge: Knowledge<Step, Violation>,
+  knowledge: SearchModel<Step, Violation>,
   options: ExploreOptions,
 ): Exploration<Step, Violation> {
   const { maxStates = Number.POSITIVE_INFINITY, onProgress = () => undefined } = options;
@@ -56,7 +56,7 @@ export function explore<Step, Violation>(
     };
     return search;
   };
-  const lessons = (options.lessons ?? usualLessons).filter((few) => few < maxStates);
+  const lessons = (options.learningRounds ?? defaultLearningRounds).filter((few) => few < maxStates);
   const searchAll = (search: SearchUpTo<Step, Violation>) =>
     options.forgetDead === false
       ? search(maxStates)
@@ -90,7 +90,7 @@ function searchWithSubsumption<Step, Violation>(
  * counterexample is always valid, because dropping a message is the same as never delivering it.
  */
 function searchAndLearn<Step, Violation>(
-  knowledge: Knowledge<Step, Violation>,
+  knowledge: SearchModel<Step, Violation>,
   search: SearchUpTo<Step, Violation>,
   rounds: readonly number[],
 ): SearchResult<Step, Violation> {
@@ -112,20 +112,20 @@ const walkCount = 1500;
 const maxWalkSteps = 80;
 
 /** Takes random walks with a fixed seed, to discover local states far from the initial state. */
-function walkAtRandom<Step, Violation>(knowledge: Knowledge<Step, Violation>, initial: Int32Array): void {
+function walkAtRandom<Step, Violation>(knowledge: SearchModel<Step, Violation>, initial: Int32Array): void {
   const walker = new Walker(knowledge);
   for (let walk = 0; walk < walkCount; walk += 1) walker.walk(initial);
 }
 
 class Walker<Step, Violation> implements Visitor<Violation> {
   readonly #successors: Successors<Step, Violation>;
-  readonly #state = new Int32Array(longestState);
-  readonly #next = new Int32Array(longestState);
+  readonly #state = new Int32Array(maxStateLength);
+  readonly #next = new Int32Array(maxStateLength);
   #nextLength = 0;
   #choices = 0;
   readonly #random = new SeededRandom(1, 'random walks');
 
-  constructor(knowledge: Knowledge<Step, Violation>) {
+  constructor(knowledge: SearchModel<Step, Violation>) {
     this.#successors = new Successors(knowledge);
   }
 

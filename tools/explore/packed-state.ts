@@ -7,7 +7,7 @@ export const spentAt = 0;
 export const historyAt = 1;
 export const localsAt = 2;
 /** The buffer size for a state. A longer one would need thousands of messages in flight. */
-export const longestState = 4096;
+export const maxStateLength = 4096;
 
 /**
  * Sorts numbers[from] to numbers[to − 1] in place. Insertion sort suits these short, nearly sorted ranges.

@@ -1,7 +1,7 @@
 /** Reconstructs a counterexample from the fingerprints of its states. */
 
-import { longestState } from './packed-state.ts';
-import { type Knowledge, type Move, Successors, type Visitor } from './successors.ts';
+import { maxStateLength } from './packed-state.ts';
+import { type Move, type SearchModel, Successors, type Visitor } from './successors.ts';
 
 /** A run that leads to a violation. */
 export interface Counterexample<Step, Violation> {
@@ -19,7 +19,7 @@ export type IsNext = (state: Int32Array, length: number) => boolean;
  * violates a property. Returns null if there is no such run.
  */
 export function retrace<Step, Violation>(
-  knowledge: Knowledge<Step, Violation>,
+  knowledge: SearchModel<Step, Violation>,
   initial: Int32Array,
   path: readonly IsNext[],
 ): Counterexample<Step, Violation> | null {
@@ -29,16 +29,16 @@ export function retrace<Step, Violation>(
 }
 
 class Walk<Step, Violation> implements Visitor<Violation> {
-  readonly #knowledge: Knowledge<Step, Violation>;
+  readonly #knowledge: SearchModel<Step, Violation>;
   readonly #successors: Successors<Step, Violation>;
   readonly #moves: Move<Step>[] = [];
-  readonly #state = new Int32Array(longestState);
+  readonly #state = new Int32Array(maxStateLength);
   #length: number;
   #isNext: IsNext = () => false;
   #next: Int32Array | null = null;
   #counterexample: Counterexample<Step, Violation> | null = null;
 
-  constructor(knowledge: Knowledge<Step, Violation>, initial: Int32Array) {
+  constructor(knowledge: SearchModel<Step, Violation>, initial: Int32Array) {
     this.#knowledge = knowledge;
     this.#successors = new Successors(knowledge);
     this.#state.set(initial);

@@ -3,9 +3,9 @@
 import { Fingerprint } from '../../runtime/raft/fingerprint.ts';
 import { CoveredStates, MostMessagesFirst } from './covered-states.ts';
 import { violates } from './judgement.ts';
-import { historyAt, localsAt, longestState } from './packed-state.ts';
+import { historyAt, localsAt, maxStateLength } from './packed-state.ts';
 import { type Counterexample, retrace } from './retrace.ts';
-import { type Knowledge, Successors, type Visitor } from './successors.ts';
+import { type SearchModel, Successors, type Visitor } from './successors.ts';
 import { Symmetry } from './symmetry.ts';
 import { noParent, type OpenStates, StateQueue, VisitedStates } from './visited-states.ts';
 
@@ -47,7 +47,7 @@ export interface SearchResult<Step, Violation> extends Progress {
 }
 
 export class Search<Step, Violation> implements Visitor<Violation> {
-  readonly #knowledge: Knowledge<Step, Violation>;
+  readonly #knowledge: SearchModel<Step, Violation>;
   readonly #limits: SearchLimits;
   readonly #successors: Successors<Step, Violation>;
   readonly #symmetry: Symmetry;
@@ -55,14 +55,14 @@ export class Search<Step, Violation> implements Visitor<Violation> {
   readonly #queue: OpenStates;
   readonly #covered: CoveredStates | null;
   readonly #fingerprint = new Fingerprint();
-  readonly #state = new Int32Array(longestState);
+  readonly #state = new Int32Array(maxStateLength);
   #transitions = 0;
   #depth = 0;
   #levelEnd = 1;
   #followed = 0;
   #violation: Violation | null = null;
 
-  constructor(knowledge: Knowledge<Step, Violation>, limits: SearchLimits) {
+  constructor(knowledge: SearchModel<Step, Violation>, limits: SearchLimits) {
     this.#knowledge = knowledge;
     this.#limits = limits;
     this.#successors = new Successors(knowledge);
@@ -156,7 +156,7 @@ export class Search<Step, Violation> implements Visitor<Violation> {
 export function initialState<Step, Violation>({
   actions,
   judgement,
-}: Knowledge<Step, Violation>): InitialState<Violation> {
+}: SearchModel<Step, Violation>): InitialState<Violation> {
   const starts = actions.starts();
   const sent = starts.flatMap((start) => [...start.sent]).sort((one, other) => one - other);
   const state = Int32Array.from([0, 0, ...starts.map(({ before }) => before), ...sent]);

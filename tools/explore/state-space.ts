@@ -25,7 +25,7 @@ export interface SpaceOptions<Local, History> {
   readonly spending: Spending;
   readonly faults: Faults;
   /** The maximum number of equal messages in flight, a small integer. Further ones are lost. */
-  readonly mostCopies: number;
+  readonly maxCopies: number;
   /** True if lists of actors are sorted by name in all states. */
   readonly sortsLists: boolean;
   /** The initial history. */
@@ -41,7 +41,7 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
   readonly actors: readonly string[];
   readonly spending: Spending;
   readonly faults: Faults;
-  readonly mostCopies: number;
+  readonly maxCopies: number;
   readonly permutations: readonly Permutation[];
   readonly locals: InternedValues<Local>;
   readonly messages: InternedValues<Message>;
@@ -59,7 +59,7 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
     this.actors = actors;
     this.spending = options.spending;
     this.faults = options.faults;
-    this.mostCopies = options.mostCopies;
+    this.maxCopies = options.maxCopies;
     this.permutations = permutationsOf(actors, kinds, options.sortsLists);
     this.locals = new InternedValues(this.permutations);
     this.messages = new InternedValues(this.permutations);
@@ -71,7 +71,7 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
   }
 
   /** The index of the actor that is in this state. */
-  placeOf(local: Local): number {
+  actorIndexOf(local: Local): number {
     return this.actors.indexOf(this.#options.ownerOf(local));
   }
 
@@ -99,6 +99,6 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
     const form = namelessForm(value, this.#options.ownerOf(value), this.actors);
     const shape = this.#shapeNumbers.get(form) ?? this.#shapeNumbers.size;
     this.#shapeNumbers.set(form, shape);
-    return shapesOfKind * (this.#kinds[this.placeOf(value)] as number) + shape;
+    return shapesOfKind * (this.#kinds[this.actorIndexOf(value)] as number) + shape;
   }
 }

@@ -4,7 +4,7 @@ import type { Action, AnyActions } from './actions.ts';
 import type { SlowerPace } from './behaviour.ts';
 import type { DeadMessages } from './dead-messages.ts';
 import { type Judgement, violates } from './judgement.ts';
-import { historyAt, localsAt, longestState, spentAt } from './packed-state.ts';
+import { historyAt, localsAt, maxStateLength, spentAt } from './packed-state.ts';
 import type { Spending } from './spending.ts';
 import type { StateSpace } from './state-space.ts';
 
@@ -28,7 +28,7 @@ export interface Visitor<Violation> {
 }
 
 /** The model and its caches, shared by all searches of one exploration. */
-export interface Knowledge<Step, Violation> {
+export interface SearchModel<Step, Violation> {
   readonly space: StateSpace;
   readonly actions: AnyActions<Step>;
   readonly judgement: Judgement<Step, unknown, Violation>;
@@ -56,12 +56,12 @@ export class Successors<Step, Violation> {
   readonly #spending: Spending;
   readonly #drop: number;
   readonly #duplicate: number;
-  readonly #next = new Int32Array(longestState);
+  readonly #next = new Int32Array(maxStateLength);
   #state: Int32Array = new Int32Array(0);
   #length = 0;
   #visitor: Visitor<Violation> | null = null;
 
-  constructor({ space, actions, judgement, deadMessages }: Knowledge<Step, Violation>) {
+  constructor({ space, actions, judgement, deadMessages }: SearchModel<Step, Violation>) {
     this.#space = space;
     this.#actions = actions;
     this.#judgement = judgement;
@@ -216,7 +216,7 @@ export class Successors<Step, Violation> {
     const from = localsAt + space.actors.length;
     const phase = deadMessages.phaseOf(next[spentAt] as number);
     const isNewPhase = phase !== deadMessages.phaseOf(state[spentAt] as number);
-    const { mostCopies } = space;
+    const { maxCopies } = space;
     let to = from;
     let held = from;
     let fresh = 0;
@@ -227,7 +227,7 @@ export class Successors<Step, Violation> {
       const message = (takesHeld ? state[held++] : sent[fresh++]) as number;
       const receiver = space.receiverOf(message);
       if (takesHeld && message === gone) gone = nothing;
-      else if (to - from >= mostCopies && next[to - mostCopies] === message) continue;
+      else if (to - from >= maxCopies && next[to - maxCopies] === message) continue;
       else if (takesHeld && receiver !== actor && !isNewPhase) next[to++] = message;
       else if (!deadMessages.isDead(message, next[localsAt + receiver] as number, phase))
         next[to++] = message;

@@ -3,14 +3,14 @@
  * sorted by shape, which does not depend on names. Ties are broken by taking the smallest state.
  */
 
-import { historyAt, localsAt, longestState, sortNumbers, spentAt } from './packed-state.ts';
+import { historyAt, localsAt, maxStateLength, sortNumbers, spentAt } from './packed-state.ts';
 import type { StateSpace } from './state-space.ts';
 
 export class Symmetry {
   readonly #space: StateSpace;
   readonly #shapes: Int32Array;
-  #best = new Int32Array(longestState);
-  #other = new Int32Array(longestState);
+  #best = new Int32Array(maxStateLength);
+  #other = new Int32Array(maxStateLength);
 
   constructor(space: StateSpace) {
     this.#space = space;

@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { HOST_HEALTH, type HostHealth } from '../../runtime/node/metrics/host-health.ts';
 import { type ClusterClient, reasonOf } from '../../runtime/server/command-line/client/cluster-client.ts';
-import type { NoAnswer } from './ask-server.ts';
+import type { NoResponse } from './ask-server.ts';
 
-export interface NoHost extends NoAnswer {
+export interface NoHost extends NoResponse {
   /** True if the URL responded, but not with a `hostHealth` document that this version can read. */
   readonly isOtherPage: boolean;
 }

@@ -18,7 +18,7 @@ export interface ListedMember {
   readonly isLearner: boolean;
 }
 
-export interface ServerAnswer {
+export interface MemberResponse {
   readonly clusterId: string;
   readonly memberId: string;
   /** Null if the server knows no leader. */
@@ -33,7 +33,7 @@ export interface ServerAnswer {
   readonly metrics: Metrics;
 }
 
-export interface NoAnswer {
+export interface NoResponse {
   /** A short reason, without a full stop. */
   readonly reason: string;
   /** True if the server is up, but authentication is required, was rejected, or needs a leader. */
@@ -41,7 +41,7 @@ export interface NoAnswer {
 }
 
 /** Never rejects. */
-export type AskServer = (endpoint: string) => Promise<ServerAnswer | NoAnswer>;
+export type AskServer = (endpoint: string) => Promise<MemberResponse | NoResponse>;
 
 /** The JSON gateway sends 64-bit numbers as strings, and omits zeros. */
 const long = z.union([z.string().regex(/^\d+$/), z.number()]).default('0');
@@ -99,7 +99,7 @@ function responseOf(
   { header, leader, raftTerm, raftIndex, raftAppliedIndex }: z.infer<typeof status>,
   { members }: z.infer<typeof memberList>,
   metrics: Metrics,
-): ServerAnswer {
+): MemberResponse {
   return {
     clusterId: header.cluster_id,
     memberId: header.member_id,

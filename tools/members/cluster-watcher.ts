@@ -1,6 +1,6 @@
 /** Polls the servers of a cluster. It remembers their endpoints and the times of their last responses. */
 
-import type { AskServer, ListedMember, NoAnswer, ServerAnswer } from './ask-server.ts';
+import type { AskServer, ListedMember, MemberResponse, NoResponse } from './ask-server.ts';
 import type {
   ClusterStatus,
   FollowerProgress,
@@ -21,13 +21,13 @@ export interface WatcherOptions {
 /** No server has responded yet. */
 export interface NoServer {
   /** By endpoint. */
-  readonly reasons: ReadonlyMap<string, NoAnswer>;
+  readonly reasons: ReadonlyMap<string, NoResponse>;
 }
 
 /** The results of one poll, by endpoint. */
-type Results = ReadonlyMap<string, ServerAnswer | NoAnswer>;
+type Results = ReadonlyMap<string, MemberResponse | NoResponse>;
 
-const isResponse = (result: ServerAnswer | NoAnswer): result is ServerAnswer => 'memberId' in result;
+const isResponse = (result: MemberResponse | NoResponse): result is MemberResponse => 'memberId' in result;
 
 export class ClusterWatcher {
   readonly #options: WatcherOptions;
@@ -54,7 +54,7 @@ export class ClusterWatcher {
     const notes: string[] = [];
     const responses = this.#responsesOfCluster(results, notes);
     for (const { memberId } of responses.values()) this.#lastResponsesMs.set(memberId, timeMs);
-    if (this.#clusterId === null) return { reasons: results as ReadonlyMap<string, NoAnswer> };
+    if (this.#clusterId === null) return { reasons: results as ReadonlyMap<string, NoResponse> };
     const newest = newestOf([...responses.values()]);
     if (newest !== null) this.#members = newest.members;
     const { leaderId, leader } = leaderOf([...responses.values()]);
@@ -76,7 +76,7 @@ export class ClusterWatcher {
 
   /** Polls all known endpoints, and then any other members that the responses list. */
   async #pollAll(): Promise<Results> {
-    const results = new Map<string, ServerAnswer | NoAnswer>();
+    const results = new Map<string, MemberResponse | NoResponse>();
     for (let pending = this.#knownEndpoints(); pending.length > 0; pending = this.#newEndpoints(results)) {
       const responses = await Promise.all(pending.map((endpoint) => this.#options.ask(endpoint)));
       for (const [i, response] of responses.entries()) results.set(pending[i] as string, response);
@@ -101,8 +101,8 @@ export class ClusterWatcher {
   /**
    * One response per member of this cluster, by endpoint. The first response decides which cluster is shown.
    */
-  #responsesOfCluster(results: Results, notes: string[]): ReadonlyMap<string, ServerAnswer> {
-    const responses = new Map<string, ServerAnswer>();
+  #responsesOfCluster(results: Results, notes: string[]): ReadonlyMap<string, MemberResponse> {
+    const responses = new Map<string, MemberResponse>();
     const present = new Set<string>();
     for (const [endpoint, response] of results) {
       if (!isResponse(response)) continue;
@@ -143,7 +143,7 @@ export class ClusterWatcher {
   }
 
   /** Warnings about endpoints that belong to no member. */
-  #unknownEndpoints(results: Results, responses: ReadonlyMap<string, ServerAnswer>): readonly string[] {
+  #unknownEndpoints(results: Results, responses: ReadonlyMap<string, MemberResponse>): readonly string[] {
     const members = new Set(this.#members.map(({ id }) => id));
     const removed = [...responses]
       .filter(([, { memberId }]) => !members.has(memberId))
@@ -165,21 +165,21 @@ export class ClusterWatcher {
 
 interface MemberPoll {
   /** The member's own response. */
-  readonly response: ServerAnswer | null;
+  readonly response: MemberResponse | null;
   /** The leader's response. */
-  readonly leader: ServerAnswer | null;
+  readonly leader: MemberResponse | null;
   readonly results: Results;
   readonly timeMs: number;
 }
 
 const withoutSlash = (url: string) => url.replace(/\/$/, '');
 
-const reasonOf = (result: ServerAnswer | NoAnswer) =>
+const reasonOf = (result: MemberResponse | NoResponse) =>
   isResponse(result) ? `its address belongs to another member, ${result.memberId}` : result.reason;
 
 /** The response with the highest commit index, because it has the newest list of members. */
-function newestOf(responses: readonly ServerAnswer[]): ServerAnswer | null {
-  return responses.reduce<ServerAnswer | null>(
+function newestOf(responses: readonly MemberResponse[]): MemberResponse | null {
+  return responses.reduce<MemberResponse | null>(
     (newest, response) => (newest === null || response.commitIndex > newest.commitIndex ? response : newest),
     null,
   );
@@ -189,9 +189,9 @@ function newestOf(responses: readonly ServerAnswer[]): ServerAnswer | null {
  * The leader of the highest term in which any server knows one. `leader` is that server's own response, or
  * null if it is unreachable.
  */
-function leaderOf(responses: readonly ServerAnswer[]): {
+function leaderOf(responses: readonly MemberResponse[]): {
   readonly leaderId: string | null;
-  readonly leader: ServerAnswer | null;
+  readonly leader: MemberResponse | null;
 } {
   const withLeader = responses.filter(({ leaderId }) => leaderId !== null);
   const term = Math.max(...withLeader.map((response) => response.term));
@@ -199,7 +199,7 @@ function leaderOf(responses: readonly ServerAnswer[]): {
   return { leaderId, leader: responses.find((response) => isLeader(response, leaderId)) ?? null };
 }
 
-const isLeader = ({ memberId, leaderId }: ServerAnswer, known: string | null) =>
+const isLeader = ({ memberId, leaderId }: MemberResponse, known: string | null) =>
   memberId === known && leaderId === known;
 
 function serverStatus({
@@ -209,7 +209,7 @@ function serverStatus({
   commitIndex,
   lastApplied,
   metrics,
-}: ServerAnswer): ServerStatus {
+}: MemberResponse): ServerStatus {
   const diskFull = numberIn(metrics, 'raftchart_disk_full');
   const { role, state = null } = metrics.get('raftchart_role')?.[0]?.labels ?? {};
   return {
@@ -246,8 +246,8 @@ function followerProgress(metrics: Metrics, id: string): FollowerProgress | null
  * does not report a match index (etcd does not), falls back to the difference of the two commit indexes.
  */
 function lagOf(
-  response: ServerAnswer | null,
-  leader: ServerAnswer | null,
+  response: MemberResponse | null,
+  leader: MemberResponse | null,
   followed: FollowerProgress | null,
 ): number | null {
   if (leader === null || leader === response) return null;

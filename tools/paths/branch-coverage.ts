@@ -1,6 +1,6 @@
 /** Transition coverage: compares the transitions that were taken with those that are reachable. */
 
-import type { Order } from '../chart/order.ts';
+import type { EffectCall } from '../chart/effect-call.ts';
 import { keysTaken, type Transition } from './transitions.ts';
 
 /** A transition or guard outcome that is declared unreachable. `title` is the one in the report. */
@@ -18,7 +18,7 @@ export class BranchCoverage {
   }
 
   /** Counts the transitions of one step. */
-  record(trace: readonly Order[]): void {
+  record(trace: readonly EffectCall[]): void {
     for (const key of keysTaken(trace)) this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
   }
 

@@ -3,7 +3,7 @@
 import type { EventObject } from 'xstate';
 import { triggerOf } from '../chart/branch-table.ts';
 import { timerOf } from '../chart/chart-oracle.ts';
-import { type Order, recordOrders } from '../chart/order.ts';
+import { type EffectCall, recordEffectCalls } from '../chart/effect-call.ts';
 import { firstDifference, show } from './difference.ts';
 import { isBooted, type Traced, type WalkEvent } from './traced-chart.ts';
 
@@ -31,7 +31,7 @@ export interface Edge<Image> {
 /** The state of the generated code, and its effects so far. `live` is null before the start. */
 interface Run<State> {
   readonly live: (State & { readonly role: string }) | null;
-  readonly trace: readonly Order[];
+  readonly trace: readonly EffectCall[];
 }
 
 export class Lockstep<State extends object, Event, Effects extends object, Image> {
@@ -64,8 +64,8 @@ export class Lockstep<State extends object, Event, Effects extends object, Image
   }
 
   #take(live: Run<State>['live'], event: WalkEvent<Image>): Run<State> {
-    const trace: Order[] = [];
-    const effects = recordOrders<Effects>((order) => trace.push(order));
+    const trace: EffectCall[] = [];
+    const effects = recordEffectCalls<Effects>((order) => trace.push(order));
     if (isBooted(event)) return { live: this.#subject.start(this.#kind.boot(event.image), effects), trace };
     if (live === null) return { live, trace };
     this.#subject.step(live, eventForCode<Event>(event), effects);
@@ -103,19 +103,19 @@ function stateDifference(chart: Readonly<Record<string, unknown>>, live: object)
 }
 
 /** Transitions, effects and timers in one list, because their order matters. */
-function traceDifference(chart: readonly Order[], generated: readonly Order[]): string | null {
+function traceDifference(chart: readonly EffectCall[], generated: readonly EffectCall[]): string | null {
   const length = Math.max(chart.length, generated.length);
   for (let position = 0; position < length; position += 1) {
     const one = chart[position];
     const other = generated[position];
     if (one !== undefined && other !== undefined && firstDifference(one, other) === null) continue;
     const location = `effect ${position + 1}`;
-    return `${location}: ${showOrder(one)} in the chart, ${showOrder(other)} in generated code`;
+    return `${location}: ${showCall(one)} in the chart, ${showCall(other)} in generated code`;
   }
   return null;
 }
 
-function showOrder(order: Order | undefined): string {
+function showCall(order: EffectCall | undefined): string {
   return order === undefined ? 'nothing' : `${order.type}(${order.given.map(show).join(', ')})`;
 }
 
@@ -124,6 +124,6 @@ function describe<Image>({ before, event, after }: Edge<Image>, found: string): 
     `${before.role === '' ? 'before boot' : before.role} × ${triggerOf(event.type)}: ${found}`,
     `  event     ${show(event)}`,
     `  state     ${show(before.at?.context ?? null)}`,
-    `  chart     to ${after.role} by ${after.trace.map(showOrder).join(', ')}`,
+    `  chart     to ${after.role} by ${after.trace.map(showCall).join(', ')}`,
   ].join('\n');
 }

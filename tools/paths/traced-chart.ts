@@ -5,7 +5,7 @@
 
 import type { ActorLogic, AnyMachineSnapshot, EventObject } from 'xstate';
 import { type ChartOracle, type ChartStep, roleOf } from '../chart/chart-oracle.ts';
-import type { Order } from '../chart/order.ts';
+import type { EffectCall } from '../chart/effect-call.ts';
 
 /** The first event of every path. `image` is the machine's input: for a server, the contents of its disk. */
 export interface Booted<Image> {
@@ -23,7 +23,7 @@ export interface Traced {
   /** The active state as a path, such as 'follower.hearing'. '' before the start. */
   readonly role: string;
   /** The branches, effects and timers of this step, in order. */
-  readonly trace: readonly Order[];
+  readonly trace: readonly EffectCall[];
 }
 
 export type WalkEvent<Image> = EventObject | Booted<Image>;
@@ -53,7 +53,7 @@ function traced({ snapshot, trace }: ChartStep): Traced {
   return tracedOf(snapshot, roleOf(snapshot), trace);
 }
 
-function tracedOf(at: AnyMachineSnapshot | null, role: string, trace: readonly Order[]): Traced {
+function tracedOf(at: AnyMachineSnapshot | null, role: string, trace: readonly EffectCall[]): Traced {
   const snapshot = {
     status: 'active',
     output: undefined,

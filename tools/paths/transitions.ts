@@ -2,7 +2,7 @@
 
 import type { Branch } from '../../generated/branch.ts';
 import type { BranchTable } from '../chart/branch-table.ts';
-import type { Order } from '../chart/order.ts';
+import type { EffectCall } from '../chart/effect-call.ts';
 
 export interface Transition extends Branch {
   /** 'leader ClientProposal 2': state, event, and the position if the state has several for this event. */
@@ -35,7 +35,7 @@ export function transitionsOf(table: BranchTable, child = ''): readonly Transiti
 const keyOf = (child: string, number: unknown) => (child === '' ? String(number) : `${child}/${number}`);
 
 /** The keys of the transitions that a step took, in order, those of children included. */
-export function keysTaken(trace: readonly Order[]): readonly string[] {
+export function keysTaken(trace: readonly EffectCall[]): readonly string[] {
   const taken = trace.filter(({ type }) => type === 'took');
   return taken.map(({ given }) => keyOf(given.length === 1 ? '' : String(given[0]), given.at(-1)));
 }

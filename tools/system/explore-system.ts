@@ -49,7 +49,7 @@ export function exploreSystem(given: System, limits: ExplorationLimits): SystemE
 }
 
 /** Most dead messages are found early, because a small search already shows all that an actor does. */
-export const lessons = [2_000, 20_000, 200_000];
+export const learningRounds = [2_000, 20_000, 200_000];
 
 function exploreWith(
   given: System,
@@ -62,7 +62,7 @@ function exploreWith(
   const found = explore(knowledge, {
     maxStates,
     leavesOutCovered: true,
-    lessons,
+    learningRounds,
     ...(onProgress && { onProgress }),
   });
   const { counterexample, closed, isShortest, distinct, transitions, waiting } = found;

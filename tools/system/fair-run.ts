@@ -6,7 +6,7 @@
 
 import { Fingerprint } from '../../runtime/raft/fingerprint.ts';
 import { type Action, Actions } from '../explore/actions.ts';
-import { localsAt, longestState } from '../explore/packed-state.ts';
+import { localsAt, maxStateLength } from '../explore/packed-state.ts';
 import type { Liveness } from '../explore/successors.ts';
 import { noParent, VisitedStates } from '../explore/visited-states.ts';
 import type { ActorState } from './actor-state.ts';
@@ -61,7 +61,7 @@ export class FairRuns implements Liveness<SystemViolation> {
   /** For each property, the states whose fair run is known to reach its second condition. */
   readonly #good: VisitedStates[];
   readonly #fingerprint = new Fingerprint();
-  readonly #packed = new Int32Array(longestState);
+  readonly #packed = new Int32Array(maxStateLength);
 
   constructor(given: System, { space: searched, outside, named, clock }: SearchedSystem) {
     const space = systemSpace(given, outside, named);

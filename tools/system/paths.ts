@@ -5,12 +5,12 @@ import { canonicalForm, renamed } from '../explore/canonical-form.ts';
 import { explore } from '../explore/explore.ts';
 import type { Emitted } from './actor-runner.ts';
 import { type ActorState, unstarted } from './actor-state.ts';
-import { lessons } from './explore-system.ts';
+import { learningRounds } from './explore-system.ts';
 import { outsideEventsOf } from './outside-events.ts';
 import type { Actors, System } from './system.ts';
 import type { SystemStep } from './system-behaviour.ts';
 import type { SystemEvent } from './system-event.ts';
-import { knowledgeOf, type SystemKnowledge, withSymmetryFallback } from './system-knowledge.ts';
+import { knowledgeOf, type SystemModel, withSymmetryFallback } from './system-knowledge.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 import { type TimesLeft, timesAfter } from './timer-times.ts';
 import { nameOfTransition } from './transition-name.ts';
@@ -50,7 +50,7 @@ export function paths<All extends Actors, Name extends keyof All & string>(
   const outside = outsideEventsOf(given);
   const knowledge = withSymmetryFallback((named) => {
     const found = knowledgeOf(rest, { outside, named, clock: null });
-    explore(found, { maxStates: exploredStates, leavesOutCovered: true, lessons });
+    explore(found, { maxStates: exploredStates, leavesOutCovered: true, learningRounds });
     return found;
   });
   return new PathFinder(knowledge, name).find() as readonly Path<All[Name]>[];
@@ -67,14 +67,14 @@ interface PathNode {
 }
 
 class PathFinder {
-  readonly #knowledge: SystemKnowledge;
+  readonly #knowledge: SystemModel;
   readonly #name: string;
   /** The events that occurred in each state of the actor. Both are keyed by canonical form. */
   readonly #events = new Map<string, Map<string, SystemEvent>>();
   readonly #found = new Map<AnyTransitionDefinition, Path>();
 
   /** Also collects the events of symmetric actors, since they can equally happen to this one. */
-  constructor(knowledge: SystemKnowledge, name: string) {
+  constructor(knowledge: SystemModel, name: string) {
     this.#knowledge = knowledge;
     this.#name = name;
     const { space, actions } = knowledge;

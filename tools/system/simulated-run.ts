@@ -12,7 +12,7 @@ import type { System } from './system.ts';
 import type { SystemStep } from './system-behaviour.ts';
 import type { SystemEvent } from './system-event.ts';
 import type { SystemViolation } from './system-judge.ts';
-import type { SystemKnowledge } from './system-knowledge.ts';
+import type { SystemModel } from './system-knowledge.ts';
 
 /** A scheduled event. A timer may be cancelled before it is due. */
 type Planned =
@@ -39,7 +39,7 @@ export class SimulatedRun {
   readonly random: SeededRandom;
   violation: SystemViolation | null = null;
   readonly #given: System;
-  readonly #knowledge: SystemKnowledge;
+  readonly #knowledge: SystemModel;
   readonly #state: Int32Array;
   /** In insertion order, which breaks ties. */
   readonly #planned = new Set<PlannedEvent>();
@@ -51,7 +51,7 @@ export class SimulatedRun {
   #duplicates: number;
   #nowMs = 0;
 
-  constructor(given: System, knowledge: SystemKnowledge, random: SeededRandom) {
+  constructor(given: System, knowledge: SystemModel, random: SeededRandom) {
     this.#given = given;
     this.#knowledge = knowledge;
     this.random = random;

@@ -3,7 +3,7 @@
 import { Actions } from '../explore/actions.ts';
 import { DeadMessages } from '../explore/dead-messages.ts';
 import { Judgement } from '../explore/judgement.ts';
-import type { Knowledge } from '../explore/successors.ts';
+import type { SearchModel } from '../explore/successors.ts';
 import type { Clock } from './clock.ts';
 import { FairRuns } from './fair-run.ts';
 import type { OutsideEvents } from './outside-events.ts';
@@ -19,7 +19,7 @@ export interface Assumptions {
   readonly clock: Clock | null;
 }
 
-export interface SystemKnowledge extends Knowledge<SystemStep, SystemViolation> {
+export interface SystemModel extends SearchModel<SystemStep, SystemViolation> {
   readonly space: SystemSpace;
   readonly behaviour: SystemBehaviour;
   readonly judge: SystemJudge;
@@ -39,7 +39,7 @@ export function knowledgeOf(given: System, assumptions: Assumptions) {
     judgement: new Judgement(space, judge),
     deadMessages: new DeadMessages(space, actions),
     liveness: given.leadsTo === undefined ? null : new FairRuns(given, { space, ...assumptions }),
-  } satisfies SystemKnowledge;
+  } satisfies SystemModel;
 }
 
 /** Restarts a search whenever actors turn out not to be symmetric. `named` lists those found so far. */

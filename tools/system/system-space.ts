@@ -16,7 +16,7 @@ export type SystemSpace = StateSpace<ActorState, Message, Agreed>;
 const faults = { duplicate: 0, crash: 1, drop: 2 };
 
 /** Senders may retransmit without limit, so further copies in flight are dropped. */
-const mostCopies = 2;
+const maxCopies = 2;
 
 /** `named` lists the actors that are excluded from symmetry reduction. */
 export function systemSpace(given: System, outside: OutsideEvents, named: ReadonlySet<string>): SystemSpace {
@@ -32,7 +32,7 @@ export function systemSpace(given: System, outside: OutsideEvents, named: Readon
     kinds: order.map((index) => firsts[index] as number),
     spending: new Spending([given.network?.duplicates ?? 0, given.crashes ?? 0, 0]),
     faults,
-    mostCopies,
+    maxCopies,
     sortsLists: false,
     noHistory: new Map(),
     ownerOf: ({ actor }) => actor,

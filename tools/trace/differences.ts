@@ -1,7 +1,7 @@
 /** Describes the differences between a step of the chart and the same step in a trace. */
 
 import type { TraceView } from '../../runtime/raft/trace/trace-view.ts';
-import type { OrderText } from '../../runtime/raft/trace/traced-values.ts';
+import type { SerializedEffect } from '../../runtime/raft/trace/traced-values.ts';
 
 /** Longer values are truncated. */
 const maxCharacters = 400;
@@ -26,8 +26,8 @@ export function viewDifferences(
  * lists. If one effect of the same type remains on each side, its differing fields are listed as well.
  */
 export function orderDifferences(
-  chart: readonly OrderText[],
-  trace: readonly OrderText[],
+  chart: readonly SerializedEffect[],
+  trace: readonly SerializedEffect[],
   titleOfBranch: (given: readonly unknown[]) => string,
 ): readonly string[] {
   if (JSON.stringify(chart) === JSON.stringify(trace)) return [];
@@ -39,7 +39,7 @@ export function orderDifferences(
   const expected = chart.slice(begin, chart.length - end);
   const found = trace.slice(begin, trace.length - end);
   if (expected.length === 0 && found.length === 0) return [];
-  const format = (orders: readonly OrderText[]) => listed(orders, titleOfBranch);
+  const format = (orders: readonly SerializedEffect[]) => listed(orders, titleOfBranch);
   const lines = [
     `order ${begin + 1}: the chart orders ${format(expected)}`,
     `order ${begin + 1}: the trace has ${format(found)}`,
@@ -49,7 +49,10 @@ export function orderDifferences(
   return [...lines, ...fieldDifferences(one, other, `order ${begin + 1}`)];
 }
 
-function listed(orders: readonly OrderText[], titleOfBranch: (given: readonly unknown[]) => string): string {
+function listed(
+  orders: readonly SerializedEffect[],
+  titleOfBranch: (given: readonly unknown[]) => string,
+): string {
   if (orders.length === 0) return 'nothing';
   const texts = orders.slice(0, maxOrders).map(([type, ...given]) => {
     const title = type === 'took' ? ` (${titleOfBranch(given)})` : '';

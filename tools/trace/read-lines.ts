@@ -50,7 +50,7 @@ function parsed(
     const reason = cause instanceof Error ? cause.message : String(cause);
     const isArray = text.trimStart().startsWith('[');
     throw new MalformedTrace(
-      isArray ? 'this begins a JSON array. Put each object on its own line.' : `this is no JSON: ${reason}.`,
+      isArray ? 'this begins a JSON array. Put each object on its own line.' : `this is not JSON: ${reason}.`,
       { line: number },
     );
   }

@@ -14,7 +14,7 @@ import type { LogEntry } from '../../spec/vocabulary.ts';
 import { BranchTable } from '../chart/branch-table.ts';
 import { ChartOracle, roleOf, timeoutIn } from '../chart/chart-oracle.ts';
 import { timerKey, timerKeyOf } from '../chart/child-and-timer-names.ts';
-import type { Order } from '../chart/order.ts';
+import type { EffectCall } from '../chart/effect-call.ts';
 
 export const followerTable = new BranchTable(followerProgressMachine, followerBranches);
 
@@ -30,10 +30,10 @@ export interface ChartMove {
   readonly role: string;
   readonly state: ServerState;
   /** Branches, effects and timers, in order. */
-  readonly orders: readonly Order[];
+  readonly orders: readonly EffectCall[];
 }
 
-export const titleOfBranch = (given: readonly unknown[]) => serverTable.titleOfOrder(given);
+export const titleOfBranch = (given: readonly unknown[]) => serverTable.titleOfCall(given);
 
 export class ServerChart {
   #snapshot: AnyMachineSnapshot;
@@ -79,7 +79,7 @@ export class ServerChart {
     return this.#moved(trace);
   }
 
-  #moved(orders: readonly Order[]): ChartMove {
+  #moved(orders: readonly EffectCall[]): ChartMove {
     for (const { type, given } of orders) {
       if (type === 'startTimer') this.timers.add(timerKey(given));
       else if (type === 'cancelTimer') this.timers.delete(timerKey(given));

@@ -4,7 +4,7 @@ import { chartDigests } from '../../generated/chart-digests.ts';
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { RULES_VERSION } from '../../runtime/raft/trace/trace-lines.ts';
 import { type TraceView, viewOf } from '../../runtime/raft/trace/trace-view.ts';
-import { type OrderText, StepText } from '../../runtime/raft/trace/traced-values.ts';
+import { type SerializedEffect, StepSerializer } from '../../runtime/raft/trace/traced-values.ts';
 import type { BootImage } from '../../spec/boot.ts';
 import { timerKeyOf } from '../chart/child-and-timer-names.ts';
 import { toBase64 } from './base64.ts';
@@ -195,13 +195,13 @@ export class ServerValidator {
    * wrote the trace, because it numbers them differently.
    */
   #compare(line: decoded.DecodedStep, event: object, { role, state, orders }: ChartMove): readonly string[] {
-    const text = new StepText(toBase64);
+    const text = new StepSerializer(toBase64);
     text.event(event);
     const chartView: TraceView = viewOf(role, state);
-    const compared = (all: readonly OrderText[]) =>
+    const compared = (all: readonly SerializedEffect[]) =>
       this.#hasOtherChart ? all.filter(([type]) => type !== 'took') : all;
     const inChart = compared(text.orders(orders, state));
-    const inTrace = compared(line.orders as readonly OrderText[]);
+    const inTrace = compared(line.orders as readonly SerializedEffect[]);
     // Another release may lack fields of the state. If one matters, an effect or another field differs too.
     const view = this.#hasOtherRules ? { ...chartView, ...this.#view } : this.#view;
     return [...viewDifferences(chartView, view), ...orderDifferences(inChart, inTrace, titleOfBranch)];

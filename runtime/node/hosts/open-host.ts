@@ -7,7 +7,7 @@ import { HostClock } from '../../groups/host-clock.ts';
 import { HostTransport } from '../../groups/host-transport.ts';
 import { RaftHost } from '../../groups/raft-host.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
-import { refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
@@ -64,7 +64,7 @@ export const optionsOfHosts = new WeakMap<RaftHost, Pick<OpenHostOptions, 'clust
  * See docs/library/groups.md.
  */
 export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
-  refuseOptions('openHost', options, openHostOptions);
+  validateOptions('openHost', options, openHostOptions);
   const { id, dataDir, joinExisting = false } = options;
   refuseEmptyPath(dataDir);
   const peers = peersOf(options);

@@ -5,8 +5,8 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { RaftHost } from '../../groups/raft-host.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { textOfKey } from '../../shared/store-keys.ts';
-import { PART, recordsOfHosts } from '../../tables/host-tables.ts';
-import type { Places, TableRecord } from '../../tables/table-record.ts';
+import { recordsOfHosts, SHARD_GROUP_PREFIX } from '../../tables/host-tables.ts';
+import type { ShardRange, TableRecord } from '../../tables/table-record.ts';
 import { optionsOfHosts } from '../hosts/open-host.ts';
 import { counter, type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, diskSpaceMetrics } from './node-metrics.ts';
@@ -23,7 +23,7 @@ export interface HostHealth {
   /** The groups that run on this host. */
   readonly groups: readonly GroupHealth[];
   /** The shards of all tables, including those without a replica on this host. */
-  readonly parts: readonly PartKeys[];
+  readonly parts: readonly ShardKeys[];
   readonly isDiskFull: boolean;
   /** The metrics of the process and its disk, in the Prometheus text format. */
   readonly metrics: string;
@@ -40,7 +40,7 @@ export interface GroupHealth {
   readonly openRequests: number;
 }
 
-export interface PartKeys {
+export interface ShardKeys {
   readonly group: string;
   readonly table: string;
   readonly members: readonly string[];
@@ -85,8 +85,8 @@ export async function hostHealth(host: RaftHost): Promise<string> {
 }
 
 /** Includes new shards that a migration is still filling. */
-function shardsOf(table: string, { splitBy, parts, underWay }: TableRecord): readonly PartKeys[] {
-  const keysOf = (places: Places): PartKeys['keys'] =>
+function shardsOf(table: string, { splitBy, parts, underWay }: TableRecord): readonly ShardKeys[] {
+  const keysOf = (places: ShardRange): ShardKeys['keys'] =>
     splitBy === 'hash'
       ? shareOf(places)
       : { from: textOfKey(places.start), to: places.end === null ? null : textOfKey(places.end) };
@@ -100,11 +100,16 @@ function shardsOf(table: string, { splitBy, parts, underWay }: TableRecord): rea
       .filter(({ to }) => !parts.some(({ id }) => id === to))
       .map(({ to: id, members, places }) => ({ id, members, places })),
   ];
-  return all.map(({ id, members, places }) => ({ group: PART + id, table, members, keys: keysOf(places) }));
+  return all.map(({ id, members, places }) => ({
+    group: SHARD_GROUP_PREFIX + id,
+    table,
+    members,
+    keys: keysOf(places),
+  }));
 }
 
 /** The fraction of a hash-sharded table that a range covers. A shard key begins with its 2-byte hash slot. */
-function shareOf({ start, end }: Places): number {
+function shareOf({ start, end }: ShardRange): number {
   const before = (shardKey: string) =>
     ((shardKey.charCodeAt(0) || 0) + (shardKey.charCodeAt(1) || 0) / 256) / 256;
   return (end === null ? 1 : before(end)) - before(start);

@@ -1,7 +1,7 @@
 /** The metrics of all groups of a host, for an application's `/metrics` endpoint. */
 
 import type { RaftHost } from '../../groups/raft-host.ts';
-import { atLeast, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { atLeast, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
 import { type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, metricsOf } from './node-metrics.ts';
@@ -24,7 +24,7 @@ type GroupState = (typeof STATES)[number];
  * latency histogram for their shared disk.
  */
 export async function hostMetrics(host: RaftHost, options: HostMetricsOptions = {}): Promise<string> {
-  refuseOptions('hostMetrics', options, hostMetricsOptions);
+  validateOptions('hostMetrics', options, hostMetricsOptions);
   const { maxGroups = 100 } = options;
   // Groups that are being opened have no status yet.
   const opened = [...host.openNodes].filter(([, node]) => node.isRunning || node.isStopped);

@@ -7,10 +7,10 @@ import { dirname, join, resolve } from 'node:path';
 import { isWellFormedText } from '../../../generated/messages/utf8.ts';
 import type { LogEntry, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError, InvalidOptionsError, RaftError } from '../../raft/errors.ts';
-import { atLeast, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { atLeast, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import type { EntryCodec } from '../../raft/storage/entry-codec.ts';
 import { netEntries } from '../../raft/storage/net-entries.ts';
-import { continuesSnapshot, refuseUncovered } from '../../raft/storage/snapshot-continuity.ts';
+import { assertCoveredBySnapshot, continuesSnapshot } from '../../raft/storage/snapshot-continuity.ts';
 import { describeNeed, type SpaceNeed } from '../../raft/storage/space-need.ts';
 import type { DiskImage, LogStart, SaveBatch, SnapshotWriter, Storage } from '../../raft/storage/storage.ts';
 import {
@@ -92,7 +92,7 @@ export class FileStorage implements Storage {
   #pendingWrite: Promise<void> | null = null;
 
   constructor(options: FileStorageOptions) {
-    refuseOptions('FileStorage', options, fileStorageOptions);
+    validateOptions('FileStorage', options, fileStorageOptions);
     const { clusterId, nodeId, files = nodeFileSystem, segmentBytes = DEFAULT_SEGMENT_BYTES } = options;
     for (const id of [clusterId, nodeId]) refuseId(id);
     this.#options = options;
@@ -134,7 +134,7 @@ export class FileStorage implements Storage {
   write(batch: SaveBatch): Promise<void> | void {
     const opened = this.#usable();
     try {
-      refuseUncovered(batch.logStart, this.#snapshots.metadata);
+      assertCoveredBySnapshot(batch.logStart, this.#snapshots.metadata);
       const { termAndVote, logStart } = batch;
       if (typeof termAndVote?.votedFor === 'string') refuseId(termAndVote.votedFor);
       // The term goes first. After a crash between the two writes, the log must not contain an entry of a

@@ -1,9 +1,9 @@
 /** Application thread: the locks of a node that runs in a worker thread. */
 
 import { LockLostError } from '../../raft/errors.ts';
-import { refuseSignal } from '../../raft/leadership/job-arguments.ts';
+import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import type { Leadership } from '../../raft/leadership/job-run.ts';
-import { refuseOptions } from '../../raft/option-checks.ts';
+import { validateOptions } from '../../raft/option-checks.ts';
 import { type LockOptions, type Locks, lockOptions } from '../../shared/locks/locks.ts';
 import { type HostedJobs, resultOf } from './hosted-jobs.ts';
 import type { CallNode } from './thread-calls.ts';
@@ -31,13 +31,13 @@ export class HostedLocks implements Pick<Locks, 'request'> {
 
   async #request(name: string, given: LockOptions, job?: AnyJob): Promise<unknown> {
     // An invalid job takes precedence over invalid options, and is reported by the node's thread.
-    if (typeof job === 'function') refuseOptions('locks.request', given, lockOptions(0));
+    if (typeof job === 'function') validateOptions('locks.request', given, lockOptions(0));
     const { signal, ttlMs, ifAvailable } = given;
     const options = {
       ...(ttlMs === undefined ? {} : { ttlMs }),
       ...(ifAvailable === undefined ? {} : { ifAvailable }),
     };
-    refuseSignal('locks.request', signal);
+    validateSignal('locks.request', signal);
     if (signal?.aborted) throw signal.reason;
     const lostError = (cause?: unknown) => new LockLostError(name, cause);
     const run = (leadership: Leadership) => job?.({ name, ...leadership });

@@ -4,11 +4,11 @@
 import type { Worker } from 'node:worker_threads';
 import { LeadershipLostError, NodeStoppedError, OutcomeUnknownError } from '../../raft/errors.ts';
 import { formatThrown } from '../../raft/format-value.ts';
-import { refuseJob } from '../../raft/leadership/job-arguments.ts';
+import { validateJob } from '../../raft/leadership/job-arguments.ts';
 import { type KnownLeader, LeaderChanges } from '../../raft/leadership/leader-changes.ts';
 import { jobOptions, type LeaderJob, type WhileLeadingOptions } from '../../raft/leadership/leader-jobs.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
-import { invalidArgument, refuseOptions, withDefaults } from '../../raft/option-checks.ts';
+import { invalidArgument, validateOptions, withDefaults } from '../../raft/option-checks.ts';
 import {
   type CloseOptions,
   closeOptions,
@@ -109,8 +109,8 @@ export class HostedNode implements OpenedNode {
     job: LeaderJob<Result>,
     options: WhileLeadingOptions = {},
   ): Promise<Result | undefined> {
-    refuseJob('whileLeading', job);
-    refuseOptions('whileLeading', options, jobOptions);
+    validateJob('whileLeading', job);
+    validateOptions('whileLeading', options, jobOptions);
     const { maxBlockedMs = Number.POSITIVE_INFINITY } = options;
     const hosted = { run: job, maxBlockedMs, lostError: () => new LeadershipLostError() };
     const request = (id: number) => this.#call('whileLeading', { id, options });
@@ -149,7 +149,7 @@ export class HostedNode implements OpenedNode {
 
   /** See `RaftNode.close`. */
   async close(options: CloseOptions = {}): Promise<void> {
-    refuseOptions('close', options, closeOptions);
+    validateOptions('close', options, closeOptions);
     try {
       if (this.#stopReason === null) await this.#call('close', options);
     } finally {

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
-import { copyOptions, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { copyOptions, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
 import type { DeprecatedNodeOptions } from '../deprecated-options.ts';
 import { moduleFile } from '../module-file.ts';
@@ -50,7 +50,7 @@ export async function openNodeWith(
   program: URL | string,
   options: OpenNodeInThreadOptions,
 ): Promise<HostedNode> {
-  refuseOptions('openNodeInThread', options, threadOptions);
+  validateOptions('openNodeInThread', options, threadOptions);
   const start = threadStart(options);
   // A worker inherits the flags of its process, but Node accepts this flag only together with `--eval`.
   const isEvaluated = process.execArgv.some((flag) => flag.startsWith('--input-type'));

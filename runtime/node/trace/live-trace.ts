@@ -2,7 +2,7 @@
 
 import type { Server, StepEffects, Timeout } from '../../../generated/server/role.ts';
 import type { LogEntry, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
-import { atLeast, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { atLeast, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { generatedCore, type ServerCore } from '../../raft/server-core.ts';
 import { type JoinedLife, TracingCore, type TracingOptions } from '../../raft/trace/tracing-core.ts';
 import { tracingDependencies } from './open-trace.ts';
@@ -42,7 +42,7 @@ export class LiveTrace {
 
   /** Writes lines until the sink is closed. Ends the stream of the previous client. */
   watch(sink: StreamSink, options: WatchOptions): void {
-    refuseOptions('watch', options, watchOptions);
+    validateOptions('watch', options, watchOptions);
     this.close();
     const stream = new TraceStream(sink);
     const unwatch = this.#core.watch(stream, options);

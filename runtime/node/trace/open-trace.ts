@@ -1,6 +1,6 @@
 /** Writes the trace of a server to a file. */
 
-import { refuseOptions } from '../../raft/option-checks.ts';
+import { validateOptions } from '../../raft/option-checks.ts';
 import type { ServerCore } from '../../raft/server-core.ts';
 import { TracingCore } from '../../raft/trace/tracing-core.ts';
 import { withoutSecrets } from '../../store/auth/without-secrets.ts';
@@ -20,7 +20,7 @@ export interface NodeTrace {
  * with the error of the file system if the file cannot be opened.
  */
 export async function openTrace(path: string, options: TraceFileOptions = {}): Promise<NodeTrace> {
-  refuseOptions('openTrace', options, traceFileOptions);
+  validateOptions('openTrace', options, traceFileOptions);
   const file = await TraceFile.open(path, options);
   const core = new TracingCore({ output: file, ...tracingDependencies() });
   return {

@@ -6,7 +6,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { MemberAddress, NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
 import type { RunningTimer } from '../../raft/clock/clock.ts';
-import { refuseOptions, withDefaults } from '../../raft/option-checks.ts';
+import { validateOptions, withDefaults } from '../../raft/option-checks.ts';
 import type { Transport, TransportEvents } from '../../raft/transport/transport.ts';
 import { ClusterVersion } from '../cluster-version.ts';
 import { withCurrentNames } from '../deprecated-options.ts';
@@ -51,7 +51,7 @@ export class TcpTransport implements Transport {
 
   /** Throws InvalidOptionsError if a certificate cannot be used. */
   constructor(givenOptions: TcpTransportOptions) {
-    refuseOptions('TcpTransport', givenOptions, tcpTransportOptions);
+    validateOptions('TcpTransport', givenOptions, tcpTransportOptions);
     const options = withCurrentNames(givenOptions);
     this.options = options;
     this.book = new AddressBook(options.nodeId, { lastKnown: options.peers, seeds: options.seeds ?? [] });

@@ -4,13 +4,13 @@ import { invalidArgument } from '../option-checks.ts';
 import { kindOf } from '../value-kinds.ts';
 
 /** Throws InvalidOptionsError. `call` is the name of the method, for the message. */
-export function refuseJob(call: string, job: unknown): void {
+export function validateJob(call: string, job: unknown): void {
   if (typeof job === 'function') return;
   throw invalidArgument(`Cannot run ${call}: the job is ${kindOf(job)}. Pass a function.`);
 }
 
 /** Throws InvalidOptionsError. The signal is optional. */
-export function refuseSignal(call: string, signal: unknown): void {
+export function validateSignal(call: string, signal: unknown): void {
   const isSignal = typeof (signal as AbortSignal | undefined)?.addEventListener === 'function';
   if (isSignal || signal === undefined || signal === null) return;
   throw invalidArgument(

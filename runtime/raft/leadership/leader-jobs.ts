@@ -4,8 +4,8 @@ import type { Answer, ClientProposal, HeartbeatRequested, Term } from '../../../
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { TimerLengths } from '../effects/chart-timers.ts';
 import { LeadershipLostError, type NodeStoppedError } from '../errors.ts';
-import { atLeast, refuseOptions, type TypesOf, validateNumber } from '../option-checks.ts';
-import { refuseJob } from './job-arguments.ts';
+import { atLeast, type TypesOf, validateNumber, validateOptions } from '../option-checks.ts';
+import { validateJob } from './job-arguments.ts';
 import { type JobOutcome, JobRun, type Leadership, outcomeOf } from './job-run.ts';
 import { LeaderLease, type LeaderLeaseDependencies } from './leader-lease.ts';
 
@@ -95,14 +95,14 @@ export class LeaderJobs {
    * unknown.
    */
   run<Result>(job: LeaderJob<Result>, options: RemoteJobOptions): Promise<Result | undefined> {
-    refuseJob('whileLeading', job);
+    validateJob('whileLeading', job);
     const { maxBlockedMs = Number.POSITIVE_INFINITY, limitEnd = (endMs) => endMs } = options;
     validateNumber('whileLeading.maxBlockedMs', maxBlockedMs, {
       ...jobOptions.maxBlockedMs,
       least: 3 * this.#dependencies.timers.heartbeatIntervalMs,
     });
     return new Promise((resolve, reject) => {
-      refuseOptions('whileLeading', options, jobOptions);
+      validateOptions('whileLeading', options, jobOptions);
       if (this.#closing !== null) return resolve(undefined);
       const resolveUnknown = resolve as (result: unknown) => void;
       this.#calls.add({

@@ -2,8 +2,8 @@
 
 import { utf8Length } from '../../../generated/messages/utf8.ts';
 import type { MemberChange, NodeId } from '../../../generated/vocabulary.ts';
-import { invalidArgument, refuseOptions, type TypesOf } from '../option-checks.ts';
-import { refuseName } from '../raft-node-options.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../option-checks.ts';
+import { validateName } from '../raft-node-options.ts';
 import { kindOf } from '../value-kinds.ts';
 
 /** A change of one member. */
@@ -52,9 +52,9 @@ export function checkedChanges(changes: readonly RequestedChange[]): readonly Me
 }
 
 function checkedChange(change: RequestedChange): MemberChange {
-  refuseOptions('reconfigure', change, changeOptions);
+  validateOptions('reconfigure', change, changeOptions);
   const { kind, id, address = '' } = change;
-  refuseName(id);
+  validateName(id);
   if (!kinds.has(kind)) {
     throw invalidArgument(
       `Cannot make the change "${kind}" of ${id}: the kinds are ${[...kinds].join(', ')}. Correct it.`,

@@ -1,7 +1,7 @@
 /** The encoding of a SessionMachine's commands and responses. Numbers are little-endian doubles. */
 
 import { formatValue } from '../format-value.ts';
-import { atLeast, invalidArgument, type OptionTypes, refuseOptions } from '../option-checks.ts';
+import { atLeast, invalidArgument, type OptionTypes, validateOptions } from '../option-checks.ts';
 
 /** A command for a SessionMachine. */
 export type SessionCommand =
@@ -58,7 +58,7 @@ export function encodeSessionCommand(command: SessionCommand): Uint8Array {
     throw invalidArgument(
       `Cannot encode a command of the kind ${formatValue(kind)}: the kinds are ${kinds.join(', ')}. Correct it.`,
     );
-  refuseOptions('encodeSessionCommand', command, fields);
+  validateOptions('encodeSessionCommand', command, fields);
   return encodeCommand(command);
 }
 

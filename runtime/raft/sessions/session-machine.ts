@@ -5,7 +5,7 @@
 
 import { answerOf } from '../effects/machine-answer.ts';
 import { InvalidOptionsError, type RaftError } from '../errors.ts';
-import { invalidArgument, refuseOptions, type TypesOf } from '../option-checks.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../option-checks.ts';
 import {
   isSlicedWork,
   type SlicedWork,
@@ -71,7 +71,7 @@ export class SessionMachine implements StateMachine {
 
   /** Throws InvalidOptionsError. */
   constructor(machine: StateMachine, options: SessionMachineOptions = {}) {
-    refuseOptions('SessionMachine', options, sessionMachineOptions);
+    validateOptions('SessionMachine', options, sessionMachineOptions);
     const { maxSessions = DEFAULT_MAX_SESSIONS } = options;
     if (!Number.isSafeInteger(maxSessions) || maxSessions < 1) {
       throw new InvalidOptionsError(

@@ -72,7 +72,7 @@ export class MemorySnapshotWriter implements SnapshotWriter {
   }
 }
 
-export function refuseIfNotNewer(metadata: SnapshotMetadata, present: SnapshotMetadata | null): void {
+export function assertNewerSnapshot(metadata: SnapshotMetadata, present: SnapshotMetadata | null): void {
   const latest = present?.lastIncludedIndex ?? 0;
   if (metadata.lastIncludedIndex > latest) return;
   throw new BrokenInvariantError(

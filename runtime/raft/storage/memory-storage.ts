@@ -2,11 +2,11 @@
 
 import type { LogEntry, SnapshotMetadata, Term } from '../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../errors.ts';
-import { atLeast, refuseOptions, type TypesOf } from '../option-checks.ts';
+import { atLeast, type TypesOf, validateOptions } from '../option-checks.ts';
 import { MemoryLog } from './memory-log.ts';
-import { MemorySnapshotWriter, partOf, refuseIfNotNewer, type WholeSnapshot } from './memory-snapshot.ts';
+import { assertNewerSnapshot, MemorySnapshotWriter, partOf, type WholeSnapshot } from './memory-snapshot.ts';
 import { netEntries } from './net-entries.ts';
-import { refuseUncovered } from './snapshot-continuity.ts';
+import { assertCoveredBySnapshot } from './snapshot-continuity.ts';
 import type { DiskImage, LogStart, SaveBatch, SnapshotWriter, Storage } from './storage.ts';
 import { DiskFullError, StorageFailedError } from './storage-errors.ts';
 
@@ -63,7 +63,7 @@ export class MemoryStorage implements Storage {
   #settled: Promise<unknown> = Promise.resolve();
 
   constructor(options: MemoryStorageOptions = {}) {
-    refuseOptions('MemoryStorage', options, memoryStorageOptions);
+    validateOptions('MemoryStorage', options, memoryStorageOptions);
     const { image, completeWhen } = options;
     this.#completeWhen = completeWhen;
     this.#synced = contentsOf(image);
@@ -163,7 +163,7 @@ export class MemoryStorage implements Storage {
 
   #assertContiguous({ logStart, entries }: SaveBatch): void {
     const { log, snapshot } = this.#synced;
-    refuseUncovered(logStart, snapshot?.metadata ?? null);
+    assertCoveredBySnapshot(logStart, snapshot?.metadata ?? null);
     if (logStart !== null) log.assertValidStart(logStart);
     const [first] = netEntries(entries);
     if (first !== undefined) log.refuseGap(first.index, logStart);
@@ -175,7 +175,7 @@ export class MemoryStorage implements Storage {
   }
 
   async #commit(snapshot: WholeSnapshot): Promise<void> {
-    refuseIfNotNewer(snapshot.metadata, this.#synced.snapshot?.metadata ?? null);
+    assertNewerSnapshot(snapshot.metadata, this.#synced.snapshot?.metadata ?? null);
     this.#unsyncedSnapshot = snapshot;
     const sync = () => {
       this.#synced = { ...this.#synced, snapshot };

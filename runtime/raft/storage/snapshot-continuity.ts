@@ -22,7 +22,7 @@ export function continuesSnapshot(
  * Throws BrokenInvariantError if compaction would drop entries that no durable snapshot covers. A crash at
  * that point would lose them.
  */
-export function refuseUncovered(logStart: LogStart | null, snapshot: SnapshotMetadata | null): void {
+export function assertCoveredBySnapshot(logStart: LogStart | null, snapshot: SnapshotMetadata | null): void {
   const covered = snapshot?.lastIncludedIndex ?? 0;
   if (logStart === null || logStart.index <= covered) return;
   throw new BrokenInvariantError(

@@ -3,7 +3,7 @@
 import type { DiskLoss } from '../../../generated/disk-vocabulary.ts';
 import { RaftError } from '../errors.ts';
 import { codeOf, messageOf } from '../value-kinds.ts';
-import { lossTexts } from './loss-texts.ts';
+import { lossDescriptions } from './loss-texts.ts';
 
 const replacementAdvice =
   'Its vote and log can no longer be trusted: leave the directory as it is, and do not start this server with an ' +
@@ -77,7 +77,7 @@ export class LostDataError extends RaftError {
   }) {
     const { id, dataDir, peer, loss } = report;
     super(
-      `Cannot run ${id} with ${dataDir}: according to ${peer}, ${id} ${lossTexts[loss]}. Start ${id} with its latest ` +
+      `Cannot run ${id} with ${dataDir}: according to ${peer}, ${id} ${lossDescriptions[loss]}. Start ${id} with its latest ` +
         `directory. If that is lost, remove ${id} from the cluster, and add this server under a new id, with ` +
         'an empty directory.',
     );

@@ -15,7 +15,7 @@ import type {
   SnapshotMetadata,
 } from '../../../generated/vocabulary.ts';
 import { fieldsOfOtherLines, type TraceView, withTracedNames } from './trace-view.ts';
-import { type OrderText, plain, type ToBase64 } from './traced-values.ts';
+import { plain, type SerializedEffect, type ToBase64 } from './traced-values.ts';
 import { jsonLine } from './visible-text.ts';
 
 export const TRACE_VERSION = 3;
@@ -73,7 +73,7 @@ export interface StepLine extends NamedServer {
   readonly step: number;
   readonly time: number;
   readonly event: unknown;
-  readonly orders: readonly OrderText[];
+  readonly orders: readonly SerializedEffect[];
   readonly after: Partial<TraceView>;
   /** The message of the error that the step threw. No step follows it. */
   readonly threw?: string;

@@ -12,7 +12,7 @@ export interface TracedEffect {
 }
 
 /** As in the trace: ['send', 'n2', {…}]. */
-export type OrderText = readonly [type: string, ...given: readonly unknown[]];
+export type SerializedEffect = readonly [type: string, ...given: readonly unknown[]];
 
 /** The log of a server: it begins after logStart. */
 export type OwnLog = Pick<ServerState, 'logStart' | 'log'>;
@@ -30,7 +30,7 @@ export type ToBase64 = (bytes: Uint8Array) => string;
  * effects refer to them by that number. Empty arrays are not numbered. Arrays are compared by content,
  * because a codec may copy them.
  */
-export class StepText {
+export class StepSerializer {
   readonly #base64: ToBase64;
   readonly #numbers = new Map<string, number>();
   /** A cache by identity. Most effects carry the same array as the event, which saves encoding it again. */
@@ -45,8 +45,8 @@ export class StepText {
   }
 
   /** `log` is the log after the step. */
-  orders(orders: readonly TracedEffect[], log: OwnLog): readonly OrderText[] {
-    return orders.map(({ type, given }): OrderText => {
+  orders(orders: readonly TracedEffect[], log: OwnLog): readonly SerializedEffect[] {
+    return orders.map(({ type, given }): SerializedEffect => {
       // Saved entries are written in full: they define the log, and later effects may refer to them.
       const known = type === 'saveEntries' ? null : log;
       return [type, ...given.map((value) => plain(value, (bytes) => this.#bytesOf(bytes, false), known))];

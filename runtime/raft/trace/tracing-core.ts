@@ -7,13 +7,13 @@ import { chartDigests } from '../../../generated/chart-digests.ts';
 import type { Server, StepEffects, Timeout } from '../../../generated/server/role.ts';
 import type { LogEntry, LogPosition, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../errors.ts';
-import { atLeast, refuseOptions, type TypesOf } from '../option-checks.ts';
+import { atLeast, type TypesOf, validateOptions } from '../option-checks.ts';
 import { generatedCore, type ServerCore } from '../server-core.ts';
 import { messageOf } from '../value-kinds.ts';
 import { EffectRecorder } from './effect-recorder.ts';
 import * as lines from './trace-lines.ts';
 import { changesBetween, type TraceView, viewOf } from './trace-view.ts';
-import { type OwnLog, StepText, type ToBase64, type TracedEffect } from './traced-values.ts';
+import { type OwnLog, StepSerializer, type ToBase64, type TracedEffect } from './traced-values.ts';
 import { jsonLine } from './visible-text.ts';
 
 export interface TracingOptions {
@@ -72,7 +72,7 @@ export class TracingCore implements ServerCore {
   #group: string | null = null;
 
   constructor(options: TracingOptions) {
-    refuseOptions('TracingCore', options, tracingOptions);
+    validateOptions('TracingCore', options, tracingOptions);
     this.options = options;
     this.core = options.core ?? generatedCore;
   }
@@ -105,7 +105,7 @@ export class TracingCore implements ServerCore {
    * current state, followed by a gap of `steps` steps.
    */
   join(server: Server, joined: JoinedLife): void {
-    refuseOptions('join', joined, joinedLife);
+    validateOptions('join', joined, joinedLife);
     const { steps, timers, entries } = joined;
     this.isOpen = true;
     this.steps = steps;
@@ -186,7 +186,7 @@ export class TracingCore implements ServerCore {
     const { base64 } = this.options;
     // A snapshot chunk may contain secrets anywhere. The protocol reads only its length, so it is zeroed.
     const isPiece = event.type === 'InstallSnapshotRequest';
-    const text = new StepText(isPiece ? (bytes) => base64(new Uint8Array(bytes.length)) : base64);
+    const text = new StepSerializer(isPiece ? (bytes) => base64(new Uint8Array(bytes.length)) : base64);
     const line: lines.StepLine = {
       kind: 'step',
       ...this.named,

@@ -5,7 +5,7 @@ import { isMessageRefusal, type MessageRefusal } from '../../../generated/messag
 import { createPeerCodec, type PeerCodec } from '../../../generated/messages/peer-codec.ts';
 import type { MemberAddress, NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
 import { crc32 } from '../checksum.ts';
-import { refuseOptions, type TypesOf } from '../option-checks.ts';
+import { type TypesOf, validateOptions } from '../option-checks.ts';
 import type { Transport, TransportEvents } from './transport.ts';
 
 /** A message in flight. */
@@ -45,7 +45,7 @@ export class MemoryNetwork {
   private readonly cutCounts = new Map<string, number>();
 
   constructor(options: MemoryNetworkOptions) {
-    refuseOptions('MemoryNetwork', options, memoryNetworkOptions);
+    validateOptions('MemoryNetwork', options, memoryNetworkOptions);
     this.options = options;
   }
 

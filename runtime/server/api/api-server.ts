@@ -4,7 +4,7 @@ import { Code } from '@connectrpc/connect';
 import type { ServedFaults } from '../../node/faults.ts';
 import { TlsCredentials } from '../../node/tls/credentials.ts';
 import { type TlsOptions, tlsOptions } from '../../node/tls/tls-options.ts';
-import { atLeast, refuseOptions, type TypesOf, withDefaults } from '../../raft/option-checks.ts';
+import { atLeast, type TypesOf, validateOptions, withDefaults } from '../../raft/option-checks.ts';
 import { type Rule, root } from './etcd/auth/gate.ts';
 import { ADMINISTRATION } from './etcd/auth/method-rules.ts';
 import type { TokenLife } from './etcd/auth/tokens.ts';
@@ -154,7 +154,7 @@ export class ApiServer {
    * if a certificate is unusable.
    */
   static async start(options: ApiServerOptions): Promise<ApiServer> {
-    refuseOptions('ApiServer.start', options, apiServerOptions);
+    validateOptions('ApiServer.start', options, apiServerOptions);
     const server = new ApiServer(options);
     const { address, family, port } = await server.#port.listen(options.host, options.port);
     server.#counters.opened();

@@ -5,8 +5,8 @@ import { cannotBeReplaced, ledTerm } from '../../../generated/vocabulary.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import { InvalidOptionsError, type NodeStoppedError, QueueFullError } from '../../raft/errors.ts';
 import { formatValue } from '../../raft/format-value.ts';
-import { refuseSignal } from '../../raft/leadership/job-arguments.ts';
-import { refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { validateSignal } from '../../raft/leadership/job-arguments.ts';
+import { type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { NodeMachine } from '../node-machine.ts';
 import type { SharedStore } from '../shared-store.ts';
@@ -116,9 +116,9 @@ export class Locks {
     const [options, job] = typeof second === 'function' ? [{}, second] : [second ?? {}, third];
     const minTtlMs = MIN_TTL_ELECTION_TIMEOUTS * this.#dependencies.electionTimeoutMs;
     checkArguments(name, job);
-    refuseOptions('locks.request', options, lockOptions(minTtlMs));
+    validateOptions('locks.request', options, lockOptions(minTtlMs));
     const { ttlMs = Math.max(DEFAULT_TTL_MS, minTtlMs), signal, ifAvailable = false } = options;
-    refuseSignal('locks.request', signal);
+    validateSignal('locks.request', signal);
     if (signal?.aborted) throw signal.reason;
     if (this.#closing !== null) throw this.#closing;
     if (this.#requests.size >= MAX_REQUESTS)

@@ -1,8 +1,8 @@
 /** A map that is replicated to all processes of a cluster. Keys are strings; values are stored as JSON. */
 
 import { formatValue } from '../../raft/format-value.ts';
-import { refuseSignal } from '../../raft/leadership/job-arguments.ts';
-import { invalidArgument, refuseOptions, type TypesOf } from '../../raft/option-checks.ts';
+import { validateSignal } from '../../raft/leadership/job-arguments.ts';
+import { invalidArgument, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { kindOf } from '../../raft/value-kinds.ts';
 import type { KvAnswer } from '../../store/answers.ts';
 import { deletion, ifAbsent, ifEqual, onlyKey, put, range } from '../../store/build-requests.ts';
@@ -135,9 +135,9 @@ export class SharedMap<Value> {
    * of a key, but never the latest one. Ends when `signal` is aborted or the node is stopped.
    */
   async *watch(options: MapWatchOptions = {}): AsyncGenerator<MapChange<Value>, void, undefined> {
-    refuseOptions('watch', options, watchOptions);
+    validateOptions('watch', options, watchOptions);
     const { signal } = options;
-    refuseSignal('watch', signal);
+    validateSignal('watch', signal);
     const changes = new MapChanges((key, revision) => follower.valueAt?.(key, revision));
     const follower = this.#store.follow(keysWith(this.#prefix), changes);
     // After an abort the caller may never resume the generator, in which case `finally` would not run.

@@ -5,7 +5,7 @@ import { decodeCommand, decodeQuery } from '../request-encoding.ts';
 import type { KvCommand, KvQuery, KvRequest } from '../requests.ts';
 import { AUTH } from './auth-requests.ts';
 import { splitCaller, WITH_CALLER } from './caller.ts';
-import { type AuthContext, refusalForCaller, refusalWithoutCaller } from './request-rights.ts';
+import { type AuthContext, refusalForCaller, refusalWithoutCaller } from './request-permissions.ts';
 
 /** Strips the caller prefix from a request. Returns a view. */
 export function withoutCaller(bytes: Uint8Array): Uint8Array {

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { BranchTable } from '../../../tools/chart/branch-table.ts';
-import type { Order } from '../../../tools/chart/order.ts';
+import type { EffectCall } from '../../../tools/chart/effect-call.ts';
 import { BranchCoverage } from '../../../tools/paths/branch-coverage.ts';
 import { explore } from '../../../tools/paths/explore.ts';
 import { GuardCoverage } from '../../../tools/paths/guard-coverage.ts';
@@ -32,7 +32,7 @@ function breakState(
 }
 
 /** Changes prevLogIndex in a sent message. */
-function withOtherPrevLogIndex(order: Order): Order {
+function withOtherPrevLogIndex(order: EffectCall): EffectCall {
   const [to, message] = order.given as [unknown, { readonly prevLogIndex?: number }];
   if (order.type !== 'send' || message.prevLogIndex !== 1) return order;
   return { type: order.type, given: [to, { ...message, prevLogIndex: 0 }] };

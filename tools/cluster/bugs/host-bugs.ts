@@ -2,7 +2,7 @@
 
 import type { KnownBug } from './known-bug.ts';
 
-const handover = 'runtime/tables/handover.ts';
+const handover = 'runtime/tables/migration.ts';
 const rest = 'spec/rules/rest.ts';
 
 const restBugs: readonly KnownBug[] = [
@@ -18,7 +18,7 @@ const restBugs: readonly KnownBug[] = [
     id: 'closed-group-wakes-no-member',
     name: 'a server that is closed while its host goes on does not wake the other members',
     why: 'They lose no connection, so they never elect a new leader.',
-    path: 'runtime/groups/resting-groups.ts',
+    path: 'runtime/groups/quiescer.ts',
     from: 'this.#wake(peers);',
     to: ';',
   },
@@ -111,7 +111,7 @@ const tableBugs: readonly KnownBug[] = [
     why: 'Readers see only some of the changes.',
     path: 'runtime/tables/table.ts',
     from: 'const comparisons = changes.flatMap(',
-    to: "if (!('expected' in first)) await this.#change(place, success.shift()!);\nconst comparisons = changes.flatMap(",
+    to: "if (!('expected' in first)) await this.#change(shardKey, success.shift()!);\nconst comparisons = changes.flatMap(",
   },
 ];
 
@@ -131,8 +131,8 @@ const dataBugs: readonly KnownBug[] = [
     id: 'only-first-key-checked',
     name: 'changeAll checks only its first key against the key range of the shard',
     why: 'If a split has separated user1 from user1:cart, one of the two writes is lost.',
-    path: 'runtime/tables/part-client.ts',
-    from: 'rows.map(({ key }) => placeOfRow(key)).find((each) => !includes(owned, each))',
+    path: 'runtime/tables/shard-client.ts',
+    from: 'rows.map(({ key }) => shardKeyOfRow(key)).find((each) => !includes(owned, each))',
     to: 'undefined',
   },
   {

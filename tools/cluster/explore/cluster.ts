@@ -3,7 +3,7 @@
 import type { LogEntry, LogIndex, NodeId, Term } from '../../../generated/vocabulary.ts';
 import type { DiskView } from '../../../spec/cluster-view.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
-import { longestState } from '../../explore/packed-state.ts';
+import { maxStateLength } from '../../explore/packed-state.ts';
 import { Spending, unlimited } from '../../explore/spending.ts';
 import { StateSpace } from '../../explore/state-space.ts';
 import { allowances, type Bounds, limitsOf } from './bounds.ts';
@@ -30,7 +30,7 @@ export class Cluster extends StateSpace<LocalState, Sending, History> {
       kinds: servers.map(() => 0),
       spending: new Spending(limitsOf(bounds)),
       faults,
-      mostCopies: bounds.duplicates === unlimited ? 1 : longestState,
+      maxCopies: bounds.duplicates === unlimited ? 1 : maxStateLength,
       sortsLists: true,
       noHistory,
       ownerOf: ({ server }) => server.id,

@@ -6,7 +6,7 @@ import { Actions } from '../../explore/actions.ts';
 import { DeadMessages } from '../../explore/dead-messages.ts';
 import { type ExploreOptions, explore as exploreSystem } from '../../explore/explore.ts';
 import { Judgement } from '../../explore/judgement.ts';
-import type { Knowledge } from '../../explore/successors.ts';
+import type { SearchModel } from '../../explore/successors.ts';
 import { collisionProbability } from '../../explore/visited-states.ts';
 import { type Bounds, checkBounds } from './bounds.ts';
 import { Cluster } from './cluster.ts';
@@ -62,7 +62,7 @@ export function knowledgeOf(bounds: Bounds, core: ServerCore, checked: readonly 
   const actions = new Actions<LocalState, Sending, LocalEvent, TakenStep>(cluster, behaviour);
   const judgement = new Judgement(cluster, new ServerJudge(cluster, checked));
   const deadMessages = new DeadMessages(cluster, actions);
-  const knowledge: Knowledge<TakenStep, Violation> = {
+  const knowledge: SearchModel<TakenStep, Violation> = {
     space: cluster,
     actions,
     judgement,

@@ -17,8 +17,8 @@ export interface ScenarioObserver {
 }
 
 /** A scenario has violated a safety property. */
-export class HarmDone extends Error {
-  override readonly name = 'HarmDone';
+export class SafetyViolationError extends Error {
+  override readonly name = 'SafetyViolationError';
 }
 
 /** A safety violation ends the scenario. A broken internal invariant only adds a line to the transcript. */
@@ -26,6 +26,6 @@ export const defaultObserver: ScenarioObserver = {
   coreOf: () => generatedCore,
   onLost: () => undefined,
   onViolation({ id, name, server, seen }, isHarm) {
-    if (isHarm) throw new HarmDone(`${id} (${name}) is violated by ${server}: ${seen}`);
+    if (isHarm) throw new SafetyViolationError(`${id} (${name}) is violated by ${server}: ${seen}`);
   },
 };

@@ -27,7 +27,7 @@ export function parseScript(text: string, file: string): readonly ScriptLine[] {
     } else if (lines.at(-1)?.kind !== 'command') {
       throw new ScenarioError(
         where,
-        'A trace stands directly under its command. Is this line indented by mistake?',
+        'A transcript must directly follow its command. Is this line indented by mistake?',
       );
     }
   });
@@ -44,6 +44,6 @@ const parseCommandLine = (text: string, location: string): ScriptLine => ({
 /** Null if the line is a command. */
 function parseGuide(text: string, location: string): ScriptLine | null {
   const guide = readGuide(text);
-  if (typeof guide === 'string') throw new ScenarioError(location, `It reads: ${guide}`);
+  if (typeof guide === 'string') throw new ScenarioError(location, `Usage: ${guide}`);
   return guide === null ? null : { kind: 'guide', text, place: location, guide };
 }

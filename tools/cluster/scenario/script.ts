@@ -95,7 +95,7 @@ export function parseCommand(text: string, location: string, otherVerbs: readonl
     );
   }
   const command = read(rest);
-  if (typeof command === 'string') throw new ScenarioError(location, `It reads: ${command}`);
+  if (typeof command === 'string') throw new ScenarioError(location, `Usage: ${command}`);
   return command;
 }
 

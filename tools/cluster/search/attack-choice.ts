@@ -21,7 +21,7 @@ import { splitVotes } from './split-votes.ts';
 import { surpassLeader } from './surpass-leader.ts';
 
 interface Attack {
-  readonly begin: (run: Run, random: SeededRandom, habits: EventMix) => void;
+  readonly begin: (run: Run, random: SeededRandom, eventMix: EventMix) => void;
   /** It is useless in clusters without leases. */
   readonly needsLeases?: true;
 }
@@ -64,8 +64,8 @@ export class AttackChoice {
     return Math.max(0, drawn);
   }
 
-  begin(place: number, run: Run, random: SeededRandom, habits: EventMix): void {
-    attacks[place]?.begin(run, random, habits);
+  begin(place: number, run: Run, random: SeededRandom, eventMix: EventMix): void {
+    attacks[place]?.begin(run, random, eventMix);
   }
 
   /** Whether the cores have differed in this attack. */

@@ -61,11 +61,11 @@ export class AttackSearch {
     return null;
   }
 
-  #prepared(first: Run, { habits }: Round): Run {
+  #prepared(first: Run, { eventMix }: Round): Run {
     const { random } = this.#options;
     const run = first.copy();
     for (let phase = random.below(MOST_PHASES + 1); phase > 0 && run.harm.violation === null; phase -= 1)
-      takePhase(run, random, habits);
+      takePhase(run, random, eventMix);
     if (run.harm.violation === null) prepare(run, random);
     return run;
   }
@@ -92,12 +92,12 @@ export class AttackSearch {
   }
 
   /** Returns the run at the first step in which the cores differ, or null. */
-  #begin(before: Run, attacked: Run, { habits }: Round): Run | null {
+  #begin(before: Run, attacked: Run, { eventMix }: Round): Run | null {
     const { random, context } = this.#options;
     const { branches } = context.effects;
     const takenBefore = branches.length;
     const attack = this.#choice.draw(attacked, random);
-    this.#choice.begin(attack, attacked, random, habits);
+    this.#choice.begin(attack, attacked, random, eventMix);
     if (attacked.harm.violation !== null) return null;
     if (this.#hasAffected(branches.slice(takenBefore)))
       return this.#firstDifference(before, attacked, attack);

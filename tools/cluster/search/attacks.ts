@@ -17,16 +17,16 @@ import type { SearchedServer } from './searched-server.ts';
 import { splitVotes } from './split-votes.ts';
 import { surpassLeader } from './surpass-leader.ts';
 
-export function attack(run: Run, random: SeededRandom, habits: EventMix): void {
+export function attack(run: Run, random: SeededRandom, eventMix: EventMix): void {
   const kind = random.fraction();
-  if (habits.kinds.includes('snapshot') && random.chance(0.2)) delaySnapshot(run, random, habits);
-  else if (kind < 0.25) leadInTurn(run, random, habits);
+  if (eventMix.kinds.includes('snapshot') && random.chance(0.2)) delaySnapshot(run, random, eventMix);
+  else if (kind < 0.25) leadInTurn(run, random, eventMix);
   else if (kind < 0.4) splitVotes(run, random);
-  else if (kind < 0.5) replaceEnd(run, random, habits);
-  else if (kind < 0.65 && habits.kinds.includes('change')) moveOn(run, random);
-  else if (kind < 0.75 && habits.kinds.includes('transfer')) delayTransfer(run, random);
+  else if (kind < 0.5) replaceEnd(run, random, eventMix);
+  else if (kind < 0.65 && eventMix.kinds.includes('change')) moveOn(run, random);
+  else if (kind < 0.75 && eventMix.kinds.includes('transfer')) delayTransfer(run, random);
   else if (kind < 0.85) interruptElection(run, random);
-  else surpassLeader(run, random, habits);
+  else surpassLeader(run, random, eventMix);
   if (run.harm.violation === null) letRivalsWin(run, findRivals(run), random);
 }
 

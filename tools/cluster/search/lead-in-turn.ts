@@ -8,11 +8,11 @@ import { type Election, elect } from './elections.ts';
 import { deliverAmong, deliverLate, drawMoment, type EventMix } from './phases.ts';
 import type { Run } from './run.ts';
 
-export function leadInTurn(run: Run, random: SeededRandom, habits: EventMix): void {
+export function leadInTurn(run: Run, random: SeededRandom, eventMix: EventMix): void {
   const servers = [...run.servers.keys()];
   const slowest = random.chance(0.3) ? random.pick(servers) : null;
   if (slowest !== null) run.take(slownessFor({ run, server: slowest, random }));
-  const draw = drawerFor(habits, random);
+  const draw = drawerFor(eventMix, random);
   for (let period = random.between(2, 5); period > 0 && run.harm.violation === null; period -= 1) {
     if (random.chance(0.8)) run.take({ kind: 'loss' });
     if (random.chance(0.2)) deliverLate(run);

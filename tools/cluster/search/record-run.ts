@@ -44,7 +44,7 @@ export function recordRun(finding: Finding | LockFinding, core: ServerCore): Rec
 }
 
 /** Describes the run with one line per event. */
-export function storyOfLocks({ settings, actions }: LockFinding): readonly string[] {
+export function describeLockRun({ settings, actions }: LockFinding): readonly string[] {
   const run = new LockRun(settings);
   return actions.flatMap((action, index) => {
     run.story.length = 0;

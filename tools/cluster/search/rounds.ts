@@ -11,7 +11,7 @@ import type { EventMix } from './phases.ts';
 
 export interface Round {
   readonly settings: ClusterSettings;
-  readonly habits: EventMix;
+  readonly eventMix: EventMix;
 }
 
 /** The numbers of servers and of initial voters. */
@@ -52,7 +52,7 @@ export function drawRound(random: SeededRandom): Round {
       hasLearners: hasSpare && random.chance(0.5),
       learnersBecomeVoters: random.chance(0.5),
     },
-    habits: { kinds: [...usualKinds, ...kinds], loss: random.pick([0.1, 0.5]) },
+    eventMix: { kinds: [...usualKinds, ...kinds], loss: random.pick([0.1, 0.5]) },
   };
 }
 
@@ -89,6 +89,6 @@ export function simplerRound({ limits }: ClusterSettings, random: SeededRandom):
   const kinds = optionalKinds.filter((kind) => random.chance(kind === 'change' ? 0.2 : 0.4));
   return {
     settings: { size: 3, voters: 3, clockRates: [1, 1, 1], limits },
-    habits: { kinds: [...usualKinds, ...kinds], loss: random.pick([0.1, 0.5]) },
+    eventMix: { kinds: [...usualKinds, ...kinds], loss: random.pick([0.1, 0.5]) },
   };
 }

@@ -246,7 +246,7 @@ class Search {
       if (!this.#mayContinue()) return null;
       const before = pool.draw();
       const run = before.copy();
-      takePhase(run, random, round.habits);
+      takePhase(run, random, round.eventMix);
       this.#compare(before, run);
       const isNewGroup =
         run.harm.violation === null && pool.add(run, this.#effects.branches) && this.#isRare(run);
@@ -268,10 +268,10 @@ class Search {
   /** Continues a kept run with other event kinds than those of the round that found it. */
   #continueKept({ run, round: family }: ReturnType<KeptRuns['draw']>): Finding | null {
     this.#family = family;
-    const { kinds, loss } = drawRound(this.#random).habits;
+    const { kinds, loss } = drawRound(this.#random).eventMix;
     const hasChanged = run.servers.some(({ live }) => live.configurations.length > 1);
-    const habits = { kinds: hasChanged ? [...kinds, 'change'] : kinds, loss };
-    const round = { settings: run.settings, habits, rulesShare: RULES_SHARE_AFTER_CHANGE };
+    const eventMix = { kinds: hasChanged ? [...kinds, 'change'] : kinds, loss };
+    const round = { settings: run.settings, eventMix, rulesShare: RULES_SHARE_AFTER_CHANGE };
     return this.#continue(run, round, CHANGED_PHASES);
   }
 
@@ -315,7 +315,7 @@ class Search {
     }
     if (isNewGroup || random.chance(0.1)) {
       const attacked = run.copy();
-      attack(attacked, random, round.habits);
+      attack(attacked, random, round.eventMix);
       if (attacked.harm.violation !== null) return findingOf(attacked);
       this.#compare(run, attacked);
     }

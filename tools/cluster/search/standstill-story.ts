@@ -26,7 +26,7 @@ interface Election {
 }
 
 /** A line for the last election of each server, and one for each server's state at the end. */
-export function storyOfStandstill(
+export function explainLivenessViolation(
   finding: Finding,
   context: Omit<RunContext, 'observer'>,
 ): readonly string[] {

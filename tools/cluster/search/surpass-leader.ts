@@ -14,11 +14,11 @@ import { leadAgain } from './lead-again.ts';
 import { deliver, deliverAmong, deliverLate, drawMoment, type EventMix, everyone } from './phases.ts';
 import type { Run } from './run.ts';
 
-export function surpassLeader(run: Run, random: SeededRandom, habits: EventMix): void {
+export function surpassLeader(run: Run, random: SeededRandom, eventMix: EventMix): void {
   const top = (random.chance(0.2) ? leadAgain(run, random) : null) ?? mostAdvanced(run, random);
   const others = [...run.servers.keys()].filter((server) => server !== top);
   if (others.length === 0) return;
-  if (random.chance(0.6)) commitWithFew(run, { top, random, habits });
+  if (random.chance(0.6)) commitWithFew(run, { top, random, eventMix });
   if (random.chance(0.7)) run.take({ kind: 'loss' });
   const crashes = random.pick([0, 0.5, 1]);
   for (const server of others) if (random.chance(crashes)) run.take(crashFor({ run, server, random }));
@@ -48,17 +48,17 @@ interface Attacked {
   readonly top: number;
   readonly others: readonly number[];
   readonly random: SeededRandom;
-  readonly habits: EventMix;
+  readonly eventMix: EventMix;
 }
 
 /**
  * Only some servers still hear the first one when it commits something, or renews its lease. Some answers are
  * late.
  */
-function commitWithFew(run: Run, { top, random, habits }: Omit<Attacked, 'others'>): void {
+function commitWithFew(run: Run, { top, random, eventMix }: Omit<Attacked, 'others'>): void {
   const hasLeases = run.settings.limits.leaseLimits !== null;
   const drawing: Drawing = { run, server: top, random };
-  const last = habits.kinds.includes('change') ? changeFor : proposalFor;
+  const last = eventMix.kinds.includes('change') ? changeFor : proposalFor;
   const drawn = hasLeases
     ? [readFor, heartbeatFor, proposalFor, last]
     : [proposalFor, proposalFor, readFor, last];
@@ -77,7 +77,7 @@ function commitWithFew(run: Run, { top, random, habits }: Omit<Attacked, 'others
 }
 
 /** Returns the servers that know the new leader, as bits. The others may still follow the old one. */
-function replaceLeader(run: Run, { top, others, random }: Omit<Attacked, 'habits'>): number {
+function replaceLeader(run: Run, { top, others, random }: Omit<Attacked, 'eventMix'>): number {
   const target = random.pick(others);
   const candidate = random.chance(0.25) ? handOver(run, top, target) : target;
   const isSmall = random.chance(0.5);

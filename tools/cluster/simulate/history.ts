@@ -85,16 +85,16 @@ function judgedOf(operation: Judgeable): JudgedOperation {
   return { client, input, call: invoked, output, return: answered };
 }
 
-/** See `refuteOperations`. If the step budget runs out, the clients' revision checks still apply. */
+/** See `checkLinearizability`. If the step budget runs out, the clients' revision checks still apply. */
 export function checkHistory(operations: readonly Operation[], steps?: number): string | null {
-  return refuteOperations(operations.filter(isJudged).map(judgedOf), keyValueStore, steps);
+  return checkLinearizability(operations.filter(isJudged).map(judgedOf), keyValueStore, steps);
 }
 
 /**
  * Returns why the history is not linearizable. Returns null if it is, or if the check exceeds `steps`. A step
  * budget, unlike a timeout, gives the same result on every machine.
  */
-export function refuteOperations<State, Input, Output>(
+export function checkLinearizability<State, Input, Output>(
   operations: readonly Judged<Input, Output>[],
   model: Model<State, Input, Output>,
   steps = 2_000_000,

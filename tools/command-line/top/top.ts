@@ -107,7 +107,7 @@ function noServerError({ reasons }: NoServer, areGuessed: boolean): CommandRefus
   const endpoints = [...reasons].map(([endpoint, { reason }]) => `${endpoint} (${reason})`).join(', ');
   const next = areGuessed
     ? 'Start a cluster with `raftchart start`, or pass the client URLs of its servers with --endpoints.'
-    : 'Start the servers, or correct --endpoints: it needs their addresses for clients.';
+    : 'Start the servers, or correct --endpoints: it takes their client URLs.';
   return new CommandRefusedError(
     `Cannot show the cluster: no server answers at ${visibleText(endpoints)}. ${next}`,
   );

@@ -66,7 +66,7 @@ function nextText(next: number, delayMs: number, members: readonly Member[]): st
   const older = members.filter(({ supported }) => supported > 0 && supported < next);
   const silent = members.filter(({ supported }) => supported === 0);
   const steps = [
-    ...(older.length === 0 ? [] : [`replace the program of ${namesOf(older)}`]),
+    ...(older.length === 0 ? [] : [`replace the binary of ${namesOf(older)}`]),
     ...(silent.length === 0 ? [] : [`start ${namesOf(silent)}`]),
   ];
   if (steps.length > 0) return `For version ${next}, ${steps.join(', and ')}.`;

@@ -1,6 +1,6 @@
 /** Requests to one server: faults, triggers, puts and reads. A rejected request throws the server's error. */
 
-import type { FaultOrder } from '../../../runtime/node/faults.ts';
+import type { FaultRequest } from '../../../runtime/node/faults.ts';
 import {
   ClusterClient,
   reasonOf,
@@ -28,12 +28,12 @@ export interface ControlledServer {
   readonly ids?: ReadonlyMap<string, string>;
 }
 
-export async function requestFault(server: ControlledServer, fault: FaultOrder): Promise<void> {
+export async function requestFault(server: ControlledServer, fault: FaultRequest): Promise<void> {
   const order = withIds(fault, server.ids);
   await post(server, '/faults', order, fault.order === 'cut' ? CUT_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
 }
 
-function withIds(fault: FaultOrder, ids: ReadonlyMap<string, string> = new Map()): FaultOrder {
+function withIds(fault: FaultRequest, ids: ReadonlyMap<string, string> = new Map()): FaultRequest {
   const idOf = (name: string) => ids.get(name) ?? name;
   if (fault.order === 'cut') return { ...fault, to: fault.to.map(idOf), from: fault.from.map(idOf) };
   return fault.order === 'transfer' && fault.to !== null ? { ...fault, to: idOf(fault.to) } : fault;

@@ -1,8 +1,8 @@
 /** Turns each poll of the servers into a sample. */
 
-import { ninetyNinthMs } from '../../../runtime/node/histogram.ts';
+import { estimateP99Ms } from '../../../runtime/node/histogram.ts';
 import { WRITES } from '../../../runtime/server/api/pages/metrics/server-history.ts';
-import type { ServerAnswer } from '../../members/ask-server.ts';
+import type { MemberResponse } from '../../members/ask-server.ts';
 import type { ClusterStatus, MemberStatus } from '../../members/cluster-status.ts';
 import { type Metrics, numberIn } from '../../members/metrics-text.ts';
 import { bucketsOf, increase, joinedBuckets } from './metric-changes.ts';
@@ -19,7 +19,7 @@ interface LogEnd {
 export interface Poll {
   readonly status: ClusterStatus;
   /** By member ID. */
-  readonly answers: ReadonlyMap<string, ServerAnswer>;
+  readonly answers: ReadonlyMap<string, MemberResponse>;
   readonly isStoreFull: boolean;
   /** Expiry times, by endpoint. */
   readonly certificates: ReadonlyMap<string, number>;
@@ -67,7 +67,7 @@ export class Sampler {
       leader: status.leader,
       doneWrites: isFirst ? 0 : count(true),
       failedWrites: isFirst ? 0 : count(false),
-      answerMs: ninetyNinthMs(
+      answerMs: estimateP99Ms(
         joinedBuckets(written.map((reading) => bucketsOf(reading, 'grpc_server_handling_seconds', isWrite))),
       ),
       members: members.map((member) =>
@@ -105,7 +105,7 @@ export class Sampler {
       reason: isLearning ? null : (silence?.reason ?? null),
       behindMs: this.#behindMs(member, status),
       learned: isLearner && lag !== null && last > 0 ? 1 - lag / last : null,
-      diskMs: readings && ninetyNinthMs(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')),
+      diskMs: readings && estimateP99Ms(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')),
       networkMs: this.#networkTo(id, {
         before: this.#before.get(leaderId),
         after: answers.get(leaderId)?.metrics,
@@ -129,12 +129,12 @@ export class Sampler {
   ) {
     if (before === undefined || after === undefined) return null;
     const name = 'etcd_network_peer_round_trip_time_seconds';
-    const measured = ninetyNinthMs(bucketsOf({ before, after }, name, ({ To }) => To === id));
+    const measured = estimateP99Ms(bucketsOf({ before, after }, name, ({ To }) => To === id));
     if (measured !== null) this.#networkMs.set(id, measured);
     return this.#networkMs.get(id) ?? null;
   }
 
-  #noteLog({ timeMs, members, leader }: ClusterStatus, answers: ReadonlyMap<string, ServerAnswer>): void {
+  #noteLog({ timeMs, members, leader }: ClusterStatus, answers: ReadonlyMap<string, MemberResponse>): void {
     const id = members.find(({ name }) => name === leader)?.id ?? '';
     const index = numberIn(answers.get(id)?.metrics ?? new Map(), 'raftchart_last_log_index');
     if (index !== null) this.#logEnds.push({ timeMs, index });

@@ -1,7 +1,7 @@
 /** Polls the status and metrics of a cluster's servers. */
 
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
-import { askServer, type ServerAnswer } from '../../members/ask-server.ts';
+import { askServer, type MemberResponse } from '../../members/ask-server.ts';
 import type { ClusterStatus } from '../../members/cluster-status.ts';
 import { ClusterWatcher } from '../../members/cluster-watcher.ts';
 import { Certificates } from './certificates.ts';
@@ -15,7 +15,7 @@ export class ServerPoller implements Poller {
   readonly #watcher: ClusterWatcher;
   readonly #sampler = new Sampler();
   readonly #certificates = new Certificates();
-  readonly #answers = new Map<string, ServerAnswer>();
+  readonly #answers = new Map<string, MemberResponse>();
   /** The endpoint of a member that responded to the latest poll. */
   #endpoint: string | undefined;
   #isFirst = true;

@@ -6,7 +6,7 @@ import { start, step } from '../../../generated/server/step.ts';
 import { type BootImage, bootServerState } from '../../../spec/boot.ts';
 import { copyServerState } from '../../../spec/state.ts';
 import type { LogEntry } from '../../../spec/vocabulary.ts';
-import { recordOrders } from '../../chart/order.ts';
+import { recordEffectCalls } from '../../chart/effect-call.ts';
 import { decodeEvent } from '../../trace/decode-event.ts';
 import {
   bootImage,
@@ -180,7 +180,7 @@ export class TracedServer {
   }
 }
 
-const silent = recordOrders<StepEffects>(() => {});
+const silent = recordEffectCalls<StepEffects>(() => {});
 
 function copyServer(server: Server): Server {
   return { ...copyServerState(server), role: server.role };

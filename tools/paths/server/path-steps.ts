@@ -5,7 +5,7 @@ import type { StepEffects } from '../../../generated/server/role.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { type BootImage, bootServerState } from '../../../spec/boot.ts';
 import type { ServerState } from '../../../spec/state.ts';
-import { recordOrders } from '../../chart/order.ts';
+import { recordEffectCalls } from '../../chart/effect-call.ts';
 import { toBase64 } from '../../trace/base64.ts';
 import { formatConfiguration, formatEvent } from '../../trace/format-message.ts';
 import { eventForCode } from '../lockstep.ts';
@@ -70,7 +70,7 @@ export function traceOf({ steps }: Pick<Path<BootImage>, 'steps'>): readonly str
     clock: 'steps',
   });
   const core = trace.coreOf();
-  const effects = recordOrders<StepEffects>(() => {});
+  const effects = recordEffectCalls<StepEffects>(() => {});
   let server: ReturnType<typeof core.start> | null = null;
   for (const { event } of steps) {
     if (isBooted(event)) server = core.start(bootServerState(event.image), effects);

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import type { LogEntry, SnapshotMetadata } from '../../../../generated/vocabulary.ts';
 import { BrokenInvariantError, RaftError } from '../../../raft/errors.ts';
-import { continuesSnapshot, refuseUncovered } from '../../../raft/storage/snapshot-continuity.ts';
+import { assertCoveredBySnapshot, continuesSnapshot } from '../../../raft/storage/snapshot-continuity.ts';
 import type { DiskImage, SaveBatch, SnapshotWriter, Storage } from '../../../raft/storage/storage.ts';
 import {
   DamagedStorageError,
@@ -87,7 +87,7 @@ export class GroupStorage implements Storage {
     const { log, snapshots } = this.#usable();
     if (this.#pendingWrite !== null)
       throw new BrokenInvariantError(`Cannot write to group ${log.name}: another write is in progress.`);
-    refuseUncovered(batch.logStart, snapshots.metadata);
+    assertCoveredBySnapshot(batch.logStart, snapshots.metadata);
     this.#pendingWrite = this.#options.log.save(log, batch).then(
       () => {
         this.#pendingWrite = null;

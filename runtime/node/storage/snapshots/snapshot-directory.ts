@@ -27,7 +27,7 @@ export class SnapshotDirectory {
     this.#location = location;
     this.#owner = {
       ...health,
-      refuseIfNotNewer: (metadata) => this.#refuseIfNotNewer(metadata),
+      assertNewerSnapshot: (metadata) => this.#assertNewerSnapshot(metadata),
       accept: (path) => this.#accept(path),
       onEnd: () => {
         this.#writer = null;
@@ -117,7 +117,7 @@ export class SnapshotDirectory {
     return this.#owner.fail(cause);
   }
 
-  #refuseIfNotNewer({ lastIncludedIndex }: SnapshotMetadata): void {
+  #assertNewerSnapshot({ lastIncludedIndex }: SnapshotMetadata): void {
     const present = this.metadata?.lastIncludedIndex ?? 0;
     if (lastIncludedIndex > present) return;
     throw new BrokenInvariantError(

@@ -31,7 +31,7 @@ export interface SnapshotLocation {
 export interface SnapshotOwner {
   /** Throws if the storage has failed or is closed. */
   refuseIfUnusable(): void;
-  refuseIfNotNewer(metadata: SnapshotMetadata): void;
+  assertNewerSnapshot(metadata: SnapshotMetadata): void;
   /** Called when the file is durable under this path. */
   accept(path: string): void;
   /** Called when another snapshot may begin. */
@@ -103,7 +103,7 @@ export class SnapshotFileWriter implements SnapshotWriter {
     const bytes = this.#blockCount * BLOCK_BYTES + this.#blockUsed;
     const metadata = { ...this.#metadata, bytes };
     await this.#run('committing', async () => {
-      this.#owner.refuseIfNotNewer(metadata);
+      this.#owner.assertNewerSnapshot(metadata);
       await this.#finish(metadata);
     });
     return metadata;

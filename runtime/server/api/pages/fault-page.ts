@@ -2,7 +2,7 @@
 
 import { Code } from '@connectrpc/connect';
 import { z } from 'zod';
-import type { FaultOrder, ServedFaults } from '../../../node/faults.ts';
+import type { FaultRequest, ServedFaults } from '../../../node/faults.ts';
 import { RaftError } from '../../../raft/errors.ts';
 import type { CallRequest, CallResponse } from '../http/call.ts';
 import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
@@ -18,7 +18,7 @@ const NOT_POSTED = 'cannot inject a fault: POST a JSON body such as {"order":"el
 const MAX_BODY_BYTES = 65_536;
 
 const names = z.array(z.string());
-const faultOrder: z.ZodType<FaultOrder> = z.discriminatedUnion('order', [
+const faultOrder: z.ZodType<FaultRequest> = z.discriminatedUnion('order', [
   z.strictObject({ order: z.enum(['elect', 'heartbeat', 'snapshot']) }),
   z.strictObject({ order: z.literal('transfer'), to: z.string().nullable() }),
   z.strictObject({ order: z.literal('cut'), to: names, from: names }),

@@ -190,6 +190,6 @@ export async function askFirst<Result>(
   }
   throw new CommandRefusedError(
     `Cannot ${action}: no server answers at ${visibleText(failures.join(', '))}. Start the servers, or ` +
-      'correct --endpoints: it needs their addresses for clients.',
+      'correct --endpoints: it takes their client URLs.',
   );
 }

@@ -10,7 +10,7 @@ import { addressesOf, isEveryAddress } from './server-addresses.ts';
 import { type ParsedSettings, type Setting, settingNames, settingTable } from './setting-table.ts';
 import { readSetting } from './setting-type.ts';
 import { InvalidValueError, type SettingNote } from './setting-value.ts';
-import { electionTimeoutFor, refuseTimers } from './timer-settings.ts';
+import { electionTimeoutFor, validateTimers } from './timer-settings.ts';
 import { tlsSettings } from './tls-settings.ts';
 
 /** As in etcd. */
@@ -66,7 +66,7 @@ function timersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
   const givenMs = parsed['election-timeout'];
   const isGiven = gathered.get('election-timeout') !== undefined;
   const electionTimeoutMs = isGiven ? givenMs : electionTimeoutFor(heartbeatIntervalMs, givenMs);
-  refuseTimers(electionTimeoutMs, heartbeatIntervalMs);
+  validateTimers(electionTimeoutMs, heartbeatIntervalMs);
   return { electionTimeoutMs, heartbeatIntervalMs };
 }
 

@@ -12,7 +12,7 @@ export function electionTimeoutFor(heartbeatIntervalMs: number, defaultMs: numbe
 }
 
 /** One or two late heartbeats should not cause an election. @paper §5.6 */
-export function refuseTimers(electionTimeoutMs: number, heartbeatIntervalMs: number): void {
+export function validateTimers(electionTimeoutMs: number, heartbeatIntervalMs: number): void {
   if (electionTimeoutMs >= MIN_RATIO * heartbeatIntervalMs) return;
   throw new CommandRefusedError(
     `Cannot use an election timeout of ${electionTimeoutMs} ms with a heartbeat every ` +

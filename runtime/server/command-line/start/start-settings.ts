@@ -5,7 +5,7 @@ import { type UserFlags, userOf } from '../client/client-settings.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import { settingTable } from '../settings/setting-table.ts';
 import { path, readSetting, wholeNumber } from '../settings/setting-type.ts';
-import { electionTimeoutFor, refuseTimers } from '../settings/timer-settings.ts';
+import { electionTimeoutFor, validateTimers } from '../settings/timer-settings.ts';
 import { type Member, memberFlags } from './members.ts';
 
 /** The options as Commander returns them. */
@@ -38,7 +38,7 @@ export function startSettings(texts: StartTexts) {
   const trace =
     texts.trace === undefined ? undefined : readSetting(path('directory'), texts.trace, '--trace');
   const electionTimeoutMs = givenMs ?? electionTimeoutFor(heartbeatIntervalMs, Number(election.initial));
-  refuseTimers(electionTimeoutMs, heartbeatIntervalMs);
+  validateTimers(electionTimeoutMs, heartbeatIntervalMs);
   refusePorts(basePort, nodes);
   const timers = { electionTimeoutMs, heartbeatIntervalMs };
   return { dataDir, nodes, basePort, ...timers, trace, allowFaults, user: userOf(texts), json };

@@ -1,6 +1,6 @@
 /** Injects the scheduled faults of a run with hosts, and heals them. */
 
-import { PART } from '../../../../runtime/tables/host-tables.ts';
+import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
 import type { HostFault } from './hosts-plan.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 
@@ -112,7 +112,7 @@ export class HostFaults {
 
   #damage(host: SimulatedHost, { effects }: HostFault): () => void {
     host.crash();
-    const shards = host.replicas.filter(({ name }) => name.startsWith(PART));
+    const shards = host.replicas.filter(({ name }) => name.startsWith(SHARD_GROUP_PREFIX));
     const shard = shards.at(-1 - (effects % shards.length));
     if (shard !== undefined) shard.disk.isDamaged = true;
     return () => host.start();
@@ -122,7 +122,7 @@ export class HostFaults {
   #retarget(fault: HostFault): HostFault {
     const { hosts, groups } = this.#dependencies;
     const [migration] = hosts.flatMap(({ program }) => program?.record?.underWay ?? []);
-    const replicas = groups.byName.get(`${PART}${migration?.from}`)?.replicas ?? [];
+    const replicas = groups.byName.get(`${SHARD_GROUP_PREFIX}${migration?.from}`)?.replicas ?? [];
     const server = replicas.findIndex(({ role }) => role.startsWith('leader'));
     if (server === -1) return fault;
     return { ...fault, server, other: fault.other === server ? fault.server : fault.other };

@@ -1,8 +1,8 @@
 /** Liveness checks for the time after the faults are healed. Each method returns what is missing, or null. */
 
 import { isMajority, type NodeId } from '../../../../generated/vocabulary.ts';
-import { PART } from '../../../../runtime/tables/host-tables.ts';
-import { runningParts, type TableRecord } from '../../../../runtime/tables/table-record.ts';
+import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
+import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
 import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 import type { WatchedGroup } from './watched-groups.ts';
@@ -23,8 +23,12 @@ export class Recovery {
   get usedGroups(): readonly WatchedGroup[] {
     const { groups } = this.#dependencies;
     const record = this.#record;
-    const shards = (record === undefined ? [] : runningParts(record)).map(({ id }) => `${PART}${id}`);
-    return [...groups.byName.values()].filter(({ name }) => !name.startsWith(PART) || shards.includes(name));
+    const shards = (record === undefined ? [] : activeShards(record)).map(
+      ({ id }) => `${SHARD_GROUP_PREFIX}${id}`,
+    );
+    return [...groups.byName.values()].filter(
+      ({ name }) => !name.startsWith(SHARD_GROUP_PREFIX) || shards.includes(name),
+    );
   }
 
   /**

@@ -10,9 +10,9 @@ import type { KvAnswer } from '../../../../runtime/store/answers.ts';
 import { onlyKey, range } from '../../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
-import { PART } from '../../../../runtime/tables/host-tables.ts';
-import { INCOMING, readState, rowsOf, stateIn } from '../../../../runtime/tables/part-state.ts';
-import { includes, type Places } from '../../../../runtime/tables/table-record.ts';
+import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
+import { INCOMING, readState, rowsOf, stateIn } from '../../../../runtime/tables/shard-state.ts';
+import { includes, type ShardRange } from '../../../../runtime/tables/table-record.ts';
 import type { World } from '../world.ts';
 import type { HostsPlan } from './hosts-plan.ts';
 import type { Replica } from './replica.ts';
@@ -33,14 +33,14 @@ export class ShardOwners {
   /** By group name: a function that queries the shard's committed state. */
   readonly #readers = new Map<string, (query: Uint8Array) => KvAnswer | undefined>();
   /** The owned key ranges, by group name. Shards without a range are omitted. */
-  readonly #ranges = new Map<string, Places>();
+  readonly #ranges = new Map<string, ShardRange>();
 
   constructor(world: World<HostsPlan>) {
     this.#world = world;
   }
 
   follow(group: WatchedGroup): void {
-    if (!group.name.startsWith(PART)) return;
+    if (!group.name.startsWith(SHARD_GROUP_PREFIX)) return;
     const { timeline } = this.#world;
     const machine = new NodeMachine(absentMachine, {
       nowMs: () => timeline.tick,
@@ -76,7 +76,7 @@ export class ShardOwners {
     this.#world.fail('removal', id, `${name} is deleted although it owns a key range.`);
   }
 
-  #setRange(name: string, keyRange: Places | null): void {
+  #setRange(name: string, keyRange: ShardRange | null): void {
     this.#ranges.delete(name);
     if (keyRange === null) return;
     for (const [other, owned] of this.#ranges) {

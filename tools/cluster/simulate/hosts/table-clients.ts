@@ -6,7 +6,7 @@ import type { EntriesOptions, Table, TableChange } from '../../../../runtime/tab
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import { type CasRegisterInput, casRegister, type RegisterOutput } from '../../../judge/models/register.ts';
 import { type Operation, UNKNOWN } from '../../../judge/operation.ts';
-import { refuteOperations } from '../history.ts';
+import { checkLinearizability } from '../history.ts';
 import type { HostProgram } from './host-program.ts';
 import { sample, type TablePlan } from './hosts-plan.ts';
 import type { ShardOwners } from './shard-owners.ts';
@@ -72,7 +72,7 @@ export class TableClients {
 
   /** Returns why the history is not linearizable, or null. */
   refute(): string | null {
-    return refuteOperations(this.history, casRegister());
+    return checkLinearizability(this.history, casRegister());
   }
 
   /** Reads the whole table. Resolves with the number of each key's value, or with null if the scan fails. */

@@ -1,7 +1,7 @@
 /** A vitest reporter that sends the outcome of each test file to the parent process. */
 
 import type { Reporter, TestCase, TestModule, TestSpecification } from 'vitest/node';
-import type { TestFailure } from './sentence-runner.ts';
+import type { TestFailure } from './protocol-test-runner.ts';
 
 export interface FailedTest {
   readonly testName: string;

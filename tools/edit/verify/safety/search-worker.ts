@@ -12,11 +12,11 @@ import { type Finding, STANDSTILL } from '../../../cluster/search/finding.ts';
 import { readKnownRuns } from '../../../cluster/search/known-runs.ts';
 import type { LockFinding } from '../../../cluster/search/locks/find-lock-harm.ts';
 import type { Comparison } from '../../../cluster/search/phase-comparison.ts';
-import { recordRun, storyOfLocks } from '../../../cluster/search/record-run.ts';
+import { describeLockRun, recordRun } from '../../../cluster/search/record-run.ts';
 import { RunEffects } from '../../../cluster/search/run-effects.ts';
 import { search } from '../../../cluster/search/search.ts';
 import { searchedBranches } from '../../../cluster/search/searched-branches.ts';
-import { storyOfStandstill } from '../../../cluster/search/standstill-story.ts';
+import { explainLivenessViolation } from '../../../cluster/search/standstill-story.ts';
 import { type FirstEffect, firstEffectOf } from './first-effect.ts';
 
 /** What to search. Sent to the worker once. */
@@ -101,8 +101,8 @@ async function runTask(task: SearchTask): Promise<void> {
     };
   };
   const storyOf = (finding: Finding | LockFinding) => {
-    if (finding.kind === 'locks') return storyOfLocks(finding);
-    return finding.violation.id === STANDSTILL ? storyOfStandstill(finding, context) : [];
+    if (finding.kind === 'locks') return describeLockRun(finding);
+    return finding.violation.id === STANDSTILL ? explainLivenessViolation(finding, context) : [];
   };
   const found = search({
     core: generatedCore,

@@ -1,7 +1,7 @@
 /** Assembles the state of each group from what the hosts report about their own replicas. */
 
 import { OWN_GROUPS } from '../../../../runtime/groups/raft-host.ts';
-import type { GroupHealth, HostHealth, PartKeys } from '../../../../runtime/node/metrics/host-health.ts';
+import type { GroupHealth, HostHealth, ShardKeys } from '../../../../runtime/node/metrics/host-health.ts';
 import { inOrder } from '../words.ts';
 
 export interface Group extends Pick<GroupHealth, 'name' | 'voters' | 'commitIndex' | 'openRequests'> {
@@ -11,7 +11,7 @@ export interface Group extends Pick<GroupHealth, 'name' | 'voters' | 'commitInde
   readonly missing: readonly string[];
   readonly leader: string | null;
   /** Null if the group is not a shard of a table. */
-  readonly part: PartKeys | null;
+  readonly part: ShardKeys | null;
 }
 
 export interface Answers {

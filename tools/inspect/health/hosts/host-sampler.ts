@@ -1,8 +1,8 @@
 /** Turns each poll of the hosts into a sample. */
 
-import { ninetyNinthMs } from '../../../../runtime/node/histogram.ts';
+import { estimateP99Ms } from '../../../../runtime/node/histogram.ts';
 import type { HostHealth } from '../../../../runtime/node/metrics/host-health.ts';
-import type { NoAnswer } from '../../../members/ask-server.ts';
+import type { NoResponse } from '../../../members/ask-server.ts';
 import { metricsIn } from '../../../members/metrics-text.ts';
 import { bucketsOf, increase } from '../metric-changes.ts';
 import { DOWN_MS, type HealthSample, LEADERLESS_MS, type MemberSample, NO_CONNECTION } from '../sample.ts';
@@ -37,7 +37,7 @@ export class HostSampler {
   #beforeMs = 0;
 
   /** `answers` is keyed by URL. */
-  take(timeMs: number, answers: ReadonlyMap<string, HostHealth | NoAnswer>): HealthSample {
+  take(timeMs: number, answers: ReadonlyMap<string, HostHealth | NoResponse>): HealthSample {
     const before = new Map(this.#last);
     for (const [url, health] of answers)
       if ('id' in health) this.#last.set(health.id, { url, timeMs, health });
@@ -125,7 +125,7 @@ export class HostSampler {
   }
 
   /** A host counts as running if it responds, or if another host is connected to it. */
-  #stateOf(name: string, timeMs: number, answers: ReadonlyMap<string, HostHealth | NoAnswer>) {
+  #stateOf(name: string, timeMs: number, answers: ReadonlyMap<string, HostHealth | NoResponse>) {
     const silent = this.#silent.get(name);
     const answer = answers.get(this.#last.get(name)?.url ?? '');
     const reason = answer !== undefined && 'reason' in answer ? answer.reason : NO_CONNECTION;
@@ -154,7 +154,7 @@ export class HostSampler {
       learned: null,
       networkMs: null,
       certificateEndsMs: null,
-      diskMs: readings ? ninetyNinthMs(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')) : null,
+      diskMs: readings ? estimateP99Ms(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')) : null,
       processor: readings ? increase(readings, 'process_cpu_seconds_total') / seconds : null,
       isDiskFull: health?.isDiskFull === true,
     };

@@ -1,10 +1,10 @@
 /** Describes groups in the terms of their clients: by name, and shards of tables by key range. */
 
-import type { PartKeys } from '../../../../runtime/node/metrics/host-health.ts';
+import type { ShardKeys } from '../../../../runtime/node/metrics/host-health.ts';
 import { counted, inOrder, inWords } from '../words.ts';
 import { DIRECTORY, type Group } from './groups.ts';
 
-type Range = Exclude<PartKeys['keys'], number>;
+type Range = Exclude<ShardKeys['keys'], number>;
 
 /** Beyond this number, groups, tables and ranges are counted instead of listed. */
 const MAX_NAMED = 4;
@@ -52,7 +52,7 @@ function inGroups(names: readonly string[]): string {
   return `in the ${names.length === 1 ? 'group' : 'groups'} ${inWords(names, 'and')}`;
 }
 
-function inTable(table: string, parts: readonly PartKeys[]): string {
+function inTable(table: string, parts: readonly ShardKeys[]): string {
   const share = parts.reduce((sum, { keys }) => sum + (typeof keys === 'number' ? keys : 0), 0);
   if (share > 0) return `for ${Math.min(100, Math.ceil(100 * share))} % of the keys of the table ${table}`;
   const ranges = joined(parts.map(({ keys }) => keys as Range));

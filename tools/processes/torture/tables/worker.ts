@@ -4,12 +4,12 @@ import { InvalidOptionsError, RaftError } from '../../../../runtime/index.ts';
 import { openHost } from '../../../../runtime/node/hosts/open-host.ts';
 import { HostTables } from '../../../../runtime/tables/host-tables.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
-import { runningParts, type TableRecord } from '../../../../runtime/tables/table-record.ts';
+import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
 import type { Outcome } from '../gateway.ts';
 import { measureMemory } from '../process-memory.ts';
 import { DELIMITER } from '../workload/registers.ts';
 import { type Change, type Entry, type Label, labelOf, valueWith } from '../workload/store.ts';
-import { sharedPlace } from './part-owners.ts';
+import { doublyOwnedKey } from './shard-owners.ts';
 import type { TableCall, TableReport, TableRequest, TableWorkerOptions } from './worker-messages.ts';
 
 const { id, dataDir, peers }: TableWorkerOptions = JSON.parse(process.argv[2] ?? '');
@@ -90,8 +90,8 @@ async function execute(call: TableCall): Promise<unknown> {
     case 'move':
       return await table.move(call.key, call.hosts);
     case 'sharedPlace': {
-      const parts = await Promise.all(runningParts(record()).map(({ id: part }) => tables.part(part)));
-      return await sharedPlace(parts.map(({ store }) => store));
+      const parts = await Promise.all(activeShards(record()).map(({ id: part }) => tables.shard(part)));
+      return await doublyOwnedKey(parts.map(({ store }) => store));
     }
     case 'handovers':
       return record().underWay.length === 0 ? record().handovers : null;

@@ -3,7 +3,7 @@
  * `/metrics?history`.
  */
 
-import { Histogram, type HistogramBuckets, ninetyNinthMs } from '../../../../node/histogram.ts';
+import { estimateP99Ms, Histogram, type HistogramBuckets } from '../../../../node/histogram.ts';
 import { diskSyncs } from '../../../../node/storage/disk-syncs.ts';
 import type { ServedNodeStatus } from '../../etcd/etcd-backend.ts';
 import type { CallCounters } from './call-counters.ts';
@@ -102,8 +102,8 @@ export class ServerHistory {
       timeMs,
       doneWrites: (1000 * (now.done - before.done)) / ms,
       failedWrites: (1000 * (now.failed - before.failed)) / ms,
-      answerMs: ninetyNinthMs(increaseOf(before.latencies, now.latencies)),
-      diskMs: ninetyNinthMs(increaseOf(before.syncs, now.syncs)),
+      answerMs: estimateP99Ms(increaseOf(before.latencies, now.latencies)),
+      diskMs: estimateP99Ms(increaseOf(before.syncs, now.syncs)),
       processor: (now.cpuMs - before.cpuMs) / ms,
       isStoreFull,
     });

@@ -10,10 +10,10 @@ import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, DeleteRangeRequest, Operation } from '../store/requests.ts';
 import {
-  beginPart,
   changeIf,
   hasValue,
   INCOMING,
+  initializeShard,
   isState,
   OUTGOING,
   putState,
@@ -21,8 +21,8 @@ import {
   rowsOf,
   type StoredState,
   stateIn,
-} from './part-state.ts';
-import type { Migration, Places } from './table-record.ts';
+} from './shard-state.ts';
+import type { Migration, ShardRange } from './table-record.ts';
 
 /** The maximum number of changes in one write to the target. The store allows 128 per transaction. */
 const CHANGES_PER_WRITE = 100;
@@ -74,7 +74,7 @@ export async function migrate(run: MigrationRun): Promise<boolean> {
   // The revision of this empty write is higher than that of any earlier attempt, so the fencing token derived
   // from it locks out all former leaders.
   const attempt = changeIf(source, [], [put(OUTGOING, new Uint8Array(0))]);
-  const [before, { revision }] = await Promise.all([beginPart(target, null), attempt]);
+  const [before, { revision }] = await Promise.all([initializeShard(target, null), attempt]);
   const token = fencingTokenOf(migration.number, revision);
   // An earlier leader may have crashed after it activated the target. Copying again would overwrite what
   // clients have written there since.
@@ -93,7 +93,7 @@ export async function migrate(run: MigrationRun): Promise<boolean> {
 /** Step 6. Deletes in batches, because each command delays the writes to the shard's remaining rows. */
 async function deleteRows(
   source: SharedStore,
-  keyRange: Places,
+  keyRange: ShardRange,
   comparisons: readonly Comparison[],
 ): Promise<void> {
   const rows = rowsOf(keyRange);
@@ -275,7 +275,7 @@ function bytesOf(writes: readonly Write[]): number {
   return writes.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-function allRowsOf(keyRange: Places): DeleteRangeRequest {
+function allRowsOf(keyRange: ShardRange): DeleteRangeRequest {
   return { kind: 'deleteRange', ...rowsOf(keyRange), prevKv: false };
 }
 
@@ -288,7 +288,7 @@ function fencingTokenOf(migration: number, attempt: number): Uint8Array {
 }
 
 /** What remains of `whole` without `removed`, which must be at its start or at its end. */
-function without(whole: Places | null, removed: Places): Places | null {
+function without(whole: ShardRange | null, removed: ShardRange): ShardRange | null {
   if (whole === null || (whole.start === removed.start && whole.end === removed.end)) return null;
   return whole.start === removed.start
     ? { start: removed.end as ByteString, end: whole.end }
@@ -296,7 +296,7 @@ function without(whole: Places | null, removed: Places): Places | null {
 }
 
 /** The union of two adjacent ranges. */
-function union(one: Places | null, other: Places): Places {
+function union(one: ShardRange | null, other: ShardRange): ShardRange {
   if (one === null) return other;
   return one.start < other.start
     ? { start: one.start, end: other.end }

@@ -10,12 +10,12 @@ import { onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, KeyRange, Operation, PutRequest } from '../store/requests.ts';
 import type { KeyEvent } from '../store/watch/change-reader.ts';
-import type { Places } from './table-record.ts';
+import type { ShardRange } from './table-record.ts';
 
 /** Stored as JSON, so the field names are fixed. */
 export interface ShardState {
   /** The key range that the shard owns; null if it owns none. */
-  readonly places: Places | null;
+  readonly places: ShardRange | null;
   /** The shard's epoch: the number of the last migration that changed its range, initially 0. */
   readonly handover: number;
 }
@@ -37,11 +37,11 @@ export function rowKey(shardKey: ByteString): ByteString {
   return (ROWS + shardKey) as ByteString;
 }
 
-export function placeOfRow(key: ByteString): ByteString {
+export function shardKeyOfRow(key: ByteString): ByteString {
   return key.slice(ROWS.length) as ByteString;
 }
 
-export function rowsOf({ start, end }: Places): KeyRange {
+export function rowsOf({ start, end }: ShardRange): KeyRange {
   return { key: rowKey(start), rangeEnd: end === null ? (AFTER_ROWS as ByteString) : rowKey(end) };
 }
 
@@ -91,7 +91,7 @@ export function watchState(store: SharedStore, onState: (state: StoredState) => 
 }
 
 /** Stores the initial state of a shard, unless it has one. Resolves with the current state. */
-export async function beginPart(store: SharedStore, keyRange: Places | null): Promise<StoredState> {
+export async function initializeShard(store: SharedStore, keyRange: ShardRange | null): Promise<StoredState> {
   // Every new leader calls this, and so does the source of a migration. Only the first call may write, or a
   // late one would reset the range.
   const isNew: Comparison = { ...singleKeyRange(STATE), target: 'create', result: 'equal', value: 0 };

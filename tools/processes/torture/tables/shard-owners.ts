@@ -1,13 +1,13 @@
 /** Detects shards that own overlapping key ranges at the same time. */
 
 import type { SharedStore } from '../../../../runtime/shared/shared-store.ts';
-import { readState, stateIn } from '../../../../runtime/tables/part-state.ts';
+import { readState, stateIn } from '../../../../runtime/tables/shard-state.ts';
 
 /**
  * Returns the first shard key that two shards own, or null. Each shard is read twice. Epochs never repeat, so
  * a shard with the same epoch in both reads owned its range for the whole time in between.
  */
-export async function sharedPlace(stores: readonly SharedStore[]): Promise<string | null> {
+export async function doublyOwnedKey(stores: readonly SharedStore[]): Promise<string | null> {
   const read = () => Promise.all(stores.map(async (store) => stateIn(await store.read(readState))));
   const [before, after] = [await read(), await read()];
   const owners = after

@@ -5,7 +5,7 @@
 
 import { relative } from 'node:path';
 import { expect, type RunnerTestCase, type RunnerTestSuite, TestRunner } from 'vitest';
-import { HarmDone } from '../../../cluster/scenario/scenario-observer.ts';
+import { SafetyViolationError } from '../../../cluster/scenario/scenario-observer.ts';
 import { equalFields } from '../../equal-fields.ts';
 import {
   ACCEPTED_FAILURES,
@@ -39,7 +39,7 @@ function failureOf(path: string, error: ExpectationError): TestFailure {
   // A scenario is compared as a whole. Any other error aborted it.
   if (typeof expected === 'string' && typeof actual === 'string')
     return { kind: 'scenario', before: expected, after: actual };
-  return { kind: 'failure', isViolation: cause instanceof HarmDone, message };
+  return { kind: 'failure', isViolation: cause instanceof SafetyViolationError, message };
 }
 
 /** The titles of the test and of the blocks around it. */

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { GroupClock } from '../../runtime/groups/group-clock.ts';
 import type { HostTransport } from '../../runtime/groups/host-transport.ts';
-import { Quiescer } from '../../runtime/groups/resting-groups.ts';
+import { Quiescer } from '../../runtime/groups/quiescer.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { OutcomeUnknownError } from '../../runtime/raft/errors.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';

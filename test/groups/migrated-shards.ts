@@ -7,16 +7,16 @@ import type { ByteString } from '../../runtime/store/byte-string.ts';
 import {
   changeIf,
   isState,
-  placeOfRow,
   readState,
   rowKey,
   rowsOf,
   type StoredState,
+  shardKeyOfRow,
   stateIn,
-} from '../../runtime/tables/part-state.ts';
-import { includes, type Migration, type Places } from '../../runtime/tables/table-record.ts';
+} from '../../runtime/tables/shard-state.ts';
+import { includes, type Migration, type ShardRange } from '../../runtime/tables/table-record.ts';
 
-export const places: Places = { start: 'a' as ByteString, end: null };
+export const places: ShardRange = { start: 'a' as ByteString, end: null };
 export const hasLostLeadership = () => false;
 export const pause = () => new Promise<void>((resolve) => setImmediate(resolve));
 
@@ -26,7 +26,7 @@ export async function stateOf(store: SharedStore): Promise<StoredState> {
 
 export async function rowsIn(store: SharedStore): Promise<readonly string[]> {
   const answer = await store.read(range(rowsOf(places)));
-  return answer.kind === 'range' ? answer.kvs.map(({ key }) => placeOfRow(key)) : [];
+  return answer.kind === 'range' ? answer.kvs.map(({ key }) => shardKeyOfRow(key)) : [];
 }
 
 /** Writes a row to the shard that owns its key. Returns the number of shards that accepted it. */

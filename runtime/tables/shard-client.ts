@@ -5,14 +5,14 @@ import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
 import type { KvAnswer, OperationAnswer } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
-import { isState, placeOfRow, readState, type StoredState, stateIn } from './part-state.ts';
-import { includes, type Places } from './table-record.ts';
+import { isState, readState, type StoredState, shardKeyOfRow, stateIn } from './shard-state.ts';
+import { includes, type ShardRange } from './table-record.ts';
 import { WriteWindow } from './write-window.ts';
 
 export interface ShardResponse {
   readonly response: OperationAnswer;
   /** The key range that the shard owned when it executed the request. */
-  readonly owned: Places;
+  readonly owned: ShardRange;
 }
 
 /** The shard owns the first key of a change, but not `shardKey`, which belongs to the same change. */
@@ -55,7 +55,7 @@ export class ShardClient {
   /** Resolves with undefined if the shard does not own `shardKey`. `pageBytes` limits the response size. */
   read(
     shardKey: string,
-    request: (owned: Places, epoch: number) => RangeRequest,
+    request: (owned: ShardRange, epoch: number) => RangeRequest,
     pageBytes?: number,
   ): Promise<ShardResponse | undefined> {
     return this.#send(shardKey, (isCurrent, owned, epoch) => {
@@ -78,9 +78,9 @@ export class ShardClient {
       (sum, { key, value }) => sum + key.length + (isBytes(value) ? value.length : 0),
       0,
     );
-    const change = async (isCurrent: Comparison, owned: Places) => {
+    const change = async (isCurrent: Comparison, owned: ShardRange) => {
       const check = { kind: 'txn', comparisons: [isCurrent], success: [], failure: [readState] } as const;
-      const outside = rows.map(({ key }) => placeOfRow(key)).find((each) => !includes(owned, each));
+      const outside = rows.map(({ key }) => shardKeyOfRow(key)).find((each) => !includes(owned, each));
       if (outside === undefined) return await this.#store.change({ ...check, success: [operation] });
       // The cached range may be stale: a merge may have extended it. Check before rejecting the change.
       const response = await this.#store.read(check);
@@ -96,7 +96,7 @@ export class ShardClient {
    */
   async #send(
     shardKey: string,
-    send: (isCurrent: Comparison, owned: Places, epoch: number) => Promise<KvAnswer>,
+    send: (isCurrent: Comparison, owned: ShardRange, epoch: number) => Promise<KvAnswer>,
   ): Promise<ShardResponse | undefined> {
     let isFresh = false;
     for (;;) {

@@ -18,7 +18,7 @@ it('replaces a shard with a damaged replica only when a majority of its hosts is
     isClosed: false,
     nowMs: () => 0,
     changed: async () => undefined,
-    part: async () => ({ store: { read } }),
+    shard: async () => ({ store: { read } }),
   } as unknown as Directory;
 
   await new DamagedReplicas(tables).replace('orders', 0);

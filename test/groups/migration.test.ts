@@ -7,12 +7,12 @@ import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { textOfBytes } from '../../runtime/shared/store-keys.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
-import { migrate } from '../../runtime/tables/handover.ts';
-import { ShardClient } from '../../runtime/tables/part-client.ts';
-import { beginPart, changeIf, rowKey, watchState } from '../../runtime/tables/part-state.ts';
+import { migrate } from '../../runtime/tables/migration.ts';
+import { ShardClient } from '../../runtime/tables/shard-client.ts';
+import { changeIf, initializeShard, rowKey, watchState } from '../../runtime/tables/shard-state.ts';
 import { includes } from '../../runtime/tables/table-record.ts';
 import { eventually } from '../process/eventually.ts';
-import { hasLostLeadership, migrationOf, pause, places, rowsIn, stateOf, write } from './handed-parts.ts';
+import { hasLostLeadership, migrationOf, pause, places, rowsIn, stateOf, write } from './migrated-shards.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 function replacingChange(real: SharedStore, change: SharedStore['change']): SharedStore {
@@ -60,8 +60,8 @@ async function openParts(): Promise<readonly [SharedStore, SharedStore]> {
     ],
   );
   const parts = [first?.sharedStore, second?.sharedStore] as [SharedStore, SharedStore];
-  await beginPart(parts[0], places);
-  await beginPart(parts[1], null);
+  await initializeShard(parts[0], places);
+  await initializeShard(parts[1], null);
   return parts;
 }
 

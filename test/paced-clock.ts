@@ -22,8 +22,9 @@ function paced(real: Clock): Clock {
   const startTimer: Clock['startTimer'] = (delayMs, fire) => {
     const dueMs = nowMs() + delayMs;
     const fireIfDue = () => {
-      if (nowMs() >= dueMs) fire();
-      else timer = real.startTimer(dueMs - nowMs(), fireIfDue);
+      const remainingMs = dueMs - nowMs();
+      if (remainingMs <= 0) fire();
+      else timer = real.startTimer(remainingMs, fireIfDue);
     };
     let timer = real.startTimer(delayMs, fireIfDue);
     return { cancel: () => timer.cancel() };

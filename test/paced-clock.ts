@@ -11,10 +11,13 @@ const TURN_MS = 20;
 /** The rate for the rest of a turn. Not zero, because sliced work loops until the clock has advanced. */
 const STALL_RATE = 1 / 50;
 
-let lastTurn = { realMs: performance.now(), pacedMs: performance.now() };
+/** Bound now, because a test with fake timers replaces `performance`, and this clock must never go back. */
+const realNowMs = performance.now.bind(performance);
+
+let lastTurn = { realMs: realNowMs(), pacedMs: realNowMs() };
 
 function nowMs(): number {
-  const realMs = performance.now() - lastTurn.realMs;
+  const realMs = realNowMs() - lastTurn.realMs;
   return lastTurn.pacedMs + Math.min(realMs, TURN_MS) + Math.max(0, realMs - TURN_MS) * STALL_RATE;
 }
 
@@ -39,7 +42,7 @@ export function paceClocks(): void {
   if (isPaced) return;
   isPaced = true;
   const endTurn = () => {
-    lastTurn = { pacedMs: nowMs(), realMs: performance.now() };
+    lastTurn = { pacedMs: nowMs(), realMs: realNowMs() };
   };
   setInterval(endTurn, TURN_MS / 2).unref();
   for (const clock of [systemClock, backgroundClock]) Object.assign(clock, paced({ ...clock }));

@@ -3,6 +3,7 @@
 import { expect } from 'vitest';
 
 type Promised = { toBe(value: unknown): Promise<void>; toContain(value: string): Promise<void> } & {
+  toMatch(pattern: RegExp): Promise<void>;
   toBeGreaterThan(value: number): Promise<void>;
   readonly not: { toBe(value: unknown): Promise<void> };
 };

@@ -3,12 +3,14 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from './eventually.ts';
-import { ShownCluster } from './shown-cluster.ts';
+import { ShownCluster, type ShownPage, termOf } from './shown-cluster.ts';
 
 let cluster: ShownCluster;
 
 beforeAll(async () => {
-  cluster = await ShownCluster.start('--allow-faults');
+  // With the default heartbeat, a busy machine produces steps faster than the page can draw them.
+  const timers = ['--election-timeout', '3000', '--heartbeat-interval', '500'];
+  cluster = await ShownCluster.start('--allow-faults', ...timers);
 });
 
 afterAll(() => cluster.end());
@@ -19,9 +21,14 @@ const committedWith = (page: Page, text: string) =>
   page.locator('[data-log] .entry.committed', { hasText: text });
 const otherLeaders = (page: Page, id: string) => page.locator(`[data-role=leader]:not([data-server=${id}])`);
 
+/** A deposed leader has a newer term. Its role proves nothing, because it may be elected again at once. */
+const awaitNewerTerm = ({ page, leader, term }: ShownPage) =>
+  eventually(() => termOf(page, leader)).toBeGreaterThan(term);
+
 describe('a live cluster that allows faults', () => {
   it('keeps a killed process down until the user starts it', async () => {
-    const { page, errors, leader } = await cluster.open();
+    const shown = await cluster.open();
+    const { page, errors, leader } = shown;
     const before = cluster.pidsOf(leader);
 
     await page.keyboard.press('x');
@@ -31,26 +38,28 @@ describe('a live cluster that allows faults', () => {
     await cluster.replaceProcess(leader === 'n1' ? 'n2' : 'n1');
     expect([await roleOf(page, leader), cluster.pidsOf(leader)]).toEqual(['down', before]);
     await page.click('button:text-is("Start")');
-    await eventually(() => roleOf(page, leader)).toBe('follower');
+    await awaitNewerTerm(shown);
 
     expect(cluster.pidsOf(leader)).toHaveLength(before.length + 1);
     expect(errors).toEqual([]);
   });
 
-  it('elects another leader while the leader is paused, and the old one becomes a follower', async () => {
-    const { page, errors, leader } = await cluster.open();
+  it('elects another leader while the leader is paused, and the old one steps down', async () => {
+    const shown = await cluster.open();
+    const { page, errors, leader } = shown;
 
     await page.keyboard.press('z');
     await eventually(() => wordsOf(page, leader)).toContain('paused');
     await eventually(() => otherLeaders(page, leader).count()).toBe(1);
     await page.click('button:text-is("Resume")');
 
-    await eventually(() => roleOf(page, leader)).toBe('follower');
+    await awaitNewerTerm(shown);
     expect(errors).toEqual([]);
   });
 
   it('cuts links in one or both directions, and restores them', async () => {
-    const { page, errors, leader } = await cluster.open();
+    const shown = await cluster.open();
+    const { page, errors, leader } = shown;
     const cuts = page.locator('[data-link][data-cut=true]');
 
     await page.keyboard.press('o');
@@ -58,11 +67,11 @@ describe('a live cluster that allows faults', () => {
     await eventually(() => otherLeaders(page, leader).count()).toBe(1);
     await page.keyboard.press('h');
     await eventually(() => cuts.count()).toBe(0);
-    await eventually(() => roleOf(page, leader)).toBe('follower');
+    await awaitNewerTerm(shown);
     await page.click('button:text-is("Cut off")');
     await eventually(() => roleOf(page, leader)).toBe('preCandidate');
     await page.click('button:text-is("Reconnect")');
-    await eventually(() => roleOf(page, leader)).toBe('follower');
+    await eventually(() => roleOf(page, leader)).toMatch(/^(follower|leader)$/);
 
     expect(errors).toEqual([]);
   });

@@ -10,6 +10,13 @@ export interface ShownPage {
   readonly errors: readonly string[];
   /** The leader when the page opens. It is selected. */
   readonly leader: string;
+  readonly term: number;
+}
+
+/** NaN while the page does not know the term. */
+export async function termOf(page: Page, id: string): Promise<number> {
+  const label = await page.getAttribute(`[data-server=${id}]`, 'aria-label');
+  return Number(/, term (\d+)/.exec(label ?? '')?.[1]);
 }
 
 export class ShownCluster {
@@ -38,7 +45,7 @@ export class ShownCluster {
     await eventually(() => page.locator('[data-role=leader]').count()).toBe(1);
     const leader = String(await page.getAttribute('[data-role=leader]', 'data-server'));
     await page.click(`[data-server=${leader}]`);
-    return { page, errors, leader };
+    return { page, errors, leader, term: await termOf(page, leader) };
   }
 
   /** The first view that a user sees. */

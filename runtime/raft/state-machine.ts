@@ -74,15 +74,15 @@ export interface StateMachine {
    * Optional. Replaces {@link apply} for state machines whose commands may take more than a few milliseconds.
    * If it exists, the node never calls `apply`.
    *
-   * If it returns work, it must not have changed the state yet; only {@link SlicedWork.next} may. The node
-   * first responds to earlier commands, and may query that state and take a snapshot of it.
+   * If it returns a {@link SlicedWork}, it must leave all state changes to {@link SlicedWork.next}. Before
+   * the first `next`, the node responds to earlier commands, and may query or snapshot the unchanged state.
    *
    * From the first `next` until the result, no other command, query or snapshot starts. Sliced queries,
-   * snapshots and sinks that started earlier continue between calls of `next`, and a new sink may start. The
-   * command must not affect the results of those queries and snapshots.
+   * snapshots and restores that started earlier continue between calls of `next`, and a new restore may
+   * start. The command must not affect the results of those queries and snapshots.
    *
-   * Abandoned work may leave the state partly changed. The node then uses only a sink of this state machine,
-   * which replaces the state when it finishes.
+   * Abandoned work may leave the state partly changed. The node then does not use that state again: it only
+   * replaces it by restoring a snapshot.
    *
    * @returns The result, or the work that produces it.
    */

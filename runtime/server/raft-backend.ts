@@ -108,7 +108,7 @@ async function requireVersion(node: RaftNode, version: number): Promise<void> {
   }
 }
 
-/** `live` must be the `core` of the node. */
+/** The node must have been opened with `live` as its `core` option. */
 export function servedTrace(live: LiveTrace, node: RaftNode): ServedTrace {
   return {
     watch: (sink, entries) => live.watch(sink, { timers: node.status().timers, entries }),

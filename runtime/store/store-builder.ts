@@ -20,7 +20,7 @@ export class StoreBuilder {
   readonly #contents: StoreContents = emptyContents();
   readonly #blocks: (ChangeBlock | undefined)[];
   readonly #revisionsPerBlock: number;
-  /** The puts of the compacted revision. Its deletions are not in a snapshot. */
+  /** The puts at `compactRevision`. Snapshots omit the tombstones at that revision. */
   readonly #compacted: ChangeBlock;
   #record: KeyRecord | undefined;
   readonly #mover: RestoredValueMover | undefined;

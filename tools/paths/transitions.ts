@@ -5,7 +5,7 @@ import type { BranchTable } from '../chart/branch-table.ts';
 import type { EffectCall } from '../chart/effect-call.ts';
 
 export interface Transition extends Branch {
-  /** 'leader ClientProposal 2': state, event, and the position if the state has several for this event. */
+  /** State, event and, if several transitions share both, a number: 'leader ClientProposal 2'. */
   readonly name: string;
   /** The title in test reports, with guard and location. */
   readonly title: string;

@@ -1,4 +1,4 @@
-/** Shortest paths of one actor to each of its transitions, with events that occur in the system. */
+/** Finds a shortest path to each transition of an actor, using only events that the system can produce. */
 
 import type { AnyStateMachine, AnyTransitionDefinition, EmittedFrom, EventFromLogic } from 'xstate';
 import { canonicalForm, renamed } from '../explore/canonical-form.ts';

@@ -33,7 +33,7 @@ const mark = z.strictObject({
 });
 const order = z.tuple([z.string()]).rest(z.unknown());
 
-/** Only in the file of a whole cluster. */
+/** Present only in cluster-wide traces, not in the trace of a single server. */
 const server = name.optional();
 
 const life = z.object({
@@ -226,7 +226,7 @@ export function bootImage(life: DecodedLife, log: readonly LogEntry[]): BootImag
   return { ...given, ...life.image, log } as unknown as BootImage;
 }
 
-/** The state at the end of a gap, with its log. */
+/** The server's state, including its log, after a gap (steps dropped from the trace). */
 export function stateAfterGap(life: DecodedLife, gap: DecodedGap, log: readonly LogEntry[]): ServerState {
   const { role: _, ...traced } = gap.state;
   const fields = withCurrentNames(traced);

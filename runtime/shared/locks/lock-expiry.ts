@@ -66,8 +66,8 @@ export class LockExpiry {
   }
 
   /**
-   * Deletes the requests concurrently, and retries failures one by one. The leader rejects a whole batch of
-   * commands that exceeds its limits, and would do so again at every check.
+   * Deletes the requests concurrently, then retries failures one by one: concurrent deletions form one batch,
+   * and if it exceeds the leader's limits, it would be rejected as a whole at every check.
    */
   async #removeAll(expired: readonly ExpiredRequest[]): Promise<void> {
     this.#isRemoving = true;

@@ -1,4 +1,4 @@
-/** Known bugs of Raft implementations, as edits of the sources. Some test or tool must detect each. */
+/** Known bugs of Raft implementations, as source mutations. Each must be caught by a test or a tool. */
 
 import { candidacyBugs } from './candidacy-bugs.ts';
 import { clientBugs } from './client-bugs.ts';
@@ -36,7 +36,7 @@ export const injectableHostBugs: ReadonlyMap<string, KnownBug> = new Map(
   hostBugs.map((bug) => [bug.id, bug]),
 );
 
-/** Bugs of the same list that cannot be injected into this code. */
+/** Numbered bugs that cannot be injected into this implementation. */
 export const inexpressibleBugs: readonly Pick<KnownBug, 'id' | 'why'>[] = [
   { id: 'B46', why: 'A leader that cannot read its log stops, so no rule runs without the entry.' },
   {

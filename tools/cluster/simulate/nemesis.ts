@@ -187,7 +187,7 @@ export class Nemesis {
   }
 
   /**
-   * Chooses a minority of the voters. Servers with corrupted disks belong to it, because they cannot return.
+   * Chooses a minority of the voters to fail. Servers with corrupted disks already count as failed.
    * No server is chosen while a membership change is in progress, because any vote may be needed then.
    */
   #chosen({ count, first, withLeader, leavesNoBestLog }: BrokenMinority): readonly SimulatedServer[] {
@@ -227,7 +227,7 @@ export class Nemesis {
     const before = this.#copies.get(server);
     this.#copies.set(server, server.disk.copy());
     const copy = choice % 3 === 0 ? null : before;
-    // The others forget the disk of a server that is not a member.
+    // Peers track the disks of members only, so they could not detect this loss.
     if (!this.#membership.membersAmong([server]).includes(server)) return;
     if (copy === undefined || !server.disk.isWhole || !this.#canLose(server)) return;
     const others = this.#servers.filter((one) => one !== server && one.disk.isWhole);
@@ -324,8 +324,8 @@ export class Nemesis {
     this.#network.cuts.change(fault, 1);
     this.#network.refresh();
     this.#world.timeline.after(fault.ticks, null, () => {
-      //  A fault-free phase has restored all links in the meantime. Undoing the cut again would make their
-      // counts negative, which would cut them.
+      // A fault-free phase has already healed this partition. Healing it twice would make the per-link cut
+      // counters negative, and a link is up only while its counter is zero.
       if (this.#phases !== phases) return;
       this.#network.cuts.change(fault, -1);
       this.#network.refresh();

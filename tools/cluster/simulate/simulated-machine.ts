@@ -1,4 +1,4 @@
-/** The replicated state machine: the real key-value store, with sessions around it in some seeds. */
+/** The replicated state machine: the real key-value store, wrapped in a SessionMachine for some seeds. */
 
 import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../../../runtime/raft/state-machine.ts';

@@ -10,8 +10,7 @@ export function emitVocabularies(): readonly GeneratedFile[] {
 }
 
 /**
- * All types, and the functions that create and copy a state, read a log, count and change members, and give
- * the length of a timer.
+ * Re-exports all types, and the helpers for server state, the log, quorums, membership changes and timeouts.
  */
 function emitVocabulary(): GeneratedFile {
   const printer = new Printer('vocabulary.ts', 'spec/');

@@ -1,4 +1,4 @@
-/** Every entry that a server has had in its log, with the moments of its append, commit and removal. */
+/** Every entry that has been in a server's log, and when it was appended, committed and truncated. */
 
 import type { KnownView } from '../protocol/inspection.ts';
 import { firstFrom } from '../timeline/sorted.ts';
@@ -29,7 +29,7 @@ export class LogHistory {
   /** The current log, which is contiguous. */
   #log: MutableEntry[] = [];
   #last: TracedEntry | null = null;
-  /** For each stage, the last index whose moment has been recorded. */
+  /** The highest index recorded so far as durable, as committed and as applied. */
   readonly #reached = { storedIn: 0, committedIn: 0, appliedIn: 0 };
 
   constructor(server: string) {
@@ -144,7 +144,7 @@ export class LogHistory {
   }
 }
 
-/** How many older entries are kept when moments are dropped. */
+/** How many older entries `forgetBefore` keeps when it trims the history. */
 const KEPT_ENTRIES = 500;
 
 const isInLog = ({ appendedIn, removedIn }: LoggedEntry, moment: number) =>

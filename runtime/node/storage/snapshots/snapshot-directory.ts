@@ -42,7 +42,7 @@ export class SnapshotDirectory {
   /**
    * Finds and verifies the newest snapshot, without modifying anything. Throws DamagedStorageError or
    * ForeignStorageError if it is invalid. It never falls back to an older snapshot, because the log after
-   * that one may be gone. The snapshot may have a later term than the saved one.
+   * that one may be gone. The snapshot's term may exceed the persisted `currentTerm`.
    */
   open(): void {
     const { files, directory, identity } = this.#location;
@@ -70,7 +70,7 @@ export class SnapshotDirectory {
     for (const name of this.#names().slice(0, -1)) files.remove(join(directory, name));
   }
 
-  /** `clusterVersion` selects the format, and must be durable. The groups of a host always have version 1. */
+  /** `clusterVersion` selects the format, and must already be on disk. It is always 1 for RaftHost groups. */
   create(metadata: Omit<SnapshotMetadata, 'bytes'>, clusterVersion = 1): SnapshotWriter {
     this.#owner.refuseIfUnusable();
     if (this.#writer !== null)

@@ -32,9 +32,9 @@ const ANSWER_MS = 500;
 
 /**
  * Returns true if a peer reports that the cluster has had a leader, and false if a majority of the initial
- * voters, including this one, has never seen one. Waits until either holds; no leader could be elected before
- * that anyway. Meanwhile it serves the same query for its peers. Rejects with TransportFailedError if the
- * peer port cannot be opened.
+ * voters, including this one, has never seen one. Waits until either holds, which delays nothing: an election
+ * needs a majority too. Meanwhile it answers the same query from its peers. Rejects with TransportFailedError
+ * if the peer port cannot be opened.
  */
 export async function clusterHasBegun(
   settings: QueryingSettings & ServeSettings,

@@ -1,5 +1,5 @@
 /**
- * The settings of `raftchart serve`. Flags, variables and keys of the file have the same names as in etcd.
+ * The settings of `raftchart serve`. Flags, environment variables and config file keys are named as in etcd.
  */
 
 import {

@@ -1,4 +1,4 @@
-/** Runs the clients in a loop, inside the processes of the hosts. */
+/** Runs the simulated clients. Each one repeatedly makes a call on a random host. */
 
 import type { SeededRandom } from '../../../explore/seeded-random.ts';
 import type { World } from '../world.ts';

@@ -19,7 +19,7 @@ import { TableWorker } from './table-worker.ts';
 export interface TortureTablesOptions {
   /** For the data of the hosts. It is created if necessary. */
   readonly directory: string;
-  /** Faults continue after this time until a migration has completed. */
+  /** How long to inject faults. Extended until at least one migration has completed. */
   readonly forMs: number;
   /** As in DataClientsOptions. */
   readonly largeBytesPerSecond: number;
@@ -36,7 +36,7 @@ const CLIENTS = 12;
 const PAUSE_MS = 4000;
 const FAULT_MS = 3000;
 const CHECK_MS = 500;
-/** A step may retry a call for PATIENCE_MS, and then reports a more precise reason itself. */
+/** The timeout of a step. It exceeds PATIENCE_MS, so that a failing call reports its own error first. */
 const STEP_MS = 3 * PATIENCE_MS;
 
 /** The limits that the manual documents for tables. */

@@ -101,7 +101,7 @@ async function messageIn(
   }
 }
 
-/** Uses the announced length as soon as it is there, otherwise the number of received bytes. */
+/** Checks the number of bytes received, and the gRPC length prefix once it has arrived. */
 function isTooLong(
   held: readonly Uint8Array[],
   bytes: number,

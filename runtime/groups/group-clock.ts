@@ -1,6 +1,6 @@
 /**
- * The clock of one group. While the group is quiesced its timers are suspended, so it uses no CPU time.
- * Whatever the server does involves a timer or a deferred task, and either of them wakes the group.
+ * The clock of one group. While the group is quiesced its timers are suspended, so it uses no CPU time. Any
+ * activity of the server starts a timer or defers a task, so `startTimer` and `defer` wake the group.
  */
 
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
@@ -56,7 +56,7 @@ export class GroupClock implements Clock {
 
 class PausableTimer implements RunningTimer {
   dueMs: number;
-  /** The group's active timers. This one is at `#position` until it fires or is canceled. */
+  /** The group's active timers. This timer is at index `#position` until it fires or is canceled. */
   readonly #timers: PausableTimer[];
   #position: number;
   readonly #fire: () => void;

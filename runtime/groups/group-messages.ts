@@ -11,8 +11,8 @@ export interface GroupLabel {
   /** A 53-bit hash of the name. Two given names collide with a probability of 10^-16. */
   readonly group: number;
   /**
-   * A 32-bit hash of the initial voters, or 0 if the host joined the group later. A host drops messages with
-   * a different non-zero hash.
+   * A 32-bit hash of the initial voters, or 0 if the host joined the group later. A host drops a message if
+   * the sender's hash differs from its own and neither is 0.
    */
   readonly voters: number;
 }
@@ -37,7 +37,8 @@ export class LabelledCodec {
         writer.u32(group % LOW);
         writer.u32(voters);
         codec.encodePeerMessage(message, writer);
-        // The codec writes nothing for a message that the cluster version lacks. Drop its label as well.
+        // The codec writes nothing for a message type that the cluster version does not support. Drop the
+        // label too.
         if (writer.length === start + LABEL_BYTES) writer.truncate(start);
       },
       decodePeerMessage: (bytes, offset, end) => {

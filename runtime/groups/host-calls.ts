@@ -23,7 +23,7 @@ export interface HostCallsOptions {
   readonly send: (to: NodeId, message: PeerMessage) => void;
 }
 
-/** A kind is sent as its index in this list, so only append to it. */
+/** The kind of a call is encoded as its index in this list, so add new kinds only at the end. */
 const KINDS = ['quiesce', 'command', 'query', 'join', 'wake'] as const;
 export type CallKind = (typeof KINDS)[number];
 
@@ -62,7 +62,8 @@ export class HostCalls {
 
   /**
    * Rejects with NotLeaderError if the other host refused the call, and with OutcomeUnknownError after a
-   * timeout or a lost connection. A node's request limits apply, with the same errors.
+   * timeout or a lost connection. A call that exceeds `defaultRequestLimits` is rejected with the same error
+   * as a request to a node.
    */
   call(to: NodeId, kind: CallKind, content: Uint8Array): Promise<Uint8Array> {
     const payload = new Uint8Array(1 + content.length);

@@ -13,7 +13,10 @@ const TURN_MS = 10;
 type Task = () => void;
 
 export class HostClock implements Clock {
-  /** For work that is batched across groups. Its tasks run at the end of the current or the next turn. */
+  /**
+   * For work that is batched across groups. A task deferred here runs at the end of the current turn, or of
+   * the next turn if none is running.
+   */
   readonly turnEnd: Pick<Clock, 'defer'> = {
     defer: (task) => {
       this.#turnEndTasks.push(task);

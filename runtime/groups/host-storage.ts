@@ -8,8 +8,9 @@ export interface HostStorage {
   /** The voters with which the group was first opened on this host. Undefined if it has no data. */
   initialVotersOf(name: string): readonly string[] | undefined;
   /**
-   * Returns the storage of a group. For a new group, its `open` durably records the name and these voters;
-   * for a removed group, it rejects with InvalidOptionsError. Its `close` calls `onClosed` when it is done.
+   * Returns the storage of a group. `Storage.open` persists `name` and `initialVoters` if the group is new,
+   * and rejects with InvalidOptionsError if the group was removed. `Storage.close` calls `onClosed` when it
+   * is done.
    */
   storageOf(name: string, initialVoters: readonly string[], onClosed: () => void): Storage;
   /** Removes a closed group that has data. Resolves once the removal is durable. */

@@ -18,7 +18,7 @@ export interface HostTransportOptions {
   readonly id: NodeId;
   /** The hosts that were configured at startup, including this one. */
   readonly peers: readonly NodeId[];
-  /** The transport between the hosts. Its codec must have been wrapped by `codec`. */
+  /** The transport between the hosts. It must use a codec from `LabelledCodec.wrap`. */
   readonly link: Transport;
   readonly codec: LabelledCodec;
   readonly labelOf: (name: string, initialVoters: readonly string[]) => GroupLabel;
@@ -38,7 +38,7 @@ export class HostTransport {
   readonly #link: Transport;
   readonly #options: HostTransportOptions;
   readonly #snapshots: SnapshotThrottle;
-  /** By the hash of the group's name. */
+  /** Keyed by the hash of the group's name. */
   readonly #groups = new Map<number, GroupTransport>();
   /** The addresses of all members of the groups. */
   #members = new Map<NodeId, string>();

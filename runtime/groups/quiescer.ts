@@ -51,7 +51,8 @@ export class Quiescer {
   readonly #lastIndexes = new WeakMap<OpenGroup, number>();
   readonly #quiescedPeers = new Map<RaftNode, QuiescedPeers>();
   /**
-   * The peers of stopped nodes. An entry stays until all its hosts confirm the wake-up, which may be never.
+   * Quiesced peers that must be woken because the local node of their group has stopped. An entry stays until
+   * all its hosts confirm the wake-up, which may never happen.
    */
   readonly #toWake = new Set<QuiescedPeers>();
   #timer: RunningTimer | null = null;
@@ -71,7 +72,7 @@ export class Quiescer {
   }
 
   /**
-   * Call when a connection is established or lost. Quiesced followers miss no heartbeats, so a lost
+   * Call when a connection is established or lost. Quiesced followers expect no heartbeats, so a lost
    * connection is their only sign that the leader has crashed.
    */
   wakeAll(): void {
@@ -135,8 +136,8 @@ export class Quiescer {
   }
 
   /**
-   * Wakes the peers of a stopped node. Its host is still up, so they see no lost connection, and would never
-   * replace it as the leader.
+   * Wakes the peers of a stopped node. The node's host is still up, so the peers see no lost connection. If
+   * the node was their leader, they would otherwise never elect a new one.
    */
   #wake(peers: QuiescedPeers): void {
     const { name, hosts } = peers;

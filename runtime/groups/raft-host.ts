@@ -53,7 +53,9 @@ const openGroupOptions: TypesOf<OpenGroupOptions> = {
   core: 'object',
 };
 
-/** The dependencies of a host. `openHost` provides real ones, and the simulator its own. */
+/**
+ * The dependencies of a host. `openHost` passes real implementations; the simulator passes simulated ones.
+ */
 export interface RaftHostDependencies {
   readonly id: string;
   readonly peers: Readonly<Record<string, string>>;
@@ -150,7 +152,7 @@ export class RaftHost {
     return await this.openOwnGroup(name, options);
   }
 
-  /** @internal Like `openGroup`, but accepts the reserved names of the groups of tables. */
+  /** @internal Like `openGroup`, but also accepts the group names that are reserved for tables. */
   async openOwnGroup(name: string, options: OpenGroupOptions = {}): Promise<RaftNode> {
     this.#throwIfClosed();
     if (this.#groups.has(name))

@@ -11,14 +11,14 @@ const MAX_CONCURRENT_SNAPSHOTS = 2;
 const STALL_TIMEOUT_MS = 1000;
 
 interface Slot {
-  /** The highest offset that the group has sent, and when it first sent it. */
+  /** The highest offset that the group has sent, and when the chunk at that offset was first sent. */
   readonly offset: number;
   readonly sentMs: number;
 }
 
 export class SnapshotThrottle {
   readonly #clock: Pick<Clock, 'nowMs'>;
-  /** By the hash of the group's name. */
+  /** Keyed by the hash of the group's name. */
   readonly #slots = new Map<number, Slot>();
 
   constructor(clock: Pick<Clock, 'nowMs'>) {

@@ -6,10 +6,16 @@ import type { InvalidOptionsError } from './errors.ts';
 import { invalidArgument } from './option-checks.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from './state-machine.ts';
 
-/** Its only valid snapshot. Any other was written by a real state machine and must not be overwritten. */
+/**
+ * The placeholder's only valid snapshot. Any other snapshot was written by a real state machine and must not
+ * be overwritten.
+ */
 const SNAPSHOT = Uint8Array.of(0);
 
-/** Failing protects the log and the snapshots of a real state machine from being discarded. */
+/**
+ * The placeholder fails on the commands and snapshots of a real state machine. If it ignored them, the next
+ * compaction would discard that state machine's data.
+ */
 function noMachine(what: string): InvalidOptionsError {
   return invalidArgument(
     `Cannot ${what}: this server was opened without a state machine. Pass \`stateMachine\`, the same on every server.`,

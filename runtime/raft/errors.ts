@@ -64,7 +64,7 @@ export class TransferRefusedError extends RaftError {
   }
 }
 
-/** Simulator traces record these messages, so changing one changes the trace of a seed. */
+/** Simulator traces record these messages, so changing one changes the trace that a seed produces. */
 const refusalMessages: Readonly<Record<Refusal, string>> = {
   notLeader: 'this server no longer leads. Ask the leader.',
   diskFull: 'the disk of this server is full. Make room, then try again.',

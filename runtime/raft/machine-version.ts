@@ -1,4 +1,7 @@
-/** The machine version: the version of a replicated state machine, which log entries raise. */
+/**
+ * The machine version is the active version of the replicated state machine. It is raised by a log entry, so
+ * that all servers switch at the same index.
+ */
 
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { RaftError } from './errors.ts';
@@ -7,7 +10,9 @@ import { RaftError } from './errors.ts';
 export interface VersionedMachine {
   /** The active version. Default: 1. */
   readonly version?: number;
-  /** Activates the version in the command of a configuration entry. Throws OutdatedProgramError. */
+  /**
+   * Activates the version that is encoded in a configuration entry's `command`. Throws OutdatedProgramError.
+   */
   applyVersion?(command: Uint8Array): void;
 }
 

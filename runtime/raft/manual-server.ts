@@ -159,7 +159,10 @@ export class ManualServer implements StepEffects {
     return true;
   }
 
-  /** Notifies the core that all its entries are applied. Returns false if none were outstanding. */
+  /**
+   * Notifies the core that all entries it has passed to `apply` are applied. Returns false if none were
+   * outstanding.
+   */
   completeApply(): boolean {
     const { lastApplied, applyingIndex: index } = this.server;
     if (lastApplied === index) return false;

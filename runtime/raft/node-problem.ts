@@ -7,13 +7,13 @@ export interface NodeProblem {
   /**
    * - `slowStateMachine`: the state machine blocked the event loop, which delayed votes and heartbeats.
    * - `snapshotRefused`: the state machine failed to take a snapshot, so the log cannot be compacted.
-   * - `incompleteStateMachine`: it implements half of an optional feature, such as snapshot() without
-   *   restore().
+   * - `incompleteStateMachine`: the state machine implements only part of an optional feature, such as
+   *   snapshot() without restore().
    * - `commandSkipped`: a committed command was written for another kind of state machine.
    * - `callbackFailed`: a callback threw, or its promise rejected.
    * - `diskFull`: there is no disk space for entries or a snapshot. `diskHasRoom`: there is space again.
-   * - `damagedPart`: a host cannot read its replica of a shard and replaces it, or the replica stopped
-   *   itself.
+   * - `damagedPart`: a host's replica of a shard is unreadable and will be replaced, or has stopped after a
+   *   fatal error.
    */
   readonly kind:
     | 'slowStateMachine'

@@ -25,7 +25,7 @@ export interface FollowerStatus {
   /** The last entry in the snapshot that the leader is sending; 0 if it sends entries. */
   readonly snapshotIndex: LogIndex;
   /**
-   * The follower received the latest round of entries within an election timeout. A learner in this state can
+   * The follower completed its latest catch-up round within an election timeout. A learner in this state can
    * be promoted. @thesis §4.2.1
    */
   readonly isCaughtUp: boolean;

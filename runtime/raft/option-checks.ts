@@ -16,9 +16,9 @@ export interface Range {
 export const atLeast = (least: number): Range => ({ least, most: Number.POSITIVE_INFINITY, whole: false });
 
 /**
- * What an option accepts: a number in a range, a value of some type, or nested options. An `any` option is
- * validated elsewhere. So is an `unlisted` one, which messages never suggest, for example because it is
- * deprecated.
+ * What an option accepts: a number in a range, a value of some type, or nested options. Options of type `any`
+ * or `unlisted` are validated elsewhere. Error messages never suggest an `unlisted` option, such as a
+ * deprecated one.
  */
 export type OptionType = Range | keyof typeof valueTypes | 'any' | 'unlisted' | OptionGroup;
 
@@ -110,7 +110,8 @@ function validateGroup(scope: Scope, given: unknown, types: OptionTypes): void {
 
 /**
  * Whether to ignore an unknown property. A nested object, such as the one with the certificate files, may
- * have methods of its own. If none of its options is a function, a function cannot be a misspelled option.
+ * have methods of its own. These are ignored unless one of that object's options is a function, in which case
+ * a method could be a misspelled option.
  */
 function isIgnored(value: unknown, { path }: Scope, types: OptionTypes): boolean {
   if (typeof value !== 'function') return value === undefined;

@@ -16,9 +16,9 @@ import type { RequestLimits } from './requests/request-limits.ts';
 
 const MEBIBYTE = 1024 * 1024;
 
-/** setTimeout fires at once if the delay is longer. */
+/** The longest delay that setTimeout supports. With a longer one, it fires at once. */
 export const MAX_TIMER_MS = 2 ** 31 - 1;
-/** The election timeout is random, up to twice the option. */
+/** The election timeout is randomized up to twice `electionTimeoutMs`, which must still fit in a timer. */
 const MAX_ELECTION_TIMEOUT_MS = Math.floor(MAX_TIMER_MS / 2);
 const MIN_TIMER_MS = 0.001;
 const MAX_BATCH_BYTES = 16 * MEBIBYTE;
@@ -38,7 +38,8 @@ const batchRanges: TypesOf<BatchLimits> = {
   maxBatchEntries: counted(1, MAX_BATCH_ENTRIES),
 };
 const flowRanges: TypesOf<FlowLimits> = {
-  // One event may take 1000 steps in a chart, and filling the window takes one step per message.
+  // A chart may take at most 1000 transitions per event, and filling the in-flight window takes one
+  // transition per message.
   maxInFlightMessages: counted(1, 512),
   maxInFlightBytes: counted(1, Number.MAX_SAFE_INTEGER),
   maxUncommittedBytes: counted(0, Number.MAX_SAFE_INTEGER),

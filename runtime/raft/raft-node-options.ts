@@ -89,8 +89,9 @@ export interface RaftNodeOptions {
   readonly random: Random;
   readonly stateMachine: StateMachine;
   /**
-   * The latest version that `stateMachine` supports; its `onVersion` receives the active one. Increase it in
-   * each release that adds commands or applies them differently. Default: 1.
+   * The latest version that `stateMachine` supports. `StateMachine.onVersion` receives the version that is
+   * active in the cluster. Increase this option in each release that adds commands or applies them
+   * differently. Default: 1.
    */
   readonly machineVersion?: number;
   /** In ms. Default: an election after 400 to 800 ms without a heartbeat, and a heartbeat every 50 ms. */
@@ -245,7 +246,7 @@ function compactionLimitsOf({ stateMachine, compactionLimits }: RaftNodeOptions)
   return { ...limits, maxEntries: Number.MAX_SAFE_INTEGER, maxBytes: Number.MAX_SAFE_INTEGER };
 }
 
-/** The limit of the peer message codec. */
+/** The longest server name that the peer message codec accepts. */
 const MAX_NAME_BYTES = 64;
 
 /** Throws InvalidOptionsError if the name is invalid. `what` is the kind of thing that it names. */
@@ -281,8 +282,9 @@ function validateVoters(voters: unknown): void {
 }
 
 /**
- * Without this check, the first command would stop every server, and again after each restart. A class passed
- * instead of an instance also has an `apply`, inherited from Function.prototype.
+ * Rejects a state machine without `apply`. Otherwise the first command would stop every server, and would do
+ * so again after each restart. A class passed instead of an instance is rejected too, although it inherits an
+ * `apply` from Function.prototype.
  */
 function validateStateMachine(machine: unknown): void {
   const { apply, applyInSlices }: Partial<StateMachine> = Object(machine);

@@ -63,8 +63,8 @@ export class RaftServer {
   private readonly onFailure = (cause: unknown) => this.fail(cause);
 
   /**
-   * Throws InvalidOptionsError. Nothing happens before start(). `extend` can wrap the state machine in the
-   * one that is actually replicated.
+   * Throws InvalidOptionsError. Nothing happens before start(). `extend` may wrap the application's state
+   * machine; the server runs the one that it returns.
    */
   constructor(options: RaftNodeOptions, extend = (machine: StateMachine): ExtendedMachine => machine) {
     const settings = checkedOptions(options);
@@ -267,8 +267,8 @@ export class RaftServer {
 
   /**
    * Stops the server gracefully. Aborts the signals of the `whileLeading` jobs, which keep their leadership
-   * until they end or `timeoutMs` passes. With `handOver`, it then transfers leadership, if that is possible
-   * within the same time. Rejects with the errors of stop().
+   * until they end or `timeoutMs` passes. With `handOver`, it then transfers leadership, if `timeoutMs` has
+   * not passed yet. Rejects with the errors of stop().
    */
   async close(options: CloseOptions = {}): Promise<void> {
     validateOptions('close', options, closeOptions);
@@ -405,13 +405,13 @@ export class RaftServer {
     if (server.leaderId !== this.knownLeader) this.onLeaderChange(server.leaderId);
     this.scheduleTurn();
     this.advanceMachine();
-    // Abort the jobs before this step's messages are flushed. One of them may be a vote or a TimeoutNow that
-    // lets another server start the same job.
+    // Abort the jobs before this step's messages are flushed. A vote or a TimeoutNow among those messages
+    // could let another server start the same job.
     this.observeJobs();
   }
 
   /**
-   * Runs the state machine, which never happens within a step. Snapshots go first: one that the step
+   * Runs the state machine, always between steps of the core. Snapshots go first: one that the last step
    * requested must capture the state at its index, before further entries are applied.
    */
   private advanceMachine(): void {

@@ -93,7 +93,7 @@ export interface StateMachine {
    * If it exists, the node never calls `query`.
    *
    * Several queries may be in progress at once. Meanwhile, commands are applied, and a snapshot may replace
-   * the state. Neither may affect the result, which reflects the state at the time of this call.
+   * the state. Neither may affect a query's result, which must reflect the state at the time of this call.
    *
    * @returns The result, or the work that produces it.
    */
@@ -103,8 +103,8 @@ export interface StateMachine {
    * Starts a snapshot of the state after the last applied command. @paper §7
    *
    * Must return in bounded time, regardless of the size of the state: {@link SnapshotSource.next} does the
-   * work. Commands are applied between its calls and must not affect the snapshot. Several snapshots may be
-   * open at once.
+   * work. Commands are applied between calls of `next` and must not affect the snapshot. Several snapshots
+   * may be open at once.
    *
    * A snapshot contains everything that determines later results. Equal states give identical bytes, no
    * matter how they were reached, so that replicas can be compared.

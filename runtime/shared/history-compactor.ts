@@ -8,7 +8,10 @@ const MAX_CHANGES = 4096;
 /** The number of recent changes that such a compaction keeps, for watchers on lagging servers. */
 const KEPT_CHANGES = 1024;
 const MAX_HISTORY_BYTES = 8 * 1024 * 1024;
-/** Compacted versions are freed in the background. Without a pause they would trigger another compaction. */
+/**
+ * The pause after a compaction. Compacted versions are freed in the background, and until then they still
+ * count as history and would trigger another compaction.
+ */
 const PAUSE_MS = 100;
 
 export interface HistoryCompactorDependencies {
@@ -47,7 +50,8 @@ export class HistoryCompactor {
     // After a failure, the check below triggers a retry.
     if (revision !== null) await compact(revision).catch(() => undefined);
     if (this.#state === 'stopped') return;
-    // Check again: the end of a burst may have been applied meanwhile, with no further command to follow.
+    // Check again after the pause. The last commands of a burst may have been applied during the compaction,
+    // and no later command would then trigger a check.
     this.#timer = clock.startTimer(PAUSE_MS, () => {
       this.#state = 'idle';
       this.observe();
@@ -58,8 +62,8 @@ export class HistoryCompactor {
     const { localStore, mayCompact } = this.#dependencies;
     const { storeBytes, historyBytes, watchers } = localStore;
     const changes = watchers.through - watchers.firstWatchable;
-    // A watcher that has missed compacted changes reads all keys again. The limit grows with the live data,
-    // so this costs no more than the writes that have caused it.
+    // A watcher that has missed compacted changes lists all keys again. The limit on the history grows with
+    // the live data, so that listing costs no more than the writes that triggered the compaction.
     const isTooLarge = changes > 0 && historyBytes > Math.max(this.maxBytes, storeBytes - historyBytes);
     if (!(isTooLarge || changes >= MAX_CHANGES) || !mayCompact()) return null;
     return isTooLarge ? watchers.through : watchers.through - KEPT_CHANGES;

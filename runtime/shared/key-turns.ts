@@ -22,7 +22,7 @@ import type { Comparison } from '../store/requests.ts';
 interface Loser {
   /** A digest of the value that it last expected. */
   readonly expected: number;
-  /** The number of failures with distinct expected values since its last success. */
+  /** The number of failures with distinct expected values since the process last succeeded. */
   readonly lossCount: number;
   readonly lostAtMs: number;
   /** Its retry interval: the time between its last two failures with distinct expected values. */
@@ -30,7 +30,7 @@ interface Loser {
 }
 
 interface ContendedKey {
-  /** By session. */
+  /** Keyed by the id of the process's client session. */
   readonly losers: Map<number, Loser>;
   /** The sessions that have changed the key since the contention started, most recent last. */
   readonly winners: Set<number>;
@@ -42,7 +42,9 @@ interface ContendedKey {
 const MIN_LOSSES = 2;
 /** A process that retries less often than this does not count as a contender. */
 const MAX_CYCLE_MS = 2000;
-/** A contender is awaited for this many of its retry intervals, clamped to the range below. */
+/**
+ * A process yields to a contender for this many of the contender's retry intervals, clamped to WAIT_RANGE_MS.
+ */
 const WAIT_CYCLES = 4;
 const WAIT_RANGE_MS = [20, 1000] as const;
 /** The maximum number of contended keys to track. */
@@ -179,7 +181,7 @@ export function comparedKey(comparisons: readonly Comparison[]): ByteString | un
   return isSingleKey ? comparison.key : undefined;
 }
 
-/** Decodes a command and response of a SessionMachine. Undefined if the command is no compare-and-swap. */
+/** Decodes a command and response of a SessionMachine. Undefined unless the command is a compare-and-swap. */
 export function attemptIn(command: Uint8Array, response: Uint8Array): KeyAttempt | undefined {
   const call = decodeSessionCommand(command);
   if (call?.kind !== 'call') return undefined;
@@ -194,7 +196,7 @@ export function attemptIn(command: Uint8Array, response: Uint8Array): KeyAttempt
   return { key, session: call.session, expected, succeeded: result.succeeded };
 }
 
-/** Provides the same fairness among the callers within one process. */
+/** Makes compare-and-swap fair among the callers within one process, as KeyTurns does among processes. */
 export class OwnAttempts {
   readonly #clock: Clock;
   /** The attempts in flight, by key. */
@@ -205,8 +207,8 @@ export class OwnAttempts {
   }
 
   /**
-   * Settles like `attempt`. A success makes the other attempts in flight fail. Their callers get their
-   * responses first, so that they also retry before the winner does.
+   * Settles like `attempt`. When a compare-and-swap succeeds, the other attempts in flight on that key fail.
+   * The winner's response is delayed briefly, so that the losers get their responses and retry first.
    */
   async run(key: ByteString, attempt: () => Promise<KvAnswer>): Promise<KvAnswer> {
     const startMs = this.#clock.nowMs();

@@ -61,8 +61,9 @@ export function refuseLogWithoutSessions(log: readonly LogEntry[]): void {
 }
 
 /**
- * Whether the log contains a session call, and no command that is invalid for a SessionMachine. Requiring
- * both means that a client who tries sessions on a machine without them cannot prevent a restart.
+ * Whether the log contains a session call, and no command that is invalid for a SessionMachine. A session
+ * call alone is not proof: a client may have sent one to a state machine without sessions, and that must not
+ * keep the server from restarting.
  */
 export function isLogOfSessions({ snapshot, log }: Pick<DiskImage, 'snapshot' | 'log'>): boolean {
   let hasCall = false;
@@ -77,7 +78,8 @@ export function isLogOfSessions({ snapshot, log }: Pick<DiskImage, 'snapshot' | 
 }
 
 /**
- * For a log written with sessions. Throws InvalidOptionsError if an `open` command did not open a session.
+ * Checks a response while a log that was written with sessions is applied. Throws InvalidOptionsError if an
+ * `open` command did not open a session, which shows that the state machine has no sessions.
  */
 export function refuseResponseWithoutSessions(command: Uint8Array, response: Uint8Array): void {
   const isOpened = response[0] === 0 && response.length === 1 + Float64Array.BYTES_PER_ELEMENT;
@@ -103,7 +105,8 @@ export function misreadingOf(
     return isSame(response, invalidForKeys) ? 'the key-value store cannot decode it' : null;
   const wrapped = sessionsOf(machine)?.machine;
   if (wrapped === undefined) {
-    // The application may have wrapped its SessionMachine, so only the response can show that there is none.
+    // `sessionsOf` misses a SessionMachine that the application has wrapped, so only the response can show
+    // that the state machine has no sessions.
     const isMisread = !isAnswer(response) && decodeCommand(command)?.kind === 'call';
     return isMisread ? 'it belongs to a session, but the state machine is not a SessionMachine' : null;
   }

@@ -50,7 +50,10 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   readonly #store: Required<StateMachine>;
   /** True once a command or a snapshot for the store has been applied. */
   #isUsed = false;
-  /** The application may have wrapped its SessionMachine, so only responses can show that it is missing. */
+  /**
+   * True if the log was written with sessions, but no SessionMachine was detected. The application may have
+   * wrapped one, so only the responses can show that it is really missing.
+   */
   #requiresSessions = false;
   #onFirstUse: (() => void) | undefined;
   #onCommand: (command: Uint8Array, response: Uint8Array) => void = () => undefined;

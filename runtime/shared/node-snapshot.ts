@@ -80,7 +80,7 @@ export class NodeSnapshotSource implements SnapshotSource {
   #nextOfStore(): Uint8Array {
     const chunk = (this.#store as SnapshotSource).next();
     if (chunk === null) this.#state = 'machine';
-    // The store's time slice ended without output. Do not frame that: a length of 0 marks the end.
+    // The store's time slice ended without output. Write no length prefix: 0 would mark the end of the store.
     else if (chunk.length === 0) return chunk;
     const framed = new Uint8Array(LENGTH_BYTES + (chunk?.length ?? 0));
     new DataView(framed.buffer).setUint32(0, chunk?.length ?? 0, true);
@@ -123,8 +123,8 @@ export class NodeSnapshotSink implements SnapshotSink {
   }
 
   /**
-   * This method and `finish` pass on the results of the application's sink. The sink must be synchronous, but
-   * if it returns a promise anyway, the node has to see it in order to handle a rejection.
+   * `write` and `finish` return whatever the application's sink returns. The sink must be synchronous, but if
+   * it returns a promise anyway, the node has to see it in order to handle a rejection.
    */
   write(chunk: Uint8Array): void {
     let rest = chunk;

@@ -57,7 +57,7 @@ export class RangeFollower {
     return this.#watcher?.isWaiting === true && through >= revision;
   }
 
-  /** The local value of a key, or undefined if it has changed since that revision. */
+  /** The local value of a key, or undefined if the key has changed since `revision`. */
   valueAt(key: ByteString, revision: number): Uint8Array | undefined {
     const response = decodeAnswer(
       this.#dependencies.localStore.query(encodeRequest(readRange(onlyKey(key)))),
@@ -86,7 +86,10 @@ export class RangeFollower {
     this.#readPairs(range.key, 0);
   }
 
-  /** Reads the page that starts at `key`. `revision` is that of the first page, or 0 for the first page. */
+  /**
+   * Reads the page that starts at `key`. All pages are read at the revision of the first one, for which
+   * `revision` is 0 (the latest).
+   */
   #readPairs(key: ByteString, revision: number): void {
     const { localStore, range, reader } = this.#dependencies;
     const request = readRange({ ...range, key }, { revision, limit: PAIRS_PER_PAGE });

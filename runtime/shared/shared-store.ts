@@ -120,7 +120,7 @@ export class SharedStore {
       : response;
   }
 
-  /** Lowers the size of the history, in bytes, at which the leader compacts it. */
+  /** Lowers the threshold, in bytes of history, at which the leader compacts the store. */
   limitHistory(maxBytes: number): void {
     this.#history.maxBytes = Math.min(this.#history.maxBytes, maxBytes);
   }

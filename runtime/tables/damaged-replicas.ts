@@ -1,6 +1,6 @@
 /**
  * Replaces shards whose replica on this host is damaged, by migrating their key range to a new shard on the
- * same hosts. The data comes from the leader of the healthy replicas, so these must be a majority.
+ * same hosts. The old shard's leader copies the data, so a majority of that shard's replicas must be healthy.
  */
 
 import type { NodeProblem } from '../raft/node-problem.ts';

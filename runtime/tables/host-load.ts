@@ -5,7 +5,7 @@ import type { ShardRecord } from './table-record.ts';
 type Members = Pick<ShardRecord, 'members'>;
 
 export class HostLoad {
-  /** By host: the number of its replicas, and of the shards whose preferred leader it is. */
+  /** Per host: how many replicas it holds, and for how many shards it is the preferred leader. */
   readonly #replicaCounts: Map<string, number>;
   readonly #leaderCounts: Map<string, number>;
   readonly #isReachable: (host: string) => boolean;
@@ -18,8 +18,8 @@ export class HostLoad {
   }
 
   /**
-   * Chooses the hosts for a new shard, preferred leader first, and counts the shard. Unreachable hosts are
-   * used only if there are too few reachable ones.
+   * Chooses the hosts for a new shard, preferred leader first, and adds the shard to their load. Unreachable
+   * hosts are used only if there are too few reachable ones.
    */
   allocate(replicas: number): readonly string[] {
     const hosts = this.#reachableFirst([...this.#replicaCounts.keys()].sort(by(this.#replicaCounts)));

@@ -250,7 +250,7 @@ export class HostTables implements Directory {
     const name = `${SHARD_GROUP_PREFIX}${id}`;
     if (!this.#host.groupNames.includes(name)) return;
     // After a restart the local records may be stale or missing, for example while this is the only host that
-    // is up. Without a linearizable read, it would delete replicas that are in use.
+    // is up. Without a linearizable read of the directory, the host could delete replicas that are in use.
     await this.#readRecords();
     if (this.#isUsed(id)) return;
     this.#local.delete(id);

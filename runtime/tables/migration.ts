@@ -28,11 +28,12 @@ import type { Migration, ShardRange } from './table-record.ts';
 const CHANGES_PER_WRITE = 100;
 const BYTES_PER_WRITE = 256 * 1024;
 /**
- * The maximum number of writes in a round. The final writes are nested in one transaction, so this number
- * plus CHANGES_PER_WRITE must not exceed 128.
+ * The maximum number of writes in a round, which is one iteration of the copy loop. The final writes are
+ * nested in one transaction, and nested transactions share the limit of 128 operations with their parent, so
+ * this number plus CHANGES_PER_WRITE must not exceed 128.
  */
 const MAX_WRITES_PER_ROUND = 16;
-/** The source is sealed once the backlog is down to this many changes. */
+/** The source is sealed (stops serving the range) once at most this many changes remain to be copied. */
 const SEAL_BACKLOG = 200;
 /** A round takes no further writes once it has this many bytes. */
 const BYTES_PER_ROUND = 4 * 1024 * 1024;
@@ -80,8 +81,9 @@ export async function migrate(run: MigrationRun): Promise<boolean> {
   // clients have written there since.
   const isActive = before.handover >= migration.number || (await copyAndActivate(run, before, token));
   if (!isActive) return false;
-  // A later migration may already be copying the range back into the source. It stores its fencing token
-  // there first, so this comparison keeps a delayed cleanup from deleting its rows.
+  // A later migration may already be copying the range back into the source. That migration first stores its
+  // fencing token in the source, so this comparison keeps a delayed cleanup from deleting the rows that it
+  // has copied.
   const laterToken = fencingTokenOf(migration.number + 1, 0);
   const isLatest: Comparison = { ...onlyKey(INCOMING), target: 'value', result: 'less', value: laterToken };
   const sourceState = await stateOf(source);
@@ -115,7 +117,7 @@ async function deleteRows(
 
 /** One attempt to copy the source's rows, and the changes to them, to the target. */
 interface CopyAttempt {
-  /** Holds as long as the target has this attempt's fencing token. */
+  /** A comparison that holds as long as the target has this attempt's fencing token. */
   readonly isOurs: Comparison;
   readonly changes: MapChanges;
   readonly follower: RangeFollower;
@@ -187,8 +189,8 @@ async function fence(
 ): Promise<boolean> {
   const isLater: Comparison = { ...onlyKey(INCOMING), target: 'value', result: 'less', value: token };
   const operations = [put(INCOMING, token), allRowsOf(migration.places)];
-  // A former leader may have activated the target since `before` was read. Without the check of the state,
-  // this would delete rows that the target is serving.
+  // A former leader may have activated the target since `before` was read. Without the comparison with
+  // `before`, this transaction would delete rows that the target is serving.
   return (await changeIf(target, [isLater, isState(before)], operations)).succeeded;
 }
 
@@ -303,13 +305,13 @@ function union(one: ShardRange | null, other: ShardRange): ShardRange {
     : { start: other.start, end: one.end };
 }
 
-/** The backlog, as the number of changes not yet copied, at three moments of a round. */
+/** The backlog, as the number of changes not yet copied, at three points in a round. */
 interface CopyRound {
   /** At the start of the round. */
   readonly before: number;
-  /** After the round took its changes. */
+  /** After the round took the changes that it will copy. */
   readonly left: number;
-  /** After they were written to the target. Includes the changes that clients made meanwhile. */
+  /** After the round's writes to the target. Includes the changes that clients made meanwhile. */
   readonly after: number;
 }
 

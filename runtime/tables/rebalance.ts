@@ -23,7 +23,10 @@ import {
 
 /** The page size of the scan for the median key. */
 const KEYS_PER_PAGE = 2000;
-/** The number of latest writes that are sampled. Compaction by count keeps at least as many. */
+/**
+ * How many of the latest writes are sampled to split a hot shard. At most KEPT_CHANGES of the
+ * HistoryCompactor, so that the history normally still has them.
+ */
 const SAMPLED_WRITES = 1000;
 
 export interface ManagedShard {
@@ -70,7 +73,10 @@ async function chooseSplitKey(
   return nearest !== undefined && nearest > keyRange.start ? nearest : undefined;
 }
 
-/** Normally the median key. If all rows before it share its prefix, the first key with the next prefix. */
+/**
+ * Returns the key at which to split a large shard, normally the median. If all rows before the median share
+ * its prefix, a split there is impossible, so this returns the first key with the next prefix.
+ */
 async function splitKeyBySize(
   store: SharedStore,
   record: TableRecord,
@@ -108,8 +114,8 @@ async function moveIfUnbalanced(shard: ManagedShard, shardRecord: ShardRecord): 
 }
 
 /**
- * Adds a migration to the table record. Does nothing if one of its shards is busy, or if the shard `id` is no
- * longer its source because the table has changed since the caller decided.
+ * Adds a migration to the table record. Does nothing if the planned source or target is busy, or if the
+ * planned source is not the shard `id` because the table has changed since the caller decided.
  */
 export async function startMigration(
   { name, id, tables }: Pick<ManagedShard, 'name' | 'id' | 'tables'>,

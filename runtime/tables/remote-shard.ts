@@ -45,7 +45,7 @@ export function serveShardCalls({ calls }: Links, storeOf: (id: number) => Promi
 
 /** The request goes to the next member if one rejects it, or is silent for this long. */
 const HEDGE_DELAY_MS = 1000;
-/** The delay grows with the size of the request, by one millisecond per this many bytes. */
+/** The hedge delay grows with the size of the request, by one millisecond per this many bytes. */
 const BYTES_PER_MS = 1000;
 
 class RemoteShard {
@@ -64,7 +64,7 @@ class RemoteShard {
     this.#clock = clock;
   }
 
-  /** Several members may receive the same command. Its client session ensures that it is applied once. */
+  /** Several members may receive the same command. The client session ensures that it is applied once. */
   send(kind: StoreCall, bytes: Uint8Array): Promise<Uint8Array> {
     const call = new Uint8Array(HEADER_BYTES + bytes.length);
     new DataView(call.buffer).setFloat64(0, this.#id);

@@ -15,7 +15,7 @@ export interface ShardResponse {
   readonly owned: ShardRange;
 }
 
-/** The shard owns the first key of a change, but not `shardKey`, which belongs to the same change. */
+/** Thrown if a shard owns the first key of a multi-key change, but not another of its keys, `shardKey`. */
 export class SeparatedKeys extends Error {
   readonly shardKey: ByteString;
 
@@ -69,8 +69,8 @@ export class ShardClient {
    * Applies the operation exactly once, if this shard owns all its keys. Resolves with undefined if it does
    * not own `shardKey`. Rejects with SeparatedKeys if it owns that key but not all the others.
    *
-   * The same transaction checks that the shard still has the key range that was used here. So no row is
-   * written outside the range, even if the shard is split concurrently.
+   * The same transaction checks that the shard's key range still equals the cached one. So no row is written
+   * outside the range, even if the shard is split concurrently.
    */
   change(shardKey: string, operation: Operation): Promise<ShardResponse | undefined> {
     const rows = rowsIn(operation);
@@ -92,7 +92,8 @@ export class ShardClient {
 
   /**
    * Sends a request guarded by the cached state. If the guard fails, the response carries the current state,
-   * and the request is retried with it. Resolves with undefined if a fresh state lacks `shardKey`.
+   * and the request is retried with it. Resolves with undefined if the shard's current range does not include
+   * `shardKey`.
    */
   async #send(
     shardKey: string,
@@ -114,7 +115,10 @@ export class ShardClient {
     }
   }
 
-  /** Concurrent callers share one read. They resume earlier if the local replica reports a state first. */
+  /**
+   * Reads the shard's state. Concurrent callers share one read, and resume early if `updateState` is called
+   * before it completes, for example by the watch on the local replica.
+   */
   #refreshState(): Promise<void> {
     this.#refreshing ??= new Promise<void>((resolve, reject) => {
       this.#onState = resolve;

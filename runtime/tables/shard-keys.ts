@@ -42,7 +42,10 @@ export function splitKeyFor(table: Sharding, shardKey: ByteString): ByteString {
   return keyOfText(keyPrefix(table, textOfKey(shardKey)));
 }
 
-/** An upper bound for all shard keys that must stay with this one. UTF-8 never contains the byte 0xff. */
+/**
+ * An upper bound for all keys that must stay in one shard with `shardKey`. UTF-8 never contains the byte
+ * 0xff.
+ */
 export function keyAfterPrefix(table: Sharding, shardKey: ByteString): ByteString {
   const delimiter = table.splitBy === 'range' ? keyOfText(table.keepTogether ?? '') : '';
   return `${splitKeyFor(table, shardKey)}${delimiter}\xff` as ByteString;

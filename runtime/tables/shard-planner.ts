@@ -15,7 +15,10 @@ export interface ShardStats {
 
 const MINUTE_MS = 60_000;
 const SMALL_FOR_MS = 10 * MINUTE_MS;
-/** A shard is small below this fraction of the split thresholds, so a merged one is far from a split. */
+/**
+ * A shard counts as small if its size and write rate are both below this fraction of the split thresholds.
+ * The result of merging two small shards is then far from being split again.
+ */
 const SMALL_SHARE = 1 / 8;
 /** The writes per minute from which a shard counts as hot. A host can handle many times more. */
 const HOT_WRITES = 60_000;
@@ -60,9 +63,9 @@ export class ShardPlanner {
 
   /**
    * The shard key at which to split a hot shard, or undefined. Call once a minute, with the total writes to
-   * all shards that this host leads, and the keys of the latest writes. The previous minute's median is used
-   * only if it also divides the current writes. So a shard with sequential inserts, which a split would not
-   * relieve, stays whole.
+   * all shards that this host leads, and the keys of the latest writes. The split key is the previous
+   * minute's median key, and is used only if at least MIN_SHARE of the current writes fall on each side of
+   * it. So a shard with sequential inserts, which a split would not relieve, stays whole.
    */
   hotSplitKey(hostWrites: number, latest: () => readonly ByteString[]): ByteString | undefined {
     const before = this.#median;

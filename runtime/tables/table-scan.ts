@@ -67,8 +67,9 @@ export class TableScan {
   }
 
   /**
-   * Defers the rows with the last prefix to the next page, unless they fill this one. Keys that must stay
-   * together are then read at one revision, even if the pinned revision is compacted between two pages.
+   * Defers the rows that share the last row's key prefix to the next page, unless they fill this whole page.
+   * Keys that must stay together are then read at one revision, even if the pinned revision is compacted
+   * between two pages.
    */
   #withoutLastPrefix(rows: readonly KeyValue[]): readonly KeyValue[] {
     if (this.#table.keepTogether === null) return rows;

@@ -86,7 +86,10 @@ export class DifferentPartsError extends RaftError {
 
 const DEFAULT_REPLICAS = 3;
 const DEFAULT_SHARD_BYTES = 64 * 1024 * 1024;
-/** The changes are nested in a transaction with one operation, which checks the key range of the shard. */
+/**
+ * The changes are nested in an outer transaction that checks the shard's key range. That transaction uses up
+ * one of the allowed operations.
+ */
 const MAX_CHANGES = MAX_OPERATIONS - 1;
 /**
  * How long the creation of a table waits for unreachable hosts. The hosts of a new cluster start at slightly
@@ -154,7 +157,7 @@ async function createTable(
 
 /**
  * Operations on single keys are linearizable, and each change is applied exactly once. A key has 1 to 1,024
- * bytes of UTF-8, and a call at most 4 MiB. The methods reject with InvalidOptionsError for an invalid
+ * bytes of UTF-8, and a call is limited to 4 MiB. The methods reject with InvalidOptionsError for an invalid
  * argument, and with the errors of a node's `propose` and `read`, whose `outcome` says whether a retry is
  * safe.
  */
@@ -203,9 +206,9 @@ export class Table<Value> {
    * Applies all changes atomically if all `expected` values match, and resolves with whether they did.
    *
    * Rejects with DifferentPartsError if the keys differ before the first `keepTogether` delimiter, even if
-   * they currently share a shard: a later split could separate them. In a range-sharded table, it also does
-   * so if a split has separated a key without the delimiter from the others. Rejects with
-   * RequestTooLargeError above 127 changes or 4 MiB, and with InvalidOptionsError if a key occurs twice.
+   * they currently share a shard: a later split could separate them. In a range-sharded table, it also
+   * rejects with that error if a split has separated a key without the delimiter from the others. Rejects
+   * with RequestTooLargeError above 127 changes or 4 MiB, and with InvalidOptionsError if a key occurs twice.
    */
   async changeAll(changes: readonly TableChange<Value>[]): Promise<boolean> {
     if (!Array.isArray(changes))
@@ -379,7 +382,10 @@ export class Table<Value> {
     );
   }
 
-  /** Other keys, such as 'user10', sort between 'user1' and 'user1:cart', and a split may fall among them. */
+  /**
+   * The error for keys that share a prefix but are in different shards. This is possible because other keys,
+   * such as 'user10', sort between 'user1' and 'user1:cart', and a split may fall among them.
+   */
   #separated(...shardKeys: readonly ByteString[]): DifferentPartsError {
     const record = this.#record;
     const [bare = '', other] = shardKeys.toSorted().map((shardKey) => keyAt(record, shardKey));

@@ -1,6 +1,6 @@
 /**
- * Limits the changes that a host has in flight to one shard. Without it, the tail of a burst would time out
- * in the replicas' queues and be resent, until the shard does nothing but process duplicates.
+ * Limits the changes that a host has in flight to one shard. Without a limit, the tail of a burst would time
+ * out in the replicas' queues and be resent, until the shard does nothing but process duplicates.
  */
 
 import { QueueFullError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
@@ -50,7 +50,8 @@ export class WriteWindow {
     try {
       return await send();
     } catch (cause) {
-      // Fail the queue as well. Otherwise each window of queued changes would wait for its own timeout.
+      // Fail the queued changes as well. Otherwise each window of queued changes would wait for its own
+      // timeout.
       if (cause instanceof RaftError && !(cause instanceof RequestTooLargeError)) this.#refuseWaiting(cause);
       throw cause;
     } finally {

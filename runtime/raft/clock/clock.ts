@@ -1,4 +1,4 @@
-/** Time and randomness, which the core itself does not use. */
+/** The runtime's sources of time and randomness. The core is deterministic and uses neither. */
 
 export interface RunningTimer {
   /** The timer does not fire afterwards, even if it is already due. */

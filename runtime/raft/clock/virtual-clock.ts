@@ -48,7 +48,7 @@ export class VirtualClock implements Clock {
     }
   }
 
-  /** Moves the time forward. Each timer that becomes due fires at its time. */
+  /** Moves the time forward. Timers fire in order, each with the clock set to its deadline. */
   advance(byMs: number): void {
     const until = this.time + byMs;
     this.runDeferred();

@@ -1,4 +1,4 @@
-/** Runs the timers that the charts of the server and of its followers start and cancel. */
+/** Runs the timers of the server's chart, and those of the leader's progress chart for each follower. */
 
 import { delays } from '../../../generated/delays.ts';
 import type { Timeout, TimerName } from '../../../generated/server/role.ts';
@@ -113,7 +113,7 @@ class ChartTimer {
     this.#deadlineMs = NOT_RUNNING;
   }
 
-  /** Also cancels the underlying clock timer. Do not start it again. */
+  /** Like `cancel`, but also cancels the underlying clock timer. Do not call `start` afterwards. */
   close(): void {
     this.cancel();
     this.#alarm?.cancel();
@@ -142,7 +142,7 @@ class ChartTimer {
 
 /** All timers of one chart. `delays` come from the chart's setup(); `lengthMs` converts them to ms. */
 export class TimersOfChart<Name extends string> {
-  /** Not a Map: with many groups in a process, its hash table would usually miss the CPU cache. */
+  /** A plain object: with many groups in a process, lookups in a Map would usually miss the CPU cache. */
   readonly #timers: Partial<Record<Name, ChartTimer>> = {};
   readonly #delays: Readonly<Record<Name, number>>;
   readonly #lengthMs: (delay: number, timer: Name) => number;

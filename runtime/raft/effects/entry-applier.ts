@@ -33,7 +33,10 @@ const noResult = new Uint8Array(0);
 export class EntryApplier {
   readonly #dependencies: EntryApplierDependencies;
   readonly #budget: TurnBudget;
-  /** The queued batches, in effect order. The first `appliedOfFirst` entries of the first one are done. */
+  /**
+   * The queued batches, in the order of their `apply` effects. The first `#appliedOfFirst` entries of the
+   * first batch have been applied.
+   */
   #waiting: (readonly LogEntry[])[] = [];
   #appliedOfFirst = 0;
   /** The work for the next entry, if its command is applied in slices. */
@@ -212,9 +215,12 @@ export class EntryApplier {
   }
 }
 
-/** Small, because newly allocated memory costs more than the copy. */
+/** The size of a buffer that copies share. Small, because newly allocated memory costs more than copying. */
 const CHUNK_BYTES = 8192;
-/** Shorter commands are cheaper in their own array; longer ones would waste much of a chunk. */
+/**
+ * Only commands within this size range share a buffer. Shorter ones are cheaper in their own array; longer
+ * ones would leave much of the buffer unused.
+ */
 const MIN_SHARED_BYTES = 65;
 const MAX_SHARED_BYTES = 1024;
 

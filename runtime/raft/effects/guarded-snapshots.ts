@@ -49,7 +49,7 @@ export function takeSnapshot(machine: StateMachine, watch: Stopwatch): SnapshotS
 /**
  * Starts restoring a snapshot. This function, `write` and `finish` rethrow a RaftError such as
  * DamagedSnapshotError, and wrap any other error in RestoreFailedError; `abandon` never throws. `onLate` is
- * called if one of them returned a promise that later rejects.
+ * called if the state machine's `restore`, `write` or `finish` returned a promise that later rejects.
  */
 export function beginRestore(
   machine: StateMachine,
@@ -84,7 +84,7 @@ export function quietly(run: () => unknown): void {
   try {
     ignoreRejection(run());
   } catch {
-    // The garbage collector frees the rest.
+    // The garbage collector frees whatever the failed call did not.
   }
 }
 
@@ -126,14 +126,14 @@ export async function restoreStateMachine(
       `Cannot start server ${id}: its disk has a snapshot, but its state machine has no restore(). Add it.`,
     );
   }
-  // Not timed: no peer depends on a server that is still starting.
+  // Slow calls are not reported here, because no peer depends on a server that is still starting.
   const watch: Stopwatch = { time: (_call, run) => run() };
   const late: unknown[] = [];
   const sink = beginRestore(stateMachine, watch, (cause) => late.push(cause));
   try {
     await writePieces(sink, dependencies, metadata);
     sink.finish();
-    // The error of an async function arrives in the next microtask.
+    // If the sink's methods are async by mistake, their rejections arrive in the next microtask.
     await Promise.resolve();
     if (late.length > 0) throw late[0];
   } catch (cause) {

@@ -14,7 +14,10 @@ type Buffers = Pick<StateMachine, 'sharesBuffers'>;
 /** For results that no client is waiting for, which need not be copied. */
 export const unawaited: Buffers = { sharesBuffers: true };
 
-/** Larger results are not copied: a state machine that reuses one result buffer has a small one. */
+/**
+ * Larger results are not copied. Copying guards against a reused result buffer, and such buffers are assumed
+ * to be small.
+ */
 const MAX_COPIED_BYTES = 1024 * 1024;
 
 /**
@@ -30,7 +33,9 @@ export function answerOf(returned: unknown, { sharesBuffers }: Buffers): Uint8Ar
   return null;
 }
 
-/** An async function returns a promise, whose unhandled rejection would crash the process. */
+/**
+ * Handles the rejection if `returned` is a promise, because an unhandled rejection would crash the process.
+ */
 export function ignoreRejection(returned: unknown, onRejected: (cause: unknown) => void = () => {}): void {
   if (typeof returned === 'object' && returned !== null) Promise.resolve(returned).catch(onRejected);
 }

@@ -7,7 +7,7 @@ import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { ReportProblem } from '../node-problem.ts';
 import type { DiskImage } from '../storage/storage.ts';
 
-/** A blocked server sends no heartbeats, and one is due every 50 ms. */
+/** Calls that take this long are reported: they delay heartbeats, which are due every 50 ms by default. */
 const SLOW_CALL_MS = 20;
 const REPORT_INTERVAL_MS = 60_000;
 
@@ -39,16 +39,16 @@ export interface Stopwatch {
 }
 
 interface SlowCall {
-  /** With the index of the entry, if there is one: "apply() of entry 17". */
+  /** Describes the call, with its entry index if it has one: "apply() of entry 17". */
   readonly call: string;
   readonly tookMs: number;
 }
 
 export class MachineWatch implements Stopwatch {
   readonly #dependencies: MachineWatchDependencies;
-  /** The rate limit: started by each report, and no report is made until it fires. */
+  /** Rate-limits the reports of slow calls. Each report starts this timer, and the next one waits for it. */
   #pause: RunningTimer | null = null;
-  /** Since the last report. */
+  /** The number of slow calls since the last report. */
   #slowCount = 0;
   #slowest: SlowCall | null = null;
   /** The `storeMs` at the last call of `note`. */
@@ -80,7 +80,10 @@ export class MachineWatch implements Stopwatch {
     if (this.#pause === null) this.#report();
   }
 
-  /** Reports a skipped command. The server keeps running, or one invalid command could stop the cluster. */
+  /**
+   * Reports a skipped command. The server keeps running; otherwise one invalid command could stop the whole
+   * cluster.
+   */
   noteAnswer(index: number, command: Uint8Array, answer: Uint8Array): void {
     const { clock, onProblem, stateMachine } = this.#dependencies;
     const reason = stateMachine?.misreadingOf?.(command, answer) ?? null;

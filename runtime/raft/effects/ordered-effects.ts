@@ -25,8 +25,8 @@ import { type HeldSend, hasWrites, type OrderedBatch, OrderedSaves } from './ord
 import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
 
 /**
- * Callbacks for effects. Those for saved entries, a full or failed disk, and retries may also run after the
- * step that emitted the effect; all others run within it.
+ * Callbacks for effects. `onSaved`, `onDiskFull`, `onStorageFailure` and `retryLater` may run after the step
+ * that emitted the effect has ended. All others run within that step.
  */
 export interface EffectHandlers {
   onAnswer(answer: Answer): void;
@@ -158,8 +158,8 @@ export class OrderedEffects implements StepEffects {
 
   /**
    * Ends a turn: flushes messages and writes all pending saves. Saves that arrive during a write are batched
-   * into the next one. Only one write is in flight at a time, so a crash cannot keep a later one without the
-   * earlier.
+   * into the next one. Only one write is in flight at a time, so a later write cannot survive a crash that
+   * loses an earlier one.
    */
   flush(): void {
     if (this.#stopped) return;
@@ -209,8 +209,8 @@ export class OrderedEffects implements StepEffects {
   }
 
   /**
-   * A full disk is recoverable: its contents are intact, and the batch is retried once there is space. If a
-   * write that needs no space fails, the disk has failed.
+   * A full disk is recoverable: its contents are intact, and the batch is retried once there is space. Any
+   * other error is fatal, and so is DiskFullError for a batch that needs no space.
    */
   #failWrite(ordered: OrderedBatch, cause: unknown): void {
     const needsRoom = ordered.batch.entries.length > 0 || ordered.batch.logStart?.keepsRest === false;
@@ -229,7 +229,7 @@ export class OrderedEffects implements StepEffects {
     this.#handlers.retryLater(() => this.#retryWrites());
   }
 
-  /** Retries the pending batches first. The disk counts as having space only if they succeed. */
+  /** Retries the pending batches, and tells the core that the disk has space only after they succeed. */
   #retryWrites(): void {
     if (this.#stopped) return;
     this.#isWaitingForSpace = false;

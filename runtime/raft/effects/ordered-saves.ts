@@ -40,8 +40,8 @@ const emptyDraft = (): Draft => ({ termAndVote: null, logStart: null, entries: [
 
 export class OrderedSaves {
   /**
-   * Sealed batches. A log start that follows entries opens a new batch, because storage applies a batch's log
-   * start before its entries.
+   * Batches that accept no more writes, oldest first. A `saveLogStart` after `saveEntries` opens a new batch,
+   * because storage applies a batch's `logStart` before its entries.
    */
   #sealed: OrderedBatch[] = [];
   #draft = emptyDraft();
@@ -102,9 +102,10 @@ export class OrderedSaves {
   }
 
   /**
-   * Lets whatever needs no disk space overtake the blocked entries: term and vote, log compaction, and
-   * messages that do not depend on those entries. Other messages would acknowledge entries that are not
-   * durable, so they are dropped, which is as safe as packet loss: peers retry. The batch may be empty.
+   * Returns a batch of everything that can proceed while entries wait for disk space: term and vote, log
+   * compaction, and messages that do not depend on the waiting entries. Other messages would acknowledge
+   * entries that are not durable, so they are dropped. That is as safe as packet loss, because peers retry.
+   * The batch may be empty.
    */
   nextWithoutSpace(): OrderedBatch {
     if (hasWrites(this.#draft)) this.#seal();
@@ -112,7 +113,7 @@ export class OrderedSaves {
     const settled = settledIndex(waiting);
     const saved: EntriesSaved = { type: 'EntriesSaved', ...this.#last };
     this.#sealed = withoutSettled(waiting, settled);
-    // When the last batch is durable, all are.
+    // Batches are written in order, so the last one's EntriesSaved can report everything that is queued.
     const last = this.#sealed.pop();
     if (last !== undefined) this.#sealed.push({ ...last, saved });
 

@@ -71,7 +71,7 @@ export class PacedSends implements Pick<Transport, 'send' | 'flush'> {
   }
 }
 
-/** The first entry is the oldest one. */
+/** Whether sending the message reads entries from disk. Checking the first is enough: it is the oldest. */
 function needsDisk(message: PeerMessage): boolean {
   if (message.type !== 'AppendEntriesRequest') return false;
   const [first] = message.entries;

@@ -20,7 +20,10 @@ import { beginRestore, takeSnapshot } from './guarded-snapshots.ts';
 import type { MachineWatch } from './machine-watch.ts';
 import { SnapshotJob } from './snapshot-job.ts';
 
-/** The pause after each burst of a local snapshot. It limits the snapshot to a tenth of the event loop. */
+/**
+ * The pause after each burst of a local snapshot. It limits the snapshot to about a tenth of the event loop's
+ * time.
+ */
 const PAUSE_MS = 8;
 
 export interface SnapshotCoordinatorDependencies {
@@ -44,7 +47,7 @@ export class SnapshotCoordinator {
   /** The newest snapshot on the disk, which readSnapshot reads. */
   #committed: SnapshotMetadata | null;
   #job: SnapshotJob | null = null;
-  /** Starts once the current job is committed. */
+  /** The next job. It starts once the commit of the current job has finished. */
   #waiting: SnapshotJob | null = null;
   /** The snapshot that the core has requested. It starts after the step. */
   #requested: SnapshotMetadata | null = null;
@@ -104,8 +107,9 @@ export class SnapshotCoordinator {
   }
 
   /**
-   * If a command was in progress, the state has moved past `lastIncludedIndex`. A snapshot with that index
-   * would make a restart apply the command twice, so the request fails and the core issues a new one.
+   * Starts the snapshot that the core requested. If it had to wait for a partly applied command, the state
+   * has moved past `lastIncludedIndex`. A snapshot with that index would make a restart apply the command
+   * twice, so the request fails and the core issues a new one.
    */
   #takeRequested(metadata: SnapshotMetadata): void {
     const { isMidCommand, stateMachine, watch, onEvent } = this.#dependencies;
@@ -126,8 +130,9 @@ export class SnapshotCoordinator {
   }
 
   /**
-   * Returns null unless this is the latest snapshot on disk. A commit in progress may replace it at any
-   * moment, and the follower would then receive chunks of two different snapshots.
+   * Reads a chunk for a follower. Returns null unless the requested snapshot is the latest one on disk. Also
+   * returns null during a commit, which may replace the snapshot at any time: the follower would then receive
+   * chunks of two different snapshots.
    */
   read(
     { lastIncludedIndex, lastIncludedTerm }: SnapshotMetadata,

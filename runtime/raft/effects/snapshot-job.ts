@@ -4,7 +4,10 @@ import type { SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import type { SnapshotSink, SnapshotSource } from '../state-machine.ts';
 import type { SnapshotWriter, Storage } from '../storage/storage.ts';
 
-/** Chunks come from the state machine, or from the leader, in which case they also feed a restore. */
+/**
+ * A local snapshot reads its chunks from the state machine's `source`. A snapshot from the leader writes each
+ * received chunk both to disk and to the sink that restores the state machine.
+ */
 export type JobKind = { readonly source: SnapshotSource } | { readonly openSink: () => SnapshotSink };
 
 /** Called after a step of the job. */

@@ -1,4 +1,6 @@
-/** AbortSignal exists in Node and in every browser, but this code uses neither's type declarations. */
+/**
+ * AbortSignal exists in Node and in every browser, but this code is compiled without the Node and DOM types.
+ */
 
 interface AbortSignal {
   readonly aborted: boolean;

@@ -1,4 +1,4 @@
-/** One run of a job that only one process may run at a time. */
+/** One execution of a leader job or a lock job. Only one process may run such a job at a time. */
 
 import type { Clock, RunningTimer } from '../clock/clock.ts';
 import type { RaftError } from '../errors.ts';
@@ -80,7 +80,7 @@ export class JobRun {
     this.abort(reason);
   }
 
-  /** Asks the job to end. This server remains the leader. */
+  /** Asks the job to end. Unlike after `lose`, the job keeps its leadership or lock until it does. */
   abort(reason: RaftError): void {
     if (!this.isAborted) this.#controller.abort(reason);
   }
@@ -101,8 +101,8 @@ export class JobRun {
   }
 
   /**
-   * Arms a timer for the lease expiry. Renewals usually extend the lease; the timer is then re-armed on
-   * firing.
+   * Arms a timer for the lease expiry. Usually the lease has been renewed by the time the timer fires, and
+   * `check` arms it again.
    */
   #watchClock(): void {
     const { clock, endMs } = this.#dependencies;

@@ -23,8 +23,8 @@ export interface WhileLeadingOptions {
 /** For a job that runs in another thread. */
 export interface RemoteJobOptions extends WhileLeadingOptions {
   /**
-   * Receives the lease expiry after each step of the core, before that step's messages are sent. Returns when
-   * the job loses leadership, which may be earlier.
+   * Called with the lease's expiry time after each step of the core, before that step's messages are sent.
+   * Returns the time at which the job loses leadership, which may be earlier than the expiry.
    */
   readonly limitEnd?: (endMs: number) => number;
 }
@@ -59,7 +59,7 @@ interface Call {
   readonly reject: (error: unknown) => void;
   /** The term of the claim that is in flight, or null if there is none. */
   proposedIn: Term | null;
-  /** Null until the run can begin. */
+  /** The committed claim for the next run. Null before it is committed, and once that run has begun. */
   claim: Claim | null;
   run: JobRun | null;
 }
@@ -231,8 +231,9 @@ export class LeaderJobs {
   }
 
   /**
-   * Proposes a claim. Each run needs its own, because two runs in one term must not share a fencing token.
-   * Once it is applied, so are all earlier commands, and the job sees what its predecessor wrote.
+   * Proposes a claim. Each run needs its own claim, because two runs in one term must not share a fencing
+   * token. Once the claim is applied, so are all earlier commands, and the job sees what the previous run
+   * wrote.
    */
   #propose(call: Call): void {
     const { nextToken, handle } = this.#dependencies;

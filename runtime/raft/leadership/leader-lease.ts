@@ -36,8 +36,9 @@ export class LeaderLease {
   }
 
   /**
-   * True once this server has told another to take over. That server can win an election without waiting for
-   * a timeout, so no lease is valid for the rest of the term, even if the transfer seems to have failed.
+   * True once this server has sent TimeoutNow for a leadership transfer. The target can win an election
+   * without waiting for a timeout, so no lease is valid for the rest of the term, even if the transfer seems
+   * to have failed.
    */
   get isRevoked(): boolean {
     return this.#dependencies.server()?.leaseIsRevoked === true;
@@ -68,7 +69,7 @@ export class LeaderLease {
 
   /**
    * When the lease for `term` expires, but no later than `maxBlockedMs` after the last acknowledged round
-   * started. In the past if leadership may already have ended.
+   * started. The result is in the past if leadership may already have ended.
    */
   endMs(term: Term, maxBlockedMs: number): number {
     const server = this.#dependencies.server();

@@ -12,7 +12,7 @@ export interface Cancellation {
   readonly aborted: boolean;
 }
 
-/** Shared by all cancelled requests: their callers are gone, and capturing a stack trace is expensive. */
+/** One error for all cancelled requests: their callers are gone, and capturing a stack trace is expensive. */
 const cancelled = new RequestTimeoutError('The request was dropped: its caller has cancelled it.', 'refused');
 
 /** Exactly one of these is called, once. The caller is local, or is the server that forwarded the request. */
@@ -61,7 +61,8 @@ export interface ClientRequestOptions {
   readonly payload: Uint8Array;
   readonly deadlineMs: number;
   /**
-   * False for a request that was already forwarded, or two servers could bounce it back and forth forever.
+   * False for a request that another server forwarded here. Otherwise two servers could bounce it back and
+   * forth forever.
    */
   readonly mayForward: boolean;
   readonly callbacks: AnswerCallbacks;
@@ -143,7 +144,10 @@ export class ClientRequest {
     if (!isAnswered) this.#callbacks.failed(error);
   }
 
-  /** Fails the request if its caller has cancelled it. Call this only while it cannot take effect. */
+  /**
+   * Fails the request if its caller has cancelled it. Call this only for a query, or for a command that has
+   * not been proposed or forwarded.
+   */
   dropIfCancelled(): void {
     if (this.#callbacks.signal?.aborted === true) this.fail(cancelled);
   }

@@ -26,10 +26,13 @@ export interface ForwardHandlerDependencies {
   readonly handle: (event: HeartbeatRequested) => void;
 }
 
-/** How many peer incarnations to remember. No message stays in flight across that many restarts. */
+/**
+ * How many peer incarnations (runs of a peer between restarts) to remember. No message stays in flight across
+ * that many restarts.
+ */
 const MAX_INCARNATIONS = 256;
 
-/** Larger responses would delay heartbeats on the same connection. */
+/** The size limit of a response. A larger one would delay heartbeats on the same connection. */
 const MAX_ANSWER_BYTES = 8 * 1024 * 1024;
 
 const noPayload = new Uint8Array(0);

@@ -20,8 +20,8 @@ export interface LeaseReads {
 const CLOCK_DRIFT = 0.05;
 
 /**
- * Every server honours leader leases, because any application may use `whileLeading`. Without lease reads, an
- * operator may still force an election against a healthy leader at any time.
+ * Every server honours leader leases, because any application may use `whileLeading`. If lease reads are off,
+ * an operator may nevertheless force an election against a healthy leader at any time.
  */
 export function leaseLimitsOf(
   leaseReads: LeaseReads | undefined,

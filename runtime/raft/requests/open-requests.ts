@@ -72,8 +72,8 @@ export class OpenRequests {
   }
 
   /**
-   * A late timer means that the event loop was blocked. That time does not count towards deadlines, because
-   * the responses may already be waiting in a socket buffer.
+   * Schedules the next check for overdue requests. If the timer fires late, the event loop was blocked. That
+   * time does not count towards deadlines, because the responses may already be waiting in a socket buffer.
    */
   #startSweep(): RunningTimer {
     const intervalMs = this.#limits.requestTimeoutMs / 10;

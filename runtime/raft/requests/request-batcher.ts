@@ -12,7 +12,10 @@ const noResult = new Uint8Array(0);
 
 type MachineAnswers = Pick<MachineScheduler, 'resultAt' | 'answerQuery'>;
 
-/** The requests of one event. The core may respond to them in several runs of consecutive tokens. */
+/**
+ * The requests of one event. The core identifies each request by a number, its token. It may respond to the
+ * batch in several parts, each for a range of consecutive tokens.
+ */
 interface Batch {
   /** The token of the first request. The others have consecutive tokens. */
   readonly token: number;
@@ -144,7 +147,9 @@ export class RequestBatcher {
   }
 }
 
-/** Shared by all requests: capturing a stack trace is expensive, and the peer sees only the error kind. */
+/**
+ * One error for all requests: capturing a stack trace is expensive, and the peer sees only the error kind.
+ */
 const notLeading = new NotLeaderError(
   'This server is not the leader. Ask the leader, or any server that knows it.',
 );

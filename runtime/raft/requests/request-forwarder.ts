@@ -17,7 +17,7 @@ export interface RequestForwarderDependencies {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
-  /** The retry interval for requests that wait for a leader, even if no new leader is known. */
+  /** How often requests that wait for a leader are retried, even if the leader has not changed. */
   readonly retryMs: number;
   /** Schedules the end of the turn, which flushes the transport. Called after a send outside of a step. */
   readonly scheduleTurn: () => void;
@@ -42,7 +42,7 @@ interface Ping {
 
 const noPayload = new Uint8Array(0);
 
-/** A ping counts as lost after this many times `retryMs`. */
+/** A ping counts as lost after this many retry intervals (`retryMs`). */
 const PING_RETRIES = 20;
 
 interface Forwarded {
@@ -53,8 +53,8 @@ interface Forwarded {
 export class RequestForwarder {
   readonly #dependencies: RequestForwarderDependencies;
   /**
-   * Random per start. Request ids restart at 1, so a late response from before a restart could otherwise
-   * complete an unrelated request.
+   * A random number that identifies this run of the server. Request ids restart at 1, so a late response from
+   * before a restart could otherwise complete an unrelated request.
    */
   readonly #incarnation: number;
   /** Keyed by `requestId`. */
@@ -105,7 +105,7 @@ export class RequestForwarder {
     return requestId;
   }
 
-  /** Handles the response to a forwarded request. Its sender may have lost leadership since. */
+  /** Handles the response to a forwarded request. The responding server may no longer be the leader. */
   receive(response: ForwardResponse): void {
     const { from, incarnation, requestId, outcome, index } = response;
     if (requestId === this.#ping?.requestId) return this.#forwardCommands(from, incarnation);

@@ -45,7 +45,10 @@ export class NoSessionsError extends RaftError {
 
 /** How many times a command with an unknown outcome is sent before the caller gets the error. */
 const MAX_ATTEMPTS = 100;
-/** The per-session limit on results that the servers must cache behind an unfinished call. */
+/**
+ * The per-session limit on cached results. While a call is unfinished, the servers must keep the results of
+ * all later calls, because acknowledgements are cumulative.
+ */
 const MAX_KEPT_BYTES = 64 * 1024 * 1024;
 /** The approximate memory overhead of one cached result. */
 const ANSWER_OVERHEAD_BYTES = 256;
@@ -83,8 +86,8 @@ export class ClientSession {
   private readonly node: ProposingNode;
   private nextSequence = 1;
   /**
-   * Maps the sequence numbers of unacknowledged calls, in ascending order, to the bytes that the servers
-   * cache for each, or to null while the call is unfinished. The first call is always unfinished.
+   * The unacknowledged calls, by ascending sequence number. The value is the size of the result that the
+   * servers cache for the call, or null while the call is unfinished. The oldest entry is always unfinished.
    */
   private readonly unacknowledged = new Map<number, number | null>();
   private keptBytes = 0;
@@ -124,7 +127,8 @@ export class ClientSession {
     };
     const pause = (cause: unknown): never => {
       sending = null;
-      // A rejected call had no effect, so end it here: its caller has no reason to abandon it.
+      // If no attempt had an unknown outcome, the call had no effect. End it here, because its caller has no
+      // reason to call `abandon`.
       if (call !== null && (call.unknown === null || isAbandoned)) {
         this.end(call, 0);
         call = null;
@@ -177,7 +181,9 @@ export class ClientSession {
     }
   }
 
-  /** Sends the call with retries. Ends it, unless a further attempt could have a different result. */
+  /**
+   * Sends the call with retries. Marks it as finished on success, or on an error that a retry would repeat.
+   */
   private async sendWithRetries(call: Call): Promise<Uint8Array> {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
       try {
@@ -201,7 +207,7 @@ export class ClientSession {
 
   private envelope({ sequence, payload }: Call): Uint8Array {
     // Acknowledge only up to the oldest unfinished call. The servers discard acknowledged results, and a
-    // retry of that call still needs its own.
+    // retry of that call still needs its cached result.
     const [oldest = sequence] = this.unacknowledged.keys();
     return encodeCommand({
       kind: 'call',
@@ -219,7 +225,7 @@ function isFinal(cause: unknown): boolean {
   return !(cause instanceof RaftError) || finalErrors.some((final) => cause instanceof final);
 }
 
-/** Not 'refused': an earlier attempt may have taken effect. */
+/** This error's outcome is not 'refused', because an earlier attempt may have taken effect. */
 const abandonedError = () =>
   new InvalidOptionsError(
     'Cannot send a call that was abandoned. Check whether it took effect, then prepare another one.',

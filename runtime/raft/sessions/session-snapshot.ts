@@ -72,7 +72,8 @@ export class SessionSink implements SnapshotSink {
     if (table === null) {
       throw noSessions(this.#prefix.length, 'the sessions of the clients', 'nothing more');
     }
-    // The wrapped machine goes first. If it throws, the old state must keep its old sessions.
+    // Restore the wrapped machine first. If that throws, it keeps its old state, so the old sessions must
+    // stay too.
     this.#sink.finish();
     this.#install(table);
   }
@@ -115,8 +116,8 @@ export class SessionSink implements SnapshotSink {
 }
 
 /**
- * The default advice, to delete the snapshot, would destroy the data of an application that just added
- * sessions.
+ * The error for a snapshot without valid sessions. It replaces the default advice, to delete the snapshot,
+ * which would destroy the data of an application that has just added a SessionMachine.
  */
 function noSessions(offset: number, expected: string, actual: string): DamagedSnapshotError {
   const advice =

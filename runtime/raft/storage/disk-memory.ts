@@ -58,7 +58,7 @@ export class DiskMemory {
     const before = this.#disks.get(id);
     const latest = this.#latest(id, progress);
     if (before === undefined || latest === null || progress === null) return false;
-    // A member of a configuration that is not committed yet may have voted.
+    // Check the uncommitted configuration too: its members may already have voted.
     const configurations = [progress.committedConfiguration, progress.configuration];
     const members: readonly string[] = configurations.flatMap(membersOf);
     if (members.length > 0 && !members.includes(id)) return this.forget(id);

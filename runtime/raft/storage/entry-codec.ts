@@ -28,8 +28,8 @@ export interface EntryCodec {
     copy: (source: Uint8Array, start: number, end: number) => void,
   ): void;
   /**
-   * Optional: the length of `sealed(entry)`, which must have been called before. It allows old entries to be
-   * evicted from memory.
+   * Optional: returns the length of `sealed(entry)`, for an entry that has already been encoded. Old entries
+   * can be evicted from memory only if the codec has this method.
    */
   sealedLength?(entry: LogEntry): number;
   /**

@@ -45,7 +45,10 @@ export class MemoryLog {
     this.entries.push(entry);
   }
 
-  /** Throws BrokenInvariantError if the log is to keep its suffix but does not match the new start. */
+  /**
+   * Throws BrokenInvariantError if `keepsRest` is set, but the log has no entry with this index and term. An
+   * index that is already compacted is accepted.
+   */
   assertValidStart({ index, term, keepsRest }: LogStart): void {
     const there = this.entries[index - this.before - 1];
     if (!keepsRest || index <= this.before || there?.term === term) return;

@@ -35,7 +35,10 @@ export function decodeSnapshotMetadata(bytes: Uint8Array): SnapshotMetadata | { 
   return { lastIncludedIndex, lastIncludedTerm, configuration, bytes: byteLength };
 }
 
-/** Returns the codec limit that the configuration exceeds, or null if it can be read back from disk. */
+/**
+ * Describes the codec limit that the configuration exceeds. Null if it is within all limits, and so can be
+ * read back from disk.
+ */
 export function configurationProblem(configuration: Configuration): string | null {
   const writer = new ByteWriter();
   writeConfiguration(configuration, writer);

@@ -56,14 +56,14 @@ export interface Storage {
    * then, any prefix of it may be durable. Afterwards, the commands of its entries may be read lazily from
    * disk, as in DiskImage.log. Never called during another write, but a snapshot may be written concurrently.
    * Throws or rejects with:
-   * - DiskFullError: the term and vote are durable. The entries, and a log start without `keepsRest`, are
-   *   not, and the log is unchanged. The batch, or a later one that supersedes it, can be retried once there
-   *   is space. A batch that contains neither never fails this way.
+   * - DiskFullError: the term and vote are durable. The entries, and a `logStart` without `keepsRest`, were
+   *   not written, and the log is unchanged. The batch, or a later one that supersedes it, can be retried
+   *   once there is space. A batch with neither entries nor such a `logStart` never fails this way.
    * - StorageFailedError: the contents of the disk are unknown. The storage accepts no more writes, and the
    *   process must stop. Do not retry.
-   * - BrokenInvariantError: the entries would leave a gap or precede the start of the log, the log lacks the
-   *   entries that a log start keeps, or no committed snapshot covers those that it drops. Nothing was
-   *   changed, but the server must stop.
+   * - BrokenInvariantError: the entries would leave a gap or precede the start of the log, the log does not
+   *   match a `logStart` with `keepsRest`, or `logStart` would drop entries that no committed snapshot
+   *   covers. Nothing was changed, but the server must stop.
    */
   write(batch: SaveBatch): Promise<void> | void;
   /**
@@ -80,10 +80,10 @@ export interface Storage {
    */
   createSnapshot(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter;
   /**
-   * Reads the latest committed snapshot from `offset`: at most `maxBytes`, at most 1 MiB, and nothing at its
-   * end. Synchronous, and allowed during writes. The caller owns the bytes. Throws DamagedStorageError if
-   * they are corrupt, BrokenInvariantError if there is no snapshot or the offset is past its end, and
-   * StorageFailedError if they cannot be read.
+   * Reads the latest committed snapshot from `offset`: at most `maxBytes` and at most 1 MiB. The result is
+   * empty at the end of the snapshot. Synchronous, and allowed during writes. The caller owns the bytes.
+   * Throws DamagedStorageError if they are corrupt, BrokenInvariantError if there is no snapshot or the
+   * offset is past its end, and StorageFailedError if they cannot be read.
    */
   readSnapshot(offset: number, maxBytes: number): Uint8Array;
   /**

@@ -21,8 +21,9 @@ import { jsonLine } from './visible-text.ts';
 export const TRACE_VERSION = 3;
 
 /**
- * A chart's digest covers neither its rules nor its state. Raise this number in each release that changes
- * them, so that validators do not flag the steps of other releases as illegal.
+ * The version of the spec's guards, actions and server state, which a chart's digest does not cover. Raise it
+ * in each release that changes any of them, so that validators do not flag the steps of other releases as
+ * illegal.
  */
 export const RULES_VERSION = 1;
 
@@ -31,7 +32,10 @@ export interface NamedServer {
   readonly server?: NodeId;
 }
 
-/** Starts a life: one run of a server from start to stop. Log lines follow, up to lastLogIndex. */
+/**
+ * The first line of a life, which is one run of a server from start to stop. LogLines follow, with the
+ * entries up to `lastLogIndex`.
+ */
 export interface LifeLine {
   readonly kind: 'life';
   readonly format: 'raftchart-trace';
@@ -42,7 +46,7 @@ export interface LifeLine {
   readonly rules?: number;
   readonly time: number;
   readonly server: NodeId;
-  /** The group of a host. Absent for a single server. */
+  /** The name of the Raft group, if the server runs in a RaftHost; otherwise absent. */
   readonly group?: string;
   /** Applies until the log has a configuration. */
   readonly configuration: Configuration;
@@ -88,7 +92,7 @@ export interface GapLine extends NamedServer {
   readonly time: number;
   readonly state: unknown;
   readonly timers: readonly string[];
-  /** The log up to this index is as before the gap. Log lines follow, until lastLogIndex is reached. */
+  /** The gap did not change the log up to this index. LogLines follow with the later entries. */
   readonly keptTo: number;
   readonly lastLogIndex: number;
 }

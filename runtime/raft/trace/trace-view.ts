@@ -60,18 +60,18 @@ export interface TraceView {
   readonly answeredBy: readonly NodeId[];
   readonly dueIndex: number;
   readonly followers: Readonly<Record<string, FollowerView>>;
-  /** Only the count. A gap line lists them in full. */
+  /** The number of pending proposals. Only a GapLine lists the proposals themselves. */
   readonly pendingProposals: number;
   readonly uncommittedBytes: number;
   readonly pendingReads: number;
   readonly pendingChange: Readonly<PendingChange> | null;
   readonly transfer: Readonly<TransferView> | null;
   readonly readRound: number;
-  /** This and the next two are absent if no server is preferred as leader. */
+  /** This field and the next two are absent if no server is preferred as leader. */
   readonly nomination?: ReceivedTransfer | null;
   readonly handOverWait?: number;
   readonly patience?: number;
-  /** This and the next two are absent if no leases are used. */
+  /** This field and the next two are absent if no leases are used. */
   readonly promisesAreForgotten?: boolean;
   readonly roundBeganMs?: number | null;
   readonly leaseIsRevoked?: boolean;
@@ -147,7 +147,7 @@ const fieldsOfSomeViews: readonly string[] = [
   'leaseIsRevoked',
 ] satisfies (keyof ServerState)[];
 
-/** The state fields that `viewOf` does not list. Computed once, since all servers have the same. */
+/** The state fields that `viewOf` does not list. Computed once, since all servers have the same fields. */
 let newFields: readonly string[] | null = null;
 
 /** Adds fields that a spec edit has introduced, if they are numbers, strings, booleans or null. */

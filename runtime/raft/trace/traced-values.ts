@@ -1,5 +1,6 @@
 /**
- * Converts events, effects and states to JSON. Validators convert the chart's steps the same way and compare.
+ * Converts events, effects and states to JSON. A validator replays each step on the chart, converts the
+ * result in the same way, and compares it with the trace.
  */
 
 import type { LogEntry, ServerState } from '../../../generated/vocabulary.ts';
@@ -14,7 +15,7 @@ export interface TracedEffect {
 /** As in the trace: ['send', 'n2', {…}]. */
 export type SerializedEffect = readonly [type: string, ...given: readonly unknown[]];
 
-/** The log of a server: it begins after logStart. */
+/** A server's log. Its first entry is the one after `logStart`. */
 export type OwnLog = Pick<ServerState, 'logStart' | 'log'>;
 
 /** A reference to entries of the server's own log, all of one term. */

@@ -50,7 +50,7 @@ export interface JoinedLife {
 
 const joinedLife: TypesOf<JoinedLife> = { steps: atLeast(0), timers: 'list', entries: atLeast(0) };
 
-/** Steps that the output did not accept. */
+/** Consecutive steps that were dropped from the trace because the output's buffer was full. */
 interface Gap {
   dropped: number;
   /** No entry up to this index has changed since the gap began. */
@@ -184,7 +184,8 @@ export class TracingCore implements ServerCore {
     const before = this.view;
     const after = viewOf(server.role, server);
     const { base64 } = this.options;
-    // A snapshot chunk may contain secrets anywhere. The protocol reads only its length, so it is zeroed.
+    // A snapshot chunk may contain secrets anywhere. The protocol reads only the chunk's length, so the trace
+    // records zeros instead.
     const isPiece = event.type === 'InstallSnapshotRequest';
     const text = new StepSerializer(isPiece ? (bytes) => base64(new Uint8Array(bytes.length)) : base64);
     const line: lines.StepLine = {

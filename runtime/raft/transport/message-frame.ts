@@ -75,8 +75,8 @@ export class FrameBuilder {
   }
 
   /**
-   * Adds a message. Returns false if it does not fit even in a frame of its own. A message type that the
-   * connection's cluster version lacks is silently skipped.
+   * Adds a message. Returns false if it does not fit even in a frame of its own. A message is silently
+   * skipped if the connection's cluster version does not support its type.
    */
   add(message: PeerMessage): boolean {
     const writer = this.#writer;

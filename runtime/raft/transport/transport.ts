@@ -6,7 +6,10 @@
 import type { MemberAddress, NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
 import { RaftError } from '../errors.ts';
 
-/** Never call these from within a method of the transport, whose caller is in the middle of a step. */
+/**
+ * The transport must not call these synchronously from one of its own methods, because the server may be in
+ * the middle of a step.
+ */
 export interface TransportEvents {
   /**
    * Called with a complete and valid message; its `from` is the server at the other end of the connection.

@@ -50,8 +50,9 @@ export class LockExpiry {
   }
 
   /**
-   * Copies the entries, because renewals update them in place. A retried deletion must compare against the
-   * renewal that expired: with a later one, it would delete a lock that is validly held.
+   * Returns copies of the expired requests, because renewals update the originals in place. A retried
+   * deletion must compare against the revision of the renewal that expired. If it compared against a later
+   * renewal, it would delete a lock that is validly held.
    */
   #expired(): readonly ExpiredRequest[] {
     const { clock, entries, cannotExpire } = this.#dependencies;
@@ -78,8 +79,8 @@ export class LockExpiry {
   }
 
   /**
-   * The deletion is conditional, because a renewal may be committed first, and its holder then relies on the
-   * lock for another TTL. Resolves with false if the command failed.
+   * Deletes the request unless it has been renewed. A renewal may be committed before the deletion, and the
+   * holder then relies on the lock for another TTL. Resolves with false if the command failed.
    */
   #remove({ key, renewal }: ExpiredRequest): Promise<boolean> {
     return this.#dependencies.store.attempt(ifUnchanged(key, renewal, deletion(key))).then(

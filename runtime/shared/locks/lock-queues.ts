@@ -28,11 +28,11 @@ export interface LockQueuesDependencies {
 export class LockQueues implements RangeReader {
   readonly #dependencies: LockQueuesDependencies;
   readonly #entries = new Map<ByteString, LockQueueEntry>();
-  /** By the key prefix of the lock. Each queue is sorted by fencing token. */
+  /** Keyed by the lock's key prefix. Each queue is sorted by fencing token. */
   readonly #queues = new Map<ByteString, LockQueueEntry[]>();
   /**
-   * False during a listing. An older request may still be missing then, so the head of a queue must not be
-   * granted the lock.
+   * False while the existing requests are being listed from the store. An older request may still be missing
+   * then, so the head of a queue must not be granted the lock.
    */
   #isComplete = false;
 

@@ -28,7 +28,10 @@ import { lockPrefix, writeValue } from './lock-queues.ts';
 
 /** The number of renewals per TTL. The lock survives the loss of two in a row. */
 const RENEWALS_PER_TTL = 4;
-/** The delay before a failed removal is retried. A full queue rejects at once, so a retry would spin. */
+/**
+ * The delay before a failed removal is retried. QueueFullError is immediate, so retrying without a delay
+ * would busy-loop.
+ */
 const REMOVAL_RETRY_MS = 100;
 
 export interface LockRequestOptions {
@@ -50,8 +53,8 @@ export interface LockRequestDependencies {
   readonly leaderTimeoutMs: number;
   readonly reachesLeader: () => boolean;
   /**
-   * Whether this server is a leader that cannot be replaced. It never expires its own requests, so no other
-   * process can get the lock of a running job.
+   * Whether this server is the leader and no other can be elected without its vote. Such a leader never
+   * expires its own requests, so no other process can get the lock of a running job.
    */
   readonly isIrreplaceableLeader: () => boolean;
 }
@@ -64,7 +67,7 @@ export class LockRequest {
   readonly #options: LockRequestOptions;
   readonly #dependencies: LockRequestDependencies;
   readonly #request: Request;
-  /** The chart gives their delays as multiples of the renewal interval, except for `leaderTimeout`. */
+  /** The chart's timers. Except for `leaderTimeout`, their delays are multiples of the renewal interval. */
   readonly #timers: TimersOfChart<TimerName>;
   /** Events are queued, because an effect may raise another event during a step. */
   readonly #events: (LockRequestEvent | Timeout)[] = [];
@@ -106,7 +109,7 @@ export class LockRequest {
 
   /** Resolves after the first attempt to remove the request. Read it only after `result` has settled. */
   get hasLeft(): Promise<unknown> {
-    // A request that was withdrawn while it was being enqueued is removed only after that has finished.
+    // A request that was withdrawn while it was being enqueued is removed only after the enqueue ends.
     return this.#joining.then(() => this.#leaving);
   }
 
@@ -212,7 +215,10 @@ export class LockRequest {
     this.checkTurn();
   }
 
-  /** Resolves after the first attempt. Failures are retried until the request would have expired anyway. */
+  /**
+   * Deletes the request's key, and resolves after the first attempt. Failures are retried in the background
+   * until the request would have expired anyway.
+   */
   #remove(key: ByteString, expiryMs: number): Promise<void> {
     const { clock, store } = this.#dependencies;
     return store.change(deletion(key)).then(
@@ -232,7 +238,7 @@ export class LockRequest {
     });
   }
 
-  /** Does not wait for earlier renewals, because their responses may be lost. */
+  /** Renews the request without waiting for earlier renewals, whose responses may be lost. */
   async #renew(key: ByteString): Promise<void> {
     const { clock, store } = this.#dependencies;
     // A lagging server could keep renewing a request without ever learning that it has been granted, and so

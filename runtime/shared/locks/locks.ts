@@ -19,7 +19,10 @@ import { LockRequest } from './lock-request.ts';
 const DEFAULT_TTL_MS = 10_000;
 /** A lock must outlive an election, during which it cannot be renewed. */
 const MIN_TTL_ELECTION_TIMEOUTS = 3;
-/** The limit per process. A name has at most 1 KiB, so this also bounds the memory on the servers. */
+/**
+ * The maximum number of lock requests per process. A name has at most 1 KiB, so this also bounds the memory
+ * on the servers.
+ */
 const MAX_REQUESTS = 32_768;
 const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 
@@ -61,7 +64,10 @@ export interface LocksDependencies {
   readonly server: () => Server | null;
   /** Whether this server is the leader, or is connected to it. */
   readonly reachesLeader: () => boolean;
-  /** Still false before the start, when locks are restored from a snapshot and their TTLs must begin. */
+  /**
+   * False before the server has started, unlike `server() === null`. Locks are restored from a snapshot at
+   * that time, and their expiry checks must be scheduled.
+   */
   readonly isStopped: () => boolean;
 }
 

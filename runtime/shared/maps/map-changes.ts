@@ -11,7 +11,7 @@ export interface UnreadChange {
   readonly value: Uint8Array | null;
 }
 
-/** Returns the local value of a key, or undefined if it has changed since that revision. */
+/** Returns the local value of a key, or undefined if the key has changed since `revision`. */
 type ReadValue = (key: ByteString, revision: number) => Uint8Array | undefined;
 
 interface Unread {
@@ -36,7 +36,8 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   /** The revision of each key that the reader has seen, or will see. */
   readonly #revisions = new Map<ByteString, number>();
   /**
-   * During a new listing: the known keys that it has not returned yet. Those left at its end were deleted.
+   * While the range is being listed again: the known keys that the listing has not returned yet. Keys that
+   * remain here when the listing ends were deleted.
    */
   #missing = new Set<ByteString>();
   #hasStopped = false;

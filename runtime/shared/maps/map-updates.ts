@@ -34,7 +34,7 @@ interface Call {
 interface Batch {
   readonly updates: readonly Update[];
   readonly found: Found;
-  /** Omits functions that returned a promise. */
+  /** The result or error of each update. Omits updates whose function returned a promise. */
   readonly outcomes: Map<Update, JobOutcome>;
 }
 
@@ -70,7 +70,8 @@ export class MapUpdates {
     this.#waiting.set(key, waiting);
     let updates: readonly Update[] = [];
     while (updates.length + waiting.length > 0) {
-      // An update must see every change acknowledged before its call, so it never joins an earlier read.
+      // An update must see every change acknowledged before its call, so it never shares a read that started
+      // before it.
       updates = [...updates, ...waiting.splice(0)];
       const outcomes = new Map<Update, JobOutcome>();
       try {
@@ -89,7 +90,8 @@ export class MapUpdates {
 
   /**
    * Calls the functions in sequence and returns the final value. A function that throws has no effect. Its
-   * error is reported only if the batch commits, because it may be caused by the results of the others.
+   * error is reported only if the batch commits, because the error may depend on the uncommitted results of
+   * earlier functions.
    */
   #callAll(key: ByteString, { updates, found, outcomes }: Batch): Uint8Array | undefined {
     let { bytes } = found;
@@ -109,8 +111,9 @@ export class MapUpdates {
   }
 
   /**
-   * Handles a failed batch. If the value was too large, each update is retried on its own, because only one
-   * may be to blame. So is a function that threw: it had no part in the command, whose error does not apply.
+   * Handles a failed batch. If the value was too large, each update is retried on its own, because a single
+   * one may be to blame. An update whose function threw is also retried on its own: it contributed nothing to
+   * the command, so the command's error does not apply to it.
    */
   #fail(key: ByteString, { updates, outcomes }: Omit<Batch, 'found'>, error: unknown): void {
     const isShared = error instanceof RequestTooLargeError && updates.length > 1;

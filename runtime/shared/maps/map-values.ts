@@ -13,9 +13,9 @@ export function isSame(one: Uint8Array | undefined, other: Uint8Array | undefine
 }
 
 /**
- * Encodes `next`, the result of an update function for `value`, whose encoding is `before`. Throws
- * InvalidOptionsError if the result is invalid, or if the function mutated its argument and returned nothing,
- * which would delete the key by accident.
+ * Encodes `next`, the result of an update function. `value` was the function's argument, and `before` is the
+ * encoding of `value` before the call. Throws InvalidOptionsError if the result is invalid, or if the
+ * function mutated its argument and returned nothing, which would delete the key by accident.
  */
 export function updatedValue(
   before: Uint8Array | undefined,

@@ -58,9 +58,9 @@ export function openMap<Value>(node: NodeWithStore, name: string): SharedMap<Val
 
 /**
  * All methods except `watch` are linearizable, and each change is applied exactly once. A key has 1 to 1,024
- * bytes of UTF-8, and a change at most 4 MiB. The methods reject with InvalidOptionsError for an invalid
- * argument, and with the errors of the node's `propose` and `read`, whose `outcome` says whether a retry is
- * safe.
+ * bytes of UTF-8, and a change is limited to 4 MiB. The methods reject with InvalidOptionsError for an
+ * invalid argument, and with the errors of the node's `propose` and `read`, whose `outcome` says whether a
+ * retry is safe.
  */
 export class SharedMap<Value> {
   readonly name: string;

@@ -187,13 +187,16 @@ export class ChartSyntax {
       .filter((call) => call.getExpression().getText().split('.').at(-1) === name);
   }
 
-  /** The exported machine. A file can have others, which it invokes. */
+  /**
+   * The `createMachine` call of the exported machine. The file may also create machines that this one
+   * invokes.
+   */
   get #machineCall(): CallExpression | undefined {
     const calls = this.#calls('createMachine');
     return calls.find((call) => call.getFirstAncestor(Node.isVariableStatement)?.isExported()) ?? calls[0];
   }
 
-  /** The setup() of this machine, which may be a constant. */
+  /** The setup() call of this machine. It is either chained to createMachine() or stored in a constant. */
   get #setup(): CallExpression | undefined {
     const own = this.#setupCalls.find((call) => calledIn(call) === 'setup');
     return own ?? this.#calls('setup')[0];
@@ -253,7 +256,8 @@ export class ChartSyntax {
   #constant(property: Node, value: Node): Found {
     const declaration = Node.isIdentifier(value) ? this.#declarationOf(value) : undefined;
     const resolved = this.resolve(value);
-    // If a function is used instead of a name, the error belongs at the use site.
+    // Only object literals are located at their declaration. For other values, such as a function in place of
+    // a rule name, errors must point to the use site.
     if (declaration === undefined || !Node.isObjectLiteralExpression(resolved))
       return { at: property, value: resolved };
     const statement = declaration.getVariableStatement() ?? declaration;
@@ -309,10 +313,10 @@ export class ChartSyntax {
 
 type Property = Exclude<ReturnType<ObjectLiteralExpression['getProperties']>[number], SpreadAssignment>;
 
-/** 'setup' of `xstate.setup(…)`. */
+/** The name of the called function: 'setup' for `xstate.setup(…)`. */
 const calledIn = (call: CallExpression) => call.getExpression().getText().split('.').at(-1);
 
-/** 'update' of `[Transition.Update]`, '10000' of `10_000`. */
+/** The key of a property as a string: 'update' for `[Transition.Update]`, '10000' for `10_000`. */
 export function keyOf(property: Property): string {
   const name = property.getNameNode();
   const written = Node.isComputedPropertyName(name) ? name.getExpression() : name;

@@ -17,12 +17,15 @@ export interface Branch {
   readonly source: ChartState;
   readonly trigger: Trigger;
   readonly guard: Guard | undefined;
-  /** Undefined: the state is neither left nor entered. */
+  /** Undefined for a targetless transition, which leaves and enters no state. */
   readonly target: ChartState | undefined;
   /** The paths of all targets. There is more than one only with parallel states. */
   readonly targets: readonly string[];
   readonly reenter: boolean;
-  /** Set if the target is a history state: `target` is entered only if `state` has no history yet. */
+  /**
+   * Set if the chart targets a history state. `target` is then the default target, which is entered only if
+   * no history has been recorded yet.
+   */
   readonly remembered?: Remembered;
   /** Does not include the action that raises the same event again: see `looksAgain`. */
   readonly actions: readonly string[];
@@ -108,15 +111,15 @@ export interface ChildOf {
   /** The id of the parent machine. */
   readonly parent: string;
   /**
-   * 'followers': the field of the parent's state with the children, and of the parent's effects with their
-   * commands.
+   * The name for all children, such as 'followers'. It names two fields: the one in the parent's state that
+   * holds the children, and the one in the parent's effects that sends commands to them.
    */
   readonly all: string;
   /** 'follower': the name of one child, used in addresses. */
   readonly one: string;
 }
 
-/** The part of the model that both kinds of charts have. */
+/** The part of the model that Raft's charts and ordinary charts have in common: see README.md. */
 export interface AnyChart {
   /** 'server': the id of the machine, the name of its folder and of the variable in generated code. */
   readonly name: string;
@@ -125,16 +128,16 @@ export interface AnyChart {
   readonly root: ChartState;
   /** All states in document order, the root first. */
   readonly states: readonly ChartState[];
-  /** By number. */
+  /** All branches, indexed by `Branch.number`. */
   readonly branches: readonly Branch[];
   readonly events: readonly Pick<ChartEvent, 'name'>[];
   /** The durations of the timers, as setup() declares them. */
   readonly delays: ReadonlyMap<string, number>;
   readonly exclusions: Exclusions;
   readonly eventUnion: Importable;
-  /** How a branch ignores an event, as in `Opened: ignore('why')`. */
+  /** The syntax for ignoring an event, such as `ignore('why')`. Error messages suggest it. */
   readonly ignoring: string;
-  /** The child machines. The state has one instance of each per id. */
+  /** The child machines. The parent's state holds one instance of each child machine per id. */
   readonly children: readonly Chart[];
 }
 
@@ -230,7 +233,7 @@ export function titleOf(chart: Pick<Chart, 'name'>, state: ChartState): string {
   return state.path === '' ? chart.name : state.path;
 }
 
-/** '§5.2' of `@paper §5.2`, 'thesis §9.6' of `@thesis §9.6`. */
+/** The citations in a doc comment: '§5.2' for `@paper §5.2`, 'thesis §9.6' for `@thesis §9.6`. */
 export function citationOf(doc: Doc): string {
   const cited = doc.tags.filter((tag) => tag.name === 'paper' || tag.name === 'thesis');
   const texts = cited.map(

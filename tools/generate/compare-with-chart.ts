@@ -44,7 +44,10 @@ export function compareStart(
   return compared({ snapshot, actions, recorded, compiled, title: `the start of ${machine.id}` });
 }
 
-/** The same for one event, which may be that of a timer: `{ type: 'xstate.after.lease.server.lent' }`. */
+/**
+ * Like `compareStart`, but for one event. This may be a timer event, such as `{ type:
+ * 'xstate.after.lease.server.lent' }`.
+ */
 export function compareStep(
   machine: AnyStateMachine,
   compiled: AnyCompiledChart,
@@ -68,7 +71,10 @@ export function compareStep(
   return compared({ snapshot, actions, recorded, compiled, title });
 }
 
-/** 'busy.writing' for `{ busy: 'writing' }`, unless several states can be active. */
+/**
+ * The state value in the compiled chart's format: 'busy.writing' for `{ busy: 'writing' }`. Parallel charts
+ * keep XState's format.
+ */
 const valueIn = ({ value }: AnyMachineSnapshot, { isParallel }: AnyCompiledChart): unknown =>
   isParallel ? value : roleOfValue(value);
 
@@ -206,7 +212,7 @@ function effectsOf(
   if (type === 'xstate.cancel')
     return [`cancelTimer ${timerNamed(machine, params.sendId ?? '') ?? params.sendId}`];
   if (type === 'xstate.spawnChild') return [`invoke ${params.id} ${textOf(params.input)}`];
-  // XState names only actors that it runs itself.
+  // Compare without the actor's id, because XState reports it only for actors that it runs itself.
   if (type === 'xstate.stopChild') return ['stop'];
   if (type !== 'xstate.raise' || params.delay === undefined) return [];
   const timer = timerNamed(machine, params.event?.type ?? '');

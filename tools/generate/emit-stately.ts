@@ -54,7 +54,9 @@ function stateIn(chart: AnyChart, state: ChartState): { readonly [key: string]: 
   };
 }
 
-/** XState reports the results of invoked actors as events. */
+/**
+ * Rebuilds the `invoke` property from the done and error events by which XState reports an actor's result.
+ */
 function invocationsIn(chart: AnyChart, events: readonly BranchList[]): Value {
   const results = events.flatMap((list) => {
     const [, kind = '', id = ''] = /^xstate\.(done|error)\.actor\.(.*)$/.exec(keyOf(list)) ?? [];
@@ -71,7 +73,7 @@ function invocationsIn(chart: AnyChart, events: readonly BranchList[]): Value {
   return invoked.length === 0 ? undefined : invoked;
 }
 
-/** 'hearing' of 'follower.hearing'. */
+/** The last segment of a state's path: 'hearing' for 'follower.hearing'. */
 const keyIn = ({ path }: ChartState) => path.slice(path.lastIndexOf('.') + 1);
 
 function keyOf({ trigger }: BranchList): string {

@@ -8,7 +8,8 @@ import { dirname, join } from 'node:path';
 import type { GeneratedFile } from './printer.ts';
 
 /**
- * The style of the repository. It is repeated here, so that the result depends only on the version of Biome.
+ * The repository's formatter settings. They are duplicated here, so that the output depends only on the
+ * version of Biome, not on a configuration file.
  */
 const configuration = {
   root: true,
@@ -44,8 +45,8 @@ export function format(files: readonly GeneratedFile[]): readonly GeneratedFile[
 }
 
 /**
- * The binary and its first arguments. The package's script only locates the native binary, and takes several
- * times as long as the formatting itself.
+ * The command that runs Biome. It prefers the native binary, because the package's launcher script takes
+ * several times as long as the formatting itself.
  */
 function biomeCommand(): readonly [program: string, ...words: string[]] {
   const script = createRequire(import.meta.url).resolve('@biomejs/biome/bin/biome');
@@ -54,7 +55,7 @@ function biomeCommand(): readonly [program: string, ...words: string[]] {
   try {
     return [resolve(`${native}/biome${process.platform === 'win32' ? '.exe' : ''}`)];
   } catch {
-    // Systems with a different C library use a different package.
+    // Fall back to the launcher script. With another C library, such as musl, the package has another name.
     return [process.execPath, script];
   }
 }

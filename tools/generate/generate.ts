@@ -96,7 +96,7 @@ async function readCharts(source: SpecSource): Promise<readonly Chart[]> {
     const before = refusals.all.length;
     const syntax = new ChartSyntax(source, file);
     checkStateNames(syntax, refusals);
-    // XState would report the consequences of these names rather than the names.
+    // Do not load a machine with invalid state names, because XState would report only follow-up errors.
     if (refusals.all.length > before) continue;
     const machine = await loadMachine(source, syntax, refusals);
     if (machine === undefined) continue;
@@ -113,7 +113,7 @@ async function readCharts(source: SpecSource): Promise<readonly Chart[]> {
   return charts.map(({ chart }) => chart);
 }
 
-/** The id of a machine is the name of its folder. */
+/** Refuses a duplicate machine id, because the id names the output folder. Returns true if it refused. */
 function refuseSecondMachine(charts: readonly ReadChart[], read: ReadChart, refusals: Refusals): boolean {
   const { name } = read.chart;
   const other = charts.find(({ chart }) => chart.name === name);

@@ -49,10 +49,10 @@ export function uncoveredCase(branches: readonly Branch[], exclusions: Exclusion
 const noneOf = (branches: readonly Branch[]) => branches.map(({ guard }) => conditionOf(guard, false));
 const namesIn = (branches: readonly Branch[]) => new Set(branches.flatMap(({ guard }) => atomsOf(guard)));
 
-/** More false guards than this are summarized. */
+/** `caseText` lists at most this many false guards, and only counts the rest. */
 const MAX_LISTED_FALSE = 16;
 
-/** 'termIsCurrent, not logMatches' */
+/** Formats a case for an error message: 'termIsCurrent, not logMatches'. */
 export function caseText(found: Case): string {
   const left = [...found].filter(([, value]) => !value).slice(MAX_LISTED_FALSE);
   const shown = [...found].filter(([name]) => !left.some(([other]) => other === name));

@@ -25,12 +25,18 @@ export async function loadMachine(
   return undefined;
 }
 
-/** The project may have another copy of XState than the generator, so `instanceof` would not do. */
+/**
+ * Uses duck typing, because `instanceof` fails if the project and the generator use different copies of
+ * XState.
+ */
 function isMachine(value: unknown): value is AnyStateMachine {
   return typeof value === 'object' && value !== null && 'implementations' in value && 'root' in value;
 }
 
-/** XState resolves initial states only when they are read, so all of them are read here. */
+/**
+ * XState resolves initial states lazily. This reads all of them, so that an invalid one throws during
+ * loading.
+ */
 function resolved(machine: AnyStateMachine): AnyStateMachine {
   const resolve = (node: AnyStateNode): void => {
     if (node.type === 'compound') void node.initial;
@@ -57,7 +63,9 @@ function refuseFailure(source: ChartSource, syntax: ChartSyntax, error: unknown,
   refusals.add(thrown ?? locationOf(message, syntax), problem, fix, grouping);
 }
 
-/** XState names the state by its id: 'server.follower.hearing'. */
+/**
+ * The source location of the state that an XState error message names by its id: 'server.follower.hearing'.
+ */
 function locationOf(message: string, syntax: ChartSyntax): string {
   const [, id = ''] = /(?:state node |State |state node "#)['"]#?([\w.]+)['"]/.exec(message) ?? [];
   return syntax.location(pathOf(id));

@@ -32,7 +32,7 @@ if (settings?.isWatch) {
 } else if (settings !== null) {
   const { isCheck, isStately } = settings;
   const emitters = isStately ? [emitStandardFiles, emitStately] : [emitStandardFiles];
-  // The cache knows nothing of the files in dist/stately.
+  // Bypass the cache for --stately, because it does not track the files in dist/stately.
   const cache = isStately ? undefined : new RunCache(root);
   process.exitCode = await run({ root, isCheck, emitters, print: console.log, cache });
 }

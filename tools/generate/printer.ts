@@ -31,8 +31,8 @@ export class Printer {
   readonly #lines: string[] = [];
 
   /**
-   * `path` is relative to generated/. The header names `source`. `declared` are the names that the file
-   * declares, and may grow.
+   * `path` is relative to generated/. `source` is the input that the file header names. `declared` are the
+   * names that the file declares; if it is a Set, the caller may add to it later.
    */
   constructor(path: string, source: string, declared: Iterable<string> = []) {
     this.#path = path;

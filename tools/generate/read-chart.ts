@@ -26,7 +26,9 @@ export interface ReadChart {
   readonly chart: Chart;
   readonly machine: AnyStateMachine;
   readonly syntax: ChartSyntax;
-  /** False if an unsupported feature may lead to a state. */
+  /**
+   * False if the chart uses an unsupported feature that may lead to a state. Reachability is then unknown.
+   */
   readonly hasAllPaths: boolean;
 }
 
@@ -79,7 +81,10 @@ export function readChart(
   return { chart, machine, syntax, hasAllPaths: reader.hasAllPaths };
 }
 
-/** Without these types, XState would accept either no event or any event. */
+/**
+ * Requires setup() to declare the types of the context and the events. Without them, XState's types accept
+ * either no event or any event.
+ */
 function refuseUntyped(
   syntax: ChartSyntax,
   { state, events }: Readonly<Record<'state' | 'events', { getName(): string } | undefined>>,
@@ -113,7 +118,10 @@ function eventTypeOf(declaration: FunctionDeclaration): Type | undefined {
   return type?.isUnknown() ? undefined : type;
 }
 
-/** Uses the types in the signatures of rules, then those in setup(), then the naming convention. */
+/**
+ * Finds the types of the machine's state, events and effects. It looks in the signatures of the rules, in
+ * setup(), and for conventional names such as `ServerEffects`.
+ */
 function findTypes(source: SpecSource, syntax: ChartSyntax, name: string, rules: readonly Rule[]) {
   const find = (names: readonly (string | undefined)[]) => {
     for (const each of names) {
@@ -131,7 +139,7 @@ function findTypes(source: SpecSource, syntax: ChartSyntax, name: string, rules:
   };
 }
 
-/** Ids and states are used in the names of functions and files. */
+/** Refuses a machine id or state name that cannot be used in the names of generated functions and files. */
 function refuseNames(name: string, [root, ...others]: readonly ChartState[], refusals: Refusals): void {
   const isName = (name: string) => /^[a-z][A-Za-z0-9]*$/.test(name);
   if (root !== undefined && !isName(name)) {

@@ -94,7 +94,7 @@ export class StateReader {
     }
   }
 
-  /** XState would resolve the id to the second state only. */
+  /** Refuses a duplicate state id, which XState would silently resolve to the later state. */
   #refuseSecondId(node: AnyStateNode, path: Path): void {
     const other = [...this.#byNode.keys()].find(({ id }) => id === node.id);
     if (other === undefined) return;
@@ -137,7 +137,7 @@ export class StateReader {
     });
   }
 
-  /** True if it is a history state, and these are supported. */
+  /** True if the node is a history state and the dialect supports history states. */
   #isHistory(node: AnyStateNode): boolean {
     return node.type === 'history' && this.#supports('type', node);
   }
@@ -256,7 +256,7 @@ export class StateReader {
       : doc;
   }
 
-  /** XState would silently ignore the end of a malformed path. */
+  /** Refuses a malformed target path, because XState would silently ignore its last part. */
   #refuseTarget(path: Path): void {
     const found = this.syntax.find([...path, 'target']) ?? this.syntax.find(path);
     const target = found && Node.isStringLiteral(found.value) ? found.value.getLiteralValue() : '';

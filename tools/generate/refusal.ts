@@ -26,8 +26,8 @@ export function textOf(refusals: readonly Refusal[]): string {
 /** How a refusal is ranked and grouped with others. */
 export interface Grouping {
   /**
-   * A cause makes other checks fail, so it hides their refusals. A secondary refusal may result from any
-   * other error, so it is shown only if there is no other.
+   * A 'cause' makes other checks fail, so it hides all refusals of a lower rank. A 'secondary' refusal may be
+   * a follow-up of any other error, so it is shown only if there is no other.
    */
   readonly rank?: 'cause' | 'secondary';
   /**

@@ -21,7 +21,7 @@ import { differences } from './write-files.ts';
 /** The result of a run whose files type-check. */
 export interface CachedRun {
   readonly files: readonly GeneratedFile[];
-  /** What must be done before a commit, as it is printed. Empty if there is nothing. */
+  /** The formatted warnings, which must be fixed before a commit. Empty if there are none. */
   readonly unfinished: string;
 }
 
@@ -32,7 +32,7 @@ interface Inputs {
   readonly times: string;
 }
 
-/** The files that these refer to by relative paths are inputs, too. */
+/** The inputs of the generator. Files that they refer to by relative path are inputs, too. */
 const sources = [
   'spec',
   'tools/generate',
@@ -41,7 +41,10 @@ const sources = [
   'package.json',
 ];
 
-/** Matches more than imports, which at worst costs a needless run. */
+/**
+ * Matches any quoted relative path of a code or JSON file, not only imports. A false match at worst causes a
+ * needless run.
+ */
 const relativePath = /(?<=['"])\.\.?\/[^'"\n]+\.(?:[cm]?[jt]sx?|json)(?=['"])/g;
 
 /** A cache that is missing, damaged or unwritable counts as empty. */
@@ -57,7 +60,7 @@ export class RunCache {
     this.#inputs = orNull(() => readInputs(root));
   }
 
-  /** The saved run, if it had the same inputs and generated/ has exactly its files. */
+  /** Returns the cached run if its inputs are unchanged and generated/ contains exactly its files. */
   find(): CachedRun | null {
     return orNull(() => {
       const [key, json = ''] = readFileSync(this.#path, 'utf8').split('\n');
@@ -80,7 +83,7 @@ export class RunCache {
   }
 }
 
-/** Covers the saved result, too, so that a torn or damaged file matches no inputs. */
+/** The cache key. It also hashes the cached result, so that a torn or corrupted file is a cache miss. */
 function keyOf({ digest }: Inputs, json: string): string {
   return createHash('sha256').update(digest).update(json).digest('hex');
 }

@@ -13,7 +13,9 @@ export interface Run {
   readonly isCheck: boolean;
   readonly emitters: readonly Emitter[];
   readonly print: (line: string) => void;
-  /** All runs with a cache must have the same emitters. */
+  /**
+   * All runs that share a cache must use the same `emitters`, because those are not part of the cache key.
+   */
   readonly cache?: RunCache | undefined;
 }
 
@@ -55,7 +57,8 @@ async function generateAndSave({ root, isCheck, emitters, cache }: Run): Promise
   const { generateOrExplain } = await import('./diagnostics/explain.ts');
   const { ChartRefused, textOf } = await import('./refusal.ts');
   const { generatedProblems } = await import('./type-check.ts');
-  // Files that are unchanged in generated/ are type-checked with the rest of the repository.
+  // With --check, skip the type check if generated/ is up to date, because the repository's own type check
+  // covers that folder.
   let isTypeCheckSkipped = false;
   const areTyped = (made: readonly GeneratedFile[]) => {
     isTypeCheckSkipped = isCheck && isSame(differences(join(root, 'generated'), made));
@@ -65,7 +68,8 @@ async function generateAndSave({ root, isCheck, emitters, cache }: Run): Promise
   if (isCheck && unfinished.length > 0) throw new ChartRefused(unfinished);
   const result = { files, unfinished: unfinished.length > 0 ? textOf(unfinished) : '' };
   if (cache === undefined) return result;
-  // The saved run also stands in for runs without --check, which refuse files with type errors.
+  // Runs without --check also use the cached result, and they refuse files with type errors. So the files
+  // must be type-checked before they are cached.
   const problems = isTypeCheckSkipped ? await generatedProblems(root, files).catch(() => null) : [];
   if (problems?.length === 0) cache.save(result);
   return result;

@@ -104,15 +104,18 @@ export class SpecSource implements ChartSource {
   readonly exportedRules: readonly FunctionDeclaration[];
   /** The functions that spec/rules exports, by name. The first one counts if a name is exported twice. */
   readonly rules: ReadonlyMap<string, FunctionDeclaration>;
-  /** The folder of the files other than the machines. */
+  /**
+   * The root from which all files except the machines were read. It differs from `root` if they are reused.
+   */
   readonly #typedRoot: string;
   readonly #typed: Project;
   readonly #types: ReadonlyMap<string, InterfaceDeclaration | TypeAliasDeclaration>;
 
   /**
-   * `root` is the folder that contains spec/ and generated/. With `others`, only the machines are read from
-   * `root` and the other files are reused, because reading their types is slow. `edits` has the contents of
-   * those that differ, by path; null means deleted. If there are edits, `others` must not be used again.
+   * `root` is the folder that contains spec/ and generated/. If `others` is given, only the machines are read
+   * from `root`; all other files are reused from `others`, because reading their types is slow. `edits` has
+   * new contents for reused files, by path; null deletes a file. Edits modify `others` in place, so it must
+   * not be used afterwards.
    */
   constructor(root: string, others?: SpecSource, edits: ReadonlyMap<string, string | null> = new Map()) {
     this.root = root;

@@ -19,7 +19,8 @@ interface PrintedFunction {
 }
 
 /**
- * `files` must be formatted. Returns true if functions were moved, so that the charts must be printed again.
+ * `files` must be formatted. Returns true if functions were moved; the caller must then print the charts
+ * again.
  */
 export function moveFunctions(charts: readonly Chart[], files: readonly GeneratedFile[]): boolean {
   let hasMoved = false;

@@ -45,7 +45,7 @@ const insteadOf = {
   in: 'Move the branch into that state: a guard can read only the data, not the active state.',
   internal: 'Delete it. Write `reenter: true` if the transition must leave and enter its state.',
 };
-/** The features that lead to states. */
+/** Unsupported keys that can lead to a state. If a chart uses one, its reachability check is skipped. */
 const paths = new Set(['invoke', 'onError', 'onSnapshot', 'history', 'onDone', 'route']);
 
 /** Keys from XState 4 and from other tools, with their equivalents. */
@@ -120,7 +120,10 @@ function unsupported(key: string): Unsupported {
   return paths.has(key) ? { ...what, isPath: true } : what;
 }
 
-/** `actoin` or `action` instead of `actions`. A feature that XState has is not a misspelt name. */
+/**
+ * Detects a misspelt key, such as `actoin` or `action` for `actions`. A valid XState key that is merely
+ * unsupported does not count as a typo.
+ */
 function misspelt(key: string, known: ReadonlySet<string>): Unsupported | undefined {
   const other = otherNames[key];
   const similar = key in fixFor ? null : closestName(key, known);

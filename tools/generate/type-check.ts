@@ -42,8 +42,8 @@ export function specProblems(root: string): Promise<readonly TypeProblem[]> {
 }
 
 /**
- * The errors in spec/ without its machines. The types of XState take most of the time. The next run checks
- * only the files that an edit affects.
+ * The errors in spec/, excluding the machines, whose XState types take most of the compiler's time. Like
+ * `specProblems`, it is incremental.
  */
 export function ruleProblems(root: string): Promise<readonly TypeProblem[]> {
   const real = realpathSync(root);
@@ -131,7 +131,7 @@ async function withCopy<Result>(
 }
 
 interface Project {
-  /** A tsconfig.json with more options; null if there is none. */
+  /** The tsconfig.json to extend; null for none. Defaults to the strict options of this repository. */
   readonly base?: string | null;
   /** Contains all files that are read, except packages. */
   readonly rootDir: string;

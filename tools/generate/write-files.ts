@@ -34,7 +34,10 @@ export function writeFiles(folder: string, files: readonly GeneratedFile[]): Dif
   return difference;
 }
 
-/** tsconfig.json is not generated. It defines the allowed imports of generated code. */
+/**
+ * Lists the files in the folder, except tsconfig.json. That file is handwritten, and defines what generated
+ * code may import.
+ */
 function filesIn(folder: string): readonly string[] {
   if (statSync(folder, { throwIfNoEntry: false }) === undefined) return [];
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true });

@@ -44,7 +44,7 @@ export function allMutants(root: string): readonly Mutant[] {
   return [...named, ...distinct(mechanical, originals)];
 }
 
-/** Throws an Error if the code that a bug replaces is gone. */
+/** Creates one mutant per named bug. Throws if the code that a bug replaces no longer exists. */
 export function namedMutants(bugs: readonly KnownBug[], read: (path: string) => string): readonly Mutant[] {
   return bugs.map((bug) => {
     const texts = textsWith(bug, read);

@@ -18,7 +18,7 @@ export interface Settings {
   readonly json: string | null;
   /** The file for the table of named bugs. */
   readonly table: string | null;
-  /** One for each given flag that has no effect. */
+  /** One warning for each flag that was passed but has no effect. */
   readonly warnings: readonly string[];
 }
 
@@ -80,7 +80,7 @@ function wholeNumber(text: string): number {
   throw new InvalidArgumentError('It takes a whole number of at least 1.');
 }
 
-/** Refuses `--json --list`, where the name of the file is missing. */
+/** Rejects a flag in place of a value, as in `--json --list`, where the file name is missing. */
 function notAFlag(text: string): string {
   if (!text.startsWith('--')) return text;
   throw new InvalidArgumentError('This is a flag, but a value is needed here.');

@@ -19,7 +19,7 @@ export class LayerRunner {
   readonly #folder: string;
   readonly #types: TypeCheck;
 
-  /** `folder` must be below the root, and no other runner may use it. */
+  /** `folder` holds this runner's temporary files. It must be inside `root`, and must not be shared. */
   constructor(root: string, folder: string) {
     this.#root = root;
     this.#folder = folder;
@@ -41,7 +41,7 @@ export class LayerRunner {
       if ('refusal' in regenerated) return [verdict('generator', 'killed', regenerated.refusal)];
       return [verdict('generator', 'passed'), await this.#runTests(regenerated.overlay)];
     }
-    // The type check loads only spec/, and some named bugs change runtime/.
+    // Skip the type check for named bugs that change runtime/, because it loads only spec/.
     if (Object.keys(texts).some((path) => !path.startsWith('spec/'))) return [await this.#runTests(texts)];
     const typeError = this.#firstTypeError(texts);
     if (typeError !== null) return [verdict('types', 'refused', typeError)];

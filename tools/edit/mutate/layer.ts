@@ -2,7 +2,10 @@
 
 import type { Mutant } from './mutant.ts';
 
-/** The names appear in the output of `--json`. `sentences` is the tests of test/paper and test/scenarios. */
+/**
+ * These names appear in the output of `--json`. The layer `sentences` runs the tests in test/paper and
+ * test/scenarios.
+ */
 export const layers = ['generator', 'types', 'sentences'] as const;
 
 export type Layer = (typeof layers)[number];

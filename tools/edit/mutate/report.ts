@@ -47,7 +47,7 @@ export function textOfNamed(named: readonly Judged[]): string {
   ].join('\n');
 }
 
-/** The same as a Markdown table. */
+/** A Markdown table of the named bugs, with the test or error that found each. */
 export function tableOfNamed(named: readonly Judged[]): string {
   const rows = named.map((result) => `| ${result.mutant.id} | ${finderOf(result).replaceAll('|', '\\|')} |`);
   return ['| bug | found by |', '|---|---|', ...rows, ''].join('\n');

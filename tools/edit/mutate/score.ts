@@ -11,9 +11,9 @@ export interface Counts {
 
 export interface LayerCounts {
   readonly killed: number;
-  /** The median time of a kill. */
+  /** The median duration of the runs in which this layer killed the mutant. */
   readonly medianMs: number;
-  /** The time of all runs, with or without a kill. */
+  /** The total duration of this layer's runs, whether or not they killed the mutant. */
   readonly totalMs: number;
 }
 
@@ -21,7 +21,7 @@ export interface Score {
   readonly counts: Counts;
   /** killed / (mutants − refused), in percent. Null if this would divide by zero. */
   readonly score: number | null;
-  /** The same without the mutants that the generator refuses to compile. */
+  /** Like `score`, but excludes the mutants that the generator refuses to compile. */
   readonly scoreOfCompiled: number | null;
   readonly layers: Readonly<Record<Layer, LayerCounts>>;
   readonly files: Readonly<Record<string, Counts>>;

@@ -9,9 +9,7 @@ import { LayerRunner } from './layer-runner.ts';
 /** The argument that makes the program a worker. */
 export const workerFlag = '--worker';
 
-/**
- * A worker is replaced after this many tasks, because every machine that it has loaded stays in its memory.
- */
+/** A worker is replaced after this many tasks, because the charts that it imports are never unloaded. */
 const MAX_TASKS_PER_WORKER = 200;
 
 export class WorkerPool {
@@ -50,7 +48,7 @@ export class WorkerPool {
     return worker;
   }
 
-  /** Stops the worker if it has reached the maximum number of tasks. */
+  /** Counts a finished task. If the worker has reached its task limit, stops it and returns true. */
   #retireIfOld(worker: ChildProcess): boolean {
     const count = (this.#taskCounts.get(worker) ?? 0) + 1;
     this.#taskCounts.set(worker, count);

@@ -15,7 +15,7 @@ import { qualityChecks, simulation } from './steps.ts';
 import { type Verdict, verdictOf } from './verdict.ts';
 import type { VerifyOptions } from './verify.ts';
 
-/** CPU time of each search process. */
+/** The CPU time budget of each search process. */
 export const SEARCH_SECONDS = 20;
 /** How many lines of a failed step's output are shown. */
 const MAX_LINES = 40;
@@ -70,7 +70,10 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
   return verdict;
 }
 
-/** Returns true if the differences were recorded as intended. */
+/**
+ * Prints the differences, and records them as intended if `--accept` was given and none is safety-critical.
+ * Returns true if they were recorded.
+ */
 function reportDifferent(
   { root, accepts, print }: VerifyOptions,
   differences: readonly Difference[],
@@ -93,7 +96,7 @@ function reportDifferent(
   return true;
 }
 
-/** Violations of internal invariants are accepted like failing tests, under this path. */
+/** A violated internal invariant is reported, and can be accepted, as a failing test with this file path. */
 const RULES = 'spec/invariants.ts';
 
 function withBrokenRules(found: readonly Difference[], broken: readonly string[]): readonly Difference[] {

@@ -44,7 +44,7 @@ async function check(json: boolean): Promise<void> {
   const began = performance.now();
   const print = json ? console.error : console.log;
   const report = (outcome: Outcome) => print(lineOf(outcome));
-  // All at once, because a step that started late would leave a core idle at the end.
+  // Start all steps at once. A step that started late would finish alone, while the other cores are idle.
   const outcomes = await runSteps(checks, stepRunner(root), report, checks.length);
   const seconds = (performance.now() - began) / 1000;
   const failed = outcomes.filter(({ isPassed }) => isPassed === false);

@@ -36,9 +36,9 @@ export function stepRunner(root: string): RunStep {
 }
 
 /**
- * Runs the prerequisites one after the other, and then the other steps in parallel, `concurrency` at a time.
- * The others all run to the end, because several failures say more about an edit than the first one alone.
- * `onOutcome` is called as soon as a step ends; the result has them in the order of the steps.
+ * Runs the prerequisites sequentially, and then the remaining steps, `concurrency` at a time. A failure among
+ * the remaining steps does not stop the rest, because several failures say more about an edit than one.
+ * `onOutcome` is called as soon as a step ends. The returned outcomes are in the order of `steps`.
  */
 export async function runSteps(
   steps: readonly Step[],

@@ -8,7 +8,7 @@ export interface Step {
   readonly name: string;
   /** The question that this step answers. */
   readonly question: string;
-  /** The program and its arguments. Programs of packages are found as npm finds them. */
+  /** The program and its arguments. As in npm scripts, `node_modules/.bin` is searched first. */
   readonly command: readonly [string, ...string[]];
   /** Environment variables for the program, unless the user has set them. */
   readonly environment?: Readonly<Record<string, string>>;
@@ -17,12 +17,12 @@ export interface Step {
 }
 
 /**
- * The compiler's threads repeat much of each other's work, so it gets only half of the cores, and at most its
- * default of 4. The other steps run beside it.
+ * The number of type-checker threads: half of the cores, and at most the compiler's default of 4. These
+ * threads repeat much of each other's work, so the remaining cores are better spent on the other steps.
  */
 const checkers = Math.min(4, Math.ceil(availableParallelism() / 2));
 
-/** The `tsx` command would start a second process. */
+/** Runs the generator with `node --import tsx`, because the `tsx` command would start a second process. */
 const generator = [process.execPath, '--import', 'tsx', 'tools/generate/main.ts'] as const;
 
 const types: Step = {
@@ -43,7 +43,7 @@ const unusedCode: Step = {
   command: ['knip', '--cache', '--cache-location', '.cache/knip'],
 };
 
-/** `npm run check`: runs no Raft code. */
+/** The steps of `npm run check`. All of them are static checks; none runs the protocol. */
 export const checks: readonly Step[] = [
   {
     name: 'generated',
@@ -86,22 +86,29 @@ const coverage: Step = {
   command: ['tsx', 'tools/paths/main.ts'],
 };
 
-/** Projects created from the Raft template lack the packages that some tools need. */
+/**
+ * Type-checks only the protocol. It is used in projects created from the Raft template, which lack the
+ * packages that some of the tools import.
+ */
 const protocolTypes: Step = { ...types, command: ['tsc', '-b', 'spec/machines', 'generated'] };
 
-/** The other files are unchanged, and checking all of them takes longer than the search. */
+/**
+ * Lints only spec/ and generated/. An edit of the spec changes no other files, and linting the whole
+ * repository would take longer than the search.
+ */
 const protocolStyle: Step = { ...lint, command: ['biome', 'check', 'spec', 'generated'] };
 
 /**
- * The checks behind the verdict `untidy`. Projects created from the Raft template have their own style. Path
- * coverage changes only if a chart or a guard was edited.
+ * The checks whose failure gives the verdict `untidy`. Style and unused code are not checked in projects
+ * created from the Raft template, which have their own conventions. Path coverage is checked only if
+ * `changesPaths` is true, because only an edit of a chart, an event or a guard can change it.
  */
 export function qualityChecks(root: string, changesPaths: boolean): readonly Step[] {
   const steps = existsSync(join(root, '.biome.json')) ? [types, protocolStyle, unusedCode] : [protocolTypes];
   return changesPaths ? [coverage, ...steps] : steps;
 }
 
-/** The environment in which the programs of this repository's packages are found. */
+/** Returns `environment` with the repository's `node_modules/.bin` prepended to PATH. */
 export function withPrograms(environment: NodeJS.ProcessEnv, root: string): NodeJS.ProcessEnv {
   return { ...environment, PATH: `${root}/node_modules/.bin${delimiter}${environment.PATH ?? ''}` };
 }

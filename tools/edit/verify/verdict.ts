@@ -32,7 +32,7 @@ export interface Evidence {
   readonly comparison: Comparison | null;
   /** The number of tests and scenarios whose result changed. */
   readonly differences: number;
-  /** How many of these are safety-critical. */
+  /** How many of the `differences` are safety-critical. */
   readonly unsafeDifferences: number;
   readonly passesChecks: boolean;
 }

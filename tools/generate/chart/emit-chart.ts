@@ -113,7 +113,10 @@ function drawLine({ points, arrow }: PlacedArrow): string {
   ]).join('\n');
 }
 
-/** The attribute tells the inspector which elements show a branch. Several branches can share one element. */
+/**
+ * Wraps SVG elements in a group whose `data-branch` attribute tells the inspector which branches they show.
+ * Several branches can share one element.
+ */
 function grouped(branches: BranchNumbers, drawn: readonly string[]): readonly string[] {
   const lines = drawn.filter((line) => line !== '');
   return branches.length === 0 ? lines : [`<g data-branch="${branches.join(' ')}">`, ...lines, '</g>'];
@@ -174,7 +177,7 @@ function at({ x, y }: Point): string {
   return `${number(x)} ${number(y)}`;
 }
 
-/** A tenth of a pixel is enough, and is the same on every machine. */
+/** Rounds to a tenth of a pixel. That is precise enough, and gives the same output on every machine. */
 function number(value: number): string {
   return String(Math.round(value * 10) / 10);
 }

@@ -79,7 +79,10 @@ const compactOptions = {
   'elk.layered.spacing.nodeNodeBetweenLayers': '20',
   'elk.layered.spacing.edgeNodeBetweenLayers': '10',
 };
-/** Compound states do not inherit options. A depth-first search from the dot puts the initial state first. */
+/**
+ * The compact options for compound states, which do not inherit the options of the root. Breaking cycles
+ * depth-first, starting at the initial dot, places the initial state first.
+ */
 const compactInside = {
   'elk.layered.nodePlacement.strategy': 'LINEAR_SEGMENTS',
   'elk.layered.cycleBreaking.strategy': 'DEPTH_FIRST',
@@ -169,7 +172,7 @@ function regionOrder({ isParallel = false, children }: Box): readonly ElkExtende
 interface Surroundings {
   readonly dots: readonly Dot[];
   readonly arrows: readonly Arrow[];
-  /** The options of states with children. */
+  /** The ELK layout options for states that have children. */
   readonly inside: Readonly<Record<string, string>>;
 }
 

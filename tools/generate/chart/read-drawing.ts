@@ -34,7 +34,7 @@ function boxOf(state: ChartState): Box {
 
 const idOf = ({ path }: ChartState) => (path === '' ? EVERY_STATE : path);
 
-/** 'hearing' of 'follower.hearing' */
+/** The last segment of a state's path: 'hearing' for 'follower.hearing'. */
 const keyOf = ({ path }: ChartState) => path.split('.').at(-1) ?? '';
 
 const marks = { after: 'timer', on: 'event', always: 'always' } as const;
@@ -108,7 +108,10 @@ function arrowsOf(state: ChartState): readonly Arrow[] {
     });
 }
 
-/** '[termIsCurrent, ¬voteIsGranted, (a ∨ b)]': all parts must hold. Empty without a guard. */
+/**
+ * Formats a guard as a list of conditions that must all hold: '[termIsCurrent, ¬voteIsGranted, (a ∨ b)]'.
+ * Empty if there is no guard.
+ */
 function guardText(guard: Guard | undefined): string {
   return guard === undefined ? '' : `[${conditionsOf(guard).join(', ')}]`;
 }
@@ -187,7 +190,7 @@ export interface Box {
   /** True for the box with the branches of the machine itself, which apply in all states. */
   readonly isEverywhere: boolean;
   readonly lines: readonly BoxLine[];
-  /** True: its children are active together. */
+  /** True if all children of the state are active at the same time. */
   readonly isParallel?: boolean;
   readonly children: readonly Box[];
 }

@@ -1,5 +1,6 @@
 /**
- * The light and dark colours of the diagrams. They are plain rules, because some viewers lack CSS variables.
+ * The light and dark colours of the diagrams. The stylesheet repeats its rules for each palette, because some
+ * SVG viewers do not support CSS variables.
  */
 
 interface Palette {

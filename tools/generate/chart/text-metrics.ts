@@ -2,7 +2,7 @@
 
 import type { ArrowLine, Box, BranchNumbers, Effect } from './read-drawing.ts';
 
-/** Width of a character of 11.5 px; 0.6 em in nearly every monospaced font. */
+/** The width of one character at a font size of 11.5 px. Nearly every monospaced font is 0.6 em wide. */
 export const CHARACTER_WIDTH = 6.95;
 export const ROW_HEIGHT = 17;
 export const TITLE_HEIGHT = 32;
@@ -26,7 +26,7 @@ export interface BoxText {
   /** The distance of the right column from the left edge of the box. */
   readonly columnX: number;
   readonly width: number;
-  /** Of title and rows. */
+  /** The height of the title and the rows together. */
   readonly height: number;
 }
 
@@ -64,7 +64,9 @@ export interface ArrowText {
   readonly height: number;
 }
 
-/** Triggers first, and their guard in the next row if both do not fit into one. */
+/**
+ * Lays out the label of an arrow. A guard follows its triggers, on the next row if they do not fit on one.
+ */
 export function arrowText(lines: readonly ArrowLine[]): ArrowText {
   const rows = lines.flatMap(({ mark, text, branches }) => {
     const parts = fold(text, ARROW_CHARACTERS);
@@ -82,7 +84,7 @@ export function arrowText(lines: readonly ArrowLine[]): ArrowText {
   return { rows, width: MARK_WIDTH + longest * CHARACTER_WIDTH + 8, height: rows.length * ROW_HEIGHT + 4 };
 }
 
-/** All alternatives in one row if they fit, and otherwise each in a row of its own. */
+/** Puts all branches of a trigger on one row if they fit. Otherwise each branch starts a new row. */
 function effectRows(effects: readonly Effect[]): readonly Effect[] {
   const all = effects.map(({ text }) => text).join(' · ');
   if (all.length <= EFFECT_CHARACTERS)

@@ -38,7 +38,8 @@ function checkOwn({ source, chart, one, refusals }: ChildToCheck): void {
 }
 
 /**
- * The state of the parent must hold the children as Children, so that only their own chart can change them.
+ * The parent's state must declare its children with the read-only type `Children`, so that only the child
+ * chart can change them.
  */
 function checkParentState({ source, chart, parent, all, refusals }: ChildToCheck): void {
   const state = source.typeNamed(parent.stateType.name);
@@ -61,7 +62,10 @@ function checkParentState({ source, chart, parent, all, refusals }: ChildToCheck
   refusals.add(source.location(declared), problem, `Write the type of the role as ${union(states)}.`);
 }
 
-/** The timeouts of children are events of the parent, whose chart decides whether they still apply. */
+/**
+ * Checks that the parent declares an event for the timeouts of its children. These timeouts are delivered to
+ * the parent, whose chart decides whether to pass them on.
+ */
 function checkTimeout({ source, chart, parent, one, refusals }: ChildToCheck): void {
   const timers = timersOf(chart);
   if (timers.length === 0) return;
@@ -92,7 +96,7 @@ function checkTimeout({ source, chart, parent, one, refusals }: ChildToCheck): v
   refusals.add(source.location(declaration), problem, `Declare it as ${shape}.`);
 }
 
-/** "'rest' is missing", "'pause' is not a timer" */
+/** Lists the mismatches between two sets of names: "'rest' is missing", "'pause' is not a timer". */
 function differencesOf(
   actual: readonly string[],
   declared: readonly string[],

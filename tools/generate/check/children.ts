@@ -23,7 +23,7 @@ export interface ChildToCheck {
   readonly source: SpecSource;
   readonly chart: Chart;
   readonly parent: Chart;
-  /** 'lines' and 'line' */
+  /** `all` and `one` are the names from `meta.childOf`, such as 'followers' and 'follower'. */
   readonly all: string;
   readonly one: string;
   /** The location of `meta.childOf`. */
@@ -75,7 +75,10 @@ function checkEffects({ source, chart, one, refusals }: ChildToCheck, rule: Rule
   refusals.add(rule.location, problem, 'Move these effects to an action of the parent.');
 }
 
-/** A shallow Readonly would let a child push to a list of its parent. */
+/**
+ * The parent parameter must be `DeepReadonly`. A shallow `Readonly` would let a child mutate the parent's
+ * arrays.
+ */
 function checkParent({ parent, refusals }: ChildToCheck, rule: Rule, position: number): void {
   const parameter = rule.declaration.getParameters()[position];
   if (
@@ -107,7 +110,10 @@ function checkChildCommands(child: ChildToCheck, reader: CommandReader): void {
   for (const branch of parent.branches) refuseOpenBranch(child, reader, branch);
 }
 
-/** A command with a misspelt event or a wrong type looks as if it were missing. */
+/**
+ * Missing commands are secondary errors, because a command with a misspelt event or a wrong type also looks
+ * missing.
+ */
 const secondary = { rank: 'secondary' } as const;
 
 function refuseMissingCommands(
@@ -146,7 +152,10 @@ function refuseOpenEntry(
   refusals.add(state.entryLocation, problem, fixFor(all, one));
 }
 
-/** For every leaf, a state that is active after the branch must close the child on its exit. */
+/**
+ * If a branch opens a child, one of the states that are active afterwards must close the child on exit. This
+ * must hold for every leaf state in which the branch can be taken.
+ */
 function refuseOpenBranch(
   { parent, all, one, refusals }: ChildToCheck,
   reader: CommandReader,

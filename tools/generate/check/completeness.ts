@@ -48,7 +48,10 @@ function isTransient(chart: AnyChart, leaf: ChartState): boolean {
   return branches.every(({ target }) => target !== undefined) && completes(chart, branches);
 }
 
-/** In a parallel chart, it is enough that one region handles an event. */
+/**
+ * True if this leaf must handle the event. In a parallel chart, it need not if its region never mentions the
+ * event and another region does.
+ */
 function concerns({ root }: AnyChart, { leaf, trigger }: Case): boolean {
   if (root.kind !== 'parallel') return true;
   const mentions = (state: ChartState): boolean =>
@@ -57,13 +60,15 @@ function concerns({ root }: AnyChart, { leaf, trigger }: Case): boolean {
   return region === undefined || mentions(region) || !root.children.some(mentions);
 }
 
-/** A trigger in an active leaf, or in the state that started the timer. */
+/**
+ * A state and a trigger to check. For a timer, `leaf` is the state that starts it, which may have substates.
+ */
 interface Case {
   readonly leaf: ChartState;
   readonly trigger: Trigger;
 }
 
-/** Returns the branches that can be taken. */
+/** Reports an error if the trigger can go unhandled in this state. Returns the branches that can be taken. */
 function checkCase(chart: AnyChart, { leaf, trigger }: Case, refusals: Refusals): readonly Branch[] {
   const branches = candidatesOf(leaf, trigger);
   const [first] = branches;

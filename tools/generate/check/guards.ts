@@ -1,4 +1,4 @@
-/** A guard only reads the state: it may run several times in one step, or not at all. */
+/** Checks that guards do not mutate the state. A guard may run several times in one step, or not at all. */
 
 import { atomsOf } from '../../chart/guard.ts';
 import type { Chart } from '../chart.ts';
@@ -80,14 +80,14 @@ function changedBy(node: Node): Node | undefined {
     : undefined;
 }
 
-/** `state.log` of `state.log[0]`. A variable alone is not part of an object. */
+/** The object whose member is accessed: `state.log` for `state.log[0]`. Undefined for a plain variable. */
 function objectOf(node: Node): Node | undefined {
   return Node.isPropertyAccessExpression(node) || Node.isElementAccessExpression(node)
     ? node.getExpression()
     : undefined;
 }
 
-/** 'state' of `state.log[0].term`; empty if the expression does not begin with a variable. */
+/** The variable with which an expression begins: 'state' for `state.log[0].term`. Empty if there is none. */
 function rootOf(node: Node): string {
   if (Node.isIdentifier(node)) return node.getText();
   if (Node.isAsExpression(node) || Node.isParenthesizedExpression(node)) return rootOf(node.getExpression());

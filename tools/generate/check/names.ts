@@ -25,8 +25,9 @@ export function checkRuleNames(source: SpecSource, refusals: Refusals): void {
 }
 
 /**
- * Must run before XState loads the machine: XState reads a dot as a path separator, never sees a `__proto__`
- * key, and throws if a state or a transition is not an object.
+ * Checks the names of states, and that states and transitions have usable values. It must run before XState
+ * loads the machine, because XState reads a dot as a path separator, never sees a `__proto__` key, and throws
+ * if a state or a transition is not an object.
  */
 export function checkStateNames(syntax: ChartSyntax, refusals: Refusals): void {
   checkBelow([]);
@@ -88,7 +89,8 @@ export function checkEventTypes(sources: Sources, refusals: Refusals): void {
     );
     for (const { name, type, at } of events) {
       const other = events.find((each) => each.type === type && each.name !== name);
-      // The event that is named after the type is taken to be correct, or else the first one.
+      // Report only one of the two events. The one that is named after the type is assumed to be correct; if
+      // neither is, the one that is declared first.
       if (other === undefined || name === type || (other.name !== type && at < other.at)) continue;
       const { location, column } = positionAt(path, text, at);
       const problem = `${name} and ${other.name} both have the type '${type}'.`;

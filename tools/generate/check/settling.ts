@@ -25,7 +25,10 @@ export function checkSettling(chart: AnyChart, refusals: Refusals): void {
   }
 }
 
-/** The transient leaves from which only transient leaves are reachable. From all others, a step can end. */
+/**
+ * The transient leaves from which eventless transitions lead only to other transient leaves, so that a step
+ * that enters one never ends.
+ */
 function transientLeaves(chart: AnyChart): TransientStates {
   const transient = new Map<ChartState, readonly Branch[]>();
   for (const leaf of leavesOf(chart.root)) transient.set(leaf, certainBranches(chart, leaf));
@@ -41,8 +44,9 @@ function transientLeaves(chart: AnyChart): TransientStates {
 }
 
 /**
- * The branches that may be taken in a leaf, provided that every case takes one that changes something;
- * otherwise none. They are reversed, because the last branch needs the fewest guards.
+ * The eventless branches that can be taken in a leaf, if one of them is taken whatever the guards return and
+ * each has a target or an action. Otherwise returns none. The result is in reverse order, so that errors
+ * point to the last branch, which has the fewest guards.
  */
 function certainBranches(chart: AnyChart, leaf: ChartState): readonly Branch[] {
   const branches = leaf.kind === 'final' ? [] : candidatesOf(leaf, { kind: 'always' });

@@ -7,7 +7,7 @@ import type { Refusal, Refusals } from '../refusal.ts';
 /** A location in the chart where rules run. */
 interface Use {
   readonly location: string;
-  /** 'entry of 'leader'' */
+  /** Describes the use in error messages, such as "entry of 'leader'". */
   readonly where: string;
 }
 

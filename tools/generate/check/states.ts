@@ -7,7 +7,9 @@ import type { Refusals } from '../refusal.ts';
 
 export interface Checked {
   readonly chart: AnyChart;
-  /** False if an unsupported feature may lead to a state. */
+  /**
+   * False if the chart uses an unsupported feature that may lead to a state. Reachability is then unknown.
+   */
   readonly hasAllPaths: boolean;
 }
 
@@ -21,7 +23,7 @@ function refuseUnreachable(chart: AnyChart, refusals: Refusals): void {
   const reached = reachableLeaves(chart);
   const isReached = (state: ChartState) => leavesOf(state).some((leaf) => reached.has(leaf));
   for (const state of chart.states) {
-    // The states inside an unreachable state are unreachable as well.
+    // Report only the outermost unreachable state, not its substates.
     if (isReached(state) || (state.parent !== undefined && !isReached(state.parent))) continue;
     const problem = `State '${titleOf(chart, state)}' is never entered: no branch from a reachable state leads to it.`;
     refusals.add(state.location, problem, 'Add a branch that leads to it, or delete it.');
@@ -42,8 +44,8 @@ function reachableLeaves(chart: AnyChart): ReadonlySet<ChartState> {
 }
 
 /**
- * Entering a nested final state makes XState raise a done event and re-evaluate `always`, which the generated
- * code does not do.
+ * Refuses nested final states in a chart with eventless transitions. On entering such a state, XState raises
+ * a done event and re-evaluates `always`, but the generated code does not.
  */
 export function refuseNestedFinalStates(chart: AnyChart, refusals: Refusals): void {
   const hasAlways = chart.branches.some((branch) => branch.trigger.kind === 'always');
@@ -82,7 +84,7 @@ export function refuseUnknownEvents(chart: AnyChart, refusals: Refusals): void {
     if (timeouts.includes(trigger.event.toLowerCase())) continue;
     if (/^xstate\.|^\*$|\.\*$/.test(trigger.event)) continue;
     const problem = `The event '${trigger.event}' is not in ${chart.eventUnion.name}.`;
-    // If exactly one event has no handler, it is probably the new name of this one.
+    // If exactly one declared event has no handler, the unknown event was probably renamed to it.
     const unhandled = known.filter((name) => !handled.has(name));
     const candidates = unhandled.length === 1 ? unhandled : known;
     const declare = `Add it to the union in ${chart.eventUnion.file}`;

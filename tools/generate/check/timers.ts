@@ -46,7 +46,10 @@ function refuseDuration(name: string, length: unknown, location: SourceLocation,
   refusals.add(location, problem, 'Write a number. The runtime knows the unit, and can change the duration.');
 }
 
-/** The runtime has one timer for each name, and it cancels the timer when either state is left. */
+/**
+ * Refuses a timer with the same name as a timer of an ancestor state. The runtime keeps one timer per name,
+ * so leaving the inner state would also cancel the ancestor's timer.
+ */
 function refuseSharedTimers(chart: AnyChart, refusals: Refusals): void {
   for (const state of chart.states) {
     for (const timer of state.timers) {
@@ -64,7 +67,7 @@ function refuseSharedTimers(chart: AnyChart, refusals: Refusals): void {
   }
 }
 
-/** True if each expiry leaves the state, enters it again, and starts the same timer again. */
+/** True if every branch of this timer leaves and re-enters `state`, and ends where the timer runs again. */
 function entersAgain({ source, branches }: BranchList, state: ChartState): boolean {
   return leavesOf(source).every((leaf) =>
     branches.every((branch) => {

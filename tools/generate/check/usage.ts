@@ -184,7 +184,8 @@ class UsageCheck {
     const meant = closestName(name, declared);
     if (declared.includes(name) || meant === null)
       this.#refusals.add(location, problem, 'Correct the name, or delete it.', { rank: 'secondary' });
-    // Without the relation, impossible cases would be reported as unhandled.
+    // Rank a misspelt name as a cause. The relation then has no effect, so the completeness check would also
+    // report impossible cases as unhandled.
     else this.#refusals.add(location, problem, `Did you mean '${meant}'?`, undeclaredName(name));
   }
 }

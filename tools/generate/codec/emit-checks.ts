@@ -59,7 +59,7 @@ function printRecord(printer: Printer, record: RecordShape): void {
   );
 }
 
-/** A value to check: the expression for the value, and the one for its name. */
+/** A value to check. `value` is the code that reads it, and `field` is the code for its name in a refusal. */
 interface Checked {
   readonly value: string;
   readonly field: string;

@@ -1,4 +1,7 @@
-/** Prints the codec of an earlier layout. It differs only in the messages that have changed since. */
+/**
+ * Prints the codec for the wire layout of an earlier cluster version. It has its own functions only for
+ * messages that have changed since, and delegates all others to the latest codec.
+ */
 
 import { type GeneratedFile, Printer } from '../printer.ts';
 import { printRecordReading, readingParameters } from './emit-reading.ts';

@@ -56,7 +56,7 @@ function printUnion(printer: Printer, shapes: MessageShapes): void {
   );
 }
 
-/** Records that are used inside other records, and contain no sealed record. */
+/** Emits read-records.ts, which reads the nested records that neither are nor contain a sealed record. */
 export function emitRecordReading(records: readonly RecordShape[]): GeneratedFile {
   const declared = records.map((record) => `read${record.name}`);
   const printer = new Printer('messages/read-records.ts', 'spec/vocabulary.ts', declared);
@@ -93,7 +93,7 @@ export function readFields(printer: Printer, record: RecordShape): readonly stri
   return record.fields.map((field) => `const ${field.name} = ${readExpression(printer, record, field)};`);
 }
 
-/** The object literal with these constants. */
+/** The object literal that builds the record from the constants that `readFields` declares. */
 export function literal(record: RecordShape): string {
   const names = record.fields.map((field) => field.name);
   return `{ ${[...(record.tag === null ? [] : [`type: '${record.tag}'`]), ...names].join(', ')} }`;

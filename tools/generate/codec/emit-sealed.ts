@@ -1,4 +1,7 @@
-/** Prints the file of a sealed record: sealing, writing and reading it. */
+/**
+ * Prints the functions that seal, write and read a sealed record. Such a record (tag `@sealed`) is encoded
+ * once, with its own length and checksum, and caches those bytes, which are called its seal.
+ */
 
 import { type GeneratedFile, type Importable, Printer } from '../printer.ts';
 import { literal, readFields } from './emit-reading.ts';
@@ -6,7 +9,10 @@ import { writeFields } from './emit-writing.ts';
 import type { Field, FieldShape, RecordShape } from './message-shapes.ts';
 import { inMessages, printChoices, sealFile } from './names.ts';
 
-/** `isWrittenAlone`: a message contains the record outside of lists, which are copied as a whole. */
+/**
+ * `isWrittenAlone` is true if the record occurs outside a list. Only then does it need a write function,
+ * because lists of sealed records are copied in bulk.
+ */
 export function emitSealed(record: RecordShape, isWrittenAlone: boolean): GeneratedFile {
   const path = `messages/${sealFile(record)}.ts`;
   const printer = new Printer(path, record.declared.file, [
@@ -144,8 +150,8 @@ function maxSizeExpression(record: RecordShape): string {
 }
 
 /**
- * The maximum size without the content of a payload. For lists and records it is an estimate, because the
- * arena can grow.
+ * The maximum encoded size of a field, excluding payload bytes. For lists and records it is only an estimate,
+ * which is safe because the sealer's buffer grows on demand.
  */
 function maxSizeOf(shape: FieldShape): number {
   switch (shape.kind) {

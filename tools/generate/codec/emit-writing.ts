@@ -39,7 +39,7 @@ function printUnion(printer: Printer, shapes: MessageShapes): void {
   printer.print('}', '}', '');
 }
 
-/** Records that are used inside other records, and contain no sealed record. */
+/** Emits write-records.ts, which writes the nested records that neither are nor contain a sealed record. */
 export function emitRecordWriting(records: readonly RecordShape[]): GeneratedFile {
   const declared = records.map((record) => `write${record.name}`);
   const printer = new Printer('messages/write-records.ts', 'spec/vocabulary.ts', declared);

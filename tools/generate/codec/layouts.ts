@@ -13,7 +13,10 @@ export function layoutVersions({ messages }: MessageShapes): readonly number[] {
   return [...distinct].sort((one, other) => one - other);
 }
 
-/** The messages of a version. Fields that it does not send have a constant. */
+/**
+ * The messages as `version` encodes them. A field that this version does not send gets its default value as
+ * `constant`.
+ */
 export function shapesAt(shapes: MessageShapes, version: number): MessageShapes {
   const messages = shapes.messages.filter(({ since }) => since <= version);
   return { ...shapes, messages: messages.map((message) => messageAt(message, version)) };

@@ -29,7 +29,7 @@ export interface FieldVersions {
   readonly since: number;
   /** The first version without the field; infinite if there is none. */
   readonly until: number;
-  /** The default value that other versions read, as code. */
+  /** The value that is decoded in versions that do not send the field, as TypeScript code. */
   readonly missing: string;
 }
 
@@ -50,7 +50,7 @@ export interface RecordShape {
    * their sealed bytes themselves, and need no separate view of their payload. Null if there is none.
    */
   readonly recordClass: Importable | null;
-  /** The check refuse<Name> of spec/rules, if it exists. */
+  /** The function `refuse<Name>` in spec/rules that validates this record; null if there is none. */
   readonly rule: Importable | null;
 }
 

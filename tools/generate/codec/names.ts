@@ -19,7 +19,10 @@ export function sealFunction(verb: 'seal' | 'copy' | 'write' | 'read', record: R
   return inMessages(sealFile(record), `${verb}${record.name}`);
 }
 
-/** The function that reads or writes a nested record. It is local if the record contains a sealed one. */
+/**
+ * The name of the function that reads or writes a nested record. It is imported, unless the record contains a
+ * sealed one without being sealed: then the current file declares the function.
+ */
 export function recordFunction(printer: Printer, verb: 'write' | 'read', record: RecordShape): string {
   if (record.isSealed) return printer.value(sealFunction(verb, record));
   const name = `${verb}${record.name}`;

@@ -4,7 +4,7 @@ import { docOf, Node } from '../source.ts';
 import type { Cast, FieldShape } from './message-shapes.ts';
 import type { MessageTypes } from './read-message-shapes.ts';
 
-/** The limit for strings with a branded type, such as NodeId. They are never empty. */
+/** The default size limit for strings with a branded type, such as NodeId. Such strings must not be empty. */
 const BRANDED_MAX_BYTES = 64;
 /** A choice is encoded as one byte. */
 const MAX_CHOICES = 255;

@@ -45,7 +45,7 @@ export function readVersion(types: MessageTypes, node: Node, tag: 'since' | 'unt
   );
 }
 
-/** The value as code; undefined if the field cannot have it. */
+/** Converts the text of a `@default` tag to TypeScript code; undefined if it is not valid for the field. */
 function codeOf(shape: FieldShape, text: string): string | undefined {
   const word = text.replace(/^(['"])(.*)\1$/, '$2');
   switch (shape.kind) {

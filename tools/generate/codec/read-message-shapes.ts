@@ -148,7 +148,10 @@ export class MessageTypes {
     }
   }
 
-  /** The type of a message is encoded as its position. */
+  /**
+   * Requires messages to be ordered by `@since`. A message's type is encoded as its position in the union, so
+   * inserting a newer message would renumber the older ones after it.
+   */
   #refuseOrder(messages: readonly RecordShape[], declarations: readonly InterfaceDeclaration[]): void {
     for (const [position, { name, since }] of messages.entries()) {
       const isLate = messages.slice(0, position).some((other) => other.since > since);
@@ -218,7 +221,7 @@ function refuseUnusedChecks(source: SpecSource, shapes: MessageShapes, refusals:
       isRenamed
         ? `Rename the rule to '${better}', after the type that it checks.`
         : `Use '${type || '<Type>'}' in a message, or delete the rule with its type.`,
-      // A field that is refused hides the types in it.
+      // Secondary, because the types inside a refused field are not read, and so look unused.
       { rank: 'secondary' },
     );
   }

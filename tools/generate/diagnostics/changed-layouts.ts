@@ -15,7 +15,9 @@ const RELEASED_FILE = 'spec/released-layouts.txt';
 /** The fields of each message, by version: strings such as 'term:integer'. */
 type Layouts = ReadonlyMap<number, ReadonlyMap<string, readonly string[]>>;
 
-/** `root` is the folder that contains spec/. Without the file nothing is released. */
+/**
+ * `root` is the folder that contains spec/. If `RELEASED_FILE` does not exist, no version counts as released.
+ */
 export function changedLayouts(
   root: string,
   sources: Sources,
@@ -27,7 +29,7 @@ export function changedLayouts(
   const present = layoutsIn(made.text);
   const next = Math.max(...released.keys()) + 1;
   const changes = [...released].flatMap(([version, layout]) => {
-    // Versions without changes have no layout of their own.
+    // A version that changed no message uses the layout of the latest version before it.
     const own = Math.max(...[...present.keys()].filter((other) => other <= version));
     return differences(layout, present.get(own) ?? new Map(), next);
   });

@@ -29,14 +29,15 @@ export function refuseTypeErrors(errors: readonly TypeProblem[], refusals: Refus
     if (refusals.all.some((other) => other.location === location)) continue;
     // The first line of a message is the summary, and the last one the root cause.
     const message = abbreviated(lines.length > 1 ? `${lines[0]} ${lines.at(-1)}` : lines.join());
-    // For `console`, the compiler would suggest another `lib`, but spec/ must not use it at all.
+    // For a global such as `console`, the compiler suggests adding a `lib`. Replace that advice, because
+    // spec/ must not use such globals at all.
     const [, name = ''] = /^Cannot find name '(\w+)'/.exec(message) ?? [];
     const { problem, fix } = refuseGlobal(name) ?? { problem: message, fix: '' };
     refusals.add(location, problem, fix, { column, topic: problem });
   }
 }
 
-/** The types of XState and of object literals can fill many lines. */
+/** Shortens long types in a compiler message. XState's types and object literal types can fill many lines. */
 function abbreviated(message: string): string {
   return message.replace(/\{[^{}]{60,}\}/g, '{ … }').replace(/'[^']{120,}'/g, "'…'");
 }

@@ -45,7 +45,7 @@ export async function generateOrExplain(options: ExplainOptions): Promise<Genera
   throwIfAny(sourceRefusals(sources, errors));
   const inRules = typeRefusals(errors.filter(({ path }) => !path.startsWith('spec/machines/')));
   const files = await generate(root, emitters, areTyped).catch((cause: unknown) => {
-    // A type error can make the generator fail in any way, so it is reported instead of that failure.
+    // A type error in the spec can make the generator fail in arbitrary ways, so report type errors first.
     throwIfAny(cause instanceof ChartRefused ? merged(cause, inRules) : inRules);
     if (!(cause instanceof ChartRefused)) throwIfAny(typeRefusals(errors));
     throw cause;

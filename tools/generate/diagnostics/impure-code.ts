@@ -39,7 +39,10 @@ const refused: readonly { readonly pattern: RegExp; readonly problem: string; re
   },
 ];
 
-/** TypeScript finds no declaration of these names, because the specification is compiled without them. */
+/**
+ * Platform globals, each with the fix to suggest. The spec is compiled without their declarations, so the
+ * compiler reports any use as an unknown name.
+ */
 const globals: Readonly<Record<string, string>> = {
   console: forOutput,
   performance: forTime,
@@ -72,7 +75,7 @@ export function impureWords(
 export function impureCode(sources: Sources): readonly Refusal[] {
   return [...sources].flatMap(([path, text]) => {
     const code = withoutComments(text);
-    // The machines contain the adapters for XState, which throw.
+    // Skip spec/machines, because its XState adapters are allowed to throw.
     const words = path.startsWith('spec/machines/') ? [] : impureWords(text);
     const names = words.map(({ at, problem, fix }) => ({ ...positionAt(path, text, at), problem, fix }));
     const imports = [...code.matchAll(/^(?:import|export)\s(?:[\w$*{},\s]+\sfrom\s)?'([^']+)'/gm)].flatMap(
@@ -85,7 +88,10 @@ export function impureCode(sources: Sources): readonly Refusal[] {
   });
 }
 
-/** Only machines use a package, XState. No file uses another folder, and rules do not use machines. */
+/**
+ * Enforces the import rules of spec/: only spec/machines may import a package, and only XState; no file may
+ * import from outside spec/; and files outside spec/machines may not import from it.
+ */
 function refuseImport(path: string, target: string): Pick<Refusal, 'problem' | 'fix'> | null {
   const isMachine = path.startsWith('spec/machines/');
   if (!target.startsWith('.')) {

@@ -18,7 +18,7 @@ interface Failure {
 /** `first` and `second` are the names that the pattern captures from XState's message. */
 type Explain = (failure: Failure, first: string, second: string) => Refusal | null;
 
-/** The messages of XState. */
+/** Patterns for XState's error messages, each with the function that explains the error. */
 const explanations: readonly (readonly [pattern: RegExp, explain: Explain])[] = [
   [/No initial state specified for compound state node "#([^"]+)".*initial: "([^"]+)"/, explainInitial],
   [/Child state node '#([^']+)' does not exist on machine '([^']+)'/, explainId],
@@ -127,7 +127,7 @@ interface Line {
   readonly location: string;
 }
 
-/** 'server.leader' is the state `leader` of the machine. */
+/** Converts a state id to its path of keys in the chart: ['states', 'leader'] for 'server.leader'. */
 export function pathOf(id: string): readonly string[] {
   return id
     .split('.')
@@ -141,7 +141,10 @@ function ownLines(source: ChartSource, syntax: ChartSyntax, id: string): readonl
   return found.flatMap((node) => (node === undefined ? [] : linesAt(source, node)));
 }
 
-/** The lines that name the state. If there are none, all lines of the charts with a path to it. */
+/**
+ * The locations of the lines in `own` that mention the state `name`. If there are none, falls back to all
+ * lines of the charts with a quoted path that contains the state.
+ */
 function mentions(source: ChartSource, name: string, own: readonly Line[]): readonly string[] {
   const last = name.split('.').at(-1) ?? name;
   const exact = new RegExp(`['"\`]${name.replace(/[^\w]/g, '\\$&')}(?:\\.[\\w.]*)?['"\`]`);

@@ -26,8 +26,9 @@ export function positionAt(path: string, text: string, at: number): Position {
 }
 
 /**
- * Adds the column to a refusal that has only a line: that of the first name in its message. In a branch with
- * several lines, this name can be below the first line.
+ * Adds a column to a refusal that has only a line number. The column points to the first name that is quoted
+ * in the message. If the refused code spans several lines, the name may be on a later line, and the line
+ * number is adjusted too.
  */
 export function withColumn(refusal: Refusal, sources: Sources): Refusal {
   if (refusal.column !== undefined) return refusal;
@@ -45,7 +46,7 @@ export function withColumn(refusal: Refusal, sources: Sources): Refusal {
   return { ...refusal, ...positionAt(path, text, start + (inLine ?? inBlock ?? indentation)) };
 }
 
-/** The position includes the quotation mark before the word. */
+/** The index of a whole word in a line, or of its opening quote if it has one; -1 if it does not occur. */
 function indexOfWord(line: string, word: string): number {
   return line.search(new RegExp(`'?(?<![\\w$.])${word.replace(/[$.]/g, '\\$&')}(?![\\w$])`));
 }

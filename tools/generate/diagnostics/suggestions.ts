@@ -8,7 +8,7 @@ export function isTypo(word: string, suggestion: string | null): suggestion is s
   return suggestion !== null && Math.abs(word.length - suggestion.length) <= 2;
 }
 
-/** A longer list of names is not shown. */
+/** A fix lists the known names only if there are at most this many. */
 const MAX_LISTED_NAMES = 8;
 
 /** The name that was probably meant: the only known one, or the most similar. */
@@ -16,7 +16,7 @@ function suggestionFor(name: string, known: readonly string[]): string | null {
   return known.length === 1 ? (known[0] ?? null) : closestName(name, known);
 }
 
-/** `declare` is the instruction that declares the name. */
+/** The fix for an undeclared name. `declare` tells the user how to declare it: 'Declare it in setup()'. */
 export function fixForUndeclared(name: string, known: readonly string[], declare: string): string {
   const suggestion = suggestionFor(name, known);
   if (suggestion !== null)

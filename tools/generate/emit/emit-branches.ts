@@ -12,7 +12,7 @@ import { branchType } from './emit-shared.ts';
 import { groupBy } from './group-by.ts';
 import { fileNameOf, kebab, namesOf } from './names.ts';
 
-/** Keeps a file below 600 lines: most branches have 11. */
+/** Keeps each generated file below 600 lines, given that most branches take 11 lines. */
 const MAX_BRANCHES = 45;
 
 export function emitBranches(chart: Chart): readonly GeneratedFile[] {
@@ -112,7 +112,9 @@ function literal(value: string | number | boolean | null | readonly string[]): s
 
 const digits = 8;
 
-/** A trace contains the hash, because the numbers of branches depend on the charts. */
+/**
+ * Emits a hash of each chart. Traces record it, because their branch numbers are valid only for that chart.
+ */
 export function emitChartDigests(charts: readonly Chart[]): GeneratedFile {
   const printer = new Printer('chart-digests.ts', 'the machines in spec/machines');
   printer.doc(

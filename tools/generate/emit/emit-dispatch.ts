@@ -76,7 +76,9 @@ function printDispatch(chart: Chart, printer: Printer): void {
   });
 }
 
-/** The parent passes timeouts on to its children. */
+/**
+ * Prints `dispatchTimeout`. A child needs it, because its timeouts come from the parent instead of as events.
+ */
 function printDispatchTimeout(chart: Chart, printer: Printer): void {
   printer.doc(
     'Calls the handler of the active state for a timer. A timer that no active state has started is ignored.',
@@ -139,7 +141,8 @@ function byRole(chart: Chart, printer: Printer, trigger: Trigger): readonly stri
   const otherwise = trigger.kind === 'always' ? "return 'at rest';" : 'return false;';
   const leaves = leavesOf(chart.root);
   const handled = leaves.flatMap((leaf) => {
-    // The handler itself falls through to those of the ancestors.
+    // Only the nearest handler is called here. If none of its branches is enabled, it calls the ancestors'
+    // handler.
     const list = endsChart(leaf) ? undefined : nearestList(lineage(leaf), trigger);
     return list === undefined ? [] : [{ leaf, list }];
   });

@@ -42,7 +42,7 @@ function exitsInside(state: ChartState, leaf: ChartState): readonly ChartState[]
   return path.slice(0, path.indexOf(state)).filter(hasExit);
 }
 
-/** True if the exits below a state depend on the active leaf. */
+/** True if the exit functions to run for the substates of `state` depend on which leaf is active. */
 export function exitDependsOnLeaf(state: ChartState): boolean {
   const exits = leavesOf(state).map((leaf) => exitsInside(state, leaf));
   const [first = []] = exits;

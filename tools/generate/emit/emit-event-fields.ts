@@ -98,7 +98,8 @@ class FieldTypeTexts {
   }
 
   #valueText(type: Type | undefined, field: Node): string | undefined {
-    // The compiler reports the unknown name.
+    // An unresolved type name becomes `any`. The compiler reports that error, so any placeholder will do
+    // here.
     if (type === undefined || type.isAny()) return "{ kind: 'boolean' }";
     const base = type.getIntersectionTypes().find((part) => part.isNumber() || part.isString()) ?? type;
     const name = base === type ? '' : `, name: '${type.getAliasSymbol()?.getName()}'`;

@@ -1,4 +1,7 @@
-/** Emits the handlers: one function per state and trigger. The root and each top-level state have a file. */
+/**
+ * Emits the handlers: one function per state and trigger. The root and each top-level state get their own
+ * file.
+ */
 
 import type { Guard } from '../../chart/guard.ts';
 import { type Branch, type BranchList, type Chart, lineage, nearestList } from '../chart.ts';
@@ -108,13 +111,15 @@ function partsOf(chart: Chart, { branches }: BranchList): readonly (readonly Bra
   return parts;
 }
 
-/** Without comments, which do not count. */
+/**
+ * The number of lines that a branch generates. Comments are excluded, because the linter does not count them.
+ */
 function linesOf(chart: Chart, branch: Branch): number {
   const printed = printBranch(chart, new Printer('', ''), branch, false);
   return printed.filter((line) => !line.startsWith('//')).length;
 }
 
-/** The linter counts a sequence of equal operators once. */
+/** Counts the logical operators in a guard as the linter does: a run of the same operator counts once. */
 function operatorsIn(guard: Guard): number {
   if (guard.kind === 'atom') return 0;
   const own = guard.kind === 'not' || guard.parts.length < 2 ? 0 : 1;

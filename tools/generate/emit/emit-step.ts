@@ -73,7 +73,9 @@ function connection(chart: Chart, printer: Printer): readonly string[] {
   return [`const effects = ${printer.value(namesOf(chart).connect)}(${chart.name}, given);`];
 }
 
-/** XState takes all eventless transitions after each event, and only then a raised event. */
+/**
+ * Prints `step`. Like XState, it takes all enabled eventless transitions before it processes a raised event.
+ */
 function printStep(chart: Chart, printer: Printer): void {
   const names = namesOf(chart);
   printer.doc(

@@ -17,9 +17,9 @@ export function namesOf(chart: Chart) {
   const inEnterExit = (name: string) => inFile('enter-exit', name);
   const camel = (state: ChartState) => (state.path === '' ? chart.name : camelPath(state.path));
   return {
-    /** 'Server' */
+    /** The name of the machine's state type, such as 'Server'. */
     type,
-    /** 'server': the variable, the folder. */
+    /** The name of the variable that holds the machine's state, such as 'server'. */
     variable: chart.name,
     server: inRole(type),
     role: inRole(`${type}Role`),
@@ -56,7 +56,7 @@ export function namesOf(chart: Chart) {
 
 const reservedFiles = 'role enter-exit dispatch settle step branches numbers connect commands'.split(' ');
 
-/** The root and each of its children have a file. */
+/** The file for a state's handlers. The root and each top-level state have one, which substates share. */
 export function fileNameOf(chart: Chart, state: ChartState): string {
   const top = lineage(state).at(-2);
   if (top === undefined) return kebab(chart.name);

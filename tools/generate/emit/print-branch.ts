@@ -8,7 +8,7 @@ import { entryCalls, exitDependsOnLeaf, hasExit } from './emit-enter-exit.ts';
 import { namesOf } from './names.ts';
 import { argumentsOf, callAction, callGuard, tookBranch } from './print-function.ts';
 
-/** `isLast`: all other cases are handled before, so the guard is not checked. */
+/** If `isLast` is true, the earlier branches cover all other cases, so the guard is not evaluated. */
 export function printBranch(
   chart: Chart,
   printer: Printer,
@@ -38,7 +38,8 @@ function statementsOf(chart: Chart, printer: Printer, branch: Branch, event: 'ev
     ...(compares ? [`const before = ${names.variable}.role;`] : []),
     ...exitsOf(chart, branch, plan).map(call),
     ...branch.actions.map((action) => `${callAction(chart, printer, action, event)};`),
-    // A child's role is visible to its parent at any time, so it changes last, as it does in XState.
+    // A child's role is assigned after its entry actions. Rules can read the role through the parent's state
+    // at any time, and in XState they see the old role until the transition ends.
     ...(chart.parent === undefined ? roleChange(chart, plans) : []),
     ...entryCalls(chart, printer, plan),
     ...(chart.parent === undefined ? [] : roleChange(chart, plans)),
@@ -68,8 +69,9 @@ function roleChange(chart: Chart, plans: readonly Plan[]): readonly string[] {
 const mixed = 'mixed';
 
 /**
- * XState checks eventless transitions again if the last one ran a rule or changed the active states. If that
- * depends on the leaf, the generated code compares the states.
+ * The `Settling` result of an eventless branch. XState re-evaluates eventless transitions if the last one ran
+ * a rule or changed the active state. If that depends on the active leaf, this returns `mixed`, and the
+ * generated code compares the role before and after the branch.
  */
 function settlingOf(branch: Branch): string {
   const changes = activeLeaves(branch).map((leaf) => {

@@ -34,7 +34,10 @@ type Parameters = readonly (readonly [name: string, type: string])[];
 /** The type of the parent in the rules of a child. */
 const deepReadonly = { name: 'DeepReadonly', file: 'spec/children.ts' };
 
-/** The state, the event, the effects, and for a child the parent. */
+/**
+ * The parameters of a generated function, in order: the state, `between` (such as the event), the effects
+ * and, for a child machine, the parent's state.
+ */
 export function parametersOf(chart: Chart, printer: Printer, between: Parameters = []): Parameters {
   const names = namesOf(chart);
   return [
@@ -45,13 +48,15 @@ export function parametersOf(chart: Chart, printer: Printer, between: Parameters
   ];
 }
 
-/** The arguments for these parameters. They have the same names in all functions. */
+/** The arguments that match `parametersOf`. All generated functions use the same parameter names. */
 export function argumentsOf(chart: Chart, ...between: readonly string[]): string {
   const parent = chart.parent === undefined ? [] : [chart.parent.name];
   return [chart.name, ...between, 'effects', ...parent].join(', ');
 }
 
-/** The argument for the id of a child in the effects for timers; empty for other machines. */
+/**
+ * The extra argument with a child's id for `startTimer` and `cancelTimer`; empty if the chart is not a child.
+ */
 export function idAfter(chart: Chart): string {
   return chart.parent === undefined ? '' : `, ${chart.name}.id`;
 }

@@ -9,7 +9,7 @@ import type { Copied } from './copy-code.ts';
 import { quoted } from './model.ts';
 
 interface Writer {
-  /** The value of code that may be a function of `{ context, event }`. */
+  /** Returns an expression for `node`, which is either a value or a function of `{ context, event }`. */
   readonly value: (node: Node, kind: string) => Copied;
   /** The code of a delay in setup(). */
   readonly delay: (name: string) => Node | undefined;
@@ -62,7 +62,7 @@ function call(name: string, args: readonly Copied[]): Copied {
   };
 }
 
-/** A number, a function, or the name of a delay. */
+/** The code for the `delay` option, which is a number, a function, or the name of a delay in setup(). */
 function delayOf(options: Node | undefined, writer: Writer): Copied {
   const written = optionOf(options, 'delay');
   if (written === undefined) return nothing;

@@ -27,7 +27,8 @@ export class Body {
   }
 
   /**
-   * Entry and exit functions are typed for the chart's own events, not for XState's done and error events.
+   * Casts `event` to `type` wherever it is passed as an argument. Entry and exit functions need this for
+   * XState's done and error events, because they are typed for the chart's own events only.
    */
   castEvent(type: string): void {
     const cast = `event as unknown as ${type}`;
@@ -42,7 +43,7 @@ export class Body {
     return this.statements.some(({ text }) => text.startsWith('context = '));
   }
 
-  /** Ends with `return`. A value that was only just assigned to the context is returned directly. */
+  /** Appends a `return` of the context. If the last statement assigns the context, the two are merged. */
   returnContext(wrap: (context: string) => string = (context) => context, depth = 0): void {
     const last = this.statements.at(-1);
     const [, value] = /^context = (.*);$/.exec(last?.text ?? '') ?? [];
@@ -57,12 +58,12 @@ export class Body {
   }
 }
 
-/** A generated function, for its callers. */
+/** What a caller needs to know about a generated function. */
 export interface Callee {
   readonly name: string;
-  /** In the order of the parameters. */
+  /** The values that the function takes, in parameter order. */
   readonly locals: readonly Local[];
-  /** It returns the new context. */
+  /** True if the function returns the new context. */
   readonly changesContext: boolean;
 }
 

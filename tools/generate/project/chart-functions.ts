@@ -61,7 +61,9 @@ export class FunctionReader {
     this.#refuseSelf(body, names);
     const whole = first?.getNameNode();
     const fields = new Set<string>();
-    /** `all.context` for a parameter that is not destructured. */
+    /**
+     * If the parameter is not destructured, rewrites an access such as `args.context` to the generated name.
+     */
     const rewrite = (part: Node) => {
       if (!Node.isPropertyAccessExpression(part) || part.getExpression().getText() !== whole?.getText())
         return undefined;
@@ -95,7 +97,10 @@ export class FunctionReader {
     });
   }
 
-  /** In a protocol, actors reach each other only with emitted events. */
+  /**
+   * The generated name for a field of XState's argument. A model-checked project may not use `self` or
+   * `system`, because its actors must communicate only through emitted events.
+   */
   #fieldOf({ fields }: Arguments, key: string): string | undefined {
     return this.#source.isProtocol && ['self', 'system'].includes(key) ? undefined : fields[key];
   }
@@ -119,7 +124,7 @@ export class FunctionReader {
     }
   }
 
-  /** `{ holder }` of the context becomes `context.holder`. */
+  /** Maps each name that `pattern` binds to the code for its value: `{ holder }` maps to `context.holder`. */
   #read(pattern: Node, value: string, names: Map<string, string>): void {
     if (Node.isIdentifier(pattern)) {
       names.set(pattern.getText(), value);

@@ -8,7 +8,7 @@ import { callsIn, Node, type ObjectLiteralExpression, type SourceFile } from '..
 import type { ProjectSource } from './project-source.ts';
 import { calleeOf } from './read-code.ts';
 
-/** A project without system.ts has no actors to compare with. */
+/** Skips the check if the project has no system.ts, or if its actors cannot be read. */
 export function checkReceivers(source: ProjectSource, refusals: Refusals): void {
   const path = join(source.root, 'system.ts');
   const actors = existsSync(path) ? actorsIn(source.parse(readFileSync(path, 'utf8'))) : [];

@@ -5,7 +5,7 @@ import { type Identifier, Node } from '../source.ts';
 
 export interface Copied {
   readonly text: string;
-  /** The replaced names that occur in it. */
+  /** The replaced names that the copied code refers to. */
   readonly uses: ReadonlySet<string>;
 }
 
@@ -14,7 +14,7 @@ export type Replacements = ReadonlyMap<string, string>;
 
 export class Copier {
   readonly #use: (outer: Identifier) => string;
-  /** The names of the function around the copied code. */
+  /** The replacements for the parameters of the function that encloses the copied code. */
   #around: Replacements = new Map();
 
   readonly #check: (copied: Node) => void;
@@ -134,7 +134,10 @@ function declares(node: Node, name: string): boolean {
   return false;
 }
 
-/** Line breaks matter between statements and members of types, in comments and in templates. */
+/**
+ * True if the code must keep its line breaks, because it contains statements, type members, comments or
+ * template literals.
+ */
 function isStatement(node: Node): boolean {
   const isBlock = (each: Node) =>
     Node.isBlock(each) ||
@@ -145,7 +148,7 @@ function isStatement(node: Node): boolean {
   return hasBlock || /\/\/|\/\*|`/.test(node.getText());
 }
 
-/** An expression that was broken into lines may fit on one line in the generated code. */
+/** Joins a multi-line expression into one line, because it may fit on one in the generated code. */
 export function onOneLine(text: string): string {
   return text.replace(/,?\s*\n\s*/g, (found, at: number) => {
     const before = text.charAt(at - 1);

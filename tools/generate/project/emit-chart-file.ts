@@ -30,7 +30,7 @@ export function emitChartFile(model: ProjectChart, source: ProjectSource, refusa
   return file.needsTable ? new ChartFile({ ...model, isTable: true }, source, refusals).print() : printed;
 }
 
-/** In generated/. */
+/** The path of a chart's compiled file, relative to generated/. */
 export const pathFor = ({ source }: Pick<AnyChart, 'source'>) =>
   source.replace(/^spec\//, '').replace(/\.machine\.ts$/, '.ts');
 

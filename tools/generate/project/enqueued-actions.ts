@@ -105,7 +105,7 @@ function isFunctionLike(node: Node): node is FunctionNode {
   );
 }
 
-/** The names of the second parameter, with the code that has their values. */
+/** The names that the callback's second parameter binds, each with the code for its value. */
 function paramsOf(callback: FunctionNode, params: string): readonly (readonly [string, string])[] {
   const pattern = callback.getParameters()[1]?.getNameNode();
   if (Node.isIdentifier(pattern)) return [[pattern.getText(), params]];

@@ -2,7 +2,7 @@
 
 import { fold } from '../printer.ts';
 
-/** The width that most formatters use for wide code. */
+/** The maximum line width of the generated code. */
 const WIDTH = 110;
 
 /** Indents a statement, and breaks it if it is too long. A multi-line statement keeps its line breaks. */
@@ -37,7 +37,10 @@ function breakArrow(statement: string, depth: number): readonly string[] | undef
   return [...layOut(statement.slice(0, arrow + 2), depth), ...layOut(result, depth + 1)];
 }
 
-/** Puts the statement after `if (…)` on its own line or, before a block, each operand of the condition. */
+/**
+ * Breaks a long `if`. If a block follows, each operand of the condition gets its own line. Otherwise the
+ * statement after the condition moves to the next line.
+ */
 function breakCondition(statement: string, depth: number): readonly string[] | undefined {
   const [condition] = groupsIn(statement);
   if (!statement.startsWith('if (') || condition === undefined) return undefined;

@@ -11,18 +11,18 @@ export interface ProjectChart {
   readonly syntax: ChartSyntax;
   readonly code: ChartCode;
   readonly nodes: ReadonlyMap<ChartState, AnyStateNode>;
-  /** The name of the constant in spec/, which the compiled chart gets, too. */
+  /** The name of the machine's constant in spec/. The compiled chart is exported under the same name. */
   readonly variable: string;
-  /** 'server': the parameter with the whole state. */
+  /** The name of the parameter that holds the chart's whole state, such as 'server'. */
   readonly parameter: string;
-  /** 'Server': the prefix of its type names. */
+  /** The prefix of the chart's generated type names, such as 'Server'. */
   readonly type: string;
   /**
    * True if the chart is compiled to a table for parallel.ts: it has parallel states, nested timers with the
    * same name, or eventless transitions that read the event.
    */
   readonly isTable: boolean;
-  /** The events that the chart handles, but that are not in their type. */
+  /** The events that the chart handles, but that its declared event type does not include. */
   readonly undeclared: readonly string[];
   /** False if the event types are not plain string literals, so that code must cast them to compare them. */
   readonly hasStringEvents: boolean;
@@ -32,10 +32,13 @@ export interface ProjectChart {
   readonly remembered: readonly ChartState[];
 }
 
-/** "server.value === 'free'" */
+/** The code that tests whether a leaf is active: `server.value === 'free'`. */
 export const isActive = (variable: string, leaf: ChartState) => `${variable}.value === ${quoted(leaf.path)}`;
 
-/** The name of a timer. It has the path of its state if a timer of the same name may run at the same time. */
+/**
+ * The name of a timer in compiled code. The path of its state is appended if another timer with the same name
+ * can run at the same time.
+ */
 export function timerIn(node: AnyStateNode, timer: string): string {
   const conflicting = nodesIn(node.machine.root).filter(
     (other) => timer in (other.config.after ?? {}) && canBeActiveTogether(node, other),
@@ -60,7 +63,7 @@ function canBeActiveTogether(one: AnyStateNode, other: AnyStateNode): boolean {
   return parent.type === 'parallel';
 }
 
-/** 'lentEarly' of 'lent.early', 'inProgress' of 'in progress'. */
+/** Converts to camel case: 'lentEarly' for 'lent.early', 'inProgress' for 'in progress'. */
 export function camel(text: string): string {
   const words = text.split(/[^\p{L}\p{N}]+/u).filter((word) => word !== '');
   const [first = '', ...others] = words.map((word) => (/^[A-Z0-9]+$/.test(word) ? word.toLowerCase() : word));
@@ -102,7 +105,7 @@ export function quoted(text: string): string {
 /** The name of a property: with quotes if it needs them. */
 export const propertyName = (text: string) => (isIdentifier(text) ? text : quoted(text));
 
-/** '.busy' or "['busy.writing']". */
+/** The code for a property access: `.busy` or `['busy.writing']`. */
 export const member = (text: string) => (isIdentifier(text) ? `.${text}` : `[${quoted(text)}]`);
 
 /** 'after5000' for a delay that is a number. */

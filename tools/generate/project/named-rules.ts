@@ -1,4 +1,4 @@
-/** Writes the guards and actions that setup() names as functions with the same names. */
+/** Writes one function for each guard and action that setup() declares, under the declared name. */
 
 import { docOf, Node } from '../source.ts';
 import { Body, LOCALS, type Local, list, localsIn } from './body.ts';

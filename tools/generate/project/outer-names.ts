@@ -56,7 +56,10 @@ export class OuterNames {
     this.#freeName = freeName;
   }
 
-  /** The name in the generated file. Globals keep their names. */
+  /**
+   * Imports or copies the declaration of an identifier, and returns its name in the generated file. Globals
+   * keep their names.
+   */
   use = (identifier: Identifier): string => {
     const name = identifier.getText();
     const file = identifier.getSourceFile();
@@ -92,7 +95,7 @@ export class OuterNames {
     return name;
   }
 
-  /** Compiled code may not depend on anything but the context and the event. */
+  /** In a model-checked project, refuses code that is nondeterministic, asynchronous, or throws. */
   refuseImpure = (copied: Node): void => {
     const file = copied.getSourceFile();
     if (!this.#source.isProtocol) return;
@@ -107,7 +110,7 @@ export class OuterNames {
     const refused = name === 'console' || !this.#source.isProtocol ? null : refuseGlobal(name);
     if (refused !== null) this.#refusals.add(this.#source.location(identifier), refused.problem, refused.fix);
     if (isInType(identifier) || isReserved(name) || this.#globals.has(name)) return name;
-    // A function of the chart may have the same name.
+    // If a generated declaration shadows the global, access the global through `globalThis`.
     if (this.#freeName(name) !== name) return `globalThis.${name}`;
     this.#globals.add(name);
     return name;
@@ -144,7 +147,9 @@ export class OuterNames {
     return name;
   }
 
-  /** Compiled code must not import XState, so it cannot import a file with a chart. */
+  /**
+   * Copies a declaration that cannot be imported, because it is not exported or its file depends on XState.
+   */
   #copy(declaration: Declaration, name: string): void {
     const statement = Node.isVariableDeclaration(declaration)
       ? declaration.getVariableStatementOrThrow()
@@ -160,7 +165,10 @@ export class OuterNames {
     this.copies.push(`${comment}${Node.isVariableStatement(statement) ? `const ${text};` : text}`);
   }
 
-  /** Compiled code imports no XState. The code of a protocol uses no other packages either. */
+  /**
+   * True if generated code may import the file. Neither the file nor its imports may use XState or, in a
+   * model-checked project, any other package.
+   */
   #canImport(file: SourceFile): boolean {
     const known = this.#importable.get(file);
     if (known !== undefined) return known;
@@ -197,7 +205,10 @@ export class OuterNames {
   }
 }
 
-/** The values of an enum, with the type of spec/: a second enum would not be compatible with it. */
+/**
+ * Copies an enum as a plain object, cast to the type of the original. A second enum declaration would not be
+ * type-compatible with the one in spec/.
+ */
 function enumeration(declaration: EnumDeclaration, name: string, type: string): string {
   const members = declaration.getMembers().map((each) => {
     const value = each.getValue();
@@ -252,7 +263,7 @@ function exportOf(file: SourceFile, name: string): Declaration | undefined {
 
 interface Imported {
   readonly declaration: ImportDeclaration;
-  /** In the other file; '*' for all of its exports. */
+  /** The name under which the imported module exports the value; '*' for a namespace import. */
   readonly name: string;
 }
 

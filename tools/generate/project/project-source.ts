@@ -42,7 +42,7 @@ export class ProjectSource implements ChartSource {
     );
   }
 
-  /** Each exports one machine. */
+  /** The `*.machine.ts` files. Each exports one machine. */
   get machineFiles(): readonly SourceFile[] {
     return this.chartFiles.filter((file) => file.getBaseName().endsWith('.machine.ts'));
   }
@@ -68,8 +68,9 @@ export class ProjectSource implements ChartSource {
 }
 
 /**
- * In a project without `"type": "module"`, all exports are inside the default export. A factory function
- * without parameters may create the machine, which then has no name.
+ * Imports a file and returns its exports. In a project without `"type": "module"`, they are nested in the
+ * default export. If a function without parameters creates the machine, it is called, and the machine is
+ * returned under the empty name.
  */
 async function load(file: SourceFile): Promise<Readonly<Record<string, unknown>>> {
   const exported = await import(pathToFileURL(file.getFilePath()).href);
@@ -85,7 +86,7 @@ async function load(file: SourceFile): Promise<Readonly<Record<string, unknown>>
 const isCreation = (call: CallExpression) =>
   call.getExpression().getText().split('.').at(-1) === 'createMachine';
 
-/** Only files of the project: './messages.ts', './messages.js' and './messages' are the same file. */
+/** Resolves relative imports only. './messages.ts', './messages.js' and './messages' name the same file. */
 function resolve(from: string, name: string): ts.ResolvedModule | undefined {
   if (!name.startsWith('.')) return undefined;
   const path = join(dirname(from), name).replace(/\.[jt]s$/, '');

@@ -25,7 +25,7 @@ export interface UsedCode {
 export class ChartCode implements Dialect {
   readonly ignoring = "{ description: 'why' }";
   readonly needsReasons = false;
-  /** By the names that the chart model uses for them. */
+  /** The code of each guard, and in `rules` of each action, keyed by its name in the chart model. */
   readonly guards = new Map<string, UsedCode>();
   readonly rules = new Map<string, UsedCode>();
   readonly refuseStateKey = refuseStateKey;
@@ -115,7 +115,10 @@ export class ChartCode implements Dialect {
     return isName(node) ? this.#named(node, 'actions') : { name: undefined, node, params: undefined };
   }
 
-  /** What to write instead of an action. `called` is the name of the function that creates it. */
+  /**
+   * Returns the problem and the fix if an action is unsupported, and undefined otherwise. `called` is the
+   * name of the function that creates the action.
+   */
   insteadOf(node: Node, called = calleeOf(node)): Unsupported | undefined {
     if (this.#isProtocol && notInProtocols.includes(called))
       return called === 'cancel'
@@ -129,7 +132,7 @@ export class ChartCode implements Dialect {
     return { problem, fix: 'Write the action itself here.', grouping: { topic: 'made actions' } };
   }
 
-  /** `'name'` or `{ type: 'name', params }`. */
+  /** Resolves a reference to a rule in setup(), written as `'name'` or `{ type: 'name', params }`. */
   #named(node: Node, kind: 'guards' | 'actions'): UsedCode | Unsupported {
     const isObject = Node.isObjectLiteralExpression(node);
     const type = isObject ? this.#valueAt(node, 'type') : node;
@@ -181,7 +184,9 @@ function createdBy(node: Node): Pick<Required<UsedCode>, 'node' | 'args'> | unde
 /** True for the name of a rule, and for an object with this name and its parameters. */
 const isName = (node: Node) => Node.isObjectLiteralExpression(node) || literalIn(node) !== undefined;
 
-/** 'assign' of `assign(…)` and `xstate.assign(…)`; empty if the code is not a call. */
+/**
+ * The name of the called function: 'assign' for `assign(…)` and `xstate.assign(…)`. Empty if it is no call.
+ */
 export function calleeOf(node: Node): string {
   return Node.isCallExpression(node) ? (node.getExpression().getText().split('.').at(-1) ?? '') : '';
 }
@@ -194,7 +199,7 @@ const leaveState = 'Leave the state that started the timer: this cancels it.';
 /** True for XState's action creators. */
 export const isBuiltIn = (called: string) => builtIn.includes(called);
 
-/** How messages refer to a use of a named rule: 'isHolder(event.from)'. */
+/** How error messages refer to a use of a named rule: 'isHolder(event.from)'. */
 function callText({ name, params }: UsedCode): string {
   return params === undefined ? `${name}` : `${name}(${titleOf(params)})`;
 }

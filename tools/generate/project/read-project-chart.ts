@@ -84,7 +84,10 @@ const hasSharedTimers = ({ states }: AnyChart) =>
 
 const hasLength = (delay: [string, unknown]): delay is [string, number] => typeof delay[1] !== 'function';
 
-/** In the order in which the chart mentions them. A chart can also mention events that its type lacks. */
+/**
+ * The names of all events: first those that the chart handles, in order, and then the other declared ones. A
+ * chart can also handle events that its event type does not include.
+ */
 function eventsOf(reader: StateReader, { names }: DeclaredEvents): readonly string[] {
   const mentioned = reader.branches.flatMap(({ trigger }) => (trigger.kind === 'on' ? [trigger.event] : []));
   return [...new Set([...mentioned.filter((event) => !/\*$|^xstate\./.test(event)), ...[...names].sort()])];

@@ -21,8 +21,8 @@ export function refuseSyntax(source: ProjectSource, refusals: Refusals): void {
 }
 
 /**
- * A type error in compiled code comes from spec/, from missing type declarations there, or from the
- * generator.
+ * Reports type errors by their most likely cause: missing type declarations in setup(), then an error in
+ * spec/, and otherwise a bug in the generator.
  */
 export async function refuseTypes(
   folder: string,
@@ -61,6 +61,9 @@ function refuseMissingTypes(charts: readonly ProjectChart[], refusals: Refusals)
   }
 }
 
-/** `console` and timers need types that a project may lack. */
+/**
+ * True for errors about `console` and the timer globals. They are ignored, because a project may lack the
+ * type declarations for them.
+ */
 const isOfPlatform = ({ lines: [first = ''] }: TypeProblem) =>
   /^Cannot find name '(?:console|setTimeout|clearTimeout)'/.test(first);

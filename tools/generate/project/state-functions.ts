@@ -8,7 +8,9 @@ import type { CodeWriter, Scope, TypeNames } from './write-code.ts';
 
 interface Written {
   readonly body: Body;
-  /** Undefined if the statements are so few that each transition has a copy of them. */
+  /**
+   * The function to call; undefined if the statements are so few that they are inlined in each transition.
+   */
   readonly callee: Callee | undefined;
 }
 
@@ -20,7 +22,7 @@ export interface StateOptions {
 }
 
 export class StateFunctions {
-  /** In the order in which they were needed. */
+  /** The code of the generated functions, in the order of their first use. */
   readonly texts: string[] = [];
   readonly #model: ProjectChart;
   readonly #writer: CodeWriter;
@@ -136,7 +138,7 @@ export class StateFunctions {
     });
   }
 
-  /** Calls a function that leaves all active states below the one that stays. */
+  /** Calls a function that leaves all active states below the innermost state that stays active. */
   #exitInside(plans: readonly Plan[]): Written {
     const domain = plans.map(({ left }) => left.at(-1)).find((state) => state !== undefined)?.parent;
     const key = `inside ${domain?.path}`;
@@ -213,7 +215,7 @@ export class StateFunctions {
     return state.path === '' ? this.#variable : camel(state.path);
   }
 
-  /** 'server': the parameter with the whole state. */
+  /** The name of the parameter that holds the chart's whole state, such as 'server'. */
   get #variable(): string {
     return this.#model.parameter;
   }

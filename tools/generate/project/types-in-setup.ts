@@ -30,7 +30,7 @@ export function typeInSetup(syntax: ChartSyntax, key: string): Node | undefined 
   return own === undefined ? syntax.typeArguments[ARGUMENTS.indexOf(key)] : castIn(own.at);
 }
 
-/** `{ … }` itself, or that of a named type. */
+/** The declaration that lists the members of an object type, following references to named types. */
 function membersOf(type: Node): TypeLiteralNode | InterfaceDeclaration | undefined {
   if (Node.isTypeLiteral(type)) return type;
   if (!Node.isTypeReference(type)) return undefined;

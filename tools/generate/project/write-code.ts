@@ -16,13 +16,16 @@ import { type ChartCode, calleeOf, isBuiltIn, type UsedCode } from './read-code.
 
 /** The scope in generated code into which the code of the chart is copied. */
 export interface Scope {
-  /** The function that contains it. Helpers are named after it. */
+  /** The name of the generated function that receives the code. Helper functions are named after it. */
   readonly owner: string;
   /** The type of `event`. */
   readonly eventType: string;
   /** The name of the context variable, if it is not `context`. */
   readonly context?: string;
-  /** The parameter of a named rule: 'token' and 'token: number'. */
+  /**
+   * The name of a named rule's second parameter, such as 'token'. `declaration` adds its type: 'token:
+   * number'.
+   */
   readonly params?: string | undefined;
   readonly declaration?: readonly string[];
 }
@@ -47,7 +50,7 @@ export interface WriterOptions {
   readonly refusals: Refusals;
   readonly copier: Copier;
   readonly outer: OuterNames;
-  /** The condition that one of some states is active. */
+  /** Returns the condition that replaces a call of `stateIn()`. */
   readonly stateIn: (call: Node) => Copied;
   /** Returns a name that the file does not use yet. */
   readonly freeName: (name: string) => string;
@@ -115,7 +118,10 @@ export class CodeWriter {
     return isFunction(declared) ? usesWhole(declared.getParameters()[0]) : !isBuiltIn(calleeOf(declared));
   }
 
-  /** Declares a constant for such code, and calls it as XState does. */
+  /**
+   * Stores an expression that cannot be inlined (see `#isOpaque`) in a constant, and calls it as XState
+   * would.
+   */
   #opaqueCall(node: Node, { owner, context = 'context' }: Scope, type: 'Work' | 'Test'): Copied {
     const known = this.#opaque.get(node);
     const name = known ?? this.#options.freeName(`${owner}${type}`);
@@ -194,7 +200,7 @@ export class CodeWriter {
       : this.#options.copier.copy(node, new Map());
   }
 
-  /** The value of code that may be a function of `{ context, event }`. */
+  /** Returns an expression for `written`, which is either a value or a function of `{ context, event }`. */
   value(written: Node, scope: Scope, helper: { readonly kind: string; readonly type?: string }): Copied {
     const node = (Node.isIdentifier(written) && this.#parameters.get(written.getText())) || written;
     const declared = Node.isIdentifier(node) ? this.#options.outer.definitionOf(node) : undefined;
@@ -226,7 +232,7 @@ export class CodeWriter {
     this.functions.push(lines.join('\n'));
   }
 
-  /** 'context: Lock, event: ServerEvent' */
+  /** Formats a parameter list: 'context: Lock, event: ServerEvent'. */
   parameters(locals: readonly Local[], scope: Pick<Scope, 'eventType'>): string {
     const { types } = this.#options;
     const typeOf = {

@@ -142,7 +142,9 @@ function timerNamesOf({ chart, nodes }: ProjectChart): readonly string[] {
   return [...new Set(names)];
 }
 
-/** The type of XState's value, with a line for each region if it is long. */
+/**
+ * The type of XState's state value. If it is too long for one line, each parallel region gets its own line.
+ */
 function valueLines(head: string, state: ChartState, depth: number): readonly string[] {
   const lines = layOutType(head, valueTypeOf(state), depth);
   const isLong = lines.some((line) => line.length > 110);
@@ -156,7 +158,7 @@ function valueLines(head: string, state: ChartState, depth: number): readonly st
 
 const keyOf = ({ path }: ChartState) => path.slice(path.lastIndexOf('.') + 1);
 
-/** `{ readonly font: 'bold' | 'plain' }`. */
+/** The type of a state's value, such as `{ readonly font: 'bold' | 'plain' }`. */
 function valueTypeOf(state: ChartState): string {
   const field = (child: ChartState) => `readonly ${propertyName(keyOf(child))}: ${valueTypeOf(child)}`;
   if (state.children.length === 0) return 'object';

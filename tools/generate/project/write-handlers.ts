@@ -19,7 +19,7 @@ import type { StateWriter } from './write-states.ts';
 
 interface Handler {
   readonly name: string;
-  /** False if it does not even read the context. */
+  /** False if the handler reads neither the state nor its context. */
   readonly needsState: boolean;
   readonly locals: readonly Local[];
 }
@@ -33,11 +33,13 @@ export interface HandlerOptions {
 }
 
 export class HandlerWriter {
-  /** With the number of the first branch, because they are printed in the order of the chart. */
+  /**
+   * The code of the handlers. `order` is the number of a handler's first branch, for sorting in chart order.
+   */
   readonly functions: { readonly order: number; readonly text: string }[] = [];
   readonly #options: HandlerOptions;
   readonly #handlers = new Map<string, Handler>();
-  /** True if a branch only gives a reason for doing nothing. */
+  /** True if some branch only ignores its event, so that the file needs the function `ignored`. */
   ignores = false;
 
   constructor(options: HandlerOptions) {
@@ -64,12 +66,14 @@ export class HandlerWriter {
     return choose([...groups]);
   }
 
-  /** All lists that XState tries, up to the first that always has a branch. */
+  /**
+   * The lists of branches that XState tries, in order, up to the point where a branch is certain to be taken.
+   */
   #chainOf(leaf: ChartState, trigger: Trigger): readonly BranchList[] {
     const { exclusions } = this.#options.model.chart;
     const all = lineage(leaf).flatMap((state) => {
       const lists = listsFor(state, trigger);
-      // Two states may wait for timers of the same name. Only the one that runs counts.
+      // Nested states may declare timers with the same name. Only the innermost state handles the timeout.
       const isRunning =
         trigger.kind !== 'after' || listOf(state, trigger) === undefined || isOwn(leaf, state, trigger);
       return isRunning ? lists : lists.slice(1);
@@ -190,14 +194,14 @@ export function eventTypeOf(
   return isOne ? `On<${quoted(trigger.event)}>` : types.event;
 }
 
-/** The innermost state that started a timer of this name. */
+/** True if `state` is the innermost active state that declares this timer. */
 function isOwn(leaf: ChartState, state: ChartState, trigger: Trigger): boolean {
   return lineage(leaf).find((each) => listOf(each, trigger) !== undefined) === state;
 }
 
 type Group = readonly [text: string, leaves: readonly ChartState[]];
 
-/** The group with the most states needs no condition. */
+/** Prints the dispatch on the active state. The group with the most states becomes the default case. */
 function choose(groups: readonly Group[]): readonly string[] {
   const [last, ...others] = [...groups].sort(([, one], [, other]) => other.length - one.length);
   if (last === undefined) return ['return state;'];

@@ -169,14 +169,15 @@ function historyParts({ history, config, machine, parent }: AnyStateNode): reado
   return [[`type: '${history === 'deep' ? 'deep' : 'shallow'}'`], ...initial];
 }
 
-/** A property with a function that takes only what it needs. */
+/** Prints a property whose value is a function. The function destructures only the fields that it uses. */
 function functionParts(name: string, body: Body): readonly (readonly string[])[] {
   if (body.statements.length === 0) return [];
   if (body.changesContext) body.returnContext();
   const [only, ...others] = body.statements;
   const uses = FIELDS.filter((each) => body.uses.has(each) || (each === 'context' && body.changesContext));
   const parameter = uses.length === 0 ? '' : `{ ${uses.join(', ')} }`;
-  // Other calls may return a value, which would become the context.
+  // Use an expression body only for a `return` or an effect. Any other call might return a value, which the
+  // interpreter would take as the new context.
   const result =
     others.length === 0 ? /^(?:return (?=.)|(?=effects\.))([^\n]*);$/.exec(only?.text ?? '')?.[1] : undefined;
   const arrow = `${name}: (${parameter}) => ${bracketed(result ?? '')}`;

@@ -41,7 +41,7 @@ export class StateWriter {
     return quoted(plan.leaf.path);
   }
 
-  /** Adds a transition, and returns the new state from the function. */
+  /** Adds the statements of a transition, ending with a `return` of the new state. */
   transition(branch: Branch, body: Body, scope: Scope, depth: number): void {
     const { remembered, target } = branch;
     const candidates = remembered?.isDeep ? leavesOf(remembered.state) : (remembered?.state.children ?? []);
@@ -124,7 +124,7 @@ export class StateWriter {
     return [`output: ${text}`];
   }
 
-  /** 'server': the parameter with the whole state. */
+  /** The name of the parameter that holds the chart's whole state, such as 'server'. */
   get #variable(): string {
     return this.#model.parameter;
   }

@@ -14,7 +14,9 @@ export interface StepOptions {
   readonly writer: CodeWriter;
   readonly states: StateWriter;
   readonly handlers: HandlerWriter;
-  /** Called if handlers are not enough for this chart. */
+  /**
+   * Called if the chart cannot be compiled to handler functions, and needs a table for parallel.ts instead.
+   */
   readonly needTable: () => void;
 }
 
@@ -33,9 +35,9 @@ export function writeStep(options: StepOptions): StepCode {
 interface Choices {
   readonly react: readonly string[];
   readonly always: readonly string[];
-  /** What `react` uses. */
+  /** The variables that the statements in `react` use. */
   readonly uses: ReadonlySet<string>;
-  /** What `always` uses. */
+  /** The variables that the statements in `always` use. */
   readonly alwaysUses: ReadonlySet<string>;
 }
 
@@ -83,7 +85,8 @@ class StepWriter {
   #eventless(uses: Set<string>): readonly string[] {
     if (!this.#hasAlways) return [];
     const choice = this.#options.handlers.choice({ kind: 'always' }, () => 'event', uses);
-    // The event of the last transition may have been that of a timer, so handlers cannot read it.
+    // An eventless transition that reads the event needs a table. The step may have begun with a timeout, for
+    // which there is no event object to pass to the handler.
     if (uses.has('event')) this.#options.needTable();
     return choice;
   }
@@ -107,7 +110,8 @@ class StepWriter {
       event,
       choice: this.#choice({ kind: 'on', event }, uses),
     }));
-    // An event of another version, or one that only a wildcard handles.
+    // The default case handles unknown events, such as those of another version, and events that only a
+    // wildcard matches.
     const other = this.#choice({ kind: 'on', event: '' }, uses);
     const handled = choices.filter(({ choice }) => choice.join() !== other.join());
     lines.push(`switch (event.type${model.hasStringEvents ? '' : ' as string'}) {`);
@@ -121,7 +125,9 @@ class StepWriter {
     return this.#options.handlers.choice(trigger, (id) => this.#eventText(trigger, id), uses);
   }
 
-  /** XState also passes an event to the actions of a timer. */
+  /**
+   * The code for the event that a handler receives. For a timer, it builds the event that XState would pass.
+   */
   #eventText(trigger: Trigger, id: string): string {
     const { hasStringEvents, undeclared } = this.#options.model;
     const isTyped = trigger.kind === 'on' && trigger.event !== '' && !undeclared.includes(trigger.event);
@@ -162,7 +168,7 @@ class StepWriter {
     return `{ value: ${value}, ${context === 'context' ? context : `context: ${context}`}${last} }`;
   }
 
-  /** The first assignment declares the context. */
+  /** Turns the first assignment to `context` into its declaration. */
   #declared(body: Body): Body {
     const [first, ...others] = body.statements;
     const isChanged = others.some(({ text }) => text.startsWith('context = '));

@@ -16,7 +16,7 @@ export class TableWriter {
     this.#types = types;
   }
 
-  /** The function for branches that only give a reason. */
+  /** The function that is called for a branch that only ignores its event. */
   ignored(): string {
     const { type, parameter: name } = this.#model;
     const { state } = this.#types;
@@ -85,5 +85,5 @@ export class TableWriter {
   }
 }
 
-/** '60_000' */
+/** Formats a number with digit separators: '60_000'. */
 const grouped = (length: number | undefined) => `${length}`.replace(/\B(?=(?:\d{3})+$)/g, '_');

@@ -29,8 +29,8 @@ export function* chartMutants(sources: readonly Source[]): Generator<Mutant> {
 }
 
 /**
- * Such as 'leader on ClientProposal if backlogIsFull'. Without the position among the branches, so that a new
- * branch does not rename the others.
+ * Names a transition for use in a mutant's id: 'leader on ClientProposal if backlogIsFull'. The name omits
+ * the index of the branch, so that adding a branch does not change the ids of other mutants.
  */
 function nameOf({ id }: ChartNodes, { state, trigger, branch }: TransitionNode): string {
   const guard = ts.isObjectLiteralExpression(branch) ? propertyOf(branch, 'guard') : undefined;
@@ -119,7 +119,10 @@ function* inheritanceChanges(
   }
 }
 
-/** Adds a last branch without actions to the role, which prevents the inherited transition. */
+/**
+ * Appends a branch without actions to the role's branches for `event`. XState takes that branch instead of
+ * the transition that the role inherits from the root.
+ */
 function shadow(
   source: Source,
   on: ts.ObjectLiteralExpression,

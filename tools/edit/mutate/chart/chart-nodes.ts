@@ -19,7 +19,7 @@ export interface TransitionNode {
   readonly branch: ts.Expression;
   /** The list of branches. Null if the only branch is written without brackets. */
   readonly list: ts.ArrayLiteralExpression | null;
-  /** The property of the trigger, and the object that contains it. */
+  /** The property whose key is the trigger. `owner` is the object literal that contains this property. */
   readonly property: ts.PropertyAssignment;
   readonly owner: ts.ObjectLiteralExpression;
 }
@@ -30,7 +30,7 @@ export interface ChartNodes {
   readonly transitions: readonly TransitionNode[];
 }
 
-/** `sources` are the file with the machine, and those with its roles. */
+/** `sources` are the file that creates the machine, and the files that define its roles. */
 export function chartNodesOf(sources: readonly Source[]): ChartNodes {
   const states = sources.flatMap(statesIn);
   const machine = states.find(({ path }) => path === '');

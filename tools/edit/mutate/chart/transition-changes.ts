@@ -100,7 +100,10 @@ export function* targetChanges(
   yield { what: 'reenter dropped', edits: [withoutReenter] };
 }
 
-/** All states except initial ones, because a transition to their parent enters them. */
+/**
+ * The states that can replace a target. Initial substates are omitted, because targeting one is much like
+ * targeting its parent.
+ */
 function goals(chart: ChartNodes): readonly string[] {
   const initial = new Set(
     chart.states.map(({ path, object }) => {

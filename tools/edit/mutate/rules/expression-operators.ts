@@ -21,7 +21,7 @@ const replacements: ReadonlyMap<ts.SyntaxKind, string> = new Map([
   [SyntaxKind.BarBarToken, '&&'],
 ]);
 
-/** Each operand of these operators can replace the whole expression. */
+/** For these operators, further mutants replace the whole expression with one of its operands. */
 const logicalOperators: ReadonlySet<ts.SyntaxKind> = new Set([
   SyntaxKind.AmpersandAmpersandToken,
   SyntaxKind.BarBarToken,

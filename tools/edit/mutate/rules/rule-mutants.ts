@@ -1,4 +1,6 @@
-/** Creates all mutants of a rules file: applies every operator to every node of each function body. */
+/**
+ * Creates all mutants of a rules file: applies every mutation operator to every node of each function body.
+ */
 
 import { nodesIn, type Source, snippet, ts } from '../../../cluster/bugs/syntax.ts';
 import type { Change, Mutant } from '../mutant.ts';

@@ -23,7 +23,7 @@ export function formatChange({ name, before, after }: Change): string {
   return name === '' ? values : `${name}: ${values}`;
 }
 
-/** Empty if there is no file. */
+/** Returns an empty map if the file `ACCEPTED_FAILURES` does not exist. */
 export function readAcceptedFailures(root: string): AcceptedFailures {
   const path = join(root, ACCEPTED_FAILURES);
   const accepted = new Map<string, string[]>();

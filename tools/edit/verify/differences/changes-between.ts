@@ -24,13 +24,14 @@ export function changesBetween(comparison: Comparison): readonly Change[] {
   return before === after ? [] : [{ name, before, after }];
 }
 
-/** `expect.stringContaining` and similar ones. */
+/** True for vitest's asymmetric matchers, such as `expect.stringContaining`. */
 function isMatcher(value: unknown): value is { asymmetricMatch(actual: unknown): boolean } {
   return typeof value === 'object' && value !== null && 'asymmetricMatch' in value;
 }
 
 /**
- * Null unless both are arrays of objects with equal length. Arrays of primitives are easier to read whole.
+ * Splits a comparison of two arrays into one comparison per element. Returns null if the lengths differ, or
+ * if the expected array holds only primitives, which are easier to read as a whole.
  */
 function itemsOf({ name, expected, actual }: Comparison): readonly Comparison[] | null {
   if (!Array.isArray(expected) || !Array.isArray(actual) || expected.length !== actual.length) return null;
@@ -42,7 +43,10 @@ function itemsOf({ name, expected, actual }: Comparison): readonly Comparison[] 
   }));
 }
 
-/** Null unless both are objects without a special notation and, for messages, of the same type. */
+/**
+ * Splits a comparison of two objects into one comparison per expected field. Returns null for values that are
+ * reported as a whole: non-objects, messages of different types, and values that `notationOf` formats.
+ */
 function fieldsOf({ name, expected, actual }: Comparison): readonly Comparison[] | null {
   if (!isFields(expected) || !isFields(actual) || notationOf(expected) !== null) return null;
   if ('type' in expected && expected.type !== actual.type) return null;
@@ -66,7 +70,7 @@ function isList(value: object): value is Iterable<unknown> & object {
 
 const has = (value: Fields, ...names: readonly string[]) => names.every((name) => name in value);
 
-/** On one line: `leader`, `2@1`, `{n1 n2 n3}`, `RequestVoteRequest { term: 3 }`. */
+/** Formats a value on one line: `leader`, `2@1`, `{n1 n2 n3}`, `RequestVoteRequest { term: 3 }`. */
 function formatValue(value: unknown): string {
   if (value === undefined) return 'absent';
   if (value === null) return 'none';
@@ -79,7 +83,10 @@ function formatValue(value: unknown): string {
   return notationOf(value) ?? formatFields(value);
 }
 
-/** Formats entries and configurations as in a scenario. Commands are omitted: in tests they are arbitrary. */
+/**
+ * Formats a log entry or a configuration in the notation of the scenarios; null for other values. The command
+ * of an entry is omitted, because tests use arbitrary commands.
+ */
 function notationOf(value: Fields): string | null {
   if (has(value, 'voters', 'oldVoters', 'learners', 'futureVoters'))
     return formatConfiguration(value as unknown as Configuration);

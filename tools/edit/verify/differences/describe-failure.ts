@@ -92,13 +92,16 @@ const abbreviations: readonly (readonly [RegExp, string])[] = [
   [/^(\w+)\((\w+)\)$/, '$1'],
   [/^\w+\.(\w+)\('(\w+)'\)/, '$1 of $2'],
   [/\.get\('(\w+)' as NodeId\)/, '.$1'],
-  // The names in test/paper/orders.ts.
+  // Translate the field names of test/paper/orders.ts into the terms that the report uses.
   [/^orders$/, 'effects'],
   [/^sent\b/, 'messages'],
   [/^started$/, 'started timers'],
 ];
 
-/** `commitIndex` for `leading.server.commitIndex`; empty for the whole server. */
+/**
+ * Shortens a test's expression for the report: `leading.server.commitIndex` becomes `commitIndex`. Returns an
+ * empty string if the expression is the whole server.
+ */
 function nameOfExpression(expression: string): string {
   return abbreviations.reduce(
     (name, [pattern, replacement]) => name.replace(pattern, replacement),

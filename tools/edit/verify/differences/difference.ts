@@ -2,9 +2,9 @@
 
 /** An expected value and the actual one. */
 export interface Change {
-  /** `commitIndex`, `sent[0].message.term`; empty if the test names nothing. */
+  /** What was compared, such as `commitIndex` or `sent[0].message.term`; empty if it has no name. */
   readonly name: string;
-  /** Empty if the assertion has no single expected value. */
+  /** The expected value, formatted. Empty if the assertion has no single expected value. */
   readonly before: string;
   readonly after: string;
 }
@@ -29,7 +29,7 @@ export interface TestDifference extends InFile {
 export interface ScenarioDifference extends InFile {
   readonly kind: 'scenario';
   readonly title: string;
-  /** The whole scenario. */
+  /** The full text of the scenario file. `after` is the same file with the new transcript. */
   readonly before: string;
   readonly after: string;
 }
@@ -55,13 +55,16 @@ export interface OutdatedDifference extends InFile {
 export type Difference = TestDifference | ScenarioDifference | FailureDifference | OutdatedDifference;
 
 /**
- * Matches the paper's section "Safety", its list of safety properties and its example of an unsafe commit,
- * and the internal invariants about votes (I6, I20), logs (I2, I3, I5, I12, I21, I22), disks (I13, I14) and
- * membership (I10, I11, I30).
+ * Matches the titles of safety-critical tests: those that cite the paper's §5.4 (Safety), Figure 3 (the
+ * safety properties) or Figure 8 (an unsafe commit), and the internal invariants about votes (I6, I20), logs
+ * (I2, I3, I5, I12, I21, I22), disks (I13, I14) and membership (I10, I11, I30).
  */
 const SAFETY = /§5\.4|Figure [38]\b|^I(2|3|5|6|10|11|12|13|14|20|21|22|30):/;
 
-/** True if the safety of Raft depends on the test. `--accept` refuses it: the test has to be edited. */
+/**
+ * True if the failed test checks something that Raft's safety depends on. `--accept` refuses to record such a
+ * failure; the test itself has to be edited.
+ */
 export function isSafetyCritical(difference: Difference): difference is TestDifference {
   return difference.kind === 'test' && SAFETY.test(difference.testName);
 }

@@ -97,7 +97,7 @@ function sectionsOf(differences: readonly Difference[]): readonly Section[] {
   ];
 }
 
-/** The message, and the last lines of the trace if it has one. */
+/** Formats a failure: its title, the first line of its message, and up to three final lines of its trace. */
 function failureBlock({ title, path, message }: FailureDifference): Block {
   const [problem = '', ...trace] = message.replace(`${path}:`, 'line ').trimEnd().split('\n');
   return [
@@ -134,7 +134,10 @@ function scenarioBlock(group: Group<ComparedScenario>): Block {
 
 const marks = { same: ' ', removed: '-', added: '+' };
 
-/** The first changed lines, preceded by their command, their cause and the previous line for context. */
+/**
+ * The first changed lines of a transcript. For context, they are preceded by the scenario command that was
+ * running, the line that caused them (see `isCause`), and the line directly above them.
+ */
 function firstChanges(scenario: ComparedScenario): readonly string[] {
   const { lines } = scenario;
   const start = lines.findIndex(({ kind }) => kind !== 'same');

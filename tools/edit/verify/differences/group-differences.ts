@@ -3,7 +3,7 @@
 import { formatChange } from './accepted-failures.ts';
 import type { Difference, ScenarioDifference, TestDifference } from './difference.ts';
 
-/** Not empty. The first one explains the others best. */
+/** A non-empty group of differences. The first one is shown as the example for the whole group. */
 export type Group<Kind> = readonly [Kind, ...Kind[]];
 
 /** Groups tests with the same changed values. */
@@ -13,7 +13,10 @@ export function groupTests(differences: readonly Difference[]): readonly Group<T
   return grouped(tests, changes).sort(([one], [other]) => readingCostOf(one) - readingCostOf(other));
 }
 
-/** The length of the values that a reader must compare, plus a penalty for expressions in place of names. */
+/**
+ * Estimates how hard a difference is to read: the length of its formatted changes, plus a penalty for each
+ * change that is labelled with a call expression instead of a plain name.
+ */
 function readingCostOf({ changes }: TestDifference): number {
   const lengths = changes.map(
     (change) => formatChange(change).length + (change.name.includes('(') ? 100 : 0),
@@ -38,7 +41,10 @@ export function changedCount({ lines }: ComparedScenario): number {
   return lines.filter(({ kind }) => kind !== 'same').length;
 }
 
-/** The first effect that differs, with server names and numbers masked, and ignoring when writes complete. */
+/**
+ * The key by which scenarios are grouped: the first changed line that is an effect rather than a cause (see
+ * `isCause`). Server names and numbers are masked, so that similar changes get the same key.
+ */
 function firstChange({ before, lines }: ComparedScenario): string {
   const changed = lines.filter(({ kind }) => kind !== 'same');
   const first = changed.find(({ text }) => !isCause(text)) ?? changed[0];
@@ -72,7 +78,10 @@ export function isCause(line: string): boolean {
   return /^\S| gets from | has saved: /.test(line);
 }
 
-/** Causes weigh more, so that the diff keeps them aligned and shows an effect with a new cause as moved. */
+/**
+ * The weight of a line in the diff. Causes outweigh effects, so the diff aligns the causes first. An effect
+ * that now follows a different cause then appears as moved.
+ */
 function weightOf(line: string): number {
   if (/^\S/.test(line)) return 10_000;
   return isCause(line) ? 100 : 1;

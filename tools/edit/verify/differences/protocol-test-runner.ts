@@ -17,7 +17,7 @@ import {
 import { type DescribedFailure, describeFailure, type ExpectationError } from './describe-failure.ts';
 import type { FailureDifference, OutdatedDifference, ScenarioDifference } from './difference.ts';
 
-/** What a failed test says about the protocol. `kind` is that of the difference. */
+/** The details of a failed test, which `findDifferences` turns into a `Difference` of the same `kind`. */
 export type TestFailure =
   | ({ readonly kind: 'test' } & DescribedFailure)
   | Pick<ScenarioDifference, 'kind' | 'before' | 'after'>
@@ -36,7 +36,7 @@ const hint = 'If this is intended, run `npm run verify -- --accept`.';
 function failureOf(path: string, error: ExpectationError): TestFailure {
   if (path !== SCENARIO_TESTS) return { kind: 'test', ...describeFailure(error) };
   const { expected, actual, message, cause } = error;
-  // A scenario is compared as a whole. Any other error aborted it.
+  // A changed transcript fails a comparison of two strings. Any other error means that the scenario aborted.
   if (typeof expected === 'string' && typeof actual === 'string')
     return { kind: 'scenario', before: expected, after: actual };
   return { kind: 'failure', isViolation: cause instanceof SafetyViolationError, message };

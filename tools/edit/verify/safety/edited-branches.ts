@@ -10,7 +10,7 @@ import { findSpecEdit, protocolFunctions, type SpecEdit } from './spec-edit.ts';
 /** If an edit affects a larger fraction of the transitions, biasing the search is pointless. */
 const MAX_AFFECTED_FRACTION = 0.4;
 
-/** Functions that the search itself calls, as the runtime does. */
+/** Functions of the spec that the search calls directly, outside the core, as the runtime does. */
 const calledBySearch = [
   'bootServerState',
   'cannotBeReplaced',
@@ -24,15 +24,23 @@ const calledBySearch = [
 ];
 
 export interface EditedBranches {
-  /** The numbers of the branches with an edited rule, event or condition, or with a rule that calls one. */
+  /**
+   * The numbers of the affected branches: those that were edited, handle a new event, or run a rule that was
+   * edited or calls an edited function. Empty if more than `MAX_AFFECTED_FRACTION` are affected.
+   */
   readonly affected: ReadonlySet<number>;
   /** The functions whose own code was edited. */
   readonly functions: ReadonlySet<string>;
   /** Edited functions that only the runtime calls, so the search never exercises them. */
   readonly unsearched: readonly string[];
-  /** The search calls an edited function directly, so comparing the steps of the core misses some changes. */
+  /**
+   * True if the search reaches an edited function from outside the core. Comparing the steps of the old and
+   * the new core can then miss a change.
+   */
   readonly isCalledOutsideCore: boolean;
-  /** A chart, an event or a guard was edited, so path tests may miss a transition. */
+  /**
+   * True if a chart, an event or a guard was edited, so the path tests may no longer cover every transition.
+   */
   readonly changesPaths: boolean;
 }
 

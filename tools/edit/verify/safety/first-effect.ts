@@ -16,7 +16,10 @@ export interface FirstEffect {
   readonly changes: readonly Change[];
 }
 
-/** Null if no step differs, or if the first such step does not belong to a single server. */
+/**
+ * Replays the run on both cores. Returns null if no step differs, or if the first step that differs does not
+ * belong to a single server.
+ */
 export function firstEffectOf(
   { settings, actions }: Finding,
   oldCore: ServerCore,

@@ -78,7 +78,10 @@ export async function describeCounterexample(
   ];
 }
 
-/** If a server halts, the edited functions are more informative than the property that it must not. */
+/**
+ * The first line of the report. If a server halted, it names the edited functions, because the violated
+ * property ("a server must not halt") says nothing about the cause.
+ */
 function headline(
   violation: Violation,
   { isStuck, functions }: { readonly isStuck: boolean; readonly functions: readonly string[] },
@@ -90,7 +93,9 @@ function headline(
   return `SAFETY VIOLATION. A server throws or halts because of the edit of ${functions.join(', ')}`;
 }
 
-/** Omits messages that are never delivered, because they do not affect the run. */
+/**
+ * Draws the run as a diagram. Omits messages that are never delivered, because they do not affect the run.
+ */
 async function diagramOf(path: string, eventCount: number): Promise<readonly string[]> {
   const lines: string[] = [];
   // The trace of a liveness violation continues beyond the counterexample.
@@ -148,7 +153,7 @@ function describeActions(branch: Branch, locate: Locate): readonly string[] {
   return branch.actions.map((name) => `  ${name} (${locate(name)}): ${eventOfBranch(branch)}`);
 }
 
-/** What was edited, with the steps that used it, and the transitions that depend on it. */
+/** Lists the edited functions with the steps that called them, and the transitions that the edit affects. */
 function describeEdit(
   affected: readonly TakenBranch[],
   edited: Pick<EditedBranches, 'affected' | 'functions'>,

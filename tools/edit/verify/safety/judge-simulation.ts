@@ -16,7 +16,7 @@ export interface SimulationVerdict {
 const OPEN_REQUESTS = 'I19';
 const ANSWERED = 'Every request is answered when nothing fails any more.';
 
-/** The outcome of `simulate --json --only-harm`. */
+/** Interprets the outcome of `simulate --json --only-harm`. */
 export function judgeSimulation({ isPassed, output }: Outcome): SimulationVerdict {
   if (isPassed !== false) return { violation: null, brokenRules: [] };
   const report = reportIn(output);
@@ -37,7 +37,7 @@ export function judgeSimulation({ isPassed, output }: Outcome): SimulationVerdic
   return { violation: lines, brokenRules };
 }
 
-/** Null if the simulator has crashed. */
+/** Parses the simulator's JSON report. Returns null if there is none, because the simulator crashed. */
 function reportIn(output: string): Report | null {
   try {
     return JSON.parse(output) as Report;

@@ -13,7 +13,9 @@ interface ChartState {
   readonly initial: { readonly target: readonly ChartState[] };
 }
 
-/** Keyed by the prefix that searched-branches.ts gives to their states. */
+/**
+ * The root of each chart, with the prefix that searched-branches.ts adds to the names of that chart's states.
+ */
 const charts: readonly (readonly [prefix: string, root: ChartState])[] = [
   ['follower:', followerProgressMachine.root],
   ['lock request:', lockRequestMachine.root],
@@ -26,7 +28,8 @@ export function rulesOf({ guard, actions }: Branch): readonly string[] {
 }
 
 /**
- * Includes entry and exit actions. An over-approximation: not all substates of an exited state are active.
+ * Like `rulesOf`, plus the entry and exit actions. This is an over-approximation: it includes the exit
+ * actions of all substates of an exited state, although only some of them are active.
  */
 export function allRulesOf(branch: Branch): readonly string[] {
   const { state, target, reenter } = branch;

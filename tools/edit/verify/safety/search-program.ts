@@ -10,13 +10,14 @@ import { baseOfEdit, gitIn } from './spec-edit.ts';
 /** Paths relative to the root. */
 export interface SearchProgram {
   readonly worker: string;
-  /** Null if there is no history to compare with. */
+  /** The bundle of the core from before the edit. Null if there is no git history to compare with. */
   readonly oldCore: string | null;
 }
 
 /**
- * Must be as deep as tools/build/, because that code locates the repository relative to its own path. It is
- * not below `.cache/verify`, which is a symlink in a project created from the Raft template.
+ * The folder for the bundles. It must be two levels below the root, because bundled code from tools/build/
+ * locates the repository relative to its own file. It must not be inside `.cache/verify`, which is a symlink
+ * in a project created from the Raft template.
  */
 const folder = '.cache/search';
 
@@ -77,7 +78,7 @@ function replacing(sources: ReadonlyMap<string, string>): Plugin {
   return {
     name: 'before the edit',
     setup(builder) {
-      // The edit may have removed the file.
+      // Resolve relative imports without checking that the file exists, because the edit may have removed it.
       builder.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => ({ path: resolve(resolveDir, path) }));
       builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
         const contents = sources.get(path);

@@ -1,6 +1,6 @@
 /**
  * Searches for violations in several processes. The first safety violation stops all of them. A liveness
- * violation does not, because the same edit may also lose data.
+ * violation does not stop the search, because the same edit may also cause a safety violation.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
@@ -23,7 +23,8 @@ export interface Safety {
   /** The shortest run for each internal invariant that was violated without a safety violation. */
   readonly brokenRules: readonly ReportedFinding[];
   /**
-   * The number of random phases in all processes. Each extends an earlier run, and so counts as a new run.
+   * The number of phases, summed over all processes. A phase extends an earlier run by one random event and
+   * the messages that follow from it, so each phase counts as a new run.
    */
   readonly phases: number;
   /** The transitions that were taken, by their numbers. */

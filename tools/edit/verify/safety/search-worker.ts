@@ -22,7 +22,7 @@ import { type FirstEffect, firstEffectOf } from './first-effect.ts';
 /** What to search. Sent to the worker once. */
 export interface SearchTask {
   readonly seed: number;
-  /** CPU time. */
+  /** The CPU time budget of the search. */
   readonly seconds: number;
   readonly affectedBranches: readonly number[];
   /** The folder for traces. */
@@ -33,19 +33,19 @@ export interface SearchTask {
 
 /** A finding that can be sent to another process. */
 export interface ReportedFinding {
-  /** A run of a cluster, or of processes that compete for a lock. */
+  /** Whether the run is one of a Raft cluster, or one of processes that compete for a lock. */
   readonly kind: 'cluster' | 'locks';
   readonly violation: Violation;
   readonly eventCount: number;
   /** The path of the trace file. */
   readonly trace: string;
-  /** The transitions of the last event. */
+  /** The transitions that the last step of the run took. */
   readonly fatal: readonly Branch[];
   /** The transitions of the run that the edit affects, each once. */
   readonly affected: readonly TakenBranch[];
   /**
-   * For a liveness violation: which servers could lead or commit, and why they do not. For locks: the
-   * history.
+   * An explanation of the run. For a liveness violation, it says which servers could lead or commit, and why
+   * they do not. For a lock violation, it is the history of the lock requests. Otherwise it is empty.
    */
   readonly story: readonly string[];
   /** Null if no step differs, or if there is no core from before the edit. */
@@ -124,10 +124,13 @@ async function runTask(task: SearchTask): Promise<void> {
   });
 }
 
-/** The clock is read, and progress reported, after this many phases. */
+/** The number of phases between two checks of the CPU time. Each check also reports progress. */
 const PHASES_BETWEEN = 256;
 
-/** Measures CPU time, so that load from other processes does not shorten the search. */
+/**
+ * Returns a `mayContinue` callback that ends the search after `seconds`. It measures CPU time, so that load
+ * from other processes does not shorten the search.
+ */
 function within(seconds: number): (phases: number) => boolean {
   let spent = 0;
   return (phases) => {

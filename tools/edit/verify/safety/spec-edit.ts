@@ -13,7 +13,10 @@ export interface SpecEdit {
   readonly namesInCharts: ReadonlySet<string>;
 }
 
-/** Charts are compared line by line instead. The invariants check the protocol and are not part of it. */
+/**
+ * True for files that are compared function by function. This excludes the charts, which are compared line by
+ * line, and the invariants, which check the protocol but are not part of it.
+ */
 const hasFunctions = (path: string) =>
   path.endsWith('.ts') && !/^spec\/(machines|variants|invariant|cluster-view|server-changes)/.test(path);
 
@@ -53,10 +56,10 @@ function findEdited(root: string): Edited | null {
   }
 }
 
-/** The commit before the edit. Null if there is no history. */
+/** The commit before the edit. Null if there is no git history. */
 export const baseOfEdit = (root: string): string | null => findEdited(root)?.base ?? null;
 
-/** Empty if there is no history. */
+/** Compares `spec/` with its version before the edit. All sets are empty if there is no git history. */
 export function findSpecEdit(root: string): SpecEdit {
   const edit = { functions: new Set<string>(), events: new Set<string>(), namesInCharts: new Set<string>() };
   const edited = findEdited(root);

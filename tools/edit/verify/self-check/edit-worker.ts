@@ -53,7 +53,7 @@ function cpuClock(): () => number {
   };
 }
 
-/** The clock is read after this many phases. */
+/** The number of phases between two checks of the CPU time. */
 const PHASES_BETWEEN = 256;
 
 function within(seconds: number, spentSeconds: () => number): (phases: number) => boolean {

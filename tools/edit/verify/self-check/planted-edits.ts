@@ -12,7 +12,7 @@ import { readVariants, type Variant } from '../../../cluster/bugs/variants.ts';
 import { STANDSTILL } from '../../../cluster/search/finding.ts';
 
 export interface PlantedEdit {
-  /** 'B85', 'exercises/forget-vote' */
+  /** The id of a named bug, such as 'B85', or the name of a variant, such as 'exercises/forget-vote'. */
   readonly id: string;
   readonly name: string;
   readonly verdict: Variant['verdict'];
@@ -21,8 +21,8 @@ export interface PlantedEdit {
 }
 
 /**
- * `violation` is the id of the violated property, if any. For an unsafe edit, a liveness violation also
- * counts, because the search may find it first.
+ * True if the search result matches the expected verdict. `violation` is the id of the violated property, if
+ * any. For an unsafe edit, a liveness violation also matches, because the search may find that one first.
  */
 export function isExpected(verdict: PlantedEdit['verdict'], violation: string | null): boolean {
   if (verdict === 'safe, but different') return violation === null;
@@ -31,7 +31,10 @@ export function isExpected(verdict: PlantedEdit['verdict'], violation: string | 
 
 const changesSpec = (bug: KnownBug) => changesOf(bug).every(({ path }) => path.startsWith('spec/'));
 
-/** Named bugs outside spec/. They cannot be planted, because the search only models the code they change. */
+/**
+ * Named bugs outside spec/. They cannot be planted, because the search runs a model of the runtime instead of
+ * the code that these bugs change.
+ */
 export const otherBugs: readonly KnownBug[] = namedBugs.filter((bug) => !changesSpec(bug));
 
 const unedited: PlantedEdit = {

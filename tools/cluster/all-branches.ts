@@ -13,7 +13,7 @@ export const allBranches: readonly Branch[] = [
   })),
 ];
 
-/** The number in `allBranches` of a transition of the follower's chart. */
+/** Converts a transition's number in the follower's chart to its number in `allBranches`. */
 export function numberInAll(followerBranch: number): number {
   return serverBranches.length + followerBranch;
 }

@@ -12,7 +12,10 @@ import { snapshotBugs } from './snapshot-bugs.ts';
 import { storageBugs } from './storage-bugs.ts';
 import { unlistedBugs } from './unlisted-bugs.ts';
 
-/** The bugs with a number. `test/mutate/found-bugs.test.ts` checks that each is found. */
+/**
+ * The bugs with an id such as B01, from the list of bugs of real implementations.
+ * `test/mutate/found-bugs.test.ts` checks that each is found.
+ */
 export const namedBugs: readonly KnownBug[] = [
   ...electionBugs,
   ...replicationBugs,
@@ -24,14 +27,14 @@ export const namedBugs: readonly KnownBug[] = [
   ...storageBugs,
 ];
 
-/** The bugs that the simulator is tested with, by the names for `--inject-bug`. */
+/** The bugs that the simulator must detect, keyed by the name that `--inject-bug` takes. */
 export const injectableBugs: ReadonlyMap<string, KnownBug> = new Map(
   [...namedBugs, ...unlistedBugs].flatMap((bug) =>
     bug.injectAs === undefined ? [] : [[bug.injectAs, bug] as const],
   ),
 );
 
-/** The bugs that the simulator is tested with when it runs hosts. */
+/** The bugs that the simulator must detect with `--groups` or `--tables`, keyed by id. */
 export const injectableHostBugs: ReadonlyMap<string, KnownBug> = new Map(
   hostBugs.map((bug) => [bug.id, bug]),
 );

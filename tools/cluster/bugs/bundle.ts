@@ -6,13 +6,13 @@ import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import { type Edit, nodesIn, Source, ts } from './syntax.ts';
 
-/** Full file contents by path relative to the root. They override the files on disk. */
+/** Full file contents by path relative to the repository root. They override the files on disk. */
 export type Overlay = Readonly<Record<string, string>>;
 
 export interface Program {
   /** The source of the entry module, with imports relative to the root. */
   readonly entry: string;
-  /** Modules to import instead of others. */
+  /** Module substitutions, passed to esbuild's `alias` option. */
   readonly alias?: Readonly<Record<string, string>>;
   readonly outfile: string;
 }
@@ -33,7 +33,10 @@ export async function bundle(root: string, overlay: Overlay, program: Program): 
   });
 }
 
-/** Files that the plugin changes. esbuild reads all others itself, which is much faster. */
+/**
+ * Paths that the overlay plugin rewrites even if they were not edited. esbuild reads all other unedited files
+ * itself, which is much faster.
+ */
 const changedPaths = [
   'spec/rules/',
   'spec/boot.ts',
@@ -75,7 +78,10 @@ export const preparedText = (root: string, path: string, text: string) =>
 
 const withLimitsByText = new Map<string, string>();
 
-/** Cached, because most files are the same in all bundles. */
+/**
+ * Adds loop limits to the rules and the generated code. Results are cached, because most files are the same
+ * in all bundles.
+ */
 function withLimits(path: string, text: string): string {
   if (!/^(spec\/rules|spec\/state|generated\/(server|follower-progress))\b/.test(path)) return text;
   if (!/\b(for|while)\s*(await\s*)?\(/.test(text) && !path.endsWith('/step.ts')) return text;
@@ -94,7 +100,7 @@ function withOriginalUrl(root: string, path: string, text: string): string {
 const loopLimit = 'tools/cluster/bugs/loop-limit.ts';
 const steps: ReadonlySet<string> = new Set(['start', 'step']);
 
-/** Adds a limit to every loop. Each step counts from zero. */
+/** Makes every loop count its iterations (see loop-limit.ts). `start` and `step` reset the counter. */
 function withLoopLimits(path: string, text: string): string {
   const source = new Source(path, text);
   const edits = nodesIn(source.tree).flatMap((node) => [...limitsAt(source, node)]);

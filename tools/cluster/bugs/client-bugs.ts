@@ -1,4 +1,4 @@
-/** B83 to B98: responses to clients. */
+/** B85 to B98: responses to clients. */
 
 import type { KnownBug } from './known-bug.ts';
 

@@ -16,7 +16,10 @@ interface CompiledModule {
 
 /** Modules without edits, by path. Each is compiled once, because most are the same for all bugs. */
 const unedited = new Map<string, Promise<CompiledModule>>();
-/** The last edit of each module. Most generated files are the same for all edits of the charts. */
+/**
+ * The most recently compiled edit of each module. It can often be reused, because most generated files come
+ * out the same for different edits of the charts.
+ */
 const lastEdited = new Map<string, { readonly text: string; readonly module: Promise<CompiledModule> }>();
 
 const requirePackage = createRequire(join(repository, 'package.json'));
@@ -25,9 +28,9 @@ const requirePackage = createRequire(join(repository, 'package.json'));
 export type LoadedModules = Map<string, { exports: object }>;
 
 /**
- * Returns the merged exports of the entry modules. Each call re-evaluates the modules, so that no two edits
- * share state. Calls with the same `kept` share the modules that depend on no edit, which V8 has optimized by
- * then.
+ * Returns the merged exports of the entry modules. Modules that are edited, or import an edited one, are
+ * evaluated anew on each call, so that no two edits share state. The other modules are cached in `kept`:
+ * passing the same map again reuses code that V8 has already optimized.
  */
 export async function loadEdited(
   overlay: Overlay,
@@ -61,7 +64,7 @@ function dependentsOf(paths: readonly string[], compiled: ReadonlyMap<string, Co
   return found;
 }
 
-/** The entries and everything that they import. */
+/** Compiles the entry modules and everything that they import. */
 async function compileAll(overlay: Overlay, entries: readonly string[]) {
   const compiled = new Map<string, CompiledModule>();
   const seen = new Set<string>();

@@ -18,7 +18,7 @@ const entries = [
   'runtime/raft/server-core.ts',
 ];
 
-/** The overlay must also have the generated code, if it changes. */
+/** If the edit changes the generated code, `overlay` must include the regenerated files. */
 export async function loadEditedSearch(overlay: Overlay): Promise<EditedSearch> {
   return (await loadEdited(overlay, entries)) as EditedSearch;
 }

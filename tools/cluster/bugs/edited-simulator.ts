@@ -12,7 +12,7 @@ import { touchesChart, withGenerated } from './regenerate.ts';
 
 export interface EditedSimulator {
   readonly simulate: typeof simulate;
-  /** The class that this simulator uses. Tests replace its method. */
+  /** The edited simulator's own copy of the class, so that tests can stub its method. */
   readonly ServerChanges: typeof ServerChanges;
 }
 

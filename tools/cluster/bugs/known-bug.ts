@@ -4,8 +4,8 @@
 
 interface NamedBug {
   /**
-   * The number in the list of bugs of real implementations, and a letter if the same bug can be made in
-   * several ways. A bug that is not in the list has a name instead.
+   * The number in the list of bugs of real implementations, followed by a letter if the bug can be injected
+   * in several ways. A bug that is not in the list has a name instead.
    */
   readonly id: string;
   /** The name for `npm run simulate -- --inject-bug`, if the simulator is tested with this bug. */
@@ -25,7 +25,7 @@ export type KnownBug = NamedBug & (Replacement | { readonly changes: readonly Re
 
 export const changesOf = (bug: KnownBug): readonly Replacement[] => ('changes' in bug ? bug.changes : [bug]);
 
-/** The full contents of the changed files, by path. */
+/** Applies the bug's replacements. Returns the full contents of the changed files, by path. */
 export function textsWith(bug: KnownBug, read: (path: string) => string): Readonly<Record<string, string>> {
   const texts: Record<string, string> = {};
   for (const change of changesOf(bug)) {

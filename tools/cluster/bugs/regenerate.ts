@@ -36,7 +36,10 @@ export async function withGenerated(texts: Overlay): Promise<Overlay> {
   }
 }
 
-/** `folder` must be inside the repository, so that the copy finds its packages. One call at a time. */
+/**
+ * `folder` must be inside the repository, so that the copy of the spec in it can resolve imports from
+ * `node_modules`. Calls must not run concurrently.
+ */
 export async function regenerate(root: string, texts: Overlay, folder: string): Promise<Regenerated> {
   try {
     const files = await translated(root, texts, folder);
@@ -84,13 +87,19 @@ async function translatedCopy(
 
 const isText = (path: string) => !path.endsWith('tsconfig.json');
 
-/** For each root, the last source, and the files other than the machines that were edited in it. */
+/**
+ * For each repository root, the most recently parsed spec, and the paths of its edited files outside
+ * spec/machines.
+ */
 const lastRead = new Map<string, { readonly source: SpecSource; readonly paths: readonly string[] }>();
 
-/** Reads only the machines and the edited files, because most edits share the other rules and types. */
+/**
+ * Parses only the charts and the edited files again. The other rules and types are reused from the previous
+ * call, because most edits leave them unchanged.
+ */
 function sourceIn(copy: string, root: string, texts: Overlay): SpecSource {
   const last = lastRead.get(root) ?? { source: new SpecSource(root), paths: [] };
-  // If reading fails, the next edit starts from the beginning.
+  // Drop the cache entry first, so that the next call parses the whole spec if this one throws.
   lastRead.delete(root);
   const paths = Object.keys(texts).filter((path) => /^spec\/(?!machines\/).*\.ts$/.test(path));
   const textOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8') : null);

@@ -1,4 +1,4 @@
-/** B30, B55, and B74 to B94: snapshots, and compacted logs. */
+/** B30, and B74 to B94: snapshots, and compacted logs. */
 
 import type { KnownBug } from './known-bug.ts';
 

@@ -7,7 +7,10 @@ import { repository } from '../../build/repository.ts';
 import type { Overlay } from './bundle.ts';
 
 export class SpecCopy {
-  /** Inside the repository, so that the copy finds its packages. Its last commit has no edit. */
+  /**
+   * The copy's directory. It is inside the main repository, so that imports resolve from `node_modules`. The
+   * copy's only commit holds the unedited spec.
+   */
   readonly folder: string;
   /** The files that differ from the last commit. */
   readonly #edited = new Set<string>();
@@ -23,8 +26,8 @@ export class SpecCopy {
   }
 
   /**
-   * `path` is that of a patch, relative to the root of the repository. Returns the changed files. Throws an
-   * Error if the patch does not apply.
+   * Applies the patch file at `path`, which is relative to the repository root. Returns the changed files.
+   * Throws an Error if the patch does not apply.
    */
   apply(path: string): Overlay {
     const counts = this.#git('apply', '--numstat', '--apply', join(repository, path));

@@ -1,4 +1,7 @@
-/** Syntax trees and text edits. No other file of this tool uses the TypeScript compiler. */
+/**
+ * Syntax trees and text edits. The other files in this folder use the TypeScript compiler only through this
+ * module.
+ */
 
 import { Project, ts } from 'ts-morph';
 
@@ -22,7 +25,7 @@ export class Source {
     this.tree = ts.createSourceFile(path, text, ts.ScriptTarget.ES2023, true);
   }
 
-  /** The line of a position, from 1. */
+  /** The 1-based line number of an offset in the text. */
   lineOf(position: number): number {
     return this.tree.getLineAndCharacterOfPosition(position).line + 1;
   }

@@ -17,7 +17,10 @@ function bug(name: string, why: string, ...changes: readonly Replacement[]): Kno
   return { id: name, injectAs: name, name, why, changes };
 }
 
-/** The disk acknowledges matching writes at once, but persists them only with the next write. */
+/**
+ * A bug in which the storage acknowledges a write at once if `condition` holds, but persists it only with the
+ * next write.
+ */
 function confirmsEarly(name: string, why: string, condition: string): KnownBug {
   const from = '    const failure = this.#disk.takeFailure();\n';
   return bug(name, why, { path: storage, from, to: `    if (${condition}) return;\n${from}` });

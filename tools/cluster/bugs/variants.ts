@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { repository } from '../../build/repository.ts';
 
 export interface Variant {
-  /** 'witness', 'exercises/forget-vote' */
+  /** For example 'witness' or 'exercises/forget-vote'. */
   readonly name: string;
   /** Relative to the root of the repository. */
   readonly patch: string;
@@ -18,7 +18,7 @@ export function readVariants(): readonly Variant[] {
   return [...variantsIn('README.md', ''), ...variantsIn('exercises/answers.md', 'exercises/')];
 }
 
-/** The first table of a page that has verdicts. */
+/** Reads the variants from those table rows of a Markdown page that contain a verdict. */
 function variantsIn(page: string, prefix: string): readonly Variant[] {
   const text = readFileSync(join(repository, folder, page), 'utf8');
   const rows = text.matchAll(/^\| \[?`([\w-]+)`.*\| (unsafe|stuck|safe, but different) \|/gm);

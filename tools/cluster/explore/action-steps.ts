@@ -23,8 +23,9 @@ interface PacedEvent {
 }
 
 /**
- * A quick disk completes the write that the event has begun, but not an older one. A quick state machine
- * applies the new entries, unless it was behind already. A crash includes the restart.
+ * Returns the steps of one action. A quick disk completes a write that the event has started, but not one
+ * that was already in progress. A quick state machine applies the new entries, unless it was already lagging.
+ * A crash is followed by the restart in the same action.
  */
 export function stepsOf(
   core: ServerCore,

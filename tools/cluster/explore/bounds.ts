@@ -42,7 +42,7 @@ export type ChangeKind = (typeof changeKinds)[number];
 export interface Bounds extends Readonly<Record<Allowance, number>> {
   /** 1 to 5. */
   readonly servers: number;
-  /** The number of servers in the first configuration. The others start without one. */
+  /** The number of servers in the first configuration. The others start with an empty configuration. */
   readonly voters: number;
   /** The allowed kinds of membership changes. */
   readonly kinds: readonly ChangeKind[];
@@ -52,23 +52,29 @@ export interface Bounds extends Readonly<Record<Allowance, number>> {
   readonly kept: number;
   /** A state with a higher term is checked, but not explored further. */
   readonly term: number;
-  /** Clients send commands only to a server whose log is shorter. New leaders always append a noop. */
+  /**
+   * Clients send commands only to a server whose log has fewer entries than this. A new leader appends its
+   * noop regardless.
+   */
   readonly log: number;
   /** The maximum number of entries in one message. */
   readonly batch: number;
   /**
-   * The logs on the disks at the start: the terms of the entries, per server. Missing logs are empty. All
-   * servers are in the highest of these terms, and have voted in it for the first server that has an entry of
-   * it.
+   * The initial log of each server, given as the terms of its entries. Servers that are not listed have empty
+   * logs. All servers start in the highest term of any entry, with their vote cast for the first server that
+   * has an entry of that term.
    */
   readonly disks: readonly (readonly number[])[];
-  /** The leadership priority of each server. All servers agree on it. Missing ones are 0. */
+  /**
+   * The leadership priority of each server; 0 for those not listed. All servers are configured with the same
+   * priorities.
+   */
   readonly priorities: readonly number[];
 }
 
 /**
- * The event counts that may be unlimited. These events carry no counter, so the term bound or the finite set
- * of messages keeps the state space finite.
+ * The bounds that may be `unlimited`. The state space stays finite, because such events are not counted in
+ * the state, and terms and distinct messages are bounded.
  */
 const mayBeUnlimited: ReadonlySet<string> = new Set([
   'elections',
@@ -116,5 +122,5 @@ function checkRange(name: string, value: number, [least, most]: readonly [number
   );
 }
 
-/** One for each of `allowances`. */
+/** The bound for each of `allowances`, in the same order. */
 export const limitsOf = (bounds: Bounds): readonly number[] => allowances.map((name) => bounds[name]);

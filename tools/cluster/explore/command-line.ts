@@ -49,7 +49,7 @@ export function exploreCommand(): Command {
     .addHelpText('after', `\nPresets:\n${presetLines.join('\n')}`);
 }
 
-/** `slowWrites` is the bound of `--slow-writes`. */
+/** The flag for a bound: `slowWrites` becomes `slow-writes`. */
 const flagOf = (name: keyof Bounds) => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
 type Flags = Readonly<Partial<Record<string, string>>>;
@@ -76,7 +76,9 @@ export function readCommandLine(words: readonly string[], command = exploreComma
   };
 }
 
-/** If only `--servers` is given, all servers are members. */
+/**
+ * Overrides the preset's bounds with the flags. With `--servers` but no `--voters`, all servers are voters.
+ */
 function changed(base: Bounds, given: (name: keyof Bounds) => string | undefined): Bounds {
   const names = Object.keys(base) as (keyof Bounds)[];
   const wanted = names.map((name) => [name, bound(name, given(name)) ?? base[name]]);
@@ -105,7 +107,7 @@ function presetNamed(name: string): PresetName {
   throw new Error(`No preset is called "${name}". There are: ${Object.keys(presets).join(', ')}.`);
 }
 
-/** '1,1/2/' is two entries of term 1, one of term 2, and none. */
+/** Parses `--disks`. In '1,1/2/', n1 has two entries of term 1, n2 has one of term 2, and n3 has none. */
 function disksIn(text: string): Bounds['disks'] {
   return text
     .split('/')

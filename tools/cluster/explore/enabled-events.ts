@@ -93,7 +93,9 @@ function enabledRequests({ server }: LocalState, { requests, log }: Bounds): rea
     .map((localEvent, spent) => ({ localEvent, spends: 'requests', onlyIfSpent: spent }));
 }
 
-/** The state machine has applied the next entry, or everything. */
+/**
+ * The events by which the state machine reports that it has applied the next entry, or all pending entries.
+ */
 function enabledApplications({
   server: { lastApplied, applyingIndex },
 }: LocalState): readonly EnabledEvent[] {
@@ -116,14 +118,15 @@ function enabledOperatorRequests(
     ...changes.map((change) =>
       enabled({ type: 'ReconfigurationRequested', token: 0, changes: change }, 'changes'),
     ),
-    // Always with a target: among equal followers the leader would choose by name, which breaks the symmetry.
+    // Always name a target. Otherwise the leader would choose among equally suitable followers by id, which
+    // would make symmetry reduction unsound.
     ...others.map((target) => enabled({ type: 'TransferRequested', token: 0, target }, 'transfers')),
   ];
 }
 
 /**
  * Events for the chart of one follower: its timers expire, or the connection is lost. While the leader
- * probes, a lost connection would change nothing but the number of states, so it is left out.
+ * probes, a lost connection would only add states without new behavior, so that event is omitted.
  */
 function enabledFollowerEvents(
   { id, role }: { id: NodeId; role: FollowerRole },
@@ -164,7 +167,7 @@ function enabledCrashes(local: LocalState): readonly EnabledEvent[] {
 
 type Changes = readonly MemberChange[];
 
-/** The changes that are possible with the current members, whether or not another one is in progress. */
+/** The membership changes that can be requested in this configuration, even if another is in progress. */
 function changesOf(
   { configuration }: Pick<ServerState, 'configuration'>,
   kinds: readonly ChangeKind[],

@@ -34,7 +34,7 @@ export function explore(bounds: Bounds, options: ClusterExploreOptions = {}) {
   checkBounds(bounds);
   const { core = generatedCore } = options;
   const { cluster, actions, judgement, ...others } = knowledgeOf(bounds, core, options.invariants);
-  // This search is breadth first, so its runs are always the shortest.
+  // `isShortest` is dropped, because a breadth-first search always finds a shortest counterexample.
   const { isShortest: _, ...result } = exploreSystem({ actions, judgement, ...others }, options);
   const counterexample = counterexampleOf(cluster, result.counterexample);
   return {

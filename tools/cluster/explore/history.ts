@@ -22,8 +22,8 @@ export interface History {
 export interface OpenRead {
   readonly server: NodeId;
   /**
-   * The last index that any server knew to be committed when the read arrived. It must see all of it. @thesis
-   * §6.4
+   * The highest commit index of any server when the read arrived. The read must reflect all entries up to
+   * this index. @thesis §6.4
    */
   readonly mustSee: number;
 }
@@ -81,8 +81,8 @@ function readsAfter({ reads, committed }: History, step: TakenStep): History['re
 }
 
 /**
- * Stops at an entry that the log does not have any more: it is in a snapshot, and other servers have reported
- * it.
+ * The entries that the server has committed beyond the first `known`. Stops at a compacted entry: it is
+ * covered by a snapshot, and was added to the history when another server committed it.
  */
 function newlyCommitted(
   server: LocalState['server'],

@@ -10,7 +10,10 @@ import { previousViewOf, seenEntriesIn, stepView, viewOf, votesIn } from './view
 export interface JudgedStep {
   readonly before: LocalState;
   readonly step: TakenStep;
-  /** The servers that have not stepped. Called only if an invariant needs them. */
+  /**
+   * Returns the views of all servers except the one that took the step. Called only if an invariant needs
+   * them.
+   */
   readonly others: () => readonly ServerView[];
   readonly past: History;
 }

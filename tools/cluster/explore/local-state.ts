@@ -8,7 +8,7 @@ import type { SnapshotWrite } from './snapshot-writes.ts';
 /** Immutable. */
 export interface LocalState {
   readonly running: boolean;
-  /** While the server does not run, the state with which it would start. */
+  /** The server's state. While it is down, this is the state that it would restart with. */
   readonly server: Readonly<Server>;
   readonly writes: OrderedWrites;
   readonly snapshotWrite: SnapshotWrite | null;
@@ -28,11 +28,13 @@ interface SnapshotWritten {
   readonly type: 'SnapshotWritten';
 }
 
-/** The power fails when this number of records of the current write are on the disk. */
+/** A power failure after the first `keptCount` records of the current write have reached the disk. */
 export interface Crashed {
   readonly type: 'Crashed';
   readonly keptCount: number;
-  /** True: the snapshot was complete on the disk, but the server had not learned of it. */
+  /**
+   * True if the snapshot being written became durable before the crash, without the server being notified.
+   */
   readonly hasSnapshot: boolean;
 }
 

@@ -42,7 +42,7 @@ export type ClusterImage = Pick<
   'configuration' | 'batchLimits' | 'flowLimits' | 'compactionLimits' | 'priorities' | 'leaseLimits'
 >;
 
-/** A server that does not run. */
+/** The local state of a server that is down, and will start from `disk`. */
 export function unstarted(id: NodeId, image: ClusterImage, disk: DiskView): LocalState {
   const { currentTerm, votedFor, snapshot, log } = disk;
   const state = bootServerState({ id, ...image, currentTerm, votedFor, snapshot, log });
@@ -100,7 +100,10 @@ interface InitialEffects {
   readonly broken: string | null;
 }
 
-/** The timers of a follower are not stored: the state of its chart determines them. */
+/**
+ * With `follower`, the timer belongs to the leader's progress chart for that follower. Such timers are not
+ * stored, because the state of that chart determines which are running.
+ */
 type TimerArguments = [timer: TimerName | FollowerTimer, follower?: NodeId];
 
 type BranchTaken = [branch: number] | [child: 'follower', id: NodeId, branch: number];

@@ -31,8 +31,8 @@ export interface OrderedWrites {
   /** The current write; null if the disk is idle. */
   readonly underWay: Batch | null;
   /**
-   * Closed batches that wait for the disk. Each is followed by a change of the log start, so they cannot be
-   * merged.
+   * Closed batches that wait for the disk. They cannot be merged with later writes, because the batch after
+   * each of them moves the log start: see `orderLogStart`.
    */
   readonly ended: readonly Batch[];
   /** The batch that collects new writes. */
@@ -53,7 +53,10 @@ export const idleOn = (disk: DiskView): OrderedWrites => ({
   next: emptyBatch,
 });
 
-/** If only the snapshot has the latest term, the server writes this term at its start. @paper §5.1, §7 */
+/**
+ * The writes of a server that starts from `disk`. If the snapshot's term is newer than the persisted term,
+ * the server first persists the newer term. @paper §5.1, §7
+ */
 export function startingOn(disk: DiskView): OrderedWrites {
   const ballot = bootBallot(disk);
   const resting = idleOn(opened(disk));
@@ -83,7 +86,10 @@ export function orderLogStart(writes: OrderedWrites, logStart: LogStart): Ordere
   return { ...writes, ended: [...ended, next], next: { ...emptyBatch, logStart } };
 }
 
-/** Adds the message to the write that it must wait for. Null: there is none, so it is sent at once. */
+/**
+ * Holds the message back until all earlier writes are durable. Returns null if no write is pending, in which
+ * case the caller sends the message at once.
+ */
 export function holdBack(writes: OrderedWrites, sending: Sending): OrderedWrites | null {
   const { next, underWay } = writes;
   if (hasUnwritten(writes)) return { ...writes, next: { ...next, held: [...next.held, sending] } };
@@ -121,7 +127,10 @@ export function ended(writes: OrderedWrites): EndedWrite {
   };
 }
 
-/** A server may only keep the rest of its log after an entry that is on the disk. */
+/**
+ * Returns an error message if the log is to be compacted up to an entry that is not on the disk, and
+ * otherwise null.
+ */
 function refusedBy(disk: DiskView, start: LogStart | null): string | null {
   if (start === null || !start.keepsRest || start.index <= disk.logStart.index) return null;
   if (termIn(disk, start.index) === start.term) return null;
@@ -157,7 +166,7 @@ function withLogStart(disk: DiskView, { index, term, keepsRest }: LogStart): Dis
   return { ...disk, logStart: { index, term }, log };
 }
 
-/** Each entry replaces the one at its index, and all after it. */
+/** Appends the entries. Each one first truncates the log at its own index. */
 function logAfter(log: readonly LogEntry[], entries: readonly LogEntry[]): readonly LogEntry[] {
   const after = log.slice();
   for (const entry of entries) {

@@ -5,7 +5,10 @@ import { type Bounds, changeKinds } from './bounds.ts';
 
 export interface Preset {
   readonly bounds: Bounds;
-  /** For presets with so many local states that finding the dead messages would take longer than it saves. */
+  /**
+   * Disables the pruning of dead messages, for presets with so many local states that it would take more time
+   * than it saves.
+   */
   readonly keepsDead?: true;
   /** The purpose of the preset. */
   readonly why: string;

@@ -13,7 +13,7 @@ export interface SnapshotWrite {
   readonly mark: SnapshotMetadata;
   /** The bytes that have been written so far. */
   readonly content: readonly number[];
-  /** True: all bytes are written. Making it durable is a separate event. */
+  /** True if all bytes are written. The snapshot becomes durable in a separate event. */
   readonly isWhole: boolean;
 }
 
@@ -37,7 +37,7 @@ export function withPiece(
   return { mark, content: [...kept, ...data], isWhole: false };
 }
 
-/** Completes the snapshot. Returns an error message if the bytes belong to another one. */
+/** Completes the snapshot. Returns an error message if the written bytes are not those of `mark`. */
 export function wholeSnapshot(write: SnapshotWrite | null, mark: SnapshotMetadata): SnapshotWrite | string {
   const wanted = contentOf(mark, 0, mark.bytes);
   const isIt =
@@ -47,7 +47,7 @@ export function wholeSnapshot(write: SnapshotWrite | null, mark: SnapshotMetadat
     : `It keeps as ${nameOf(mark)} what is something else.`;
 }
 
-/** Returns the request with its bytes, or an error message if the disk has another snapshot by now. */
+/** Fills the request with its chunk. Returns an error message if the disk no longer has that snapshot. */
 export function filledPiece(
   { snapshot }: DiskView,
   request: InstallSnapshotRequest,

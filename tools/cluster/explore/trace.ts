@@ -18,8 +18,8 @@ import type { Sending } from './ordered-writes.ts';
 /** One action of a run. */
 export interface TraceStep {
   /**
-   * A message arrives; it is lost; it arrives and stays in flight; or the event is not a message: a timer, a
-   * client, a crash, the disk.
+   * What happened: a message was delivered, lost, or duplicated (delivered, but still in flight), or a local
+   * event occurred, such as a timeout, a client request, a crash or a completed write.
    */
   readonly kind: Move['kind'];
   readonly server: NodeId;
@@ -49,7 +49,9 @@ export function counterexampleOf(
   return { violation, trace };
 }
 
-/** Leaves out the steps of the action after the violation. */
+/**
+ * Describes one action. Only its first `stepCount` steps are kept, so that the trace ends at the violation.
+ */
 function traceStep(
   cluster: Cluster,
   { kind, message, action }: Move<TakenStep>,

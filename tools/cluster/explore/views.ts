@@ -49,7 +49,7 @@ export function previousViewOf({ running, server, writes }: LocalState): Previou
   };
 }
 
-/** Starts, crashes and events of the disk have no type of their own in the specification. */
+/** Maps the explorer's own events to their names in the spec. Crashes and restarts are not events there. */
 const eventNames: Readonly<Record<string, string | null>> = {
   Crashed: null,
   Restarted: null,
@@ -92,8 +92,8 @@ export function seenEntriesIn(logs: readonly LogView[]): ClusterHistory['seenEnt
 }
 
 /**
- * The votes of a term, by the disks: a vote is only sent when it is durable. A server in a newer term may
- * have voted for any candidate, so its vote counts for `candidate`.
+ * The votes of a term, read from the disks, because a vote is sent only after it is durable. A server in a
+ * newer term may have voted for any candidate, so its vote counts for `candidate`.
  */
 export function votesIn(
   term: Term,
@@ -109,8 +109,8 @@ export function votesIn(
 }
 
 /**
- * The fields that an invariant may read of the other servers. Results are cached by the values of these
- * fields.
+ * The fields of other servers that an invariant may read when it checks a step. Invariant results are cached
+ * by the values of these fields.
  */
 function comparedPart({ running, server, writes }: LocalState): ServerView {
   const { id, currentTerm, logStart, log, configuration, configurations } = server;

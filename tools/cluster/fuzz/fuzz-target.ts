@@ -6,7 +6,7 @@ import type { FindingKind, FuzzTarget, Verdict } from './target.ts';
 
 /** An input that takes longer is a finding. Most inputs take less than a millisecond. */
 const TIMEOUT_MS = 2000;
-/** Allocating more is a finding. The largest input and its decoded value need less. */
+/** An input that allocates more than this is a finding. The largest input and its decoded value need less. */
 const MAX_ALLOCATED_BYTES = 128 * 1024 * 1024;
 
 export interface Finding {
@@ -51,7 +51,10 @@ export async function fuzzTarget(target: FuzzTarget, options: FuzzOptions): Prom
   return { target: target.name, inputs: seeds.length + options.runs, ...counts, finding: null };
 }
 
-/** The input depends only on the seed and its number, so it can be drawn without the earlier ones. */
+/**
+ * Generates input number `number`; the first inputs are the unmodified `seeds`. An input depends only on the
+ * random seed and its number, so it can be regenerated without the earlier ones.
+ */
 export function inputOf(
   target: FuzzTarget,
   seeds: readonly Uint8Array[],
@@ -79,7 +82,10 @@ async function examineTwice(target: FuzzTarget, input: Uint8Array): Promise<Verd
   return typeof result === 'object' && result.kind === 'hang' ? examine(target, input) : result;
 }
 
-/** Returns the verdict of the target, or the problem with it. */
+/**
+ * Checks one input. Returns the target's verdict, or a Problem if the check throws, is too slow or allocates
+ * too much.
+ */
 export async function examine(target: FuzzTarget, input: Uint8Array): Promise<Verdict | Problem> {
   const bytesBefore = process.memoryUsage().arrayBuffers;
   const began = performance.now();
@@ -118,7 +124,7 @@ function withoutNumbers({ kind, reason }: Problem): string {
   return `${kind} ${reason.replace(/[0-9a-f]*\d[0-9a-f]*/g, '#').slice(0, 80)}`;
 }
 
-/** Maximum number of inputs that are tried. */
+/** The maximum number of candidates that are tried while minimizing one input. */
 const MAX_TRIES = 3000;
 
 /**

@@ -1,4 +1,7 @@
-/** The server's end of a connection without a network. The test decides what arrives and what is read. */
+/**
+ * The server's end of an in-memory connection. The test controls which bytes arrive, and whether the client
+ * reads the responses.
+ */
 import { Duplex } from 'node:stream';
 
 export class MemorySocket extends Duplex {

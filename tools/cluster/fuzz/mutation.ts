@@ -79,8 +79,8 @@ function flipBit(bytes: Buffer, random: SeededRandom): Buffer {
 }
 
 /**
- * Joins the beginning of one input and the end of another. In half of the cases, both are cut at the same
- * block.
+ * Joins the beginning of one input and the end of another. In half of the cases, both are cut at the same 4
+ * KiB block boundary.
  */
 function splice(bytes: Buffer, other: Uint8Array, random: SeededRandom): Buffer {
   const at = offsetIn(bytes, random);

@@ -8,18 +8,18 @@ export interface FuzzTarget {
   /** The property that must hold for every input. */
   readonly promise: string;
   /**
-   * Valid encodings from the production code. Each must be accepted; otherwise no input would get past the
-   * first check.
+   * Valid encodings from the production code. Each must be accepted; otherwise the inputs mutated from it
+   * would not get past the decoder's first check.
    */
   readonly seeds: () => readonly Uint8Array[] | Promise<readonly Uint8Array[]>;
   /**
-   * Recomputes lengths and checksums in place, so that the code behind them is tested, too. This is done to
-   * half of the inputs.
+   * Recomputes lengths and checksums in place, so that a mutated input reaches the code after those checks.
+   * Applied to half of the inputs.
    */
   readonly fixChecksums?: (input: Uint8Array) => void;
   /** Throws if the property is violated. It may change the input, which is a copy. */
   readonly check: (input: Uint8Array) => Verdict | Promise<Verdict>;
-  /** The finding that this target must have, because it contains an injected bug. */
+  /** Set only for a canary (a target with an injected bug): the kind of finding that fuzzing must produce. */
   readonly canary?: FindingKind;
 }
 

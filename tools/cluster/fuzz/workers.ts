@@ -85,7 +85,7 @@ function watching(
   }, POLL_MS);
 }
 
-/** Runs in the worker thread. */
+/** The entry point of a worker thread: runs its job, and posts the result. */
 export async function serve(): Promise<void> {
   const { job, steps } = workerData as Given;
   const result = await carryOut(job, () => void Atomics.add(steps, 0, 1));

@@ -41,7 +41,10 @@ export interface WrittenLog {
   readonly files: Files;
   readonly currentTerm: Term;
   readonly votedFor: NodeId | null;
-  /** The log that recovery finds after each batch, beside the newest snapshot. The last one is complete. */
+  /**
+   * For each batch, the log that recovery returns if that batch is the last one on disk, given the newest
+   * snapshot. The last element is the complete log.
+   */
   readonly logs: readonly (readonly LogEntry[])[];
   /** The bytes of the newest snapshot; null if there is none. */
   readonly snapshotData: Uint8Array | null;
@@ -128,7 +131,10 @@ class History {
     this.#states.push({ before, log: [...log.slice(0, keep), ...entries] });
   }
 
-  /** The log that recovery finds for each state, without the entries that the newest snapshot replaces. */
+  /**
+   * The log that recovery returns for each of `#states`. It is empty if it does not continue the newest
+   * snapshot.
+   */
   found(): readonly (readonly LogEntry[])[] {
     const mark = this.#mark;
     return this.#states.map(({ before, log }) => {
@@ -168,7 +174,7 @@ class History {
   }
 }
 
-/** The end of the last block in the first segment that is not empty. */
+/** The offset at which the written data of the first segment ends, rounded up to a block. */
 function endOfLog(memory: MemoryFileSystem): number {
   const first = [...memory.files()].find(([name]) => name.endsWith('.segment'));
   const last = first?.[1].findLastIndex((byte) => byte !== 0) ?? -1;

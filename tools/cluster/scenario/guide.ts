@@ -5,22 +5,26 @@ import { type Condition, readConditions } from './task-conditions.ts';
 /** An element of the inspector. */
 export type Target =
   | { readonly kind: 'server'; readonly server: string }
-  /** The moment at which this server becomes leader: the step ends there, and the inspector explains it. */
+  /**
+   * The election that this server wins. The tour step ends there, and the inspector explains the election.
+   */
   | { readonly kind: 'election'; readonly server: string }
   | { readonly kind: 'link'; readonly from: string; readonly to: string }
   | { readonly kind: 'entry'; readonly server: string; readonly index: number }
   | { readonly kind: 'chart' | 'explanation' }
-  /** A question that the inspector can answer at this moment: 'Why is x=1 not committed?' */
+  /**
+   * A question that the inspector can answer at this point of the tour, such as 'Why is x=1 not committed?'
+   */
   | { readonly kind: 'question'; readonly text: string };
 
 export type Guide =
   | { readonly verb: 'point'; readonly targets: readonly Target[] }
-  /** The commands below it are its solution. */
+  /** A task for the user. The commands that follow it in the script are its solution. */
   | { readonly verb: 'task'; readonly conditions: readonly Condition[] }
   | ({ readonly verb: 'hint' } & Hint)
   | { readonly verb: 'because'; readonly text: string };
 
-/** Shown while all its conditions hold, unless an earlier hint is. */
+/** Shown while all its conditions hold, unless an earlier hint is shown. */
 export interface Hint {
   readonly conditions: readonly Condition[];
   readonly text: string;

@@ -97,7 +97,7 @@ export class ScenarioCluster {
     this.trace.push(`${id} is down; its disk has term ${one.disk.currentTerm}, log ${formatLog(one.disk)}`);
   }
 
-  /** 'electionTimeout', or 'probeRetry/n2' for a timer of a follower. */
+  /** Fires a running timer, such as 'electionTimeout', or 'probeRetry/n2' for the leader's progress of n2. */
   timeout(id: string, timer: string): void {
     const running = [...this.#awake(id).timers];
     if (!running.includes(timer))

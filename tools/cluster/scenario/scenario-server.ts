@@ -67,7 +67,7 @@ export class ScenarioServer implements StepEffects {
   /** The running timers: 'electionTimeout', 'probeRetry/n2'. */
   readonly timers = new Set<string>();
   running = false;
-  /** True: the process is stopped, and takes no steps. */
+  /** True while the process is paused and takes no steps. */
   isPaused = false;
   server: Server;
   /** The commands that the state machine has applied. */
@@ -82,7 +82,7 @@ export class ScenarioServer implements StepEffects {
   /** The pending writes, and the messages that wait for them, in order. */
   waiting: readonly Waiting[] = [];
   #chunks: Unsaved | null = null;
-  /** True: the state machine applies nothing until the script says so. */
+  /** True while the state machine is stalled, from the command `lag` until `applied`. */
   machineLags = false;
   /** Entries that the state machine was given, but has not applied. */
   #unapplied: LogEntry[] = [];

@@ -28,7 +28,7 @@ export interface Limits {
   readonly pieceBytes: number;
   /** The number of the preferred leader; 0 for none. */
   readonly preferred: number;
-  /** The minimum election timeout that leases for reads rely on; 0: there are no leases. */
+  /** The minimum election timeout that leader leases rely on; 0 disables lease reads. */
   readonly leaseMs: number;
 }
 

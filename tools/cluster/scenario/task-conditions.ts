@@ -71,13 +71,13 @@ function readCondition(text: string): Condition | null {
 
 const read = (quoted = '""') => quoted.slice(1, -1);
 
-/** The newest term comes first. */
+/** The running servers in the leader role, highest term first. */
 const leadersOf = ({ servers }: ScenarioCluster) =>
   [...servers.values()]
     .filter(({ running, server }) => running && server.role.startsWith('leader'))
     .sort((one, other) => other.server.currentTerm - one.server.currentTerm);
 
-/** True if it leads, and has committed this command in its current term. */
+/** True if the server leads, and has committed this command in its current term. */
 function hasCommitted({ running, server }: ScenarioServer, text: string): boolean {
   const { role, log, commitIndex, currentTerm } = server;
   const isLeading = running && role.startsWith('leader');

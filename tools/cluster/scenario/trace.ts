@@ -141,7 +141,7 @@ export class Requests {
     return { type: 'TransferRequested', token, target: target as NodeId | null };
   }
 
-  /** `atMs` is the time of the arrival, which leases need; null: unknown. */
+  /** `atMs` is the arrival time on the server's clock, which lease reads need; null if it is unknown. */
   read(atMs: number | null): ServerEvent {
     this.#reads += 1;
     const token = firstRead + this.#reads - 1;

@@ -14,9 +14,9 @@ interface OfServer {
   readonly slowness?: Slowness;
 }
 
-/** Happens to one server. */
+/** An action that happens to one server. */
 export type ServerAction =
-  /** A message arrives. `nth` counts the older ones of the same type between the same servers. */
+  /** A message arrives. `nth` selects it among the messages of this type on the link; 0 is the oldest. */
   | (OfServer & {
       readonly kind: 'arrival';
       readonly from: string;
@@ -24,7 +24,10 @@ export type ServerAction =
       readonly nth: number;
       /** A copy stays in flight. */
       readonly isRepeated?: boolean;
-      /** The message is delayed, and may arrive much later; if it is duplicated, only its copy is. */
+      /**
+       * The message is set aside until a `late` action. With `isRepeated`, it is delivered now, and a
+       * duplicate is set aside.
+       */
       readonly isDelayed?: boolean;
     })
   /** A local event from a client, an operator or the runtime. */

@@ -8,9 +8,12 @@ export interface ClusterSettings {
   readonly size: number;
   /** The number of voters in the first configuration. */
   readonly voters: number;
-  /** The other servers are learners in the first configuration. Otherwise they start without one. */
+  /**
+   * If true, the servers beyond `voters` are learners in the first configuration. Otherwise they start with
+   * an empty configuration.
+   */
   readonly hasLearners?: boolean;
-  /** These learners are promoted as soon as they have caught up. */
+  /** If true, those learners are promoted automatically once they have caught up. */
   readonly learnersBecomeVoters?: boolean;
   /** The clock rate of each server; 1 means no drift. */
   readonly clockRates: readonly number[];

@@ -14,8 +14,8 @@ export function drawConnected(run: Run, first: number, random: SeededRandom): nu
 }
 
 /**
- * This server and a minimal quorum of its configuration. Minimal quorums overlap as little as possible, so a
- * miscounted one is likely to be disjoint from another.
+ * A bit mask of the server `first` and a minimal quorum of its configuration. Minimal quorums overlap as
+ * little as possible, so a bug in counting quorums is likely to produce two disjoint ones.
  */
 export function drawQuorum({ servers }: Run, first: number, random: SeededRandom): number {
   const { voters, oldVoters } = (servers[first] as (typeof servers)[number]).live.configuration;

@@ -68,7 +68,7 @@ const eventFor = ({ run, server, random }: Drawing, event: ServerEvent): ServerA
   return { kind: 'event', server, event: { ...event, ...random.pick(objectsWith(more, around)) } };
 };
 
-/** The run itself adds the time. */
+/** The time field of an event is not generated, because `Run` fills it in from the server's clock. */
 const CLOCK_FIELD = 'atMs';
 
 /** The fields that an edit has added to the event. */
@@ -131,7 +131,7 @@ export function changeFor(drawing: Drawing): ServerAction {
   return eventFor(drawing, { type: 'ReconfigurationRequested', token: 0, changes });
 }
 
-/** A change of one server, valid if possible. All kinds are equally likely. */
+/** A membership change for a single server, valid if possible. All kinds of change are equally likely. */
 export function singleChangeFor(drawing: Drawing): ServerAction {
   const { random } = drawing;
   const { configuration } = serverOf(drawing).live;

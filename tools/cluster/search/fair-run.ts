@@ -14,15 +14,15 @@ import type { SearchedServer } from './searched-server.ts';
 
 /** Each server starts this many elections, unless an earlier one succeeds. */
 const ELECTIONS_PER_SERVER = 4;
-/** A leader that brings its followers up to date gets this many rounds of heartbeats. */
+/** After its commit, a leader has this many rounds of heartbeats to bring its followers up to date. */
 const MAX_ROUNDS = 6;
-/** The highest number of messages that one event may cause. */
+/** If one event causes more messages than this, the exchange counts as endless. */
 const MAX_MESSAGES = 400;
 
 const election = serverTimers.indexOf('electionTimeout');
 const quorumCheck = serverTimers.indexOf('minimumElectionTimeout');
 const heartbeat = serverTimers.indexOf('heartbeatInterval');
-/** Timers that no rule of Raft needs. */
+/** The server's timers other than these three, such as those that an edit adds. */
 const otherTimers = [...serverTimers.keys()].filter(
   (timer) => ![election, quorumCheck, heartbeat].includes(timer),
 );
@@ -159,7 +159,7 @@ class FairRun {
     return `${nameOfServer(leader)} leads and commits, but ${this.#unfinishedUnder(leader)}, although all messages arrive.`;
   }
 
-  /** A leader of an older term learns of the new one, or loses its majority. */
+  /** Fires the timers of deposed leaders, so that each learns of the newer term or fails its quorum check. */
   #endOldLeaders(leader: number): void {
     for (const [server, { live }] of this.#run.servers.entries())
       for (const timer of server === leader || !leads(live) ? [] : [heartbeat, quorumCheck])

@@ -24,7 +24,7 @@ const otherNames: Readonly<Record<string, string>> = {
 
 interface OpenRead {
   readonly token: number;
-  /** The last entry that a client knew of when the read began. @thesis §6.4 */
+  /** The highest index whose effect any client had seen when the read began. @thesis §6.4 */
   readonly mustSee: number;
 }
 
@@ -36,7 +36,10 @@ export type Before = Pick<Server, 'role' | 'currentTerm' | 'commitIndex'>;
 
 export class SafetyChecker {
   violation: Violation | null = null;
-  /** committed[i] is the entry at index i + 1 that some server knew to be committed, or has acknowledged. */
+  /**
+   * committed[i] is the entry at index i + 1. An entry is added when a server's commit index reaches it, or
+   * when a server reports its proposal as done.
+   */
   committed: readonly LogEntry[] = [];
   #leaders: readonly (NodeId | undefined)[] = [];
   readonly #requests: RequestWatch;
@@ -88,7 +91,9 @@ export class SafetyChecker {
       this.#recordCommitted(server, before.commitIndex, server.commitIndex);
   }
 
-  /** `after` is the last entry that the state machine has. */
+  /**
+   * Checks an entry that the server applies. `after` is the index that its state machine had reached before.
+   */
   judgeApplied(server: Server, entry: LogEntry, after: number): void {
     if (entry.index !== after + 1)
       this.report('I4', server.id, `It applies entry ${entry.index} after entry ${after}.`);
@@ -131,7 +136,10 @@ export class SafetyChecker {
     this.#leaders = Object.assign(this.#leaders.slice(), { [currentTerm]: id });
   }
 
-  /** Stops at an entry that only a snapshot contains. Other servers have reported it. */
+  /**
+   * Records the entries after `before` up to `through` as committed, and checks them against those already
+   * recorded. Stops at an unrecorded entry that is not in the server's log.
+   */
   #recordCommitted(server: Server, before: number, through: number): void {
     const { logStart, id } = server;
     for (let index = before + 1; index <= through; index += 1) {

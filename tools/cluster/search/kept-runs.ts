@@ -1,6 +1,6 @@
 /**
- * Runs that later rounds continue. The runs of one round form a family with a common prefix, which may never
- * lead to a violation, so each family gets an equal share of the time.
+ * Runs that later rounds continue. The runs of one round share a prefix, and form a family. Some prefixes can
+ * never lead to a violation, so each family gets an equal share of the time, however many runs it has.
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
@@ -8,7 +8,7 @@ import type { Run } from './run.ts';
 import { kindOfState } from './state-kinds.ts';
 
 interface Family {
-  /** The number of the round in which it began. */
+  /** The number of the round in which the family began. */
   readonly round: number;
   /** One run for each coarse state class. */
   readonly runs: Map<number, Run>;

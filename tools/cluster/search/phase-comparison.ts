@@ -29,8 +29,9 @@ export class PhaseComparison implements Comparison {
   }
 
   /**
-   * `after` continues `before`, which must not have changed since. Returns a copy of `after` as it was after
-   * the first action in which the cores differ, or null. Later actions may hide the divergence.
+   * `after` continues `before`, which must not have changed since. Replays the actions between them on both
+   * cores. Returns the edited core's run up to and including the first action in which the cores diverge, or
+   * null. It stops there because later actions may hide the divergence.
    */
   firstDifference(before: Run, after: Run): Run | null {
     const old = before.copy(this.#old);

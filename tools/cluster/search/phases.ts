@@ -20,10 +20,10 @@ export interface EventMix {
   readonly loss: number;
 }
 
-/** An edited specification may exchange messages forever. */
+/** The maximum number of deliveries in a row, because an edited spec may exchange messages forever. */
 const MAX_ARRIVALS = 60;
 const MAX_DELAYED = 2;
-/** A kind of event may be impossible for a server. */
+/** The number of attempts to draw an event, because the drawn kind may be impossible on the drawn server. */
 const MAX_ATTEMPTS = 8;
 
 type Lateness = Required<Pick<Extract<Action, { kind: 'arrival' }>, 'isRepeated' | 'isDelayed'>>;
@@ -33,7 +33,8 @@ interface Delivery {
   readonly slowness?: Slowness;
   readonly most?: number;
   /**
-   * Delivery stops as soon as a server wins an election, learns of a commit or switches its configuration.
+   * Stops delivery as soon as a server wins an election, advances its commit index or switches its
+   * configuration, depending on the value.
    */
   readonly endsWith?: Moment | null;
   /** Messages from these servers stay in flight, and may arrive later. */

@@ -77,7 +77,7 @@ function repeatCluster({ settings, actions, violation }: Finding, { file, core, 
   const notes = new RunNotes();
   let run: Run | null = null;
   let toldMs = 0;
-  // Without leases, no rule depends on time.
+  // The time is noted only with leases, because no rule depends on it otherwise.
   const tellTime = () => {
     if (run === null || !settings.limits.leaseLimits || run.nowMs - toldMs < 1) return;
     toldMs = run.nowMs;

@@ -60,7 +60,10 @@ export class RequestWatch {
     return null;
   }
 
-  /** Returns an error message if the entry must not be committed after all earlier ones. */
+  /**
+   * Returns an error message if the entry's command was rejected, or is already among the `earlier` committed
+   * entries.
+   */
   judgeCommitted(entry: LogEntry, earlier: readonly LogEntry[]): string | null {
     const { command, index } = entry;
     if (command.length === 0) return null;

@@ -1,4 +1,7 @@
-/** A restart must not change what a server knows, if its disk has written everything. @paper Figure 2, §7 */
+/**
+ * Checks that a server loses no persistent state in a restart after all its writes have completed.
+ * @paper Figure 2, §7
+ */
 
 import { lastIndexOf, sameMembers, termIn } from '../../../spec/cluster-view.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
@@ -7,8 +10,8 @@ import type { Run } from './run.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 /**
- * Returns a copy of the run in which a server has restarted, and has lost state or violated safety; or
- * null.
+ * Restarts a random server in a copy of the run. Returns the copy if the server lost state or safety was
+ * violated, and otherwise null.
  */
 export function forgetfulRestart(run: Run, random: SeededRandom): Run | null {
   const server = random.below(run.servers.length);

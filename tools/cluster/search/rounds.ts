@@ -1,6 +1,6 @@
 /**
- * Chooses the cluster and the event kinds of each round. A subset of the event kinds reaches rarer states
- * than all kinds together.
+ * Chooses the cluster and the event kinds of each round. As in swarm testing, a random subset of the event
+ * kinds reaches rarer states than all kinds together.
  */
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
@@ -31,7 +31,7 @@ const sizes: readonly (readonly [servers: number, voters: number])[] = [
   [5, 3],
 ];
 
-/** These renew a lease or rely on it, or replace a leader that has one. */
+/** The event kinds that renew a lease or rely on it, or replace a leader that has one. */
 const leaseKinds: ReadonlySet<string> = new Set(['heartbeat', 'read', 'transfer']);
 
 export function drawRound(random: SeededRandom): Round {
@@ -60,7 +60,7 @@ export function drawRound(random: SeededRandom): Round {
 function drawLimits(random: SeededRandom, size: number): Pick<ClusterSettings, 'clockRates' | 'limits'> {
   const clockDrift = random.pick([0, 0.1, 0.1]);
   const hasLeases = random.chance(0.35);
-  // A lease lasts too long if the clock of the leader is slow, and those of the others are fast.
+  // The worst case for a lease is a slow clock on the leader and fast clocks on all other servers.
   const slowest = random.below(size);
   const rateOf = (index: number) => (index === slowest ? 1 - clockDrift : 1 + clockDrift);
   return {
@@ -84,7 +84,7 @@ function drawLimits(random: SeededRandom, size: number): Pick<ClusterSettings, '
   };
 }
 
-/** The same limits, but three voters, and often no membership changes. */
+/** A round with the given limits, but with three voters, and usually without membership changes. */
 export function simplerRound({ limits }: ClusterSettings, random: SeededRandom): Round {
   const kinds = optionalKinds.filter((kind) => random.chance(kind === 'change' ? 0.2 : 0.4));
   return {

@@ -124,7 +124,10 @@ export class RunEffects implements StepEffects {
     this.#fail(reasonsToHalt[brokenInvariant] ?? `It halts: ${brokenInvariant}.`);
   }
 
-  /** Timers of child charts may expire at any time, and are ignored if they do not run. */
+  /**
+   * The timers of a follower's progress chart (`child`) are not tracked. The search fires them at any time,
+   * and the core ignores those that are not running.
+   */
   startTimer(timer: string, child?: NodeId): void {
     this.touchedTimers = true;
     if (child === undefined) this.#setTimer(timer, this.#run?.clockOf(this.#current) ?? 0);

@@ -41,7 +41,10 @@ function preVoteText(candidate: string, { from, voteGranted }: PreVote, branch: 
   return `${from} would not vote for ${candidate}${branch === undefined ? '' : `: ${reasonFor(branch)}`}`;
 }
 
-/** The guard of the transition, or else the guards of the earlier transitions, which failed. */
+/**
+ * Explains why a transition was taken: by its guard, or, if it has none, by the failed guards of the
+ * transitions before it.
+ */
 function reasonFor(number: number): string {
   const taken = searchedBranches[number];
   if (taken === undefined) return 'it does not say why';

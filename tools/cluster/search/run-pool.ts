@@ -13,10 +13,10 @@ export class RunPool {
   readonly #affected: ReadonlySet<number>;
   readonly #known = new Set<number>();
   readonly #all: Run[] = [];
-  /** By the coarse state class. */
+  /** The runs, grouped by coarse state class. */
   readonly #groups = new Map<number, Run[]>();
   readonly #groupList: Run[][] = [];
-  /** Runs whose last phase took a transition in a group for the first time. */
+  /** Runs whose last phase took a transition that no earlier run of their coarse state class had taken. */
   readonly #withNewBranch: Run[] = [];
   readonly #withAffectedBranch: Run[] = [];
   readonly #branchesInGroups = new Set<number>();

@@ -64,7 +64,7 @@ export interface RunContext {
   };
 }
 
-/** An edited server may generate work forever. */
+/** Limits the iterations of `#settle`, because a server with an edited spec may generate work forever. */
 const MAX_ROUNDS = 20;
 
 export class Run {
@@ -73,7 +73,9 @@ export class Run {
   readonly servers: SearchedServer[] = [];
   /** Messages in flight, the oldest first. */
   readonly messages: Sending[] = [];
-  /** Messages that arrive late. Immutable. */
+  /**
+   * Messages that are set aside until a `late` action. The array is shared between runs, and never modified.
+   */
   delayed: readonly Sending[] = [];
   readonly harm: SafetyChecker;
   lastAction: TakenActions | null = null;
@@ -113,8 +115,8 @@ export class Run {
   }
 
   /**
-   * Returns false if the action is not possible now, which happens only when a run is replayed with actions
-   * removed.
+   * Performs the action, and appends it to the run. Returns false, and appends nothing, if it is not possible
+   * now: for example, its timer is not running or its message is not in flight.
    */
   take(action: Action): boolean {
     const before = this.lastAction;
@@ -307,7 +309,10 @@ export class Run {
     }
   }
 
-  /** Each request gets a token and, with leases, a time. */
+  /**
+   * Assigns a token to a request, and registers it with the safety checker. With leases, also adds the
+   * server's time to reads and heartbeat requests.
+   */
   #withToken(server: SearchedServer, event: ServerEvent): ServerEvent {
     const hasTime = event.type === 'ClientRead' || event.type === 'HeartbeatRequested';
     const time = hasTime && this.settings.limits.leaseLimits ? { atMs: this.clockOf(server) } : {};
@@ -324,7 +329,10 @@ export class Run {
     return { ...event, ...time, token } as ServerEvent;
   }
 
-  /** With leases, time passes until the timer may expire. Without them, no rule depends on time. */
+  /**
+   * Fires a timer. With leases, time first advances until the timer is due. Without them, no rule depends on
+   * time.
+   */
   #expire(server: SearchedServer, timer: number): void {
     const dueMs = (server.timers[timer] as number) + (timerLengthsMs[timer] as number);
     if (this.settings.limits.leaseLimits)

@@ -41,7 +41,7 @@ export interface SearchOptions {
    * data. Default: 40,000.
    */
   readonly phasesAfterStandstill?: number;
-  /** The number of short runs with attacks before the other ones, see attack-search.ts. Default: none. */
+  /** The number of short runs with attacks that precede the rounds: see attack-search.ts. Default: 0. */
   readonly attackRuns?: number;
   /** The search begins with these runs, see known-runs.ts. */
   readonly knownRuns?: readonly Pick<Finding, 'settings' | 'actions'>[];
@@ -61,29 +61,31 @@ export interface SearchResult {
 }
 
 const ROUND_PHASES = 400;
-/** Runs of requests for a lock in each round. A hundred times more if an edit affects locks. */
+/** The number of lock runs per round. It is multiplied by 100 if the edit affects the lock request chart. */
 const LOCK_RUNS = 30;
 /** The fraction of new state classes whose runs are checked against the internal invariants. */
 const RULES_SHARE = 0.1;
-/** The same fraction for runs that continue from a divergence or a suspicious state. */
+/** Replaces RULES_SHARE for runs that continue from a divergence or a suspicious state. */
 const RULES_SHARE_AFTER_CHANGE = 0.3;
 /** The probability that a server which could be elected without a committed entry is made to campaign. */
 const RIVAL_SHARE = 0.6;
 /** The fraction of new state classes in which a server is restarted to check that it loses no state. */
 const RESTART_SHARE = 0.3;
-/** A counterexample of at most this many steps is not simplified further. */
+/** A counterexample of at most this many actions is not simplified further. */
 const SHORT_RUN = 15;
 const SIMPLER_ROUNDS = 6;
 /** The phases per round if an edit affects only locks. */
 const LOCK_ONLY_PHASES = 200;
-/** The phases to continue for after an internal invariant is broken. */
+/** How many phases the search continues from a run that broke an internal invariant. */
 const FOLLOWING_PHASES = 1000;
 const PHASES_AFTER_STANDSTILL = 40_000;
-/** The phases to continue for from a divergence or a suspicious state. */
+/** How many phases the search continues from a divergence or a suspicious state. */
 const CHANGED_PHASES = 150;
-/** After this many differences, fewer phases are compared. */
+/**
+ * Once the cores have diverged this often, only COMPARED_SHARE of all phases are replayed on the old core.
+ */
 const WELL_KNOWN = 300;
-/** The share of the phases without affected transitions that are compared. */
+/** The probability that a phase is replayed on the old core although it took no affected transition. */
 const COMPARED_SHARE = 0.1;
 
 interface SearchedRound extends Round {
@@ -257,7 +259,10 @@ class Search {
     return null;
   }
 
-  /** Most state classes recur in many rounds, so checking a sample of the recurrences is enough. */
+  /**
+   * True if the run deserves the expensive checks. Most state classes recur in many rounds, so only the first
+   * three occurrences and a sample of the later ones are checked.
+   */
   #isRare(run: Run): boolean {
     const { coarse } = kindOfState(run);
     const count = this.#seenKinds.get(coarse) ?? 0;
@@ -344,7 +349,9 @@ class Search {
     return null;
   }
 
-  /** Whether a cluster recovers may depend on who leads. */
+  /**
+   * Tries to elect a random server in a copy of the run, because recovery may depend on which server leads.
+   */
   #withLeader(run: Run): Run {
     const led = run.copy();
     const candidate = this.#random.below(run.servers.length);

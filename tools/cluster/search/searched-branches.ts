@@ -16,14 +16,14 @@ export const searchedBranches: readonly Branch[] = [
   })),
 ];
 
-/** The number in `searchedBranches` of a transition of the lock request chart. */
+/** Converts a transition's number in the lock request chart to its number in `searchedBranches`. */
 export function numberOfLockBranch(branch: number): number {
   return allBranches.length + branch;
 }
 
 export const isLockBranch = (number: number) => number >= allBranches.length;
 
-/** `follower.silent, AppendEntriesRequest, if termIsCurrent`. */
+/** For example `follower.silent, AppendEntriesRequest, if termIsCurrent`. */
 export const nameOfBranch = (branch: Branch) =>
   `${eventOfBranch(branch)}${branch.guard === null ? '' : `, if ${branch.guard}`}`;
 

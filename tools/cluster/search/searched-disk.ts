@@ -59,7 +59,7 @@ export class SearchedDisk {
     return this.orders.length > (this.isFull ? this.#waitingForSpace(this.orders).length : 0);
   }
 
-  /** Entries, and later changes of the log, which need them. */
+  /** The writes that a full disk cannot complete: entries, and moves of the log start that depend on them. */
   #waitingForSpace(orders: readonly Order[]): readonly Order[] {
     const settled = settledIndex(orders);
     return orders.filter(
@@ -98,7 +98,7 @@ export class SearchedDisk {
     return { type: 'EntriesSaved', index, term, currentTerm };
   }
 
-  /** The snapshot that is complete becomes durable. */
+  /** Makes the completely written snapshot durable. */
   writeSnapshot(): void {
     if (this.snapshot !== null) this.contents = withSnapshot(this.contents, this.snapshot);
     this.snapshot = null;

@@ -11,9 +11,9 @@ export class SearchedServer {
   readonly owner: object;
   live: Server;
   readonly disk: SearchedDisk;
-  /** When each timer of the server's chart was started, on the clock of the server; −1: it does not run. */
+  /** When each timer of the server's chart was started, on the server's clock; -1 if it is not running. */
   readonly timers: number[];
-  /** The components that are slow until the next action `work`. */
+  /** The components that are slow until the next `work` action. */
   slowParts: Slowness = 0;
   /** The last entry that the state machine was given, or that its snapshot contains. */
   machineIndex = 0;

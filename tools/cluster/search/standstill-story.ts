@@ -25,7 +25,7 @@ interface Election {
   isWon: boolean;
 }
 
-/** A line for the last election of each server, and one for each server's state at the end. */
+/** Returns one line for each server's last election, and one for each server's final state. */
 export function explainLivenessViolation(
   finding: Finding,
   context: Omit<RunContext, 'observer'>,

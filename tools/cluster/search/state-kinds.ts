@@ -5,13 +5,15 @@ import type { Run } from './run.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 export interface StateKind {
-  /** The same for states in which each server has the same role, terms, indexes and special situations. */
+  /**
+   * Equal for states in which each server has the same role, terms, indexes and flags (see `situationsIn`).
+   */
   readonly fine: number;
-  /** Without terms and indexes. */
+  /** Like `fine`, but ignores terms and indexes. */
   readonly coarse: number;
 }
 
-/** Does not depend on the names of the servers. */
+/** The state class of a run. It does not depend on the names of the servers. */
 export function kindOfState({ servers, delayed, harm: { committed } }: Run): StateKind {
   const last = committed[committed.length - 1];
   let coarse = Math.min(committed.length, 2) + 4 * countLogEnds(servers);
@@ -19,7 +21,7 @@ export function kindOfState({ servers, delayed, harm: { committed } }: Run): Sta
   for (const server of servers) {
     if (server.kind === 0) setKinds(server);
     const { live } = server;
-    // Whether the server lacks the last committed entry depends on the others.
+    // This flag cannot be cached in the server's hash, because it changes when another server commits.
     const lacks =
       last !== undefined &&
       (lastIndexOf(live) < last.index || (entryIn(live, last.index)?.term ?? last.term) !== last.term);
@@ -29,7 +31,10 @@ export function kindOfState({ servers, delayed, harm: { committed } }: Run): Sta
   return { fine, coarse };
 }
 
-/** Logs that end differently may contradict each other. */
+/**
+ * The number of distinct last entries. It is part of the class because logs that end differently may
+ * conflict.
+ */
 function countLogEnds(servers: readonly SearchedServer[]): number {
   const ends = new Set<number>();
   for (const { live } of servers) {
@@ -64,7 +69,9 @@ function setKinds(server: SearchedServer): void {
   server.kind = [...numbers, ...more].reduce(mixed, coarse) || 1;
 }
 
-/** Whether the server has a vote, and whether its configuration may still be undone. */
+/**
+ * Bit flags: the server is a voter, it is a voter of the old configuration, its configuration is committed.
+ */
 function situationInChange({
   id,
   configuration,
@@ -79,7 +86,7 @@ function situationInChange({
 
 const knownNumbers = new Map<string, number>();
 
-/** The same in every search. */
+/** A hash of the name, which is the same in every search. */
 function numberOfName(name: string): number {
   const known = knownNumbers.get(name);
   if (known !== undefined) return known;

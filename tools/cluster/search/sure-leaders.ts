@@ -14,9 +14,9 @@ import type { SearchedServer } from './searched-server.ts';
 
 /** The heartbeat rounds that a leader has started to renew its lease. */
 export interface LeaseRounds {
-  /** The oldest one that a majority has not confirmed. */
+  /** The oldest round that a majority has not confirmed. */
   readonly pending: LeaseRound | null;
-  /** The latest one that a majority has confirmed. */
+  /** The latest round that a majority has confirmed. */
   readonly confirmed: LeaseRound | null;
 }
 

@@ -33,7 +33,7 @@ export class AppliedCommands {
   readonly #values = new Set<string>();
   /** The values of refused puts. They must never be applied. */
   readonly #refused = new Set<string>();
-  /** The hash of the snapshot after a number of commands. It is the same on every server. */
+  /** Snapshot hashes, keyed by the number of commands applied. All servers must produce the same hash. */
   readonly #snapshots = new Map<number, number>();
 
   constructor(world: World) {
@@ -47,7 +47,10 @@ export class AppliedCommands {
     return this.#sequence.length;
   }
 
-  /** Called when a server has applied its command number `position`. */
+  /**
+   * Called when a server has applied a command. `position` is the number of commands that it had applied
+   * before.
+   */
   record(server: string, position: number, applied: Applied): void {
     const { command, answer } = applied;
     const known = this.#sequence[position];

@@ -56,7 +56,7 @@ function editedOnce(name: string, edit: Edit): Promise<object> {
 /** Imports the generator and the bundler lazily, because they are slow to load. */
 async function editedSimulator(bug: KnownBug, edit: Edit): Promise<object> {
   const { register } = await import('tsx/esm/api');
-  // The generator imports the edited charts.
+  // The TypeScript loader is needed because the generator imports the edited charts.
   const unregister = register();
   const simulator = await (await import('../bugs/edited-simulator.ts'))[edit](bug);
   await unregister();
@@ -65,7 +65,10 @@ async function editedSimulator(bug: KnownBug, edit: Edit): Promise<object> {
 
 type TaskSettings = Pick<Settings, 'ticks' | 'limits'> & Partial<Pick<Settings, 'tracedGroup'>>;
 
-/** Returns the function that runs the seed, so that loading an edited simulator is not measured. */
+/**
+ * Loads the simulator, and returns a function that runs the seed. The two are separate so that loading an
+ * edited simulator does not count toward the measured CPU time.
+ */
 async function prepared({ seed, injectedBug }: Task, settings: TaskSettings, trace: TraceSink) {
   const { ticks, limits, tracedGroup = null } = settings;
   if (limits.hosts === undefined) {
@@ -120,16 +123,19 @@ export async function runBatch(
  */
 const largeYoungGeneration = '--max-semi-space-size=32';
 /**
- * In batches of about a hundred seeds, inlining into long functions costs more than it saves; longer batches
- * gain nothing from it either.
+ * Limits V8's inlining. In batches of about a hundred seeds, inlining into long functions costs more time
+ * than it saves, and longer batches gain nothing from it either.
  */
 const lessInlining = '--max-inlined-bytecode-size-cumulative=200';
 /**
- * Functions that run once per seed run a thousand times in a batch, so V8 collects type feedback from the
- * start.
+ * Makes V8 collect type feedback from a function's first call, because even functions that run once per seed
+ * run a thousand times in a batch.
  */
 const watched = '--no-lazy-feedback-allocation';
-/** A seed creates thousands of errors whose stacks are not needed. A single seed runs without this flag. */
+/**
+ * A seed creates thousands of errors whose stacks are not needed. Only workers get this flag, so a replay of
+ * a single seed still has stack traces.
+ */
 const noStackTraces = '--stack-trace-limit=0';
 
 /** Starts a process that runs one task after the other until none is left. */

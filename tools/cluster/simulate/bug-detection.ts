@@ -6,14 +6,16 @@ import type { Settings } from './command-line.ts';
 
 interface BugDetection {
   readonly name: string;
-  /** The row of this bug in the list of bugs of real implementations; null if it has none. */
+  /**
+   * The id of this bug in the list of bugs of real implementations, such as B01; null if it is not listed.
+   */
   readonly bug: string | null;
   readonly seeds: number;
   /** The number of seeds that find the bug. */
   readonly found: number;
   /** The median number of seeds until one finds the bug. Null if no seed does. */
   readonly medianSeeds: number | null;
-  /** The violated checks with the number of seeds, the most frequent first. */
+  /** For each check that caught the bug, the number of seeds in which it did; most frequent first. */
   readonly by: Readonly<Record<string, number>>;
 }
 

@@ -120,8 +120,8 @@ export class ClusterWatch {
   }
 
   /**
-   * `event` is null if the server has started or crashed. After a crash, the pending effects of the step are
-   * dropped.
+   * Checks the invariants after a step. `event` is null if the server has started or crashed. After a crash,
+   * the pending effects of the step are dropped.
    */
   onStep(server: WatchedServer, event: ServerEvent | Timeout | null): void {
     const step = this.#stepOf(server);
@@ -168,7 +168,7 @@ export class ClusterWatch {
   }
 }
 
-/** The number of members. During a change, a voter of both configurations counts once. */
+/** The number of members. In a joint configuration, a voter of both sets counts once. */
 function memberCount({ voters, oldVoters, learners }: Configuration): number {
   let count = voters.length + learners.length;
   for (const voter of oldVoters) if (!voters.includes(voter)) count += 1;

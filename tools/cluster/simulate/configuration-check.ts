@@ -17,7 +17,8 @@ import { formatConfiguration } from '../../trace/format-message.ts';
 import type { WatchedServer } from './cluster-watch.ts';
 
 /**
- * The inputs of the last check that passed. Two logs with the same entry at the same last index are equal.
+ * The inputs of the last check that passed. The last entry stands for the whole log, because logs that end in
+ * the same entry are equal.
  */
 interface Checked {
   log: readonly LogEntry[];
@@ -30,7 +31,7 @@ interface Checked {
   committedCount: number;
 }
 
-/** Reads a log again only if one of these inputs has changed. */
+/** Scans a server's log again only if one of the inputs in `Checked` has changed. */
 export class ConfigurationCheck {
   readonly #passed = new Map<NodeId, Checked>();
 

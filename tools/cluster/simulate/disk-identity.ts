@@ -33,7 +33,10 @@ export class DiskIdentity {
     return new DiskIdentity(this.#random, this.#diskId, starts, this.memory);
   }
 
-  /** `currentTerm` is durable; `state` is that of the server with this disk. */
+  /**
+   * Describes the disk to a peer. `currentTerm` is the persisted term, and `state` belongs to the server that
+   * runs on this disk.
+   */
   describe({ currentTerm }: Pick<DiskDescription, 'currentTerm'>, state: ServerState): DiskDescription {
     return {
       diskId: this.#diskId,

@@ -1,4 +1,7 @@
-/** Encodes and decodes messages with the real codec: all of them, or a sample to compare. */
+/**
+ * Passes messages through the real codec: all of them if the plan says so, and otherwise a sample, to check
+ * that they round-trip.
+ */
 
 import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { isMessageRefusal } from '../../../generated/messages/message-refusal.ts';

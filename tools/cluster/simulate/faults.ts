@@ -71,8 +71,9 @@ export interface Fault {
   /** The number of the affected server, from 0. */
   readonly server: number;
   /**
-   * The target: the server above; the current leader; the next election winner, at the moment it wins (Figure
-   * 8); the next server to start writing a snapshot; or the next leader to start a membership change.
+   * The target: the server numbered `server`; the current leader; the next election winner, as soon as it
+   * wins (Figure 8); the next server to start writing a snapshot; or the next leader to start a membership
+   * change.
    */
   readonly aim: 'server' | 'leader' | 'winner' | 'saver' | 'changer';
   /** The number of a second server, for faults of a link. */
@@ -80,11 +81,11 @@ export interface Fault {
   /** The duration. For a crash, the time until the server starts again. */
   readonly ticks: number;
   /**
-   * For a crash, the number of effects that are still carried out. For a full disk, the number of entries
-   * that still fit. For other kinds, a random number that selects one of several variants.
+   * For a crash, the number of effects that the server still performs before it crashes. For a full disk, the
+   * number of entries that still fit. For other kinds, a random number that selects one of several variants.
    */
   readonly effects: number;
   readonly shape: PartitionShape;
-  /** One bit per server: the side of a split on which it is. */
+  /** For a partition, a bit mask that assigns each server to one of two sides. */
   readonly sides: number;
 }

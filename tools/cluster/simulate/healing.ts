@@ -1,4 +1,7 @@
-/** Checks that the cluster recovers when the faults end: L1 to L5 and I19, each with a deadline. */
+/**
+ * Checks that the cluster recovers when the faults end: the liveness properties L1 to L5 and I19, each with a
+ * deadline. README.md in this folder lists them.
+ */
 
 import { lastIndexOf, sameMembers } from '../../../spec/cluster-view.ts';
 import { isJoint, votes } from '../../../spec/rules/membership.ts';
@@ -10,7 +13,9 @@ import type { SimulatedClients } from './simulated-clients.ts';
 import type { SimulatedServer } from './simulated-server.ts';
 import type { World } from './world.ts';
 
-/** Deadlines in minimum election timeouts after the end of the faults. */
+/**
+ * The deadlines for electing a leader and for converging, in minimum election timeouts after the faults end.
+ */
 export const leaderWithin = 40;
 export const convergedWithin = 80;
 
@@ -148,8 +153,8 @@ function isIdle(server: SimulatedServer): boolean {
 }
 
 /**
- * The duration of the check in election timeouts. The servers that are cut off from the leader start several
- * elections meanwhile.
+ * The duration of `StableLeaderCheck`, in election timeouts. The servers that are cut off from the leader
+ * start several elections meanwhile.
  */
 const stableFor = 16;
 
@@ -163,8 +168,8 @@ export class StableLeaderCheck implements FaultFreePhase {
   constructor(world: World, servers: readonly SimulatedServer[], served: readonly SimulatedServer[]) {
     this.#world = world;
     this.#untilTick = world.timeline.tick + stableFor * world.plan.electionTimeoutMs;
-    // Votes that were granted earlier may arrive now. So each of the other servers may start one election,
-    // and the rest may adopt its term.
+    // Votes that were granted earlier may still arrive. So each server that is cut off may start one
+    // election, and the others that are cut off may adopt its term.
     const latest = Math.max(...servers.map(({ state }) => state.currentTerm));
     const most = latest + servers.length - served.length;
     this.#maxTerms = new Map(

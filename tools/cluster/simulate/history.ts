@@ -60,7 +60,7 @@ export class History {
     return operation;
   }
 
-  /** Later responses to the same call are ignored. */
+  /** Records the outcome of a call. The caller must ignore later responses to the same call. */
   answer(operation: Operation, outcome: Outcome, tick: number): void {
     this.#logicalTime += 1;
     operation.outcome = outcome;
@@ -72,7 +72,10 @@ export class History {
 type JudgedOperation = Judged<KeyValueInput, KeyValueOutput>;
 type Judgeable = Operation & { readonly kind: Exclude<Operation['kind'], 'compact'> };
 
-/** Refused calls have no effect, and compactions do not change what these clients read. */
+/**
+ * The linearizability check skips refused calls, which have no effect, and compactions, which do not change
+ * what these clients read.
+ */
 const isJudged = (operation: Operation): operation is Judgeable =>
   operation.outcome !== 'refused' && operation.kind !== 'compact';
 

@@ -12,7 +12,7 @@ import type { World } from './world.ts';
 /** The range of lock TTLs, in election timeouts. The lower bound is the minimum that the library allows. */
 const TTL_RANGE = [3, 8] as const;
 
-/** Some jobs block their process for so long that another one gets the lock. */
+/** Some jobs block their process for so long that another process gets the lock. */
 const BLOCK_CHANCE = 0.1;
 
 /** One incarnation of a server, with the application in its process. */

@@ -82,9 +82,10 @@ export class Membership {
   }
 
   /**
-   * A server that rejoins under its old id with an empty disk has forgotten its votes, which no protocol can
-   * repair. That is safe only if it cannot form a majority with servers that lack a committed entry. This
-   * must hold in every server's configurations, including old ones that a lagging server still uses.
+   * True if the server may rejoin under its old id. A server that rejoins under that id with an empty disk
+   * has forgotten its votes, which no protocol can repair. That is safe only if it cannot form a majority
+   * with servers that lack a committed entry. This must hold in every server's configurations, including old
+   * ones that a lagging server still uses.
    */
   mayReuseId(server: SimulatedServer): boolean {
     const { lastCommitted } = this.#watch;

@@ -29,7 +29,7 @@ export class Nemesis {
   readonly #network: SimulatedNetwork;
   readonly #membership: Membership;
   readonly #operator: Operator;
-  /** Number of ticks until a server that stopped by itself is started again. */
+  /** The number of ticks until a server that crashed or stopped itself is restarted. */
   #downtimeTicks = 1;
   /** Faults that wait for the next election, snapshot or membership change. */
   readonly #pendingFaults = { winner: [] as Fault[], saver: [] as Fault[], changer: [] as Fault[] };
@@ -138,8 +138,8 @@ export class Nemesis {
   }
 
   /**
-   * Lets the isolated servers start elections until their terms are newer than all others, and then
-   * reconnects them.
+   * Forces elections on the isolated servers until their terms are newer than all others, and then reconnects
+   * them.
    */
   reconnectIsolated(): void {
     const latest = Math.max(...this.#servers.map(({ state }) => state.currentTerm));
@@ -158,7 +158,7 @@ export class Nemesis {
     });
   }
 
-  /** Cuts some servers off from the leader. Returns the others. */
+  /** Cuts some servers off from the leader. Returns the members that stay connected. */
   cutFromLeader(): readonly SimulatedServer[] {
     const { reached } = this;
     const leader = this.#membership.leaderOf(reached);
@@ -235,7 +235,10 @@ export class Nemesis {
       server.loseDisk(copy);
   }
 
-  /** True if the others have a majority, even after a promotion that may happen at any time. */
+  /**
+   * True if the other servers form a quorum without this one, and would still do so after an automatic
+   * promotion of a learner, which may happen at any time.
+   */
   #canLose(server: SimulatedServer): boolean {
     const configuration = this.#membership.settled();
     if (configuration === null || this.#operator.openCount > 0) return false;
@@ -312,7 +315,10 @@ export class Nemesis {
     server.node?.['handle'](event);
   }
 
-  /** Requests that only a leader can carry out go to the leader, and sometimes to another server. */
+  /**
+   * The server that a fault hits. Membership changes and transfers usually go to the leader, which alone can
+   * carry them out, and sometimes to a random server.
+   */
   #targetOf({ aim, kind, server, effects }: Fault): SimulatedServer {
     const isRequested = (kind === 'reconfigure' || kind === 'transfer') && effects > 0;
     const leader = aim === 'leader' || isRequested ? this.#membership.leaderOf(this.#servers) : undefined;
@@ -345,8 +351,8 @@ function healText(broken: readonly string[], mode: FailureMode): string {
 }
 
 /**
- * True if no server has both the longest log and the latest last term. A wrong comparison of logs may then
- * reject every candidate.
+ * True if no server has both the longest log and the latest last term. A faulty up-to-date check in elections
+ * may then reject every candidate.
  */
 function noneHasBestLog(servers: readonly SimulatedServer[]): boolean {
   const logs = servers.map(({ disk }) => ({

@@ -181,7 +181,8 @@ export class Operator {
     if (!this.#membership.mayBeReplaced(server)) return;
     const keepsName = this.#random.chance(0.5) && this.#membership.mayReuseId(server);
     const name = keepsName ? id : server.newName;
-    // Servers forget the disk of a removed one, but some may not know of the removal yet.
+    // A server discards its record of a peer's disk when that peer is removed. Some servers may not have
+    // learned of the removal yet, so discard their records here.
     for (const { disk } of this.#servers) disk.identity.memory.forget(id);
     server.replaceBy(name);
     this.#leaving.delete(id);

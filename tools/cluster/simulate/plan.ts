@@ -33,15 +33,15 @@ export interface FaultRates {
   readonly reorder: number;
   /** The probability that a packet arrives although its receiver or sender has restarted. */
   readonly stale: number;
-  /** Maximum ticks of a packet in transit; at least 1. */
+  /** The maximum latency of a packet, in ticks; at least 1. */
   readonly mostDelayTicks: number;
-  /** Maximum ticks of a write. With 0 ticks, the write ends before `write` returns. */
+  /** The maximum latency of a write, in ticks. With 0, the write completes before `write` returns. */
   readonly mostWriteTicks: number;
   /** What a crash loses of the current write: all of it, nothing, or any suffix. */
   readonly lostWrites: 'all' | 'none' | 'any';
   /** Maximum delay of a timer, in ticks. */
   readonly mostLateTicks: number;
-  /** Maximum error of a clock's speed, as a fraction. */
+  /** Maximum clock drift, as a fraction. */
   readonly mostDrift: number;
 }
 
@@ -59,7 +59,7 @@ export interface SessionPlan {
 export interface SizePlan {
   readonly maxBatchBytes: number;
   readonly requestLimits: { readonly maxRequestBytes: number; readonly maxOpenBytes: number };
-  /** Clients call only at multiples of this tick, so that their calls arrive in bursts. */
+  /** Clients make calls only at ticks that are multiples of this, so that the calls arrive in bursts. */
   readonly burstTicks: number;
 }
 
@@ -113,7 +113,7 @@ export interface Plan {
   readonly slowMachine?: { readonly chance: number; readonly mostTicks: number };
   /** Absent in most seeds: then values have a few bytes. */
   readonly sizes?: SizePlan;
-  /** True if all messages pass through the codec, which takes twice as long. */
+  /** True if all messages pass through the codec, which doubles the CPU time of a run. */
   readonly encoded: boolean;
   /** True if a server runs its deferred work after every event instead of once per tick. */
   readonly eagerTurns: boolean;
@@ -127,9 +127,9 @@ export interface Plan {
 
 /**
  * How a server stays broken. `deaf`: it sends but receives nothing. `stalled`: its writes never end.
- * `returning`: it is isolated until the others have recovered, and comes back with a newer term. `cutOff`:
- * it loses its connection to the leader when all have recovered. `deaf` is listed twice, because only it
- * reveals a leader that continues without a majority.
+ * `returning`: it is isolated until the others have recovered, and comes back with a newer term. `cutOff`: it
+ * loses its connection to the leader when all have recovered. `deaf` is listed twice so that it is drawn more
+ * often, because no other mode reveals a leader that continues without a majority.
  */
 const failureModes = ['down', 'isolated', 'deaf', 'deaf', 'stalled', 'returning', 'cutOff'] as const;
 
@@ -138,9 +138,9 @@ export type FailureMode = (typeof failureModes)[number];
 /** Servers that stay broken when the other faults end. They are always a minority. */
 export interface BrokenMinority {
   readonly count: number;
-  /** The number of the first server; the others follow it. */
+  /** The number of the first broken server. The others are the servers after it. */
   readonly first: number;
-  /** True if the current leader is the first one. */
+  /** True if the minority starts at the current leader instead of at `first`. */
   readonly withLeader: boolean;
   /** True if the remaining servers should include none with both the longest log and the latest term. */
   readonly leavesNoBestLog: boolean;
@@ -150,7 +150,7 @@ export interface BrokenMinority {
 /** Priorities by the ids of the servers. */
 export type Priorities = Readonly<Record<string, number>>;
 
-/** Restrictions of a plan. Shrinking adds them. */
+/** Restrictions on the plan that a seed produces, from the command line or from shrinking. */
 export interface PlanLimits {
   readonly without?: readonly FaultClass[];
   /** The numbers of the scheduled faults that remain; all if absent. */
@@ -242,7 +242,10 @@ function drawUsualPlan(random: SeededRandom, ticks: number, limits: PlanLimits):
 interface Extras {
   readonly leases: Leases | null;
   readonly plan: Pick<Plan, 'sessions' | 'storeLeases' | 'usesLocks' | 'sizes'>;
-  /** The drift that leases of any kind allow. Null without leases: then clocks may also jump. */
+  /**
+   * The clock drift that leases of any kind tolerate. Null if there are no leases, in which case clocks may
+   * also jump.
+   */
   readonly leaseDrift: number | null;
 }
 
@@ -320,10 +323,10 @@ function drawPriorities(random: SeededRandom, servers: number): readonly Priorit
   return Array.from({ length: servers }, () => (isDisputed ? drawView() : shared));
 }
 
-/** Lease reads are used in one of four seeds. */
+/** The settings for lease reads, which one of four seeds uses. */
 interface Leases {
   readonly clockDrift: number;
-  /** True if the schedule has only faults for leases. */
+  /** True if `faults` replace the ordinary fault schedule instead of adding to it. */
   readonly isAlone: boolean;
   readonly faults: readonly Fault[];
 }
@@ -373,7 +376,7 @@ function drawFaultRates(
   };
 }
 
-/** Some limits are always reached, and some never. */
+/** The flow control limits range from values that are hit constantly to values that are never reached. */
 function drawFlow(random: SeededRandom): FlowLimits {
   const maxInFlightMessages = random.pick([1, 2, 8, 256]);
   const maxInFlightBytes = random.pick([1, 100, 1000, 1 << 20]);
@@ -384,8 +387,8 @@ function drawFlow(random: SeededRandom): FlowLimits {
 const never = Number.MAX_SAFE_INTEGER;
 
 /**
- * With locks, the store keeps many versions. With smaller chunks, a snapshot would be outdated before its
- * transfer ends.
+ * The minimum snapshot chunk size in runs with locks. Locks make the store keep many versions, so with
+ * smaller chunks a snapshot would be outdated before its transfer ends.
  */
 const LEAST_PIECE_WITH_LOCKS = 2048;
 
@@ -415,7 +418,10 @@ interface Breakable {
 /** The fault-free phases cycle through this many minorities. */
 const brokenMinorityCount = 8;
 
-/** If leaders fail in turn, the remaining servers may all need each other's votes. */
+/**
+ * If successive leaders fail (`leadersFail`), each minority is as large as possible, so that an election may
+ * need the votes of all remaining servers.
+ */
 function drawBrokenMinorities(
   random: SeededRandom,
   { servers, leadersFail, off }: Breakable,

@@ -23,7 +23,7 @@ export interface Report {
   readonly coreStepsPerSecond: number;
   /** Per CPU second, so that other load on the machine does not affect it. */
   readonly coreStepsPerProcessorSecond: number;
-  /** The combined digest of all seeds. It is equal on every machine. */
+  /** The combined digest of all seeds. It is the same on every machine. */
   readonly digest: number;
   /** The numbers of the transitions that no seed took. */
   readonly untakenBranches: readonly number[];

@@ -51,8 +51,8 @@ function drawStyle(random: SeededRandom, { electionTimeoutMs, heartbeatIntervalM
 }
 
 /**
- * One leader after the other fails just after its election, or cannot write. So logs diverge in many terms,
- * as in Figure 8, and entries are replaced before they are durable.
+ * Successive leaders crash, are isolated or have their disk stall, often just after their election. So logs
+ * diverge in many terms, as in Figure 8, and entries are replaced before they are durable.
  */
 function failingLeaders(random: SeededRandom, { electionTimeoutMs }: ScheduleOptions): Style {
   const kinds = ['crash', 'partition', 'partition', 'stall'] as const;
@@ -108,7 +108,7 @@ export function drawLostDisks(
 }
 
 /**
- * Injects local events that the simulator has no specific support for, such as one newly added to
+ * Faults that inject local events that the simulator has no specific support for, such as one newly added to
  * spec/events.ts: about one per two election timeouts, on a random server or the leader, numbered from
  * `first`. Empty if there are no such event types.
  */

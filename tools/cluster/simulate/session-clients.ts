@@ -76,7 +76,10 @@ class RoamingNode implements ProposingNode {
     });
   }
 
-  /** The client may stop waiting while the command is in progress. The next attempt is then a duplicate. */
+  /**
+   * Proposes the command on one server. The client may time out while the command is still in progress, which
+   * makes its next attempt a duplicate.
+   */
   #attempt(command: Uint8Array, { id, node }: SimulatedServer): Promise<Uint8Array> {
     const { timeline, healed, plan } = this.#world;
     return new Promise<Uint8Array>((resolve, reject) => {

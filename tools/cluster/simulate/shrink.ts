@@ -17,7 +17,7 @@ export interface SmallRun extends FailingRun {
   readonly runs: number;
 }
 
-/** The run lengths at which the following seeds are also tried, in search of a shorter failure. */
+/** To find a shorter failure, the next `searchedSeeds` seeds are tried with each of these run lengths. */
 const searchedTicks = [150, 300, 600, 1200];
 const searchedSeeds = 200;
 
@@ -25,7 +25,9 @@ export class Shrinker {
   readonly #simulate: typeof simulate;
   #best: FailingRun;
   #runs = 0;
-  /** The budget is in simulated time, so the result is equal on every machine. */
+  /**
+   * The remaining budget for shrinking. It is in simulated time, so the result is the same on every machine.
+   */
   #ticksLeft: number;
 
   constructor(found: FailingRun, run = simulate, mostTicks = 4_000_000) {
@@ -34,7 +36,10 @@ export class Shrinker {
     this.#ticksLeft = mostTicks;
   }
 
-  /** The smaller run violates the same invariant, but perhaps for another reason. */
+  /**
+   * Returns the smallest failing run found. It violates the same check as the original, though perhaps for
+   * another reason.
+   */
   async shrink(): Promise<SmallRun> {
     await this.#shorten();
     await this.#search();
@@ -50,7 +55,7 @@ export class Shrinker {
     return { ...this.#best, runs: this.#runs };
   }
 
-  /** Keeps the run if it fails in the same way. */
+  /** Runs a candidate. If it violates the same check, keeps it as the best run and returns true. */
   async #stillFails(ticks: number, limits: PlanLimits, seed = this.#best.seed): Promise<boolean> {
     if (this.#ticksLeft <= 0) return false;
     this.#runs += 1;
@@ -63,8 +68,8 @@ export class Shrinker {
   }
 
   /**
-   * The failure may happen in a fault-free phase, after the last tick. So smaller lengths are tried until
-   * none fails.
+   * Tries ever shorter runs until none fails. Cutting the run at the tick of the failure is not enough,
+   * because the failure may occur in the final fault-free phase, after `ticks`.
    */
   async #shorten(): Promise<void> {
     let cut = Math.floor(this.#best.ticks / 2);

@@ -36,7 +36,10 @@ const wholeRange = {
 const ENVELOPE_BYTES = 100;
 
 const usualCalls = ['put', 'put', 'put', 'get', 'get', 'delete'] as const;
-/** A server that is cut off from the leader can win an election only while nothing is written. */
+/**
+ * The call mix for seeds with lease reads. Writes are rare, because a server that is cut off from the leader
+ * can win an election only while its log is still up to date.
+ */
 const mostlyReads = ['put', ...Array.from({ length: 11 }, () => 'get' as const)] as const;
 
 export class SimulatedClients {
@@ -93,7 +96,7 @@ export class SimulatedClients {
     this.#locks?.stop();
   }
 
-  /** Sets the servers that clients call. The function is called before each call. */
+  /** Sets the servers that clients call. `servers` is evaluated anew for each call. */
   ask(servers: () => readonly SimulatedServer[]): void {
     this.#targets = servers;
     this.#isStopped = false;

@@ -17,7 +17,10 @@ export class ClockFault {
     this.rate = rate;
   }
 
-  /** With leases of any kind, and with locks, the clock has the maximum error that they allow. */
+  /**
+   * Draws the drift of a clock. With leases of any kind, or with locks, every clock runs as fast or as slow
+   * as they tolerate.
+   */
   static drawn(random: SeededRandom, { faultRates, leaseReads, storeLeases, usesLocks }: Plan): ClockFault {
     const share = 2 * random.fraction() - 1;
     const hasLeases = leaseReads !== null || storeLeases !== undefined || usesLocks === true;

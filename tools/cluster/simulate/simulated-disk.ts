@@ -45,7 +45,7 @@ export class SimulatedDisk implements DiskView {
   isDamaged = false;
   /** True if the server restarted with an empty disk, or with an old backup. Its peers must reject it. */
   isReplaced = false;
-  /** The next write fails. */
+  /** If true, the next write fails. */
   syncFails = false;
   /** Counts the changes of the durable content. */
   changes = 0;
@@ -184,7 +184,10 @@ export class SimulatedDisk implements DiskView {
     this.#noticeStart(snapshot);
   }
 
-  /** If the log begins after the snapshot, sets the start of the log to the end of the snapshot. */
+  /**
+   * If the log begins directly after the snapshot, takes the log start from the snapshot's last index and
+   * term.
+   */
   #noticeStart(snapshot: SnapshotMetadata | null): void {
     if (snapshot === null || this.#held.before !== snapshot.lastIncludedIndex) return;
     this.#start = { index: snapshot.lastIncludedIndex, term: snapshot.lastIncludedTerm };

@@ -33,7 +33,10 @@ interface PacketFields {
   readonly inTransit: MessageInTransit;
 }
 
-/** A packet in transit. It is its own task, because most objects of a simulation are packets. */
+/**
+ * A packet in transit. It implements `Task` itself to save an allocation, because packets are the most
+ * numerous objects of a simulation.
+ */
 class Packet implements Task, PacketFields {
   readonly network: SimulatedNetwork;
   readonly owner: TaskOwner;
@@ -134,7 +137,7 @@ export class SimulatedNetwork {
   }
 
   arrive({ from, target, to, sender, inTransit }: PacketFields): void {
-    //  The machine may have been replaced under a new id while the packet was in flight.
+    // The machine may have been replaced under a new id while the packet was in flight.
     const isCurrent = target.id === to && (sender === null || from.listening === sender);
     if (target.listening !== null && isCurrent && this.cuts.isOpen(from.number, target.number))
       target.deliver(this.#encoded.decode(inTransit));

@@ -126,7 +126,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     this.node.start().catch((cause: unknown) => this.#stopped(life, cause));
   }
 
-  /** Ends the process at once, also between two effects. */
+  /** Kills the process immediately, even between two effects of one step. */
   crash(): void {
     if (this.life === null) return;
     this.#dependencies.world.trace?.add({ kind: 'crash', server: this.id, text: 'crashes' });
@@ -182,8 +182,9 @@ export class SimulatedServer extends PausableProcess implements Port {
   }
 
   /**
-   * A restored backup may still record the previous disk of a peer that has rejoined under its old id. The
-   * simulator accepts that peer, as if it had a new id.
+   * Checks a peer's disk against this server's record of it. A server whose own disk was replaced accepts
+   * every peer: its backup may still record the previous disk of a peer that has since rejoined under its old
+   * id, and the simulator treats such a peer as new.
    */
   judgeDisk(id: NodeId, disk: DiskDescription): DiskLoss | null {
     if (this.disk.isReplaced) return null;
@@ -315,7 +316,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     if (isChanging && leads) onChange(this);
   }
 
-  /** Called when the node has stopped itself. That is a failure, unless its disk is broken. */
+  /** Called when the node has stopped itself. That fails the run, unless a disk fault caused it. */
   #stopped(life: Life, cause: unknown): void {
     if (!life.isAlive) return;
     const { world } = this.#dependencies;
@@ -328,7 +329,7 @@ export class SimulatedServer extends PausableProcess implements Port {
 
   #endLife(): void {
     if (this.life === null) return;
-    //  Mark the incarnation dead first: its calls are still on the stack, and their effects must be dropped.
+    // Mark the incarnation dead first: its calls are still on the stack, and their effects must be dropped.
     this.life.isAlive = false;
     this.life = null;
     this.node = null;

@@ -15,8 +15,8 @@ import type { BasicPlan, World } from './world.ts';
 
 const damage = { path: 'log', offset: 0, expected: 'a checksum', actual: 'another one' };
 /**
- * The result of a call after a crash. Each call gets its own promise, so that a shared one does not keep all
- * callers in memory.
+ * What a call returns after a crash: a promise that never settles. Each call gets its own, because a shared
+ * promise would keep all its callers in memory.
  */
 const never = () => new Promise<never>(() => undefined);
 const full = (what: string) => new DiskFullError('the simulated disk', what, 'no room');
@@ -112,7 +112,7 @@ export class SimulatedStorage implements Storage {
     });
   }
 
-  /** Settles like the result of `end`. It never settles if the server has crashed. */
+  /** Calls `end` after `ticks`, and rejects if it throws. Never settles if the server has crashed. */
   #later(ticks: number, end: () => Promise<void> | void): Promise<void> {
     return new Promise<void>((resolve, reject) => {
       this.#world.timeline.after(Math.max(1, ticks), this.#life, () => {
@@ -132,7 +132,7 @@ interface SnapshotDisk {
   append(): Promise<void> | void;
   /** Makes the whole snapshot durable. Rejects if the disk is full. */
   commit(snapshot: WholeSnapshot): Promise<void>;
-  /** Called when another snapshot may begin. */
+  /** Called when the writer has committed or been discarded, so that another snapshot may begin. */
   onEnd(): void;
 }
 

@@ -49,7 +49,7 @@ export class SimulatedTransport implements Transport {
     if (this.events !== null && this.#network.isReachable(this.#port, to)) this.#taken.push({ to, message });
   }
 
-  /** A crash can happen between any two packets. */
+  /** Hands the queued messages to the network. The server may crash between any two of them. */
   flush(): void {
     if (this.#taken.length === 0) return;
     const packets = this.#taken;

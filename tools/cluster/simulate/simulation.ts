@@ -15,7 +15,10 @@ import { SimulatedNetwork } from './simulated-network.ts';
 import { type ServerDependencies, SimulatedServer } from './simulated-server.ts';
 import { type Failure, type TraceSink, World } from './world.ts';
 
-/** Exceeding this average counts as a livelock. Seven busy servers take five steps per tick. */
+/**
+ * A run that averages more core steps per tick than this counts as a livelock. Seven busy servers average
+ * five.
+ */
 const mostStepsPerTick = 50;
 
 export interface Outcome {
@@ -26,7 +29,7 @@ export interface Outcome {
   /** The number of steps of the core, over all servers. */
   readonly steps: number;
   readonly commands: number;
-  /** A hash of the run. It is equal in every process and in every version of Node. */
+  /** A hash of the run. It is the same in every process and in every version of Node. */
   readonly digest: number;
   /** How often each transition of `allBranches` was taken. */
   readonly branchCounts: Int32Array;

@@ -11,21 +11,27 @@ export interface Task {
   run(): void;
 }
 
-/** The microtask hops to wait for after each round. Ending a turn, a write or a request takes one hop. */
+/**
+ * After each round of due tasks, the timeline awaits this many microtasks (hops), so that promises can
+ * settle. Completing a node's turn, a write or a request takes one hop.
+ */
 const usualHops = 2;
 /**
- * Starting or stopping a node takes four hops. Anything that needs more completes a round later, still
- * deterministically.
+ * The number of hops after `settleLonger`. Starting or stopping a node takes four hops. Anything that needs
+ * more completes a round later, still deterministically.
  */
 const mostHops = 6;
 
 /** Awaiting one shared promise takes as many microtasks as awaiting a new one, without an allocation. */
 const settled = Promise.resolve();
 
-/** Within a microtask, `nextTick` calls back when no other microtask is left. */
+/**
+ * Calls `resolve` once the microtask queue is empty, which is when a `nextTick` scheduled from a microtask
+ * runs.
+ */
 const afterMicrotasks = (resolve: (_: unknown) => void) => queueMicrotask(() => process.nextTick(resolve));
 
-/** The maximum number of rounds in one tick. More are a livelock. */
+/** The maximum number of rounds in one tick. Exceeding it counts as a livelock. */
 const mostRounds = 1000;
 
 export class Timeline {
@@ -64,7 +70,10 @@ export class Timeline {
     this.#deferred.push({ owner, run });
   }
 
-  /** Called when a node starts or stops, because its promises need more microtasks. */
+  /**
+   * Makes the current round wait for `mostHops`. Call it before work with a long promise chain, such as
+   * starting or stopping a node.
+   */
   settleLonger(): void {
     this.#hops = mostHops;
   }

@@ -19,7 +19,7 @@ import { directory, type Files, storageOn, voters, writeLog } from '../written-l
 import { damaged, describeDamage, type Subject } from './subject.ts';
 import type { Ending } from './survey.ts';
 
-/** The real store. It also records its commands. */
+/** The real key-value store, which here also records the commands that it applies. */
 class Journal implements StateMachine {
   readonly commands: string[] = [];
   readonly #machine = new KeyValueMachine();
@@ -168,7 +168,8 @@ export interface Proof {
 }
 
 /**
- * Starts one cluster for each outcome. The two other servers have written the same log under their own ids.
+ * Starts one cluster for each recovery outcome, with an example of that corruption on n1. The two other
+ * servers have written the same log under their own ids.
  */
 export async function proveEndings(subject: Subject, endings: readonly Ending[]): Promise<readonly Proof[]> {
   const { log } = subject;

@@ -14,10 +14,13 @@ export interface Subject {
   readonly whole: Buffer;
 }
 
-/** The corruption also affects this many bytes of allocated space that was never written. */
+/**
+ * This much of the segment is left preallocated but unwritten, so that corruption of unused space is tested
+ * too.
+ */
 const ROOM_BYTES = 4096;
 
-/** The result is equal on every machine. */
+/** Writes the server's files, and selects the one to corrupt. The result is the same on every machine. */
 export async function subjectNamed(name: SubjectName, segmentBytes: number): Promise<Subject> {
   const filledBytes = segmentBytes - Math.min(ROOM_BYTES, segmentBytes / 2);
   const restarts = name === 'restarts' || name === 'snapshot';
@@ -32,7 +35,10 @@ function fileOf(name: SubjectName, files: readonly string[]): string {
   return files.filter((file) => file.startsWith(start)).sort()[0] ?? '';
 }
 
-/** The number of flipped bits and of truncations. The flipped bits come first. */
+/**
+ * The number of possible corruptions: one per bit, and one truncation per byte. Corruptions are identified by
+ * number, starting with the bit flips.
+ */
 export function damageCount({ whole }: Subject): number {
   return 9 * whole.length;
 }
@@ -48,7 +54,7 @@ export function describeDamage(subject: Subject, damage: number): string {
   return damage < bits ? `bit ${damage} flipped` : `cut after ${damage - bits} bytes`;
 }
 
-/** The files with one corruption. */
+/** The server's files, with corruption number `damage` applied. */
 export function damaged(subject: Subject, damage: number): Files {
   const { whole, file, log } = subject;
   const bits = 8 * whole.length;

@@ -20,7 +20,7 @@ export interface Violation {
 
 export interface Survey {
   readonly endings: readonly Ending[];
-  /** Damages after which recovery broke a guarantee. */
+  /** Corruptions after which recovery broke a guarantee. */
   readonly violations: readonly Violation[];
 }
 
@@ -100,7 +100,10 @@ function count(
   else endings.set(`${kind} ${outcome}`, { kind, outcome, count: 1, example: damage });
 }
 
-/** Merges the surveys of two ranges. The first range has the smaller numbers. */
+/**
+ * Merges the surveys of two ranges. `one` must cover the earlier range, so that each outcome keeps its first
+ * example.
+ */
 export function joined(one: Survey, other: Survey): Survey {
   const endings = new Map(one.endings.map((ending) => [`${ending.kind} ${ending.outcome}`, { ...ending }]));
   for (const ending of other.endings) {

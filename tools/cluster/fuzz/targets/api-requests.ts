@@ -48,7 +48,7 @@ class Response extends EventEmitter {
   }
 }
 
-/** Applies commands at once, on a store with one pair. */
+/** A backend without Raft, which applies commands at once to an initially empty store. */
 function servedNode(): EtcdBackend {
   const machine = new KeyValueMachine();
   return {
@@ -111,7 +111,10 @@ async function call(
   return response.answer;
 }
 
-/** Bytes that are not a message. gRPC and Connect call this an internal error. */
+/**
+ * The error for a body that is not valid protobuf. gRPC and Connect report it as an internal error, so this
+ * is the only status 500 that is allowed.
+ */
 const UNREADABLE = '"message":"parse binary: ';
 const PUT_PATH = '/etcdserverpb.KV/Put';
 

@@ -18,7 +18,7 @@ const BLOCK = 4096;
 const VOTE = 'term-and-vote';
 const LOCK = 'lock-7';
 
-/** Two histories of the same server, so that inputs can mix them. */
+/** Two different logs written under the same server id, so that mutations can splice one into the other. */
 const written = Promise.all(
   [1, 2].map((seed) => writeLog({ seed, segmentBytes, filledBytes: segmentBytes - BLOCK })),
 );
@@ -41,7 +41,7 @@ async function recoverWith(name: string, input: Uint8Array, base: WrittenLog) {
   return image;
 }
 
-/** The same with the files of the first history. */
+/** Like `recoverWith`, taking the other files from the first of the two logs. */
 async function imageWith(name: string, input: Uint8Array) {
   return recoverWith(name, input, (await written)[0] as WrittenLog);
 }
@@ -81,7 +81,7 @@ function sumVotes(input: Uint8Array): void {
     bytes.writeUInt32LE(crc32(bytes.subarray(at, at + 4092)), at + 4092);
 }
 
-/** Accepts the file if recovery does. */
+/** A check that substitutes the input for the file `name`, and accepts it if recovery succeeds. */
 const recovers = (name: string) => async (input: Uint8Array) =>
   (await imageWith(name, input)) === null ? 'refused' : 'accepted';
 

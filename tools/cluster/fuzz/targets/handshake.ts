@@ -14,7 +14,7 @@ import { type FuzzTarget, mustEqualBytes, mustHold } from '../target.ts';
 const clusterId = 'orchard/0a1b2c3d';
 const [from, to] = ['n1' as NodeId, 'größe' as NodeId];
 
-/** The frame without its length. */
+/** The frame without its length prefix. */
 const content = (frame: Uint8Array) => frame.slice(4);
 
 export const targets: readonly FuzzTarget[] = [

@@ -90,7 +90,7 @@ const data = (streamId: number, text: string, flags = 0) =>
 const headers = (streamId: number, flags: number, payload: Uint8Array) =>
   frame({ type: FrameType.headers, flags, streamId }, payload);
 
-/** Adds its fields to the dynamic table, and refers to them. */
+/** An HPACK header block that adds fields to the dynamic table, and then refers to them by index. */
 const indexed = Buffer.from('838644022f6140016101625f0161c0be', 'hex');
 
 const seeds = () => [

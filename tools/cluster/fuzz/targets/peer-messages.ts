@@ -33,7 +33,7 @@ function checkMessage(input: Uint8Array): Verdict {
   if (isMessageRefusal(message)) return 'refused';
   const complaint = refusePeerMessage(message);
   mustHold(complaint === null, `The decoded message is malformed: ${complaint?.detail}`);
-  // A copy has no sealed bytes yet, so it is encoded again.
+  // Clone the message: decoded entries cache their encoded bytes, which would bypass the encoder.
   mustEqualBytes(encoded(structuredClone(message)), input, 'The input does not round-trip.');
   return 'accepted';
 }
@@ -115,7 +115,7 @@ export const targets: readonly FuzzTarget[] = [
   {
     name: 'peer-frames',
     promise: 'A stream splits into frames from one sender that round-trip, or is rejected.',
-    // One message in each frame, and several.
+    // Two seeds: one frame per message, and a single frame with all messages.
     seeds: () => [framesOf(sampleMessages.map((message) => [message])), framesOf([sampleMessages])],
     fixChecksums: fixFrameChecksums,
     check: checkFrames,

@@ -18,7 +18,10 @@ const PROCESSES = 3;
 /** The fraction of runs that end with a fault-free period, to check liveness. */
 const FAULT_FREE_SHARE = 0.05;
 
-/** Adds the transitions that were taken to `taken`. A thousand runs take about a tenth of a second. */
+/**
+ * Tries `runs` random runs, and returns the first violation or null. Adds the transitions that were taken to
+ * `taken`. A thousand runs take about a tenth of a second.
+ */
 export function findLockViolation(
   random: SeededRandom,
   runs: number,
@@ -26,7 +29,7 @@ export function findLockViolation(
 ): LockFinding | null {
   for (let count = 0; count < runs; count += 1) {
     const settings = drawSettings(random);
-    // A subset of the event kinds reaches rarer states than all kinds together.
+    // Swarm testing: a random subset of the event kinds reaches rarer states than all kinds together.
     const kinds = lockActions.filter((kind) => usualActions.has(kind) || random.chance(0.4));
     const run = new LockRun(settings);
     const actions: LockAction[] = [];
@@ -52,7 +55,7 @@ function drawSettings(random: SeededRandom): LockSettings {
   return { clockDrift, clockRates };
 }
 
-/** The run up to the violation, or null. */
+/** Replays the actions. Returns the run up to its first violation, or null if there is none. */
 function repeatLockRun({ settings, actions }: LockFinding): LockFinding | null {
   const run = new LockRun(settings);
   const taken = actions.filter((action) => run.violation === null && run.take(action));

@@ -11,7 +11,7 @@ type LockCommand = { readonly kind: 'join' } | { readonly kind: 'leave' | 'renew
 /** A request in the queue of one server. */
 interface SeenRequest {
   readonly token: number;
-  /** When this server has applied the last renewal, on its own clock. */
+  /** When this server applied the last renewal, on its own clock. */
   renewalSeenMs: number;
 }
 

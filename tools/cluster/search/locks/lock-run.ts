@@ -72,7 +72,10 @@ const courseOf: Readonly<Record<LockOutcome, Process['course']>> = {
 const FAULT_FREE_ROUNDS = 30;
 const FAULT_FREE_ROUND_MS = 15;
 
-/** These events report facts, so they cannot be injected at arbitrary times. */
+/**
+ * These events report something that has happened in the model, so they cannot be injected at arbitrary
+ * times.
+ */
 const facts: ReadonlySet<string> = new Set<LockRequestEvent['type']>([
   'RequestQueued',
   'RequestRefused',
@@ -154,11 +157,13 @@ export class LockRun {
         if (process.isRenewing) calls.push({ kind: 'renew', sentMs, token: request.token, succeeded: null });
         return process.isRenewing;
       case 'expiry':
-        // This server catches up, even if nothing has expired.
+        // The action counts as taken even if nothing has expired, because the server has caught up with the
+        // log.
         this.#cluster.removeExpired(place);
         return true;
       case 'turn':
-        // Later steps depend on the catch-up, even if the process is not yet first in the queue.
+        // The action counts as taken even if the process is not first in the queue, because later steps
+        // depend on its server having caught up.
         this.#cluster.catchUp(place);
         this.#checkTurn(place);
         return true;
@@ -205,7 +210,7 @@ export class LockRun {
 
   #clockOf = (index: number) => this.#nowMs * (this.#settings.clockRates[index] as number);
 
-  /** Advances time. A holder whose lock has run out by its own clock is notified at once. */
+  /** Advances time. A holder whose lock has expired by its own clock is notified at once. */
   #pass(ms: number): boolean {
     this.#nowMs += ms;
     for (const [index, { job, request }] of this.#processes.entries())
@@ -214,7 +219,7 @@ export class LockRun {
     return true;
   }
 
-  /** Advances time to just before this process's lock runs out. */
+  /** Advances time to just before this process's lock expires. */
   #passAlmostToEnd(index: number): boolean {
     const { job, request } = this.#processes[index] as Process;
     if (job !== 'running') return false;

@@ -82,9 +82,10 @@ export class AcknowledgedDisk implements DiskView {
     };
   }
 
-  /** Returns copies of the entries, to be passed to the storage. */
+  /** Records that a write has begun. Returns copies of its entries, to be passed to the storage. */
   #begin({ logStart, entries }: SaveBatch): readonly LogEntry[] {
-    // Any entry must still be readable from the disk, even after a compaction of the shared log moved it.
+    // Before the log start moves, read every entry back: it must be intact even if a compaction of the shared
+    // log has relocated it.
     if (logStart !== null) for (const entry of this.log) this.#readBack(entry);
     const added = netEntries(entries);
     this.#uncertainFrom = logStart?.keepsRest === false ? 0 : (added[0]?.index ?? Number.POSITIVE_INFINITY);

@@ -10,7 +10,7 @@ import type { PlannedGroup } from './hosts-plan.ts';
 import type { Workload } from './workload.ts';
 
 const MAX_THINK_TICKS = 5000;
-/** The minimum TTL of a lock, and the default. With the default, renewals are seconds apart. */
+/** Two lock TTLs: the minimum and the default. With the default, renewals are seconds apart. */
 export const LOCK_TTLS_MS = [1200, 10_000] as const;
 /** How often a job checks that it is still the only holder. */
 const ACT_TICKS = 100;
@@ -74,7 +74,10 @@ export class GroupClients {
     return job.program.call('lock', request);
   }
 
-  /** The job is not awaited, because on a follower it may wait forever. Its group then never quiesces. */
+  /**
+   * Starts a `whileLeading` job without awaiting it, because on a follower it may wait forever. A group with
+   * such a waiting job never quiesces.
+   */
   #lead(job: Job, mayWait: boolean): void {
     const { node, program } = job;
     void program.call('whileLeading', async () => {

@@ -4,7 +4,10 @@ import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
 import type { HostFault } from './hosts-plan.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 
-/** A crash waits for a number of effects. If the host performs too few, it crashes after this time. */
+/**
+ * A planned crash happens after the host has performed a given number of effects, or at the latest after this
+ * many ticks.
+ */
 const MAX_CRASH_TICKS = 100;
 /** A fault that targets a migration waits for one of the next few steps, but at most MAX_WAIT_TICKS. */
 const MIGRATION_STEPS = 4;
@@ -23,7 +26,10 @@ export class HostFaults {
     for (const fault of plan.schedule) timeline.at(fault.atTick, null, () => this.#schedule(fault));
   }
 
-  /** Called inside a server's step. The faults that were waiting for it start after that step. */
+  /**
+   * Called when a migration step commits, inside a step of the core. Faults that were waiting for this
+   * migration step start once the core's step has ended.
+   */
   onMigrationStep(): void {
     for (const [fault, steps] of this.#waiting) {
       if (steps > 0) this.#waiting.set(fault, steps - 1);

@@ -29,7 +29,7 @@ export class HostProgram {
   readonly life: Life;
   /** The open groups of the plan, by name. */
   readonly nodes = new Map<string, RaftNode>();
-  /** True while no fault affects the calls. They must then succeed, or be refused for a limit. */
+  /** True while no fault affects the calls. They must then succeed, unless they exceed a documented limit. */
   isUndisturbed = false;
   /** Null until the table is open. */
   table: Table<string> | null = null;

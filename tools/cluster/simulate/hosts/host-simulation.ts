@@ -22,9 +22,15 @@ import { WatchedGroups } from './watched-groups.ts';
 import { Workload } from './workload.ts';
 
 const LEADER_TICKS = 40 * defaultTimers.electionTimeoutMs;
-/** An idle group quiesces after two checks by its host, or a few more if a member was lagging. */
+/**
+ * How long to wait for groups to quiesce. An idle group does so after two of its host's periodic idle checks,
+ * or a few more if a member was lagging.
+ */
 const QUIESCE_TICKS = 4000;
-/** A shard is removed a minute after it was retired, and the planner may move further shards meanwhile. */
+/**
+ * How long to wait for retired shards to be removed. A shard is removed a minute after it was retired, and
+ * the planner may move further shards meanwhile.
+ */
 const REMOVAL_TICKS = 600_000;
 const POLL_TICKS = 50;
 
@@ -192,7 +198,10 @@ class HostsRun {
     return results[0];
   }
 
-  /** Advances the simulation until `missing` returns null. Fails the check `id` after `maxTicks`. */
+  /**
+   * Advances the simulation until `missing` returns null. If that takes more than `maxTicks`, fails the run
+   * with a violation of the check `id`.
+   */
   async #await(id: string, maxTicks: number, missing: () => string | null): Promise<void> {
     for (let ticks = 0; this.#world.failure === null; ticks += POLL_TICKS) {
       await this.#advance(POLL_TICKS);

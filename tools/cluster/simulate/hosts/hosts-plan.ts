@@ -45,7 +45,10 @@ export interface HostFault extends Cut {
 export interface PlannedGroup {
   readonly name: string;
   readonly members: readonly string[];
-  /** What its clients use. `jobs` calls `whileLeading` only on the leader, and `rivals` on all members. */
+  /**
+   * What the group's clients use. `jobs` calls `whileLeading` only on the leader, and `rivals` on all
+   * members.
+   */
   readonly use: 'locks' | 'jobs' | 'rivals' | 'map' | 'idle';
 }
 
@@ -58,7 +61,7 @@ export interface TablePlan {
   readonly width: number;
   /** The mean size of large values. */
   readonly valueBytes: number;
-  /** The number of concurrent writes of that size in a burst. */
+  /** The number of concurrent writes in a burst, each of `valueBytes` bytes. */
   readonly burstWrites: number;
   /** The maximum ticks between two calls of a client, and between two splits, merges or moves. */
   readonly mostThinkTicks: number;
@@ -99,7 +102,10 @@ export interface HostsPlan extends BasicPlan {
   readonly workTicks: number;
   /** The length of the final phase, in which clients make calls without any fault. */
   readonly undisturbedTicks: number;
-  /** Hits a leader while all groups are quiesced, and lasts until the others have replaced it. */
+  /**
+   * The fault that hits a leader while all groups are quiesced. It lasts until the others have replaced that
+   * leader.
+   */
   readonly faultAtRest: HostFault;
   /** True if the run continues until all retired shards are removed. */
   readonly awaitsRemoval: boolean;
@@ -129,7 +135,8 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
     faultRates: drawFaultRates(random.fork('luck')),
     schedule: schedule.filter(({ number }) => limits.only?.includes(number) ?? true),
     outageTicks: random.chance(0.1) ? random.between(55_000, 65_000) : 0,
-    // The locks of crashed hosts must expire, and the repair of a shard may be queued for a minute.
+    // This is long because the locks of crashed hosts must expire, and the repair of a shard may be queued
+    // for a minute.
     workTicks: 120_000,
     undisturbedTicks: Math.ceil(ticks / 10),
     faultAtRest: {
@@ -181,7 +188,10 @@ export function sample<Item>(random: SeededRandom, items: readonly Item[], count
   return items.slice(0, count).flatMap(() => left.splice(random.below(left.length), 1));
 }
 
-/** Registers with many keys span several writes of a migration, and several pages of a scan. */
+/**
+ * A large `width` makes the keys of one `changeAll` span several writes of a migration, and several pages of
+ * a scan.
+ */
 function drawTable(random: SeededRandom, limits: PlanLimits): TablePlan {
   const clients = random.between(2, 6);
   return {

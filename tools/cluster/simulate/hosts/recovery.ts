@@ -1,4 +1,7 @@
-/** Liveness checks for the time after the faults are healed. Each method returns what is missing, or null. */
+/**
+ * Liveness checks for the time after the faults are healed. Each `missing` method describes what is still
+ * outstanding, or returns null once its condition holds.
+ */
 
 import { isMajority, type NodeId } from '../../../../generated/vocabulary.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
@@ -7,7 +10,10 @@ import { isLeader, lastIndexOf } from '../../../../spec/cluster-view.ts';
 import type { HostDependencies, SimulatedHost } from './simulated-host.ts';
 import type { WatchedGroup } from './watched-groups.ts';
 
-/** A shard's history is limited to this or `partBytes`, whichever is less, unless its rows are larger. */
+/**
+ * A shard's history is limited to the smaller of this and `partBytes`, or to the size of its live rows if
+ * that is larger.
+ */
 const HISTORY_BYTES = 8 * 1024 * 1024;
 /** An allowance for the shard's state, and for memory that is allocated in chunks. */
 const SPARE_BYTES = 128 * 1024;

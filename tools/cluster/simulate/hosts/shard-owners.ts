@@ -27,7 +27,10 @@ const ROW_BYTES = 200;
 export class ShardOwners {
   /** Called when a step of a migration is committed: a shard has a new state or a new fencing token. */
   onStep: () => void = () => undefined;
-  /** Counts these steps, and compactions. After either, a scan may continue at a later revision. */
+  /**
+   * The number of migration steps and compactions so far. After either, a scan may continue at a later
+   * revision.
+   */
   interruptions = 0;
   readonly #world: World<HostsPlan>;
   /** By group name: a function that queries the shard's committed state. */

@@ -27,7 +27,10 @@ export class SimulatedFiles extends MemoryFileSystem {
   readonly #unsynced: Map<MemoryFile, Unsynced>;
   /** The directory entries as of each directory's last sync, by path. */
   readonly #syncedNames: Map<string, MemoryFile>;
-  /** The directory entries when the process died. Its code runs on briefly, and may still change `names`. */
+  /**
+   * A copy of the directory entries from when the process died. `names` cannot be used, because the dead
+   * process's code runs on briefly and may still change it.
+   */
   #lastNames: ReadonlyMap<string, MemoryFile> = new Map();
 
   /** `before`: the files of the previous process, whose unsynced writes may still be in the page cache. */
@@ -99,7 +102,8 @@ export class SimulatedFiles extends MemoryFileSystem {
   }
 
   /**
-   * Never settles after a crash, which can strike before the sync, or between the sync and its completion.
+   * Runs `sync` after the disk's latency. The promise never settles if the host crashes, which it may do
+   * before the sync, or after the sync but before it is acknowledged.
    */
   #later(sync: () => void): Promise<void> {
     const { plan, healed, timeline } = this.#world;

@@ -42,7 +42,10 @@ export interface LinkDependencies {
 
 interface Sent {
   readonly bytes: Uint8Array;
-  /** The receiver gets these very objects. The invariants would compare copies byte by byte at every step. */
+  /**
+   * The sender's entry objects, which the receiver gets instead of decoded copies. With copies, the
+   * invariants would have to compare entries byte by byte at every step.
+   */
   readonly entries: readonly LogEntry[];
 }
 
@@ -99,7 +102,7 @@ export class SimulatedLink implements Transport {
     connection.unsent.push({ bytes: this.#writer.bytes().slice(), entries });
   }
 
-  /** A crash can happen between any two packets. */
+  /** Sends one packet per connection. The host may crash between any two packets. */
   flush(): void {
     const { timeline } = this.#dependencies.world;
     for (const connection of this.#open.values()) {

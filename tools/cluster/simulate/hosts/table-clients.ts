@@ -75,7 +75,10 @@ export class TableClients {
     return checkLinearizability(this.history, casRegister());
   }
 
-  /** Reads the whole table. Resolves with the number of each key's value, or with null if the scan fails. */
+  /**
+   * Reads the whole table. Resolves with a map from each key to the number that identifies its value (see
+   * `Values`), or with null if the scan fails.
+   */
   readAll(program: HostProgram): Promise<ReadonlyMap<string, number | null> | null> {
     return this.#scan({ client: -1, program, table: program.table as Table<string> }, {});
   }
@@ -117,7 +120,10 @@ export class TableClients {
     return random.pick([{ from }, { to }, { from, to }, { from, to }]);
   }
 
-  /** Most values are small. If the others are very large, some are just below or above the limit. */
+  /**
+   * Most values are small. In seeds with a very large `valueBytes`, a few are just below or above the request
+   * limit.
+   */
   #drawLength(random: SeededRandom): number {
     const { valueBytes } = this.#plan;
     if (this.#bytesLeft <= 0 || random.chance(0.7)) return 0;
@@ -215,7 +221,10 @@ export class TableClients {
     return new Map(outcome.result.map(([key, value]) => [key, this.#values.numberOf(value)]));
   }
 
-  /** True if the rows with one prefix always fit into a page of a scan, at most a quarter of `partBytes`. */
+  /**
+   * True if the rows with one prefix always fit into one page of a scan, which holds at most a quarter of
+   * `partBytes`.
+   */
   get #familyFitsPage(): boolean {
     const { width, valueBytes, options } = this.#plan;
     const maxValueBytes = LARGE_VALUES * valueBytes > MAX_CALL_BYTES ? MAX_CALL_BYTES : 2 * valueBytes;

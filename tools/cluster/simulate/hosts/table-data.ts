@@ -9,18 +9,21 @@ import type { TablePlan } from './hosts-plan.ts';
 /** The documented limits of a call. */
 export const MAX_CALL_BYTES = defaultRequestLimits.maxRequestBytes;
 export const MAX_CHANGES = 127;
-/** An upper bound for the encoding overhead of a call, and again for that of each change. */
+/** An upper bound for the encoding overhead, counted once per call and once per change. */
 const ENVELOPE_BYTES = 256;
 
 /**
- * Key prefixes, called families. Many are prefixes of the following ones, which continue with characters that
- * sort next to the delimiters. UTF-8 and UTF-16 order the last two differently.
+ * Key prefixes, called families. Many are themselves prefixes of later families, whose next character sorts
+ * close to a delimiter. UTF-8 and UTF-16 order the last two differently.
  */
 const families = ['', 'user', 'user1', 'user10', 'user1;', 'é', 'é\0', 'é!', 'éé', '\uffff', '😀'];
 
 export const invalidKeys = ['', '\ud800', 'é'.repeat(MAX_NAME_BYTES / 2 + 1)];
 
-/** Keys that always have the same value, because each call changes all of them. */
+/**
+ * A set of keys that the linearizability check treats as one register. They always have the same value,
+ * because each call changes all of them.
+ */
 export interface Register {
   readonly name: string;
   readonly keys: readonly string[];
@@ -35,8 +38,8 @@ export function registerOf(...keys: readonly string[]): Register {
 }
 
 /**
- * Each family has two registers: one with a single key, and one with several. In the latter, one key often
- * lacks the delimiter.
+ * Each family has two registers: one with a single key, and one with several. In the latter, one key is often
+ * the bare family name, without the delimiter.
  */
 export function drawRegisters(random: SeededRandom, plan: TablePlan): readonly Register[] {
   const first = random.between(0, families.length - plan.families);
@@ -79,7 +82,10 @@ export class Values {
   }
 }
 
-/** `near`: whether the call is within the limits depends on its encoding or on the shard boundaries. */
+/**
+ * Whether a call is within the documented limits. `near` means that this depends on its encoding or on the
+ * shard boundaries, so it may either succeed or be rejected.
+ */
 export type Fit = 'within' | 'near' | 'beyond';
 
 export function fitOf({ inseparable }: Register, changes: readonly TableChange<string>[]): Fit {

@@ -57,8 +57,8 @@ export class StoreLeaseCheck {
   }
 
   /**
-   * Called when a command is applied for the first time. Returns false if it does not concern leases. A
-   * refused one has changed nothing.
+   * Called when a command is applied for the first time. Returns true if the command concerns leases, even if
+   * the store rejected it.
    */
   take(request: KvRequest, answer: KvAnswer): boolean {
     if (request.kind === 'put') return request.lease !== 0n;

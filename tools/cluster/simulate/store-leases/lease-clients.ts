@@ -10,7 +10,7 @@ import type { World } from '../world.ts';
 import type { StoreLeaseCheck } from './lease-check.ts';
 import type { StoreLeasePlan } from './lease-plan.ts';
 
-/** In seconds. The shortest TTL is 1, the minimum that the server allows. */
+/** The maximum TTL, in seconds. TTLs start at 1, the minimum that the server allows. */
 const LONGEST_TTL = 12;
 
 interface Holder {
@@ -25,7 +25,7 @@ export class LeaseClients {
   readonly #check: StoreLeaseCheck;
   readonly #servers: () => readonly SimulatedServer[];
   readonly #randoms: readonly SeededRandom[];
-  /** Clients that are stopped between two leases. */
+  /** The clients that wait for `resume` before their next lease, each represented by its random stream. */
   readonly #stopped = new Set<SeededRandom>();
   #leaseCount = 0;
   #isStopped = false;
@@ -50,7 +50,7 @@ export class LeaseClients {
     return this.#check.openCount;
   }
 
-  /** Lets all leases end. */
+  /** Stops granting and renewing, so that all leases expire or are revoked. */
   stop(): void {
     this.#isStopped = true;
   }

@@ -9,8 +9,8 @@ export interface StoreLeasePlan {
   /** The number of clients that hold leases. Each of them has one at a time. */
   readonly holders: number;
   /**
-   * Lease milliseconds per tick. Election timeouts are shorter here than in a real cluster, while TTLs are
-   * whole seconds; this factor restores the real ratio.
+   * How many milliseconds of a lease's TTL pass in one tick. Election timeouts are shorter here than in a
+   * real cluster, while TTLs are whole seconds; this factor restores the real ratio.
    */
   readonly msPerTick: number;
 }

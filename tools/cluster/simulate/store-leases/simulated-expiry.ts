@@ -29,7 +29,7 @@ export function simulatedExpiry({ node, machine, clock, msPerTick }: ExpiryOptio
   });
 }
 
-/** `LeaseExpiry` only compares the leader with its own server. */
+/** Any member id will do, because `LeaseExpiry` only checks whether the leader's id is its own. */
 const OWN_ID = 1n;
 
 function fasterClock(clock: Clock, factor: number): Clock {

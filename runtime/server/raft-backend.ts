@@ -40,9 +40,11 @@ const ELECTIONS_PER_TTL = 1.5;
 const ADDED_MEMBER_NAME = /^[1-9a-f][0-9a-f]{15}$/;
 
 /**
- * `machine` must be the state machine of the node. The ids of initial voters are derived from their names, so
- * they are the same after every start. The name of an added member is its id. `electionTimeoutMs` is that of
- * the node; it determines the shortest TTL of a lease.
+ * `machine` must be the state machine of the node. `electionTimeoutMs` must be the node's election timeout;
+ * it determines the minimum TTL of a lease.
+ *
+ * The etcd member id of an initial voter is derived from its name, so it is the same after every start. The
+ * name of an added member is its member id in hexadecimal.
  */
 export function raftBackend(
   node: RaftNode,

@@ -5,15 +5,21 @@ import type { SpaceLimits } from '../store/key-value-machine.ts';
 
 /** As in etcd. */
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
-/** Restoring a snapshot needs memory for the old and the new state. */
+/**
+ * The store's maximum shares of memory and of the heap. Both are below half, because restoring a snapshot
+ * holds the old and the new state at once.
+ */
 const SHARE_OF_MEMORY = 0.4;
 const SHARE_OF_HEAP = 0.35;
-/** For the log since the last snapshot, and for requests and responses in progress. */
+/** Memory reserved for the log since the last snapshot, and for requests and responses in progress. */
 const OTHER_BYTES = 512 * 1024 ** 2;
 /** The store's minimum share on a small machine, where the log must be kept short too. */
 const MIN_SHARE = 0.1;
 
-/** Every server computes a transaction's response, even if no client waits for it there. */
+/**
+ * Limits on the size of a response. They protect all servers, because each computes a transaction's response,
+ * even if the client is connected to another.
+ */
 const MAX_ANSWER_BYTES = 1024 ** 3;
 const SHARE_OF_ANSWER = 1 / 8;
 
@@ -25,10 +31,11 @@ export interface ProcessMemory {
 }
 
 /**
- * Returns the limits for `KeyValueMachineOptions.space`. They always fit the memory of this process.
- * Otherwise all servers would run out of memory at about the same time, because all have the same keys.
- * @param quotaBytes As `--quota-backend-bytes`: 0 is the default, at limit 2 GiB. Null or a negative number
- *   means that only the memory limits the store.
+ * Returns the limits for `KeyValueMachineOptions.space`. The limits never exceed what fits into this
+ * process's memory, whatever the quota. Otherwise all servers would run out of memory at about the same time,
+ * because all have the same keys.
+ * @param quotaBytes As `--quota-backend-bytes`: 0 means the default of 2 GiB. Null or a negative number means
+ *   that only the memory limits the store.
  */
 export function spaceLimits(quotaBytes: number | null = 0, memory = processMemory()): SpaceLimits {
   const isUnlimited = quotaBytes === null || quotaBytes < 0;

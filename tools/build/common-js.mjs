@@ -14,7 +14,8 @@ const modules = ['spec', 'generated', 'runtime']
   .flatMap((folder) =>
     readdirSync(join(built, folder), { recursive: true }).map((path) => join(built, folder, path)),
   )
-  // A thread runs outside of Jest, and must share the ES modules with its state machine.
+  // Skip the worker thread's entry point: the thread runs outside of Jest, and must load the same ES modules
+  // as the state machine that it hosts.
   .filter((path) => path.endsWith('.js') && !path.endsWith('node-thread.js'));
 
 rmSync(outdir, { recursive: true, force: true });

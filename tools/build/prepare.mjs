@@ -8,14 +8,17 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** npm sets the package name only when it packs, and not for an install in the repository. */
+/**
+ * npm sets `npm_package_resolved` when it packs this package as a dependency, but not for an install in the
+ * repository.
+ */
 const { npm_command: command, npm_package_resolved: packed } = process.env;
 const isInstallHere = (command === 'ci' || command === 'install') && !packed;
 
 if (!isInstallHere) {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   const typescript = dirname(createRequire(import.meta.url).resolve('typescript/package.json'));
-  // The package has only a few of the tools.
+  // Compile only the few tools that the package ships.
   const words = [join(typescript, 'bin/tsc'), '-b', 'tools/build/package.tsconfig.json'];
   const { status } = spawnSync(process.execPath, words, { cwd: root, stdio: 'inherit' });
   process.exitCode = status ?? 1;

@@ -7,7 +7,10 @@ import {
   withClientFlags,
 } from '../../runtime/server/command-line/client/client-settings.ts';
 
-/** Longer than a server takes to report an unknown outcome. */
+/**
+ * The request timeout. It is longer than the server's own, so that the server can report an unknown outcome
+ * first.
+ */
 const TIMEOUT_MS = 15_000;
 
 export function authCommand(): Command {

@@ -16,7 +16,7 @@ const summaries = {
   inspect: 'Show charts and runs of a project in the browser.',
 };
 
-/** Not 1, which means that a protocol is unsafe. */
+/** The exit code if the kit is missing. It is not 1, because 1 means that a safety violation was found. */
 const EXIT_WITHOUT_VERDICT = 2;
 
 /** The directory of this package. The kit adds it to a new project. */
@@ -34,7 +34,10 @@ export function projectCommands(end: (exitCode: number) => void): readonly Comma
   );
 }
 
-/** True if a command of this package needs the protocol of the current project. */
+/**
+ * True if the command (`start` or `validate-trace`) must be forwarded to the kit, so that it uses the current
+ * project's modified Raft instead of the built-in one.
+ */
 export const runsOwnRaft = ([name = '']: readonly string[]): boolean =>
   ['start', 'validate-trace'].includes(name) && hasOwnRaft();
 

@@ -12,7 +12,7 @@ import { type Metrics, numberIn } from './metrics-text.ts';
 
 export interface WatcherOptions {
   readonly endpoints: readonly string[];
-  /** True if the endpoints are defaults. Then the notes do not mention an endpoint without a server. */
+  /** True if the endpoints are defaults. An endpoint at which no server responds then causes no warning. */
   readonly areGuessed: boolean;
   readonly ask: AskServer;
   readonly nowMs: () => number;
@@ -186,8 +186,8 @@ function newestOf(responses: readonly MemberResponse[]): MemberResponse | null {
 }
 
 /**
- * The leader of the highest term in which any server knows one. `leader` is that server's own response, or
- * null if it is unreachable.
+ * The leader of the highest term in which any server knows one. `leader` is the leader's own response, or
+ * null if the leader is unreachable or has stepped down.
  */
 function leaderOf(responses: readonly MemberResponse[]): {
   readonly leaderId: string | null;

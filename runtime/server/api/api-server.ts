@@ -58,8 +58,8 @@ export interface ApiServerOptions {
   /** Interval of progress notifications for idle watchers that request them. Default: 10 min. */
   readonly watchProgressMs?: number;
   /**
-   * The cluster's election timeout. Streams that require a leader are closed after three timeouts without
-   * one. Default: 400 ms.
+   * The cluster's election timeout. Streams that require a leader are closed after three election timeouts
+   * without a leader. Default: 400 ms.
    */
   readonly electionTimeoutMs?: number;
   /** Lifetime of auth tokens. Default: 5 minutes since the last use, as in etcd. */
@@ -220,7 +220,10 @@ export class ApiServer {
     answerTrace(this.#trace && gatedTrace(this.#trace, this.#services, call), request.url ?? '', response);
   }
 
-  /** Returns undefined if the request neither changes nor reveals data, or the endpoint is disabled. */
+  /**
+   * Returns the access rule for one of the `ROOT_PAGES`. Returns undefined (no check) if the request neither
+   * changes nor reveals data, or if the endpoint is disabled.
+   */
   #ruleOfPage(path: string, { method }: CallRequest): Rule | undefined {
     if (path === '/upgrade') return method === 'POST' ? ADMINISTRATION : undefined;
     const hasRecovered = this.#node.status().hasRecovered !== false;

@@ -1,6 +1,7 @@
 /**
  * Handles SIGHUP, which arrives when the terminal closes. `nohup` ignores the signal, but Node restores the
- * default action of exiting. So nohup is detected by neither stdout nor stderr being a terminal.
+ * default action of exiting. So the process assumes that it runs under nohup if neither stdout nor stderr is
+ * a terminal.
  */
 
 import { closeSync, openSync } from 'node:fs';

@@ -7,13 +7,14 @@ const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
 
 /**
- * Sends the state, for example `READY=1`, to the socket that NOTIFY_SOCKET names. Does nothing without that
- * variable. Rejects if sending fails.
+ * Sends the state, for example `READY=1`, to the socket that NOTIFY_SOCKET names. Does nothing if that
+ * environment variable is not set. Rejects if sending fails.
  */
 export async function notifyServiceManager(state: string): Promise<void> {
   const path = process.env.NOTIFY_SOCKET ?? '';
   if (path === '') return;
-  // Node cannot send datagrams to Unix sockets, and by default systemd ignores messages from child processes.
+  // Call libc through koffi: Node cannot send datagrams to Unix sockets, and by default systemd ignores
+  // messages from a child process such as systemd-notify.
   const koffi = await import('koffi').then(
     (module) => module.default,
     () => null,
@@ -39,7 +40,10 @@ function socketAddress(path: string): Buffer {
   return Buffer.concat([family, Buffer.from(path.replace(/^@/, '\0'))]);
 }
 
-/** The message comes from another process, which systemd accepts only with NotifyAccess=all. */
+/**
+ * The fallback without koffi: runs systemd-notify. The message then comes from another process, which systemd
+ * accepts only with NotifyAccess=all.
+ */
 async function notifyByCommand(state: string): Promise<void> {
   await promisify(execFile)('systemd-notify', [state]).catch((cause: Error) => {
     const message = `systemd-notify failed (${cause.message.trim()}), and the package koffi is not installed`;

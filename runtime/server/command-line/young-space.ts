@@ -1,8 +1,8 @@
 /**
  * Caps V8's young generation, which otherwise grows to 32 MiB under load. With a smaller one, pending
  * requests are copied more often. With a larger one, each collection copies more log entries and pauses
- * longer. Measured with 1000 pending puts, relative to 8 MiB: at 16 MiB, total GC time is 0.85 and each pause
- * 1.7 times as long; at 32 MiB, 0.6 and 3 times.
+ * longer. Measured with 1000 pending puts, relative to 8 MiB: 16 MiB takes 0.85 times the total GC time, with
+ * pauses 1.7 times as long; 32 MiB takes 0.6 times the GC time, with pauses 3 times as long.
  */
 
 import { PerformanceObserver } from 'node:perf_hooks';
@@ -13,8 +13,8 @@ const MAX_BYTES = 16 * 1024 * 1024;
 const [KEEP_SIZE, DOUBLE_SIZE] = [1, 2];
 
 /**
- * Call it once per process. The size can only be set when Node starts, but V8 rereads the growth factor each
- * time it grows the space.
+ * Call it once per process. The maximum size can only be set when Node starts. But V8 rereads the growth
+ * factor each time it grows the space, so setting the factor to 1 stops the growth.
  */
 export function limitYoungSpace(): void {
   let factor = DOUBLE_SIZE;

@@ -44,8 +44,8 @@ data:
     export RAFTCHART_INITIAL_CLUSTER="$cluster"
     unset ETCDCTL_USER ETCDCTL_PASSWORD
     exec raftchart serve
-  # Reads etcdctl's variables: ETCDCTL_USER, ETCDCTL_PASSWORD, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and
-  # ETCDCTL_INSECURE_SKIP_TLS_VERIFY.
+  # Adds this server to the cluster. Reads etcdctl's environment variables: ETCDCTL_USER, ETCDCTL_PASSWORD,
+  # ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and ETCDCTL_INSECURE_SKIP_TLS_VERIFY.
   add-member.mjs: |
     import { once } from 'node:events';
     import { readFileSync } from 'node:fs';
@@ -82,14 +82,14 @@ metadata: { name: raftchart }
 spec:
   serviceName: raftchart-peers
   replicas: 3
-  # No server is ready before a majority runs.
+  # Start all pods at once: no server becomes ready until a majority is running.
   podManagementPolicy: Parallel
   selector: { matchLabels: { app: raftchart } }
   template:
     metadata: { labels: { app: raftchart } }
     spec:
       terminationGracePeriodSeconds: 60
-      # Otherwise the variables of the Service look like settings.
+      # Otherwise Kubernetes sets RAFTCHART_… environment variables for the Service, which look like settings.
       enableServiceLinks: false
       securityContext: { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
       topologySpreadConstraints:
@@ -112,7 +112,7 @@ spec:
           readinessProbe:
             httpGet: { path: /readyz, port: client }
             timeoutSeconds: 10
-          # Succeeds even without a leader, because a restart would take away one more vote.
+          # Succeeds even without a leader, because restarting voters would only delay an election.
           livenessProbe:
             httpGet: { path: /livez, port: client }
             timeoutSeconds: 10

@@ -4,9 +4,15 @@
  * between turns, and a flooding client queues behind the others.
  */
 
-/** All commands of a turn are batched into one core step, one disk write and one message per peer. */
+/**
+ * The budget of a turn, in pacer steps (see `passCalls`). It is large because all commands of a turn are
+ * batched into one step of the Raft core, one disk write and one message per peer.
+ */
 const STEPS_PER_TURN = 1024;
-/** Leaves time for the responses, because the event loop must not block for more than 20 ms. */
+/**
+ * The time budget of a turn. The event loop must not block for more than 20 ms, and the responses need time
+ * too.
+ */
 const TURN_MS = 5;
 /** How many steps a connection takes before the next waiting connection gets its turn. */
 const STEPS_AT_ONCE = 4;
@@ -17,7 +23,7 @@ export interface PacedConnection {
    * the start and the end of its request.
    */
   passCalls(limit: number): number;
-  /** True if it stopped because of the limit. */
+  /** True if the last `passCalls` reached its limit with frames left to handle. */
   readonly hasMoreCalls: boolean;
 }
 

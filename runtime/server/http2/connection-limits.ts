@@ -8,11 +8,14 @@ export interface ConnectionLimits {
   readonly openStreams: number;
   /** The size of a decoded request header, as in SETTINGS_MAX_HEADER_LIST_SIZE. */
   readonly headerListBytes: number;
-  /** CONTINUATION frames for one header. A header at the limit above needs three. */
+  /** CONTINUATION frames per header block. A block of `headerListBytes` needs three. */
   readonly continuations: number;
   /** Response bytes queued because the client is not reading. */
   readonly waitingResponseBytes: number;
-  /** Request and response bytes that open calls hold in memory. The last call may exceed it. */
+  /**
+   * Request and response bytes that open calls hold in memory. A call is cancelled only if the other calls
+   * have used up the limit, so one call may exceed it.
+   */
   readonly heldBytes: number;
   /** Cancelled calls, including those that the server cancels because of invalid frames. */
   readonly resets: Rate;

@@ -130,7 +130,7 @@ export class FrameHandler implements StreamOwner {
 
   /**
    * After an early response, the rest of the request is not needed (§8.1). RST_STREAM is deferred, because
-   * the rest has often arrived already, and a closed stream must not be reset.
+   * the rest has often arrived already. It then closes the stream, and a closed stream must not be reset.
    */
   #stopRequest(streamId: number): void {
     this.streams.cutOff(streamId);

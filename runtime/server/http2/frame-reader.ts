@@ -58,7 +58,10 @@ export class FrameReader {
     this.#at = this.#end;
   }
 
-  /** An idle connection should not keep the last packet in memory. Returns false. */
+  /**
+   * Drops the buffer if it is fully read, so that an idle connection does not keep its last packet in memory.
+   * Always returns false, for `next` to return.
+   */
   #releaseRead(): false {
     if (this.#at < this.#bytes.length) return false;
     this.#bytes = NOTHING;

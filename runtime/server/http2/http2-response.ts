@@ -51,7 +51,7 @@ export class Http2Response extends Writable {
     if (!this.#headersSent) this.writeHead(200);
   }
 
-  /** They are sent when the response ends. */
+  /** Sets the trailers, which are sent when the response ends. */
   addTrailers(trailers: Headers): void {
     this.#trailers = trailers;
   }
@@ -79,7 +79,7 @@ export class Http2Response extends Writable {
 let date = '';
 let dateSeconds = 0;
 
-/** The format has no fractions of a second. */
+/** Returns the value for the `date` header, which has a resolution of one second. */
 export function dateNow(): string {
   const seconds = Math.floor(Date.now() / 1000);
   if (seconds !== dateSeconds) date = new Date(seconds * 1000).toUTCString();

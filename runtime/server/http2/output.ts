@@ -4,9 +4,12 @@
  */
 import type { Duplex } from 'node:stream';
 
-/** Above this, no more data is taken from the streams. */
+/** When this many bytes are waiting to be sent, no more response data is taken from the streams. */
 const FULL_BYTES = 256 * 1024;
-/** Only replies to control frames, such as PING acknowledgements, can exceed `FULL_BYTES`. */
+/**
+ * When this many bytes are waiting, the connection stops reading. Only replies to control frames, such as
+ * PING acknowledgements, keep the queue growing beyond `FULL_BYTES`.
+ */
 const FLOODED_BYTES = 2 * FULL_BYTES;
 /** Longer chunks are written without copying. */
 const COPIED_BYTES = 2048;
@@ -14,7 +17,7 @@ const BUFFER_BYTES = 64 * 1024;
 /** Each connection with frames to send needs a buffer until the end of the turn. */
 const MAX_SPARE_BUFFERS = 32;
 
-/** All connections share them, so that an idle connection needs none. */
+/** A pool of buffers shared by all connections, so that an idle connection holds none. */
 const spareBuffers: Buffer[] = [];
 
 export class Output {
@@ -61,8 +64,8 @@ export class Output {
   }
 
   /**
-   * Returns a buffer with room for `bytes`, at most 64 KiB. Write from `position` on, and set it to the end
-   * of the written bytes.
+   * Returns a buffer with room for `bytes`, which must be at most 64 KiB. The caller writes from `position`
+   * on, and then sets `position` to the end of what it wrote.
    */
   reserve(bytes: number): Buffer {
     if (this.#position + bytes > BUFFER_BYTES) this.#endBuffer();

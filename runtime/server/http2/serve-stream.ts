@@ -6,7 +6,9 @@ import type { ServerStream } from './server-stream.ts';
 
 const CONTINUE = encodeHeaders({ ':status': 100 });
 
-/** @param received The beginning of the body, if it was read and released already. */
+/**
+ * @param received Body chunks that another receiver has already read and returned to the flow-control window.
+ */
 export function serveStream(
   stream: ServerStream,
   handle: (request: Http2Request, response: Http2Response) => void,

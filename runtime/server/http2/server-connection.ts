@@ -27,7 +27,9 @@ export class ServerConnection implements PacedConnection {
   readonly #frames: FrameHandler;
   #heardAtMs = performance.now();
   #onPong: (() => void) | undefined;
-  /** True from `offer` until the pacer has passed all calls. */
+  /**
+   * True while this connection is queued in the pacer: from `offer` until all its received calls are handled.
+   */
   #isOffered = false;
   #hasMoreCalls = false;
   #delay: NodeJS.Timeout | undefined;

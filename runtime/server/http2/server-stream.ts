@@ -38,13 +38,13 @@ interface Chunk {
 export class ServerStream implements WaitingData {
   readonly id: number;
   readonly head: RequestHead;
-  /** Must be set when the connection announces the stream. */
+  /** Must be set by the connection's `onRequest` callback. */
   receiver: StreamReceiver | undefined;
   readonly #owner: StreamOwner;
   readonly #receiveWindow = new ReceiveWindow(STREAM_WINDOW_BYTES);
   #unreleasedBytes = 0;
   #heldBytes = 0;
-  /** NaN without a `content-length`. */
+  /** Body bytes still expected according to `content-length`; NaN without that header. */
   #missingBytes: number;
   #hasRequest = false;
   #sendWindow: number;
@@ -75,7 +75,7 @@ export class ServerStream implements WaitingData {
     return this.#hasRequest;
   }
 
-  /** Sends an encoded header block. It may be informational. */
+  /** Sends an encoded header block. It may be that of an informational (1xx) response. */
   sendHeaders(block: Buffer): void {
     if (!this.#isClosed) this.#owner.sender.sendHeaders(this.id, block, false);
   }

@@ -30,8 +30,9 @@ export interface RehearsalOptions {
   readonly directory?: string;
   readonly nodes: number;
   /**
-   * A user in the file, with the root role. Default: root gets a random password in the temporary cluster.
-   * Authentication stays enabled either way, because every user of this machine can reach the servers.
+   * A user in the snapshot that has the root role. Default: root, which gets a random password in the
+   * temporary cluster. If the snapshot has authentication enabled, it stays enabled either way, because every
+   * user of this machine can reach the servers.
    */
   readonly user?: User | null;
 }
@@ -96,7 +97,9 @@ function temporaryIn(directory: string): string {
   }
 }
 
-/** Blanks this machine's RAFTCHART_… variables, so that they do not affect the temporary servers. */
+/**
+ * Blanks this machine's RAFTCHART_… environment variables, so that they do not affect the temporary servers.
+ */
 function withoutSettings(): Readonly<Record<string, string>> {
   const names = Object.keys(process.env).filter((name) => name.startsWith('RAFTCHART_'));
   return Object.fromEntries(names.map((name) => [name, '']));

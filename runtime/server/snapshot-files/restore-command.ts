@@ -29,7 +29,7 @@ interface RestoreFlags {
   readonly markCompacted?: boolean;
 }
 
-/** Longer numbers are not exact in JavaScript. */
+/** The maximum of --bump-revision. Numbers with more digits may not be exact in JavaScript. */
 const MAX_REVISIONS = 999_999_999_999_999;
 
 export function restoreCommand(): Command {
@@ -96,7 +96,7 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
   );
 }
 
-/** As in etcd, each of the two flags needs the other one. */
+/** As in etcd, --bump-revision and --mark-compacted each require the other. */
 function skippedRevisionsOf({ bumpRevision, markCompacted = false }: RestoreFlags): number {
   const count = readSetting(wholeNumber('count', 0, MAX_REVISIONS), bumpRevision, '--bump-revision');
   if (count > 0 && !markCompacted) {

@@ -32,7 +32,7 @@ export interface Restoration extends SnapshotFile {
   readonly rootPassword?: Uint8Array;
 }
 
-/** Leaves room for more revisions than any cluster creates. */
+/** The highest revision after a bump. It leaves more revisions below 2^53 than any cluster will create. */
 const LARGEST_REVISION = 2 ** 52;
 
 /** The snapshot has this position on each server, and the log begins after it. */
@@ -64,9 +64,10 @@ async function restoreInto(directory: string, restoration: Restoration): Promise
 }
 
 /**
- * Strips the old servers' client URLs, so that clients are not sent there, and the signing key, so that old
- * tokens are invalid. Each server is restored separately, so the new key must come through the log, at the
- * first login.
+ * Reads the file and returns the snapshot for the new cluster. The old servers' client URLs are removed, so
+ * that clients are not sent there. The signing key is removed, so that old auth tokens are invalid. A new key
+ * cannot be generated here, because each server is restored separately; it is replicated through the log at
+ * the first authentication.
  */
 function sourceOf({ skippedRevisions, rootPassword, ...file }: Restoration) {
   const found: { source?: SnapshotSource; revision?: number; version?: number } = {};
@@ -76,7 +77,8 @@ function sourceOf({ skippedRevisions, rootPassword, ...file }: Restoration) {
     if (rootPassword !== undefined && auth.isEnabled)
       auth.change({ action: 'changePassword', user: ROOT, password: rootPassword });
     found.revision = store.size().revision;
-    // Older binaries would accept tokens signed with the empty key. This version locks them out.
+    // Older binaries would accept tokens signed with the empty key. Requiring this store version keeps them
+    // out of the cluster.
     if (auth.secret.length > 0 || auth.isEnabled) found.version = WITH_KEY_ROTATION;
     else found.version = auth.isUsed ? WITH_USERS : 1;
     found.source = new KeyValueSnapshot({

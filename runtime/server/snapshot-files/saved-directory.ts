@@ -110,7 +110,10 @@ async function writeSnapshot(machine: KeyValueMachine, path: string): Promise<vo
   }
 }
 
-/** A snapshot without data could be mistaken for a backup. */
+/**
+ * The error for a server with an empty log. No snapshot is written, because an empty one could be mistaken
+ * for a backup.
+ */
 function noData(dataDir: string, server: string): CommandRefusedError {
   return new CommandRefusedError(
     `Cannot save the data in ${dataDir}: ${server} has never received any. Use the directory of another ` +

@@ -10,7 +10,7 @@ import type { KvRequest } from '../../store/requests.ts';
 import { healthQuery } from '../api/etcd/health-read.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 
-/** With the names of etcdctl's JSON output. */
+/** The fields are named as in etcdctl's JSON output. */
 export interface SnapshotStatus {
   /** The same hash as from `etcdctl endpoint hashkv` on a server with the same data at this revision. */
   readonly hash: number;
@@ -77,7 +77,7 @@ function centred(text: string, width: number): string {
   return ' '.repeat(before) + text + ' '.repeat(width - text.length - before);
 }
 
-/** Formats sizes as etcdctl does: two digits below ten, and units of 1000. */
+/** Formats sizes as etcdctl does: in units of 1000, with one decimal place for values below ten. */
 function sizeText(bytes: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
   const power = bytes < 10 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));

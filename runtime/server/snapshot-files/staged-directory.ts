@@ -11,7 +11,10 @@ import { CommandRefusedError } from '../command-line/command-errors.ts';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** The staging directory inside an existing data directory. */
 const STAGING = 'restore.unfinished';
-/** What file systems, storage appliances and desktops put on an empty volume. A server ignores these, too. */
+/**
+ * Matches the entries that file systems, storage appliances and desktops create on an empty volume. A server
+ * ignores them too.
+ */
 const volumeEntry = /^(lost\+found|System Volume Information|[.@#$].*)$/;
 
 /**
@@ -43,7 +46,7 @@ export async function stageDirectory<Result>(
   try {
     const result = await fill(staging);
     refuseData(dataDir);
-    // The second check catches a server that was started on the directory during the restore.
+    // `refuseData` ran again above, to catch a server that was started on the directory during the restore.
     if (exists) moveFiles(staging, dataDir);
     else renameSync(staging, dataDir);
     files.flushDirectorySync(exists ? dataDir : dirname(dataDir));

@@ -12,7 +12,7 @@ import { addRaftSources, addTemplates } from './templates.ts';
 
 /** `import { system } from 'raftchart-kit'` */
 const library = 'tools/system/index';
-/** What `raftchart` calls for the commands of a project. */
+/** The module to which `raftchart` forwards project commands, such as `new` and `verify`. */
 const commands = 'tools/project/project-commands';
 
 /** Other files that the commands read, from the root of the repository. */
@@ -59,7 +59,7 @@ function manifest(dependencies: readonly string[]): object {
     exports: { '.': entry(library), './commands': entry(commands) },
     types: `./dist/${library}.d.ts`,
     dependencies: versionsOf(dependencies),
-    // The kit and the program of its user must share one XState.
+    // XState is a peer dependency, because the kit and the user's program must share one copy of it.
     peerDependencies,
   };
 }

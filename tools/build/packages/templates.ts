@@ -1,4 +1,7 @@
-/** Prepares the projects that `raftchart new` copies, and the sources that a changed Raft needs. */
+/**
+ * Prepares the projects that `raftchart new` copies, and the sources that a project with a modified Raft spec
+ * needs.
+ */
 
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, join, relative } from 'node:path';
@@ -37,7 +40,10 @@ function addVersions(path: string): void {
 }
 
 const sources = ['runtime', 'tools', 'test/paper', 'test/scenarios'];
-/** The kit already has the built inspector and the templates. A project need not maintain the documents. */
+/**
+ * Sources left out of the archive. The kit already has the built inspector and the templates, and a project
+ * need not keep the spec's README up to date, which that test checks.
+ */
 const omitted = ['tools/inspect/page/', 'tools/project/', 'test/paper/spec-readme.test.ts'];
 
 /**

@@ -23,11 +23,15 @@ export interface TopSettings extends ClientSettings {
 /** The width of the output if it is not a terminal. */
 const defaultWidth = 200;
 
-/** Runs until the output ends. Rejects with CommandRefusedError if no server responds to the first poll. */
+/**
+ * Runs until the user quits, or until one status is printed with `once`. Rejects with CommandRefusedError if
+ * no server responds to the first poll.
+ */
 export async function top(settings: TopSettings): Promise<void> {
   const { endpoints, areGuessed, timeoutMs, once, json } = settings;
   const ask = askServer(timeoutMs, new ClusterClient(settings));
-  // The first `fetch` loads Node's HTTP client, which takes time. Without this call, a server could time out.
+  // Warm up `fetch`. Its first call loads Node's HTTP client, and that time would otherwise count against a
+  // server's timeout.
   await fetch('data:,');
   const watcher = new ClusterWatcher({ endpoints, areGuessed, ask, nowMs: Date.now });
   const first = await watcher.poll();

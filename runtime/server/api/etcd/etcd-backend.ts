@@ -65,8 +65,8 @@ export interface EtcdBackend {
   /** Optional: the users and roles that this server has applied. Default: clients need no user. */
   auth?(): ReadableAuth;
   /**
-   * Optional: false until the first linearizable read succeeds. A server with an empty disk counts as
-   * recovered at once, although it has no data yet.
+   * Optional: false until the first linearizable read succeeds. `hasRecovered` is not enough to detect stale
+   * state: a server with an empty disk counts as recovered at once, although it has no data yet.
    */
   hasCaughtUp?(): boolean;
   /**
@@ -91,7 +91,10 @@ export interface EtcdBackend {
 
 /** Tracks the deadlines of the store's leases, on the leader only. Both methods reject with a RaftError. */
 export interface ServedLeases {
-  /** Minimum TTL in seconds. A shorter lease could expire during an election, so it is extended to this. */
+  /**
+   * Minimum TTL in seconds. A shorter lease could expire during an election, so its TTL is raised to this
+   * minimum.
+   */
   readonly minTtl: number;
   /**
    * Renews the leases and returns their TTLs in seconds (0 for an unknown lease). Returns undefined if this
@@ -155,8 +158,8 @@ export interface ServedNodeStatus extends AnsweringMember {
   readonly commitIndex: number;
   readonly lastApplied: number;
   /**
-   * Optional: false after a restart until the applied state is at least as recent as before it. Until then,
-   * `readLocal` waits for a leader and `snapshot` would be incomplete.
+   * Optional: false after a restart until the applied state is at least as recent as it was before the
+   * restart. Until then, `readLocal` waits for a leader and `snapshot` would be incomplete.
    */
   readonly hasRecovered?: boolean;
   /** The index of the first entry in the log; lastLogIndex + 1 if the log is empty. */
@@ -200,7 +203,8 @@ export interface ServedMember {
   /** The id in the configuration, under which the member announces itself in the store. */
   readonly nodeId: string;
   /**
-   * The name from the configuration, until the member announces one. Empty if it was added and has never run.
+   * The member's name in the configuration; the member list shows it until the member announces a name. Empty
+   * for a member that was added to a running cluster.
    */
   readonly name: string;
   /** The member's peer URLs; empty if unknown. */

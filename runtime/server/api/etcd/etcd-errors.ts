@@ -23,7 +23,7 @@ const ETCD_ERRORS = {
   tooManyOperations: [Code.InvalidArgument, 'etcdserver: too many operations in txn request'],
   duplicateKey: [Code.InvalidArgument, 'etcdserver: duplicate key given in txn request'],
   peerUrlExists: [Code.FailedPrecondition, 'etcdserver: Peer URLs already exists'],
-  /** etcd gives this error and `tooManyRequests` no code. */
+  /** In etcd, this error and `tooManyRequests` have no gRPC code of their own, so clients see Unknown. */
   notEnoughStarted: [Code.Unknown, 'etcdserver: re-configuration failed due to not enough started members'],
   badMemberUrls: [Code.InvalidArgument, 'etcdserver: given member URLs are invalid'],
   memberNotFound: [Code.NotFound, 'etcdserver: member not found'],
@@ -53,7 +53,7 @@ const ETCD_ERRORS = {
   roleMissing: [Code.FailedPrecondition, 'etcdserver: role name not found'],
   roleNotGranted: [Code.FailedPrecondition, 'etcdserver: role is not granted to the user'],
   permissionNotGranted: [Code.FailedPrecondition, 'etcdserver: permission is not granted to the role'],
-  /** etcd gives the errors of its Lock and Election services no code. */
+  /** In etcd, the errors of the Lock and Election services have no gRPC code, so clients see Unknown. */
   notElected: [Code.Unknown, 'election: not leader'],
   noneElected: [Code.Unknown, 'election: no leader'],
   leaderMissing: [Code.Unknown, '"leader" field must be provided'],
@@ -61,8 +61,9 @@ const ETCD_ERRORS = {
   tooManyRequests: [Code.Unknown, 'etcdserver: too many requests'],
   noLeader: [Code.Unavailable, 'etcdserver: no leader'],
   /**
-   * raftchart only. For a backup without a leader, while the server is starting or authentication is enabled.
-   * On Unavailable, the Go client would retry forever and never show this message.
+   * raftchart only. Rejects a backup on a server that has no leader, if that server is starting or
+   * authentication is enabled. The code is not Unavailable, on which the Go client would retry forever and
+   * never show this message.
    */
   noLeaderForBackup: [
     Code.FailedPrecondition,
@@ -77,24 +78,30 @@ const ETCD_ERRORS = {
     Code.Unavailable,
     'etcdserver: request timed out, possibly due to previous leader failure',
   ],
-  /** raftchart only: etcd's servers compute results from their own stores, whatever the size. */
+  /**
+   * raftchart only: the leader's response to a forwarded command has a size limit. In etcd, each server
+   * computes the response from its own store.
+   */
   answerTooLarge: [
     Code.ResourceExhausted,
     'raftchart: the request took effect, but its response is too large to forward; ' +
       'do not retry it: read the keys, or send such requests to the leader',
   ],
-  /** raftchart only: etcd accepts any number and treats the comparison as true. */
+  /** raftchart only: etcd accepts unknown enum values in a comparison, and treats the comparison as true. */
   invalidComparison: [Code.InvalidArgument, 'raftchart: a comparison has an unknown result or target'],
   /** raftchart only: etcd reports success and does nothing. */
   invalidAlarm: [Code.InvalidArgument, 'raftchart: the request has an unknown action or alarm type'],
-  /** raftchart only: etcd raises an alarm without a type. */
+  /** raftchart only: etcd accepts a request to raise an alarm of type NONE. */
   noAlarms: [Code.Unimplemented, 'raftchart: only the alarms NOSPACE and CORRUPT can be raised'],
   /** raftchart only: in etcd the whole cluster rejects writes. Here clients fail over to another server. */
   corrupt: [
     Code.Unavailable,
     'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one',
   ],
-  /** For a call that no other server can serve. On Unavailable, the Go client would retry forever. */
+  /**
+   * Like `corrupt`, for a call that no other server can serve. The code is not Unavailable, on which the Go
+   * client would retry forever.
+   */
   corruptForGood: [
     Code.DataLoss,
     'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one, ' +
@@ -121,7 +128,10 @@ export function etcdError(name: EtcdErrorName, cause?: unknown): ConnectError {
 /** The codes that clients need in order to decide whether to retry. */
 const KEPT_CODES = new Set([Code.Unavailable, Code.Canceled, Code.DeadlineExceeded, Code.Internal]);
 
-/** As in etcd, clients of the Lock and Election services get the errors of the store without a code. */
+/**
+ * As in etcd, clients of the Lock and Election services get the errors of the store with code Unknown, except
+ * for `KEPT_CODES`.
+ */
 export function rethrowWithoutCode(thrown: unknown): never {
   const error = connectErrorOf(thrown);
   throw KEPT_CODES.has(error.code) ? error : new ConnectError(error.rawMessage, Code.Unknown);
@@ -162,7 +172,7 @@ export function connectErrorOf(thrown: unknown): ConnectError {
   if (thrown instanceof RaftError && !(thrown instanceof QueryFailedError)) {
     const name = BY_RAFT_ERROR[thrown.name] ?? (thrown.outcome === 'unknown' ? 'outcomeUnknown' : undefined);
     if (name !== undefined) return etcdError(name, thrown);
-    // A retry would be refused again, so the code is not Unavailable.
+    // The code is not Unavailable, because clients would retry, and a retry would be refused again.
     return new ConnectError(
       `raftchart: ${thrown.message}`,
       Code.FailedPrecondition,

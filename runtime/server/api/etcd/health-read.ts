@@ -6,7 +6,8 @@ import { encodeRequest } from '../../../store/request-encoding.ts';
 import type { EtcdBackend } from './etcd-backend.ts';
 
 /**
- * As in etcd: 5 seconds plus two of its election timeouts, so that a server stays healthy during an election.
+ * As in etcd: 5 seconds plus two of etcd's default election timeouts, so that a server stays healthy during
+ * an election.
  */
 const HEALTH_TIMEOUT_MS = 7000;
 

@@ -127,14 +127,17 @@ class GuardedStream<Answer> implements OpenStream {
     if (refusal !== undefined) this.fail(refusal);
   }
 
-  /** Releases resources immediately, because a client that does not read would never see the error. */
+  /**
+   * Fails the stream and releases its resources at once. Waiting for the next read would leak them if the
+   * client has stopped reading.
+   */
   fail(error: unknown): void {
     this.#failure ??= { error };
     this.#reject(error);
     this.release();
   }
 
-  /** Frees what the method holds, such as a snapshot. */
+  /** Ends the service method's generator, which frees its resources, such as a snapshot. */
   release(): void {
     // Not awaited: it may settle only when the client ends the stream.
     this.#answers.return?.().catch(() => undefined);

@@ -21,7 +21,9 @@ import { errorOfRefusal, etcdError } from './etcd-errors.ts';
 const SORT_ORDERS: readonly SortOrder[] = ['none', 'ascend', 'descend'];
 const SORT_TARGETS: readonly SortTarget[] = ['key', 'version', 'create', 'mod', 'value'];
 
-/** Throws the etcd error `invalid sort option`, but checks the key first, as etcd does. */
+/**
+ * Throws etcd's error if the key is empty or a sort option is invalid. As in etcd, the key is checked first.
+ */
 export function rangeRequestOf(message: rpc.RangeRequest): RangeRequest {
   if (message.key.length === 0) throw etcdError('emptyKey');
   const sortOrder = SORT_ORDERS[message.sortOrder];
@@ -69,8 +71,8 @@ export function keyOf(bytes: Uint8Array): ByteString {
 const RESULTS: readonly ComparisonResult[] = ['equal', 'greater', 'less', 'notEqual'];
 
 /**
- * Throws etcd's error for an invalid transaction; with several problems, the one that etcd finds first.
- * `maxOperations` is the remaining limit at this nesting level.
+ * Throws etcd's error for an invalid transaction. If it has several problems, the error is the one that etcd
+ * would report. `maxOperations` is what remains of the limit on operations at this nesting level.
  */
 export function txnRequestOf(message: rpc.TxnRequest, maxOperations = MAX_OPERATIONS): TxnRequest {
   const outline = { comparisons: message.compare, success: message.success, failure: message.failure };

@@ -1,4 +1,4 @@
-/** Parses requests of the JSON gateway. Misspelt values are refused, not ignored. */
+/** Parses requests of the JSON gateway. Unknown enum names and invalid base64 are rejected, not ignored. */
 import { setImmediate as turn } from 'node:timers/promises';
 import {
   type DescField,
@@ -53,7 +53,10 @@ function restoreStrings(holder: object, typeName: string, values: readonly (Uint
   }
 }
 
-/** A oneof field is wrapped in an object whose `case` holds its name. */
+/**
+ * Throws the error for a field with invalid base64. A oneof field is wrapped in an object whose `case` holds
+ * the field's name.
+ */
 function fail(holder: object, localName: string, typeName: string): never {
   throw notBase64(typeName, 'case' in holder ? `${holder.case}` : localName);
 }

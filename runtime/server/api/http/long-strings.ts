@@ -9,12 +9,17 @@ import { etcdError } from '../etcd/etcd-errors.ts';
 const LONG_CHARACTERS = 4096;
 /** Characters to scan or decode before yielding to the event loop. A multiple of four. */
 const CHARACTERS_AT_A_TIME = 512 * 1024;
-/** No valid request has more. Each takes nearly a microsecond to parse. */
+/**
+ * Limits on the objects, and on the other JSON elements, in one body. No valid request has more, and each
+ * takes nearly a microsecond to parse.
+ */
 const MAX_OBJECTS = 16_384;
 const MAX_PARTS = 131_072;
 const PLACEHOLDER_BYTES = 24;
 
-/** Random, so that no value of a client looks like a placeholder. */
+/**
+ * The prefix of all placeholders. It is random, so that no client value can be mistaken for a placeholder.
+ */
 const prefix = randomBytes(PLACEHOLDER_BYTES - 4);
 
 const [comma, brace, bracket, backslash] = [...',{[\\'].map((each) => each.charCodeAt(0));
@@ -90,7 +95,10 @@ class PartCount {
   #objects = 0;
   #parts = 0;
 
-  /** Throws etcd's error for too many operations. */
+  /**
+   * Counts the objects and elements in a range of `json`. Throws etcd's `too many operations` error if a
+   * limit is exceeded.
+   */
   count(json: string, from: number, to: number): void {
     for (let at = from; at < to; at++) {
       const unit = json.charCodeAt(at);
@@ -121,8 +129,9 @@ export function endOfString(json: string, begin: number): number {
 }
 
 /**
- * Returns the nearest offset outside of an escape sequence, which has at most six characters. The padding at
- * the end and the line breaks after it are not separated.
+ * Returns an offset at or just before `wanted` at which the text can be split without cutting an escape
+ * sequence (at most six characters). Near the end it returns the text's length, so that the base64 padding
+ * and any line breaks after it stay in the last slice.
  */
 function beforeEscape(text: string, wanted: number): number {
   if (wanted + 64 >= text.length) return text.length;

@@ -5,7 +5,7 @@ import type { CallRequest, CallResponse } from './call.ts';
 const SERVED_SERVICES =
   'It implements KV, Watch, Lease, Lock, Election, Cluster, Auth, and Maintenance except Downgrade.';
 
-/** The path of etcd's gateway that raftchart does not implement. Other unknown paths are not found. */
+/** The only path of etcd's gateway that raftchart does not implement. Any other unknown path gets 404. */
 const DOWNGRADE_PATH = 'maintenance/downgrade';
 
 /** `method` is the gRPC name or the path of the gateway. */
@@ -23,8 +23,8 @@ export function isGrpc(request: CallRequest): boolean {
 }
 
 /**
- * Sends a gRPC status without a message, because clients show an obscure error for a plain 404. gRPC-web
- * reads the status from the headers.
+ * Responds with the gRPC status Unimplemented and no body, because clients show an obscure error for a plain
+ * 404. gRPC-web reads the status from the headers.
  */
 export function answerUnimplemented(path: string, request: CallRequest, response: CallResponse): void {
   const contentType = request.headers['content-type'] ?? '';

@@ -14,10 +14,14 @@ import type { ServedTrace } from './trace-page.ts';
  */
 const TRACE: Rule = { needs: root, freshness: 'diagnostic', data: 'own' };
 const CONFIRMED_TRACE: Rule = { ...TRACE, freshness: 'confirmed' };
-/** The first bytes of each command in the lines of a trace. */
+/** Captures the first three bytes of each command in a trace line, as four base64 characters. */
 const COMMAND_START = /"base64":"([^"]{4})/g;
 
-/** A restarted server does not know its users until there is a leader, so check its log for auth commands. */
+/**
+ * Returns the access rule for `/trace`. Until a restarted server has replayed its log, which needs a leader,
+ * it does not know whether authentication is enabled. It then requires ReadIndex, unless its log has no auth
+ * commands.
+ */
 export function ruleOfTrace(trace: ServedTrace, hasRecovered: boolean): Rule {
   return hasRecovered || trace.commands?.().some(concernsUsers) === false ? TRACE : CONFIRMED_TRACE;
 }

@@ -19,7 +19,7 @@ import { sendJson } from '../http/gateway/json-gateway.ts';
 import { alertMetrics } from './metrics/alert-metrics.ts';
 import { countersOf } from './metrics/server-counters.ts';
 
-/** With `?history`, the last hour as JSON. */
+/** Sends the metrics in Prometheus's text format or, with `?history`, the last hour of samples as JSON. */
 export async function answerMetrics(node: EtcdBackend, url: string, response: CallResponse): Promise<void> {
   if (new URLSearchParams(url.split('?')[1]).has('history')) {
     const { roles, values } = countersOf(node).history;
@@ -40,7 +40,10 @@ export async function answerMetrics(node: EtcdBackend, url: string, response: Ca
   response.end(Buffer.from(metricsText(metrics)));
 }
 
-/** Labelled with the member ids that etcdctl prints. */
+/**
+ * Converts the status for the metrics. Peers are labelled with hexadecimal member ids, as etcdctl prints
+ * them.
+ */
 function measured({ members, memberId, leaderId, followers, ...status }: ServedNodeStatus): MeasuredStatus {
   return {
     ...status,

@@ -14,7 +14,10 @@ const dataCorruption: Check = async (node) => {
   if (await isSuspect(node)) throw new Error('alarm activated: CORRUPT');
 };
 
-/** The applied state can be read as long as the server runs. */
+/**
+ * The applied state is readable as long as the node runs, so this checks only that: `status` throws once the
+ * node has stopped.
+ */
 const serializableRead: Check = async (node) => void node.status();
 
 const nonLearner: Check = async (node) => {

@@ -7,8 +7,9 @@ import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
 
 export interface ServedTrace {
   /**
-   * Streams trace lines until the sink closes: a `life` line, the last `entries` log entries, a `gap` line
-   * with the full state, and then one line per step. A new client replaces the previous one.
+   * Streams trace lines until the sink closes: a `life` line (the header for this run of the server), the
+   * last `entries` log entries, a `gap` line with the full state, and then one line per step. A new client
+   * replaces the previous one.
    */
   watch(sink: StreamSink, entries: number): void;
   /** The commands in this server's log, including unapplied ones. */
@@ -17,7 +18,10 @@ export interface ServedTrace {
 
 const NOT_WATCHABLE = 'this server cannot be watched. Start it with --watchable.';
 
-/** `?entries=100` limits the log entries at the beginning. Default: the whole log. */
+/**
+ * Starts the trace stream. `?entries=100` limits how many log entries are sent before the first step.
+ * Default: the whole log.
+ */
 export function answerTrace(trace: ServedTrace | null, url: string, response: CallResponse): void {
   if (trace === null) return sendJson(response, 403, errorBody(Code.PermissionDenied, NOT_WATCHABLE));
   const text = new URLSearchParams(url.split('?')[1]).get('entries');

@@ -51,7 +51,10 @@ function changeOf(request: MemberChangeRequest): ServedMemberChange {
   return { kind, memberId: newMemberId(), peerUrl: request.peerUrl };
 }
 
-/** Rejections that are final. All others are retried. */
+/**
+ * The node's rejections that are reported to the client, with their etcd errors. After any other rejection,
+ * the change is retried.
+ */
 const finalRefusals: Readonly<Partial<Record<Refusal, 'learnerNotReady' | 'noSpace'>>> = {
   learnerLags: 'learnerNotReady',
   diskFull: 'noSpace',

@@ -62,7 +62,10 @@ function refusalOfUrl(peerUrl: string, others: readonly ListedMember[]): Connect
   return isTaken ? etcdError('peerUrlExists') : undefined;
 }
 
-/** Returns an error unless a majority of the voters, counting those in `more`, has been started. */
+/**
+ * Returns an error unless a majority of the voters has been started. `more` has the number of voters that the
+ * change adds, and how many of those have been started.
+ */
 function startedMajority(
   voters: readonly ListedMember[],
   more: { readonly members: number; readonly started: number },
@@ -75,5 +78,8 @@ const majorityOf = (count: number) => Math.floor(count / 2) + 1;
 const votersOf = (members: readonly ListedMember[]) => members.filter(({ isLearner }) => !isLearner);
 const without = (members: readonly ListedMember[], member: ListedMember) =>
   members.filter(({ id }) => id !== member.id);
-/** A member has a name only after it has announced itself. */
+/**
+ * Counts the members that have been started. An added member has no name until it announces itself; an
+ * initial voter always has one.
+ */
 const startedOf = (members: readonly ListedMember[]) => members.filter(({ name }) => name !== '').length;

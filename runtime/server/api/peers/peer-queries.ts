@@ -16,7 +16,7 @@ const membersSchema = z.array(
   }),
 );
 
-/** A joining server finds itself in this list. */
+/** The members of the cluster. A joining server looks up its own node id here, by its peer URL. */
 export type PeerMembers = z.infer<typeof membersSchema>;
 
 /** JSON has no 64-bit integers. */

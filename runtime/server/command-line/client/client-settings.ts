@@ -31,7 +31,7 @@ export interface ClientTls {
 
 export interface ClientSettings {
   readonly endpoints: readonly string[];
-  /** True if neither a flag nor a variable names endpoints. */
+  /** True if the endpoints are the defaults, because neither --endpoints nor ETCDCTL_ENDPOINTS is set. */
   readonly areGuessed: boolean;
   /** For addresses without a scheme. */
   readonly scheme: 'http' | 'https';
@@ -66,7 +66,7 @@ export function withClientFlags(command: Command, who: string): Command {
     .addOption(skip.preset('true'));
 }
 
-/** A flag takes precedence over its variable. Throws CommandRefusedError. */
+/** A flag takes precedence over its environment variable. Throws CommandRefusedError. */
 export function clientSettings(flags: ClientFlags, environment: Environment = process.env): ClientSettings {
   const tls = tlsOf(flags, environment);
   const scheme = tls === null ? 'http' : 'https';
@@ -106,7 +106,7 @@ function tlsOf(flags: ClientFlags, environment: Environment): ClientTls | null {
   return isUsed ? { trustedCaFile, own, skipsVerification } : null;
 }
 
-/** An empty variable counts as unset. */
+/** An empty environment variable counts as unset. */
 const variable = (environment: Environment, name: string) => environment[`ETCDCTL_${name}`] || undefined;
 
 function urlsIn(text: string, scheme: string): readonly string[] {

@@ -26,14 +26,15 @@ export class ServerRefusalError extends CommandRefusedError {
   }
 }
 
-/** The request was not executed, and may succeed with a new token. */
+/** Matches errors after which the request was not executed, and may succeed with a new auth token. */
 const needsToken = /invalid auth token|user name is empty|revision of auth store is old/;
 
 export class ClusterClient {
   readonly #user: User | null;
   readonly #tls: () => RequestOptions;
   /**
-   * Per endpoint, so that an unresponsive server delays no other. Null: authentication was disabled there.
+   * The auth token for each endpoint, or null if authentication was disabled there. Each endpoint has its
+   * own, so that an unresponsive server does not delay requests to the others.
    */
   readonly #tokens = new Map<string, string | null>();
 
@@ -77,7 +78,8 @@ export class ClusterClient {
       const sent = request(url, { ...this.#tls(), ...options }, (response) => {
         const content = Readable.toWeb(response) as ReadableStream;
         const { statusCode: status = 500 } = response;
-        // Response throws for a status that cannot have a body.
+        // The Response constructor throws for a status that cannot have a body. The promise turns that into a
+        // rejection.
         resolve(Promise.resolve().then(() => new Response(content, { status })));
       });
       sent.on('error', (cause) => reject(signal.aborted ? signal.reason : cause));

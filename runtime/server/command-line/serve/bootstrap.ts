@@ -23,7 +23,7 @@ import { logQueryFailures } from './query-failures.ts';
 /** Settings for peer queries before this server has joined its cluster. */
 export interface QueryingSettings {
   readonly token: string;
-  /** The certificates for the queries. Default: the servers use no TLS. */
+  /** The certificates for the queries. Default: no TLS. */
   readonly queryTls?: TlsCredentials | null;
 }
 

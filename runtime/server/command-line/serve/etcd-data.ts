@@ -13,7 +13,7 @@ export function refuseEtcdData(dataDir: string): void {
 
 /**
  * etcd and raftchart have different default data directories. Throws CommandRefusedError if the server would
- * create an empty one next to etcd's.
+ * create an empty default directory while etcd's default directory has data.
  */
 export function refuseToReplaceEtcd(name: string, dataDir: string): void {
   const ofEtcd = `${name}.etcd`;

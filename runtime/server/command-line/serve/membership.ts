@@ -54,12 +54,15 @@ export async function membershipOf(
 }
 
 /**
- * The leader assigns the ids of added servers, so --initial-cluster lacks them. The server at each of these
- * addresses is asked for its id.
+ * The peer addresses in --initial-cluster, as seeds. That list lacks the node ids of added servers, because
+ * the leader assigns them, so the server at each address is asked for its id.
  */
 const seedsIn = (settings: ServeSettings) => othersIn(settings).map(hostAndPort);
 
-/** Only for initial voters is the name in the settings also the node id. */
+/**
+ * The peer addresses by node id. Of the other servers, only initial voters are included, because only their
+ * names in --initial-cluster are node ids.
+ */
 function addressesFor(
   { cluster, ownAddress }: ServeSettings,
   id: string,
@@ -140,8 +143,9 @@ export async function membersAt(
 }
 
 /**
- * A server that has lost its disk has forgotten its vote, and could vote twice in a term. If the cluster has
- * had a leader, the current leader knows whether this server has run before.
+ * Rejects if this server has an empty disk but has run before. A server that has lost its disk has forgotten
+ * its vote, and could vote twice in a term. If the cluster has had a leader, the current leader knows whether
+ * this server has run before.
  */
 async function refuseLostDisk(settings: QueryingSettings & ServeSettings, log: Logger): Promise<void> {
   if (!(await clusterHasBegun(settings, log))) return;
@@ -174,7 +178,10 @@ function lostDisk({ dataDir }: ServeSettings, nodeId: string): CommandRefusedErr
   );
 }
 
-/** Together with other removed servers, it could bootstrap a second cluster. */
+/**
+ * The error for a removed server with an empty disk. It must not start: together with other removed servers,
+ * it could bootstrap a second cluster.
+ */
 function notMember({ name, dataDir, ownAddress }: ServeSettings): CommandRefusedError {
   return new CommandRefusedError(
     `Cannot start ${name} with the empty directory ${dataDir}: its cluster exists already, and ${name} ` +

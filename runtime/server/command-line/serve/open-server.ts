@@ -50,7 +50,7 @@ export interface OpenServerOptions {
   readonly onLeader: () => void;
 }
 
-/** Logs each new version. */
+/** The key-value state machine, which also logs each change of the store version. */
 class ServedStore extends KeyValueMachine {
   readonly #log: Logger;
 
@@ -67,7 +67,8 @@ class ServedStore extends KeyValueMachine {
 }
 
 /**
- * How long an upgraded cluster can still be rolled back, unless a client needs the new store version: a day.
+ * The store version is raised one day after all servers support it, so that an upgrade can be rolled back
+ * until then. A client request that needs the new version raises it earlier.
  */
 const ROLLBACK_WINDOW_MS = 24 * 60 * 60 * 1000;
 
@@ -212,10 +213,10 @@ async function openServerTrace(path: string, log: Logger): Promise<NodeTrace> {
 
 interface NodeDependencies {
   readonly machine: KeyValueMachine;
-  /** Undefined for the generated core. */
+  /** A core that records a trace. Undefined to use the generated core without tracing. */
   readonly core: ServerCore | undefined;
   readonly peerQueries: PeerQueryHandler;
-  /** Null if links cannot be cut. */
+  /** Injects network partitions. Null without --allow-faults. */
   readonly cuts: CutLinks | null;
 }
 

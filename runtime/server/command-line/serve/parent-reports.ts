@@ -6,7 +6,10 @@ export type ServerReport =
   /** The leader has changed; null if none is known. */
   | { readonly kind: 'leader'; readonly leaderId: string | null };
 
-/** Does nothing without a parent. If the parent has exited, `parentIsGone` resolves instead. */
+/**
+ * Sends a report to the parent process. Does nothing if this process was not forked or the parent has exited;
+ * {@link parentIsGone} detects the latter.
+ */
 export function reportToParent(report: ServerReport): void {
   if (process.send === undefined || !process.connected) return;
   process.send(report, undefined, {}, () => {});

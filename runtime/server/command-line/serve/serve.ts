@@ -79,7 +79,8 @@ export async function serve(settings: ServeSettings): Promise<void> {
 
 /** Validates all certificates and returns those for peer queries. Throws InvalidOptionsError. */
 function credentialsOf({ clientTls, peerTls }: ServeSettings): TlsCredentials | null {
-  // The node and the ports report later problems.
+  // Ignore warnings here: the node and the ports load the certificates again, and report later problems
+  // themselves.
   const ignore = () => {};
   if (clientTls !== null) new TlsCredentials(clientTls, ignore);
   return peerTls === null ? null : new TlsCredentials(peerTls, ignore);
@@ -103,8 +104,8 @@ async function notifySystemd(state: string, log: Logger): Promise<void> {
 }
 
 /**
- * Transfers leadership before the stop, so that the others need not wait for an election timeout. @thesis
- * §3.10
+ * Transfers leadership before shutdown, so that the others need not wait for an election timeout.
+ * @thesis §3.10
  */
 async function transferLeadership(node: RaftNode, electionTimeoutMs: number, log: Logger): Promise<void> {
   const { id, leaderId, configuration } = node.status();

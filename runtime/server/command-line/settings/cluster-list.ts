@@ -44,7 +44,10 @@ export function peerUrlOf(url: string): Endpoint {
   throw new InvalidValueError(`"${url}" has port 0, but peers need a fixed port. Choose one`);
 }
 
-/** Checks the name of a server or a token. Both are in the header of every file. Throws InvalidValueError. */
+/**
+ * Validates a server name or a cluster token. The length is limited because both are stored in the header of
+ * every data file. Throws InvalidValueError.
+ */
 export function nameOf(text: string): string {
   if (/^[^\s,=]+$/.test(text) && Buffer.byteLength(text) <= 64) return text;
   throw new InvalidValueError(

@@ -65,7 +65,8 @@ export function hasUnusedDocuments(text: string): boolean {
   return others.some(({ contents }) => !isScalar(contents) || contents.value !== null);
 }
 
-// Without YAML types, 007 stays 007. Only null is recognized, in all of its forms.
+// The failsafe schema keeps every scalar a string, so that 007 stays 007. The only type that is recognized is
+// null, in all its spellings.
 const documentsIn = (text: string): readonly Document[] =>
   parseAllDocuments(text, { schema: 'failsafe', customTags: ['null', 'merge'] });
 
@@ -81,7 +82,7 @@ function parsedFile(path: string, text: string): object {
   }
 }
 
-/** As in etcd, the first document counts. */
+/** As in etcd, only the first YAML document is used. */
 function settingsIn(text: string): object {
   const [document = new Document()] = documentsIn(text);
   const [error] = document.errors;
@@ -93,7 +94,7 @@ function settingsIn(text: string): object {
 
 /**
  * Reports a non-breaking space, which YAML does not treat as whitespace and its errors do not mention.
- * Returns null if that is not the cause.
+ * Returns null if the parse error has another cause.
  */
 function nonBreakingSpaceHint(text: string): string | null {
   const at = text.indexOf('\u00a0');

@@ -9,16 +9,19 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface EnvironmentSettings {
   readonly settings: ReadonlyMap<string, SettingValue>;
-  /** Notes on variables with the prefix that match no setting. */
+  /** Warnings about environment variables with the prefix that match no setting. */
   readonly notes: readonly SettingNote[];
 }
 
-/** Ignoring a misspelling of these variables would bootstrap a separate, empty cluster. */
+/**
+ * The prefix of the environment variables that define the cluster. A misspelt one is an error, because
+ * ignoring it would bootstrap a separate, empty cluster.
+ */
 const CLUSTER_VARIABLE = `${ENVIRONMENT_PREFIX}INITIAL_CLUSTER`;
 
 /**
- * Reads the variables with this prefix. An empty variable counts as unset. Throws CommandRefusedError if a
- * variable that configures the cluster is misspelt.
+ * Reads the environment variables with this prefix. An empty variable counts as unset. Throws
+ * CommandRefusedError if a variable that configures the cluster is misspelt.
  */
 export function settingsInEnvironment(environment: Environment, prefix: string): EnvironmentSettings {
   const settings = new Map<string, SettingValue>();

@@ -1,6 +1,6 @@
 /**
- * Flags of etcd 3.4 to 3.6 that raftchart does not implement. Existing unit and configuration files contain
- * many of them, mostly with default values. docs/server/configuration.md lists them.
+ * Flags of etcd 3.4 to 3.6 that raftchart does not implement. Existing systemd units and configuration files
+ * contain many of them, mostly with default values. docs/server/configuration.md lists them.
  */
 
 /** How raftchart treats a group of flags that it does not have. */
@@ -174,7 +174,7 @@ export function withoutExperimental(name: string): string {
   return name.startsWith(EXPERIMENTAL_PREFIX) ? name.slice(EXPERIMENTAL_PREFIX.length) : name;
 }
 
-/** Returns undefined if etcd has no such flag, or if raftchart has it as well. */
+/** Returns undefined if etcd has no such flag, or if raftchart implements the flag. */
 export function etcdFlagGroupOf(name: string): EtcdFlagGroup | undefined {
   return groupOf.get(withoutExperimental(name));
 }

@@ -1,6 +1,6 @@
 /**
- * Collects the settings with their sources. Flags override RAFTCHART_…, which overrides the file, which
- * overrides ETCD_…
+ * Collects the settings with their sources. In order of precedence: flags, RAFTCHART_… environment variables,
+ * the config file, and ETCD_… environment variables.
  */
 
 import { CommandRefusedError } from '../command-errors.ts';
@@ -27,7 +27,7 @@ export function gatherSettings(flags: Flags, environment: Environment): Gathered
   const etcd = settingsInEnvironment(environment, 'ETCD_');
   const first = new Map([...own.settings, ...settingsInFlags(flags)]);
   const path = (first.get('config-file') ?? etcd.settings.get('config-file'))?.text;
-  // As in etcd, the file overrides the ETCD_… variables.
+  // As in etcd, the config file overrides the ETCD_… environment variables.
   const text = path === undefined ? '' : readConfiguration(path);
   const file = path === undefined ? [] : settingsInFile(path, text);
   const chosen = new Map([...etcd.settings, ...file, ...first]);
@@ -54,7 +54,8 @@ function settingsInFlags(flags: Flags): [string, SettingValue][] {
 }
 
 /**
- * Warns of ETCD_… variables that are overridden by another value, because they could be for another server.
+ * Warns about each ETCD_… environment variable that another source overrides with a different value, because
+ * the environment may have been meant for another server.
  */
 function notesOnDifferences(
   etcd: ReadonlyMap<string, SettingValue>,

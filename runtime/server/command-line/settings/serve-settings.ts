@@ -18,7 +18,10 @@ const MIN_WATCH_PROGRESS_MS = 100;
 
 export type ServeSettings = ReturnType<typeof serveSettings>;
 
-/** Throws CommandRefusedError, which names the settings as the user wrote them, and the next step. */
+/**
+ * Throws CommandRefusedError, whose message names the setting as the user wrote it and says how to correct
+ * it.
+ */
 export function serveSettings(gathered: GatheredSettings) {
   const parsed = parsedSettings(gathered);
   const addresses = addressesOf(gathered, parsed);
@@ -52,7 +55,10 @@ function refuseRemoteClients(clients: readonly Endpoint[]): void {
   );
 }
 
-/** Only a warning, because a cluster of one server works with this address. */
+/**
+ * Warns if the peer address is a wildcard such as 0.0.0.0. That is not an error, because a single-server
+ * cluster works with it.
+ */
 function notesOnOwnAddress(ownAddress: Endpoint): readonly SettingNote[] {
   if (!isEveryAddress(ownAddress.host)) return [];
   const text =
@@ -77,7 +83,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
   return {
     name,
     dataDir: parsed['data-dir'] ?? `${name}.raftchart`,
-    /** Null: the addresses on which the server listens. */
+    /** The client URLs to publish. Null: publish the addresses on which the server listens. */
     advertisedUrls: parsed['advertise-client-urls']?.map(urlOf) ?? null,
     /** True if this server was added to an existing cluster. */
     isExisting: parsed['initial-cluster-state'] === 'existing',

@@ -91,8 +91,9 @@ function refuseSameAddress(endpoints: readonly Endpoint[]): void {
 }
 
 /**
- * Replaces the wildcards 0.0.0.0 and [::], which would point a client to its own machine, with the peer
- * address or another address of this machine.
+ * Replaces the wildcards 0.0.0.0 and [::], which would point a client to its own machine, with the host of
+ * this server's peer address. If that host is loopback or a wildcard too, an external address of this machine
+ * is used.
  */
 export function reachableUrls(urls: readonly string[], ownAddress: Endpoint): readonly string[] {
   const reachable = urls.map((url) => {

@@ -1,4 +1,4 @@
-/** The names of a setting on the command line, in the environment and in the file. */
+/** The names of a setting on the command line, in the environment and in the config file. */
 
 import { closestName } from '../../../raft/closest-name.ts';
 import { etcdFlagNames, withoutExperimental } from './etcd-flags.ts';
@@ -19,7 +19,10 @@ export function nameOfVariable(variable: string, prefix: string): string {
   return variable.slice(prefix.length).toLowerCase().replaceAll('_', '-');
 }
 
-/** Kubernetes sets such variables in every container, for each Service. */
+/**
+ * True for the environment variables, such as RAFTCHART_SERVICE_HOST, that Kubernetes sets in every container
+ * for each Service.
+ */
 export function describesService(variable: string): boolean {
   return /_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)$/.test(
     variable,
@@ -31,13 +34,13 @@ export function closestSetting(name: string): string | null {
   return closestName(name, known);
 }
 
-/** Returns the variable that was probably meant; null if none is similar. */
+/** Returns the environment variable that was probably meant; null if none is similar. */
 export function closestVariable(variable: string, prefix: string): string | null {
   const closest = closestSetting(nameOfVariable(variable, prefix));
   return closest === null ? null : prefix + closest.toUpperCase().replaceAll('-', '_');
 }
 
-/** Returns the flag name for a key in a section of etcd's file. */
+/** Returns the flag name for a key in a section of etcd's config file. */
 export function nameOfKey(key: string): string {
   const [section = '', name] = key.split('.');
   if (name === undefined) return key;

@@ -17,7 +17,10 @@ export interface SettingType<Value = unknown> {
   readonly read: (text: string) => Value;
 }
 
-/** Throws CommandRefusedError. `source` is the flag, variable or key that supplied the value. */
+/**
+ * Throws CommandRefusedError. `source` is the flag, environment variable or config file key that supplied the
+ * value.
+ */
 export function readSetting<Value>(
   { read }: Pick<SettingType<Value>, 'read'>,
   text: string,
@@ -83,7 +86,10 @@ const switchOf = (bare: string, yes: RegExp, no: RegExp): SettingType<boolean> =
 
 /** Accepts yes and no, and etcd's true and false. */
 export const yesOrNo = switchOf('yes', /^(yes|true)$/i, /^(no|false)$/i);
-/** Also accepts the spellings that earlier versions allowed for unimplemented etcd flags. */
+/**
+ * Like {@link yesOrNo}, but also accepts on, off, t, f, 1, 0 and the empty string. Released versions accept
+ * these for --force-new-cluster.
+ */
 export const anySwitch = switchOf('true', /^(yes|true|on|t|1)$/i, /^(no|false|off|f|0|)$/i);
 
 /** The longest delay of a Node timer. */

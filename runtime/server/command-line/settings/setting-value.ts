@@ -1,6 +1,6 @@
 /** Raw setting values, and log notes about settings. */
 
-/** `source` is the flag, variable or key that supplied the value. */
+/** `source` is the flag, environment variable or config file key that supplied the value. */
 export interface SettingValue {
   readonly text: string;
   readonly source: string;

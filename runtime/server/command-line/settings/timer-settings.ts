@@ -11,7 +11,10 @@ export function electionTimeoutFor(heartbeatIntervalMs: number, defaultMs: numbe
   return Math.max(defaultMs, DEFAULT_RATIO * heartbeatIntervalMs);
 }
 
-/** One or two late heartbeats should not cause an election. @paper §5.6 */
+/**
+ * Throws CommandRefusedError if the election timeout is too short for the heartbeat interval. One or two late
+ * heartbeats should not cause an election. @paper §5.6
+ */
 export function validateTimers(electionTimeoutMs: number, heartbeatIntervalMs: number): void {
   if (electionTimeoutMs >= MIN_RATIO * heartbeatIntervalMs) return;
   throw new CommandRefusedError(

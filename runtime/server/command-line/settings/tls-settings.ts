@@ -79,7 +79,9 @@ function tlsOf(
   );
 }
 
-/** The operator expects TLS, but every URL says http://. */
+/**
+ * Throws if a TLS setting is given although every URL is http://, because the operator evidently expects TLS.
+ */
 function refuseUnusedTls(side: Side, gathered: GatheredSettings, parsed: ParsedSettings): void {
   const names = ['cert-file', 'key-file', 'trusted-ca-file', 'client-cert-auth', 'auto-tls'] as const;
   const given = names.map((name) => `${side}${name}` as const).find((name) => parsed[name]);

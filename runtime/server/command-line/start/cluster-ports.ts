@@ -8,8 +8,9 @@ import { listenReason } from '../serve/start-failure.ts';
 import type { StartSettings } from './start-settings.ts';
 
 /**
- * Lower ports are often in use. Higher ones, including those that port 0 yields, are ephemeral: an outgoing
- * connection could take a killed server's port before it restarts.
+ * The range from which free ports are picked. Lower ports are often in use. Higher ones, including those that
+ * port 0 yields, are ephemeral: an outgoing connection could take a killed server's port before the server
+ * restarts.
  */
 const PORT_RANGE = { min: 10_240, max: 32_000 };
 const MAX_GUESSES = 50;
@@ -17,8 +18,8 @@ const MAX_GUESSES = 50;
 const SUGGESTED_BASES = [23_790, 12_379, 32_379] as const;
 
 /**
- * Returns the first port of a cluster. There are two for each server, and all are free at this moment. Throws
- * CommandRefusedError if a requested one is not.
+ * Returns the first of the consecutive ports for a cluster, two per server, after checking that all are free.
+ * Throws CommandRefusedError if a port from --base-port on is not free.
  */
 export async function firstPort({
   basePort,

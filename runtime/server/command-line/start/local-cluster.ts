@@ -10,9 +10,9 @@ import { type Member, wordsOf } from './members.ts';
 import { type ServerExit, ServerProcess } from './server-process.ts';
 import { type StartSettings, serverFlags } from './start-settings.ts';
 
-/** Long enough to see how the other servers elect a leader. */
+/** The delay before a restart: long enough for the user to watch the other servers elect a leader. */
 const RESTART_MS = 3000;
-/** Longer than a server's own timeout for stopping. */
+/** How long to wait before SIGKILL at shutdown. It is longer than a server's own shutdown timeout. */
 const STOP_MS = 6000;
 
 /**
@@ -103,7 +103,10 @@ export class LocalCluster {
     })();
   }
 
-  /** Only reports of the leader itself count, because other servers may have outdated information. */
+  /**
+   * Handles a server's report. A new leader is announced only when it reports itself, because other servers
+   * may have outdated information.
+   */
   #receive({ name, client }: Member, report: ServerReport): void {
     if (report.kind === 'listening') {
       const pid = this.#servers.get(name)?.process?.pid ?? 0;

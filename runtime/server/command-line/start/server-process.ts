@@ -101,7 +101,10 @@ export class ServerProcess {
   }
 }
 
-/** Removes variables for etcd and for the parent process, which must not reach the servers. */
+/**
+ * Returns the environment without ETCD_… and NOTIFY_SOCKET. These are meant for etcd and for the parent
+ * process, and must not reach the servers.
+ */
 export function serverEnvironment(environment: Environment): Environment {
   const others = Object.entries(environment).filter(
     ([variable]) => !/^(ETCD_|NOTIFY_SOCKET$)/.test(variable),

@@ -91,7 +91,7 @@ export async function startCluster(
       entryPoint,
       onEvent: (clusterEvent) => {
         report(clusterEvent);
-        // Not earlier, because the inspector could take the port of a server.
+        // Start the inspector only when all servers listen. Before that, it could take a server's port.
         if (clusterEvent.event !== 'ready') return;
         inspector = showInspector(cluster.faults);
         void notifyServiceManager('READY=1').catch(reportNotNotified);
@@ -137,7 +137,10 @@ function identityIn(directory: string): Identity | null {
   }
 }
 
-/** Checks the environment once, because it is the same for all servers. */
+/**
+ * Validates the servers' settings, including those from the environment, before any server starts. Checking
+ * the first server is enough, because all get the same environment.
+ */
 function checkServerSettings(settings: StartSettings, members: readonly Member[]): void {
   const [first] = members;
   if (first === undefined) return;

@@ -61,7 +61,8 @@ export function serverFlags(
 ): Readonly<Record<string, string>> {
   return {
     ...memberFlags(member, members, dataDir),
-    // The token contains the size, because data of a cluster of another size is refused.
+    // The cluster token includes the number of servers, so that a server refuses data from a cluster of
+    // another size.
     'initial-cluster-token': `local-${members.length}`,
     'election-timeout': String(electionTimeoutMs),
     'heartbeat-interval': String(heartbeatIntervalMs),
@@ -71,7 +72,9 @@ export function serverFlags(
   };
 }
 
-/** The distance from the first port: 2390 by default. */
+/**
+ * The offset of the inspector's port from --base-port. With the default base port, the inspector is at 2390.
+ */
 const INSPECTOR_OFFSET = 11;
 
 /** Returns the port of the inspector, or 0 for any free port. */

@@ -9,7 +9,7 @@ export type HeaderValue = string | number | readonly string[];
 
 const INDEXED = 0x80;
 const LITERAL = 0x00;
-/** Characters outside of these would make the response malformed (RFC 9113 §8.2.1). */
+/** Matches valid field values. Any other character would make the response malformed (RFC 9113 §8.2.1). */
 const SENDABLE = /^[\t -~\x80-\xff]*$/;
 
 const indexOfField = new Map<string, number>();

@@ -1,8 +1,8 @@
 /** Decodes strings in HPACK's Huffman code (RFC 7541 §5.2 and Appendix B). */
 
 /**
- * The length of the code of each byte, and of the end of a string, as digits in base 36. The code is
- * canonical: the codes of one length are consecutive numbers, in the order of the bytes.
+ * The code length in bits for each byte value and for the end-of-string symbol, as one base-36 digit each.
+ * The code is canonical: the codes of one length are consecutive numbers, in the order of the bytes.
  */
 const CODE_LENGTHS =
   'dnsssssssoussussssssssusssssssss6aacd68baa8b8666555666666678f6cad67777777777777777777777878djde6f565' +
@@ -52,7 +52,7 @@ export function huffmanText(encoded: Uint8Array): string | undefined {
     code = 0;
     length = 0;
   }
-  // The padding consists of fewer than eight ones.
+  // Valid padding is at most seven bits, all set to 1.
   const isPadded = length < 8 && code === (1 << length) - 1;
   return isPadded ? text.toString('latin1', 0, textBytes) : undefined;
 }

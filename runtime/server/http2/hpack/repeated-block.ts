@@ -4,7 +4,7 @@
  */
 import type { HeaderDecoder } from './header-decoder.ts';
 
-/** Comparing a longer block takes too long. */
+/** Longer blocks are not cached, because comparing them would take too long. */
 const MAX_BYTES = 128;
 
 export class RepeatedBlock<Value> {

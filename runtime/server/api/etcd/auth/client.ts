@@ -31,7 +31,10 @@ export interface Identity {
   readonly caller: Caller | undefined;
   /** True if authenticating again is likely to help after the token was rejected. */
   readonly mayRenewToken?: boolean;
-  /** Called regularly while the client has an open stream. */
+  /**
+   * Persists a use of the auth token, so that the token is still valid after this server restarts. Called
+   * regularly while the client has an open stream.
+   */
   keepTokenForRestart?(): void;
 }
 
@@ -56,7 +59,11 @@ export class Client implements Identity {
     return this.#caller;
   }
 
-  /** An unverifiable token identifies no user, but may have been signed with the previous key. */
+  /**
+   * True if the caller's user still exists. If the token could not be verified, the user is unknown;
+   * authenticating again then helps if the signing key was just rotated, because the token may carry the old
+   * key's signature.
+   */
   get mayRenewToken(): boolean {
     const { auth, tokens } = this.#identities;
     return this.#caller === undefined ? tokens.isKeyNew : auth.users.has(this.#caller.name);
@@ -80,7 +87,10 @@ export class Client implements Identity {
   }
 }
 
-/** As in etcd, `token` is gRPC metadata; `authorization` also works as a gateway header. */
+/**
+ * As in etcd, gRPC clients send the auth token as `token` metadata, and gateway clients may send it in the
+ * `authorization` header.
+ */
 function tokenIn({ token, authorization }: IncomingHttpHeaders): string | undefined {
   return typeof token === 'string' ? token : authorization?.replace(BEARER, '');
 }

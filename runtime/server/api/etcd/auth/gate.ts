@@ -41,7 +41,10 @@ export const root: Rule['needs'] = (auth, caller) => auth.refusalOfRoot(caller);
 
 /** How long a call that must work without a quorum waits for ReadIndex. */
 const ATTEMPT_MS = 1000;
-/** Rejections that may be due to stale auth state. They would make a client drop a valid token or give up. */
+/**
+ * Rejections that may be due to stale auth state. Unless ReadIndex has confirmed them, they are reported as
+ * `no leader`, so that the client does not drop a valid token or give up.
+ */
 const MAY_BE_OUTDATED: ReadonlySet<Code> = new Set([Code.Unauthenticated, Code.PermissionDenied]);
 /** For a backend without users. */
 const NO_USERS: ReadableAuth = new AuthState();
@@ -58,7 +61,7 @@ export class Gate {
   readonly #node: EtcdBackend;
   readonly #dependencies: GateDependencies;
   #hasStarted = false;
-  /** The inputs of all checks, as last seen. */
+  /** The state on which all checks depend (auth state and CORRUPT alarm), as `basis` last saw it. */
   #basis: readonly unknown[] = [];
 
   constructor(dependencies: GateDependencies) {
@@ -71,7 +74,10 @@ export class Gate {
     return this.#node.auth?.() ?? NO_USERS;
   }
 
-  /** Keeps its identity until a result of {@link refusalOf} may change, so streams can skip rechecks. */
+  /**
+   * An object that is replaced whenever a result of {@link refusalOf} may have changed. A stream can skip its
+   * recheck as long as it gets the same object.
+   */
   get basis(): object {
     const { auth } = this;
     const basis = [auth, auth.revision, auth.isEnabled, this.#isCorrupt()];
@@ -88,7 +94,8 @@ export class Gate {
     subject: Subject,
   ): Promise<void> {
     const { freshness } = rule;
-    // A lagging server may not know a new token or grant yet, so only success can skip ReadIndex.
+    // Only an admission may skip ReadIndex. A rejection needs it, because a lagging server may not have
+    // applied a new token or grant yet.
     if (freshness === 'ordered' && this.refusalOf(client, rule, subject) === undefined) return;
     const mustConfirm = this.#mustConfirm(rule);
     if (mustConfirm) await this.#confirm(signal);
@@ -100,7 +107,8 @@ export class Gate {
   }
 
   /**
-   * Checks against the applied state. This is sufficient after ReadIndex, and for data read from that same
+   * Checks the call against the locally applied auth state and alarms, and returns the error if it is
+   * rejected. That check is sufficient after ReadIndex. It is also sufficient for data read from the applied
    * state, because a revocation is applied before any later write.
    */
   refusalOf<Subject>(client: Identity, rule: Rule<Subject>, subject: Subject): ConnectError | undefined {
@@ -131,7 +139,10 @@ export class Gate {
     return data !== undefined && this.isStarting && this.#hasLeader();
   }
 
-  /** Authentication can only be enabled when there is a user. */
+  /**
+   * Whether to attempt a best-effort ReadIndex. A running server without users normally skips it, because
+   * authentication cannot be enabled before a user exists.
+   */
   #triesToConfirm(freshness: Freshness): boolean {
     const isInDoubt = freshness === 'patient' || this.auth.users.size > 0 || this.isStarting;
     return isInDoubt && this.#hasLeader();
@@ -163,7 +174,10 @@ export class Gate {
     return this.#node.isCorrupt?.() ?? this.#node.comparison?.isCorrupt === true;
   }
 
-  /** Clients retry on Unavailable, which helps only if another server can respond. */
+  /**
+   * The error under a CORRUPT alarm. Clients retry on Unavailable, so that code is used only if another
+   * server can serve the call.
+   */
   #corruptError(data: Rule['data']): ConnectError {
     const { members, memberId } = this.#node.status();
     const hasOthers = members.some(({ id, isReachable }) => id !== memberId && isReachable);

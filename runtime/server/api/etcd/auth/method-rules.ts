@@ -6,8 +6,8 @@ import { AlarmRequest_AlarmAction as Action, type AlarmRequest } from '../../pro
 import { anyUser, type Rule, root } from './gate.ts';
 
 /**
- * `eachRequest`: the method checks each of its requests itself, with {@link ruleOfRequest} or as a watch.
- * `anyone`: no authentication is required.
+ * `eachRequest`: the method checks each of its requests itself, either with {@link ruleOfRequest} or, for a
+ * watch, with {@link READ_LOCALLY}. `anyone`: no authentication is required.
  */
 export type MethodRule = Rule<never> | 'eachRequest' | 'anyone';
 

@@ -1,6 +1,6 @@
 /**
- * Hashes passwords with scrypt, so that the log and snapshots contain none. Also verifies the bcrypt hashes
- * that clients of etcd may send instead of a password.
+ * Hashes passwords with scrypt, so that the log and snapshots contain no plaintext passwords. Also verifies
+ * the bcrypt hashes that clients of etcd may send instead of a password.
  */
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
@@ -17,7 +17,9 @@ const SCRYPT_14 = 1;
 const SALT_BYTES = 16;
 const KEY_BYTES = 32;
 const HASH_BYTES = 1 + SALT_BYTES + KEY_BYTES;
-/** About eight seconds of work. Clients usually give up by then. */
+/**
+ * The longest queue of passwords to hash: about eight seconds of work, after which clients usually give up.
+ */
 const MAX_WAITING = 100;
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 
@@ -28,7 +30,7 @@ export const LOCKED = Uint8Array.of(0);
 
 /** Accepts costs 4 to 14. Any client can trigger a verification, and cost 14 already takes over a second. */
 const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|1[0-4])\$[./A-Za-z0-9]{53}$/;
-/** bcrypt ignores the rest of a password. */
+/** bcrypt uses only this many bytes of a password. */
 const BCRYPT_BYTES = 72;
 
 /** scrypt and bcrypt pad with zeros, so a password of only NULs matches the hash of the empty password. */
@@ -37,7 +39,7 @@ export const isBlank = (password: string): boolean => !/[^\0]/.test(password);
 /** Decodes etcd's field `hashedPassword`. Throws a ConnectError, which does not quote the hash. */
 export function bcryptHashIn(hashedPassword: string): Uint8Array {
   const hash = Buffer.from(hashedPassword, 'base64');
-  // Without the library, the user would be locked out.
+  // Throw now if bcryptjs is missing: the hash could not be verified, and the user would be locked out.
   bcryptLibrary();
   if (isBcrypt(hash)) return hash;
   throw new ConnectError(
@@ -67,7 +69,7 @@ export class Passwords {
     return Buffer.concat([Uint8Array.of(SCRYPT_14), salt, key]);
   }
 
-  /** Verifies a password. A missing hash takes as long as a scrypt hash. */
+  /** Verifies a password. Without a `hash`, it fails, but takes as long as verifying a scrypt hash. */
   async matches(password: string, hash: Uint8Array = NO_HASH, signal?: AbortSignal): Promise<boolean> {
     // Older versions stored the hash of the empty password if a request omitted the password.
     if (isBlank(password)) return false;
@@ -96,7 +98,7 @@ export class Passwords {
     } finally {
       signal?.removeEventListener('abort', wake);
       this.#queue.delete(wake);
-      // No effect if the first one is running already.
+      // Start the job at the head of the queue. This has no effect if that job is already running.
       this.#queue.keys().next().value?.();
     }
   }
@@ -128,7 +130,10 @@ function bcryptLibrary(): string {
   }
 }
 
-/** Valid as both script and module, because a worker inherits `--input-type`. */
+/**
+ * The source of the bcrypt worker. It must be valid both as a script and as a module, because a worker
+ * inherits `--input-type`.
+ */
 const BCRYPT_THREAD = `
   import('node:worker_threads').then(async ({ parentPort, workerData: { library, password, hash } }) => {
     const { createRequire } = await import('node:module');
@@ -140,7 +145,8 @@ async function matchesBcrypt(password: string, hash: Uint8Array, signal?: AbortS
   if (isBlank(password.slice(0, BCRYPT_BYTES))) return false;
   const workerData = {
     library: bcryptLibrary(),
-    // Each character has at least one byte. One more keeps a surrogate pair at the end whole.
+    // Each character is at least one byte, so this prefix covers all that bcrypt reads. The extra character
+    // avoids splitting a surrogate pair at the limit.
     password: password.slice(0, BCRYPT_BYTES + 1),
     hash: Buffer.from(hash).toString('latin1'),
   };

@@ -21,9 +21,10 @@ export function replacementOf(previous: Uint8Array, owner = previous.subarray(RA
 }
 
 /**
- * Rotates the key after --force-new-cluster, because the original cluster may still run and must not share
- * it. Call this at every start, before accepting clients. The name in the key records the rotation, so after
- * a crash the next start completes it. Rejects if the log cannot be written.
+ * Rotates the key after --force-new-cluster, because the original cluster may still run and must not accept
+ * this cluster's tokens, or the reverse. Call this at every start, before accepting clients. The new key ends
+ * with `forcedName`, so a later start can tell whether the rotation is done or a crash interrupted it.
+ * Rejects if the log cannot be written.
  *
  * @param forcedName From `forced-cluster.json`; undefined if that file does not exist.
  */
@@ -32,8 +33,8 @@ export async function replaceKeyOfFormerCluster(
   backend: EtcdBackend,
   forcedName: string | undefined,
 ): Promise<void> {
-  // Members are added through the client port, so if there are any, the key was already rotated. Do not wait
-  // for a quorum: they may be down.
+  // Other members can only have been added through the client port, which opens after the rotation. So if
+  // there are any, the key was already rotated. Do not wait for a quorum to check: those members may be down.
   if (forcedName === undefined || node.status().configuration.addresses.length > 1) return;
   const owner = Buffer.from(forcedName);
   try {

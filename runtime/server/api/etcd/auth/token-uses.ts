@@ -11,7 +11,7 @@ const SAVES_PER_LIFE = 10;
 
 /** Disk errors are ignored: at worst, a client must authenticate again after a restart. */
 export class TokenUses {
-  /** Minimum time between two saves for the same token. */
+  /** Minimum time between two persisted uses of the same token. */
   readonly intervalMs: number;
   readonly #directory: string;
   readonly #lifeMs: number;
@@ -27,7 +27,7 @@ export class TokenUses {
     this.#startMs = startMs;
   }
 
-  /** 0 if no use was saved. */
+  /** Returns the time of the token's last persisted use, or 0 if there is none. */
   savedUseMs(token: string): number {
     try {
       return statSync(this.#pathOf(token), { throwIfNoEntry: false })?.mtimeMs ?? 0;
@@ -36,12 +36,15 @@ export class TokenUses {
     }
   }
 
-  /** Upper bound for a use that the previous process saw but did not save. */
+  /**
+   * Returns the latest time at which the token may have been used before this process started. Uses within
+   * `intervalMs` of the last persisted one were not written to disk.
+   */
   latestUseMs(savedUseMs: number): number {
     return Math.max(savedUseMs, Math.min(savedUseMs + this.intervalMs, this.#startMs));
   }
 
-  /** Never rejects. */
+  /** Persists a use of the token. Never rejects. */
   save(token: string, nowMs: number): Promise<void> {
     this.#last = this.#last.then(() => this.#write(this.#pathOf(token), nowMs)).catch(() => undefined);
     return this.#last;

@@ -17,7 +17,10 @@ export interface TokenLife {
 /** As in etcd. */
 export const DEFAULT_TOKEN_LIFE: TokenLife = { lifeMs: 300_000, isRenewedByUse: true };
 
-/** User, auth revision of the password (never 0), time of issue in milliseconds, and signature. */
+/**
+ * A token has four dot-separated fields: the user name, the auth revision at which the password was set
+ * (never 0), the time of issue in milliseconds, and the signature.
+ */
 const TOKEN = /^(([\w-]*)\.([1-9]\d{0,15})\.(\d{1,16}))\.([\w-]{43})$/;
 /** Expired tokens are evicted when the cache reaches this size, or twice its size after the last sweep. */
 const FEW_TOKENS = 1000;
@@ -52,7 +55,7 @@ export class Tokens {
   #maxKnown = FEW_TOKENS;
   readonly #uses: TokenUses | undefined;
 
-  /** @param nowMs Wall-clock time, because all servers compare it with the time of issue. */
+  /** @param nowMs Wall-clock time, because a token's time of issue may come from another server. */
   constructor(life: TokenLife, nowMs: () => number = Date.now, uses?: TokenUses) {
     this.#life = life;
     this.#nowMs = nowMs;

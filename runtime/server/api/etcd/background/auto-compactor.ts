@@ -22,7 +22,7 @@ export interface AutoCompactorOptions {
 
 const HOUR_MS = 3_600_000;
 const REVISION_MODE_INTERVAL_MS = 300_000;
-/** How often the current revision is recorded per interval. */
+/** How many times the current revision is sampled between two periodic compactions. */
 const SAMPLES_PER_INTERVAL = 10;
 
 export class AutoCompactor {
@@ -91,7 +91,10 @@ class PeriodicPlan implements Plan {
   readonly #shortestMs: number;
   #waitMs: number;
   #lastSuccessMs: number;
-  /** The recorded revisions. The first one is as old as the retention period. */
+  /**
+   * The sampled revisions, oldest first. Once a retention period has passed, the first sample is one
+   * retention period old.
+   */
   #revisions: number[] = [];
 
   constructor(retentionMs: number, nowMs: number) {

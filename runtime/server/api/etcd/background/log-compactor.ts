@@ -1,6 +1,6 @@
 /**
- * Takes a snapshot when the log outgrows the store. A small store thus keeps a short log, and a large one is
- * not written too often.
+ * Takes a snapshot when the log becomes larger than the store. A small store thus keeps a short log, and a
+ * large store is not snapshotted too often.
  */
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 import type { NodeStatus } from '../../../../raft/node-status.ts';
@@ -20,8 +20,9 @@ const CHECK_MS = 250;
 /** A shorter log is not worth a snapshot. */
 const MIN_BYTES = 24 * 1024 * 1024;
 /**
- * All servers apply the same commands at about the same time. To stagger their snapshots, each uses a
- * different fraction of the limits, ranging from the first voter's to the last voter's.
+ * All servers apply the same commands at about the same time. To stagger their snapshots, each voter takes
+ * its snapshot at a different fraction of `limits`: `FIRST_SHARE` for the first voter in sorted order, rising
+ * to `LAST_SHARE` for the last.
  */
 const [FIRST_SHARE, LAST_SHARE] = [0.6, 0.9];
 
@@ -52,7 +53,7 @@ export class LogCompactor {
     const { node } = this.#options;
     const status = statusOf(node);
     if (status === undefined) return this.stop();
-    // The node took or received this snapshot on its own.
+    // The node took or received a snapshot that this compactor did not request.
     if (status.snapshotIndex > this.#snapshotIndex) this.#noteSnapshot(status.snapshotIndex);
     if (!this.#isDue(status) || sendsSnapshot(status)) return;
     this.#noteSnapshot(status.lastApplied);

@@ -38,7 +38,10 @@ export class SpaceAlarm implements ServedSpace {
     return this.#options.machine.hasSpaceFor(bytes);
   }
 
-  /** Concurrent calls share one proposal. If it fails, the next put over the quota tries again. */
+  /**
+   * Raises the alarm. Concurrent calls share one proposal. If the proposal fails, the next put over the quota
+   * tries again.
+   */
   raise(): Promise<void> {
     this.#raising ??= this.#propose()
       .catch(() => undefined)

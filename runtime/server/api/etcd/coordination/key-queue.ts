@@ -12,7 +12,7 @@ import type { LeaseService } from '../services/lease-service.ts';
 import type { WatchService } from '../watch/watch-service.ts';
 import { ifCreatedAt, lastInQueueBefore, putWithLease, queueKey } from './queue-requests.ts';
 
-/** TTL of the lease granted to a call that brings none, as in etcd. */
+/** TTL of the lease granted to a caller that does not supply a lease, as in etcd. */
 const OWN_LEASE_SECONDS = 60n;
 /** How long to wait before the next attempt to remove a key. */
 const RETRY_MS = 500;
@@ -69,7 +69,8 @@ export class KeyQueue {
 
   async #withOwnLease(caller: QueueCaller, call: Call): Promise<FirstKey> {
     const request = create(LeaseGrantRequestSchema, { TTL: OWN_LEASE_SECONDS });
-    // Not cancellable: a cancelled grant could succeed without our learning the id, and could not be revoked.
+    // Not cancellable: a cancelled grant could still commit, and without its id the lease could not be
+    // revoked.
     const { ID } = await this.#leases.leaseGrant(request, { client: call.client, signal: NEVER_CANCELLED });
     try {
       return await this.#untilFirst({ ...caller, lease: ID }, call);
@@ -95,8 +96,9 @@ export class KeyQueue {
   }
 
   /**
-   * Ignores cancellation: the put could still commit and leave an orphaned key. Returns undefined
-   * if the key of an earlier call was deleted meanwhile.
+   * Puts the caller's key into the queue, or reuses the key of an earlier call with the same lease. Returns
+   * undefined if that earlier key was deleted meanwhile. Ignores cancellation, because a cancelled put could
+   * still commit and leave an orphaned key.
    */
   async #join({ name, lease, value }: QueueCaller, { client }: Call): Promise<QueuedKey | undefined> {
     const key = queueKey(name, lease);
@@ -152,8 +154,9 @@ export class KeyQueue {
   }
 
   /**
-   * Retries until it succeeds or this server stops, because a leftover key blocks the queue for as long as
-   * the client renews its lease. Uses the server's identity: the client's token or permissions may be gone.
+   * Deletes the key from the queue. Retries until it succeeds or this server stops, because a leftover key
+   * blocks the queue for as long as the client renews its lease. Uses the server's identity: the client's
+   * token or permissions may be gone.
    */
   async #remove(queued: QueuedKey): Promise<void> {
     for (;;) {

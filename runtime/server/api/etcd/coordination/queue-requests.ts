@@ -17,7 +17,10 @@ export function queueRange(name: ByteString): KeyRange {
   return { key: `${name}/` as ByteString, rangeEnd: `${name}0` as ByteString };
 }
 
-/** As in etcd, so that clients that build locks on transactions use the same queue. */
+/**
+ * The key has the same format as in etcd, so that clients that implement locks with their own transactions
+ * join the same queue.
+ */
 export function queueKey(name: ByteString, lease: bigint): ByteString {
   return `${name}/${lease.toString(16)}` as ByteString;
 }
@@ -37,7 +40,10 @@ export function putWithLease(key: ByteString, value: Uint8Array, lease: bigint):
   return { ...put(key, value), lease, ignoreLease: lease === 0n };
 }
 
-/** Executes `success` if the key was created at the revision, or does not exist if that is 0. */
+/**
+ * A transaction that executes `success` if the key was created at `createRevision`. A `createRevision` of 0
+ * requires that the key does not exist.
+ */
 export function ifCreatedAt(
   { key, createRevision }: { readonly key: ByteString; readonly createRevision: number },
   success: Operation,

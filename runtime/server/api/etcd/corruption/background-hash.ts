@@ -28,14 +28,17 @@ export class BackgroundHash {
     this.#clock = clock;
   }
 
-  /** Resolves with undefined if this server cannot read its store now. */
+  /**
+   * Hashes the store at its current revision. Resolves with undefined if this server cannot read its store
+   * now.
+   */
   latest(): Promise<DataHash | undefined> {
     return this.#compute(0);
   }
 
   /**
-   * Returns undefined if the hash is still being computed or the revision is not applied yet. A later call
-   * picks up the result.
+   * Returns the hash at `revision`, or undefined if it is still being computed or the revision is not applied
+   * yet. The computation continues, so a later call for the same revision gets the result.
    */
   at(revision: number): Promise<DataHash | undefined> {
     if (revision !== this.#revision) {

@@ -1,6 +1,7 @@
 /**
  * The CORRUPT alarm, which names the servers whose data has diverged. It is stored as a member announcement,
- * because all store versions replicate those, while early versions know only the NOSPACE alarm.
+ * because every store version replicates announcements, whereas the alarm command of early versions supports
+ * only NOSPACE.
  */
 import { decodeAnswer } from '../../../../store/answer-encoding.ts';
 import type { MembersAnswer } from '../../../../store/answers.ts';

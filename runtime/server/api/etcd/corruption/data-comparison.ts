@@ -21,9 +21,12 @@ const CHECK_MS = 1000;
 /** Delay before a new leader's first comparison, and before a reconnected member is compared. */
 const FIRST_MS = 5000;
 const MIN_INTERVAL_MS = 60_000;
-/** Hashing is busy for 5 % of its duration, so this limits it to 0.1 % of the CPU time. */
+/**
+ * The interval between comparisons is at least this many times the duration of a hash. Hashing uses the CPU
+ * for 5 % of its duration, so it takes at most 0.1 % of the CPU time overall.
+ */
 const DURATIONS_PER_INTERVAL = 50;
-/** How many times longer than this server a member may take to hash. */
+/** The leader waits for a member's hash this many times as long as its own hash took, plus `FIRST_MS`. */
 const SLOWDOWN_FACTOR = 10;
 
 export class DataComparison implements ServedComparison {
@@ -127,7 +130,8 @@ export class DataComparison implements ServedComparison {
     const hashes = new Map([[memberId, own.hash]]);
     const asking = others.map(async ({ id }) => {
       const found = await this.#hashOf(id, own.revision, untilMs);
-      // The hash covers the history since the last compaction.
+      // A hash covers the history since the last compaction, so hashes are comparable only at the same
+      // compact revision.
       if (found?.compactRevision === own.compactRevision) hashes.set(id, found.hash);
     });
     await Promise.all(asking);
@@ -152,7 +156,10 @@ export class DataComparison implements ServedComparison {
   }
 }
 
-/** Returns the members whose hash differs from that of a majority of the whole cluster. */
+/**
+ * Returns the members whose hash differs from that of a majority of the whole cluster, or
+ * {@link UNKNOWN_MEMBER} if the hashes differ and none has a majority.
+ */
 function minorityIn(hashes: ReadonlyMap<bigint, number>, memberCount: number): readonly bigint[] {
   const counts = new Map<number, number>();
   for (const hash of hashes.values()) counts.set(hash, (counts.get(hash) ?? 0) + 1);

@@ -7,7 +7,9 @@ export interface FastCall {
   /** True if the client no longer waits for the response. */
   readonly aborted: boolean;
   respond(message: ShortMessage): void;
-  /** Falls back to the general method. */
+  /**
+   * Leaves the fast path: the call is handled by the general method, which decodes the full protobuf message.
+   */
   handOver(): void;
   fail(thrown: unknown): void;
 }

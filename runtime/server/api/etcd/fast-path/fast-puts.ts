@@ -32,7 +32,10 @@ export class FastPuts {
     return true;
   }
 
-  /** Defers the responses: the node calls this in the middle of a step, which an error must not interrupt. */
+  /**
+   * Queues the response instead of sending it. The node calls this in the middle of a step, and an exception
+   * from sending must not interrupt that step.
+   */
   readonly #onEnd = (put: FastPut): void => {
     if (this.#ended.length === 0) queueMicrotask(this.#respond);
     this.#ended.push(put);

@@ -19,7 +19,7 @@ function readField(body: Buffer, start: number, tag: number): boolean {
   return fieldEnd <= body.length;
 }
 
-/** Returns the key if the request has only this field, and undefined otherwise. */
+/** Returns the key if it is the request's only field, and undefined otherwise. */
 export function onlyKeyIn(body: Buffer, start: number): string | undefined {
   if (!readField(body, start, KEY) || fieldEnd !== body.length || fieldStart === fieldEnd) return undefined;
   return body.toString('latin1', fieldStart, fieldEnd);

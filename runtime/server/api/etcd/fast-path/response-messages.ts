@@ -5,13 +5,13 @@ import type { KeyRecord } from '../../../../store/key-record.ts';
 import type { ShortMessage } from '../../../http2/response-sender.ts';
 import { type ResponseHeader, ResponseHeaderSchema } from '../../protocol/rpc_pb.ts';
 
-/** A zero for "not compressed", and the length of the message. */
+/** The gRPC message prefix: one byte for the compression flag (always 0 here), and four for the length. */
 const PREFIX_BYTES = 5;
 /** Upper bounds for the size of a header and of all integers in a response. */
 const MAX_HEADER_BYTES = 48;
 const MAX_INTEGER_BYTES = 80;
 
-/** The tags of the fields, in the messages where they are used. */
+/** Protobuf tags: `revision` belongs to ResponseHeader, the others to the response itself. */
 const Tag = { header: 0x0a, pairs: 0x12, count: 0x20, revision: 0x18 } as const;
 const PairTag = {
   key: 0x0a,

@@ -1,4 +1,4 @@
-/** Walks an encoded store response pair by pair, without allocating an object per pair. */
+/** Walks an encoded store response one key-value pair at a time, without allocating an object per pair. */
 import { ANSWER } from '../../../../store/answer-encoding.ts';
 
 /** The fixed fields of a response, or of a nested response in a transaction. */
@@ -50,7 +50,8 @@ class AnswerWalk {
   readonly #view: DataView;
   readonly #sink: AnswerSink;
   #at = 0;
-  // A plain literal: spreads would cost more than the rest of a short walk.
+  // Written out in full, because building it with object spreads would cost more than walking a short
+  // response.
   readonly #pair: PairView = {
     keyStart: 0,
     keyEnd: 0,

@@ -11,7 +11,7 @@ export class ChunkBuffer {
   #bytes = NOTHING;
   #length = 0;
 
-  /** @param capacity The expected size of the output until it is taken. */
+  /** @param capacity How many bytes are expected to be written before each `take`. */
   constructor(capacity = CHUNK_CAPACITY) {
     this.#capacity = capacity;
   }

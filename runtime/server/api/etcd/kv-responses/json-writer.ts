@@ -85,7 +85,8 @@ export class JsonWriter implements AnswerSink {
   }
 
   /**
-   * Includes the comma before the field, and omits a field that is 0. JSON has 64-bit integers as strings.
+   * Formats an integer field with its leading comma, or returns '' if the value is 0. Protobuf's JSON mapping
+   * writes 64-bit integers as strings.
    */
   #integer(name: string, value: number | bigint): string {
     return value === 0 || value === 0n ? '' : `,"${this.#nameOf(name)}":"${value}"`;

@@ -73,7 +73,8 @@ function fieldBytes(length: number): number {
 }
 
 /**
- * As in etcd, a header inside a transaction has only the revision, and that of a nested transaction is empty.
+ * The revision in the header of a response inside a transaction. As in etcd, such a header has no other
+ * field, and the header of a nested transaction is empty.
  */
 export const innerRevision = ({ kind, revision }: AnswerHead) => (kind === 'txn' ? 0 : revision);
 

@@ -7,7 +7,7 @@ import { innerRevision, integerBytes, type ProtobufSizes, pairBytes, varintBytes
 const long = (field: number) => (field << 3) | 2;
 const number = (field: number) => field << 3;
 
-/** The field number in the header. */
+/** The field number of `revision` in ResponseHeader. */
 const REVISION = 3;
 /** The field numbers in each message. */
 const FIELDS = {
@@ -77,8 +77,8 @@ export class ProtobufWriter implements AnswerSink {
   }
 
   /**
-   * Writes flag and count. Fields are written in the order of their numbers, so those of a range follow its
-   * pairs.
+   * Writes the `flag` and `count` fields. Fields are written in field number order, so in a range response
+   * these two come after the key-value pairs.
    */
   #figures({ kind, flag, count }: AnswerHead): void {
     if (flag) this.#integer(FIELDS[kind].flag, 1);

@@ -34,7 +34,7 @@ export async function* answerInOrder<Request, Response>(
       }
     }
   } finally {
-    // If the client has not finished its stream, this settles when it does.
+    // Not awaited: if the client has not ended its request stream, these promises settle only when it does.
     next?.catch(() => undefined);
     iterator.return?.().catch(() => undefined);
   }

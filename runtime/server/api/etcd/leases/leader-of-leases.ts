@@ -9,7 +9,10 @@ import { pause } from '../pause.ts';
 const RETRY_MS = 50;
 const WAIT_MS = 7000;
 
-/** Returns one number per lease; see {@link ServedLeases}. Rejects with a ConnectError. */
+/**
+ * Returns one number per lease: the TTL in seconds for a renewal, or else the remaining time in milliseconds.
+ * See {@link ServedLeases}. Rejects with a ConnectError.
+ */
 export async function askLeaderAboutLeases(
   backend: BackendClient,
   query: LeaseQuery,

@@ -2,7 +2,10 @@
 import type { ByteString } from '../../../../store/byte-string.ts';
 import { KeyTable } from '../../../../store/key-table.ts';
 
-/** The deadlines of one period are checked together, after its end. */
+/**
+ * The length of a period, which is one slot of the wheel. All deadlines in a period are checked when it has
+ * ended.
+ */
 const PERIOD_MS = 250;
 
 interface Deadline {
@@ -11,7 +14,10 @@ interface Deadline {
   period: number;
 }
 
-/** A renewal only updates a number. The lease moves to its new period when its old period ends. */
+/**
+ * A renewal only updates the lease's `atMs`, which keeps it cheap. The lease is moved to the period of its
+ * new deadline when its old period ends.
+ */
 export class LeaseDeadlines {
   readonly #deadlines = new KeyTable<Deadline>();
   readonly #periods = new Map<number, ByteString[]>();
@@ -48,7 +54,8 @@ export class LeaseDeadlines {
     const expired: ByteString[] = [];
     for (const name of names.splice(-limit)) {
       const deadline = this.#deadlines.get(name);
-      // The lease was revoked, and perhaps granted again.
+      // Skip a stale entry: the lease was revoked, and perhaps granted again with a deadline in another
+      // period.
       if (deadline?.period !== this.#next) continue;
       this.#deadlines.delete(name);
       if (deadline.atMs <= nowMs) expired.push(name);

@@ -1,10 +1,11 @@
 /**
  * Renews leases and revokes expired ones, on the leader. A lease lasts at least its TTL from the moment the
  * client sent its last renewal, even across leader changes:
- * - A renewal is acknowledged only after ReadIndex, so any later leader was elected after it was sent.
+ * - A renewal is acknowledged only after ReadIndex, so any later leader was elected after the client sent the
+ *   renewal.
  * - A new leader restarts every lease with its full TTL.
- * - It commits a fencing token before it renews a lease. From that entry on, every server ignores expiry
- *   revocations that an earlier leader proposed.
+ * - A new leader commits a fencing token before it renews a lease. From that entry on, every server ignores
+ *   expiry revocations that an earlier leader proposed.
  */
 import type { Clock } from '../../../../raft/clock/clock.ts';
 import { decodeAnswer } from '../../../../store/answer-encoding.ts';
@@ -111,7 +112,8 @@ export class LeaseExpiry implements ServedLeases {
         await this.#begin(term);
         continue;
       }
-      // A renewal acknowledged now could be followed by a revocation that is already in the log.
+      // Wait for revocations in flight. Otherwise a renewal could be acknowledged, and then undone by a
+      // revocation that is already in the log.
       const revocations = names.flatMap((name) => timed.revocations.get(name) ?? []);
       if (revocations.length === 0) return timed;
       await Promise.all(revocations);
@@ -182,9 +184,10 @@ export class LeaseExpiry implements ServedLeases {
   }
 
   /**
-   * A revocation with an unknown outcome may still commit after a later renewal was acknowledged. A new
-   * fencing token prevents that, and restarts all TTLs. A new token is also needed if a delayed proposal of
-   * an earlier leader has superseded the current one.
+   * Proposes the revocation of an expired lease. A revocation with an unknown outcome may still commit after
+   * a later renewal was acknowledged. To prevent that, the leader then takes a new fencing token, which also
+   * restarts all TTLs. A new token is also needed if a delayed proposal of an earlier leader has superseded
+   * this leader's token.
    */
   #revoke(timed: TimedTerm, name: ByteString): Promise<void> {
     const { node, machine } = this.#options;

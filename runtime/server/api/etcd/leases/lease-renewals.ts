@@ -2,7 +2,7 @@
 import type { BackendClient } from '../backend-client.ts';
 import { askLeaderAboutLeases } from './leader-of-leases.ts';
 
-/** A peer query is limited to 16 KiB. */
+/** The most lease ids in one batch. A batch must fit into a peer query, which is limited to 16 KiB. */
 const MAX_IDS = 500;
 
 interface Batch {
@@ -12,7 +12,7 @@ interface Batch {
 
 /**
  * Renewals that arrive while a batch is in flight form the next batch, so the leader's cost barely depends on
- * their number.
+ * the number of renewals.
  */
 export class LeaseRenewals {
   readonly #backend: BackendClient;

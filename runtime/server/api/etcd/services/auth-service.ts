@@ -36,7 +36,10 @@ export class AuthService {
     this.#versions = versions;
   }
 
-  /** As in etcd, tokens from before authentication was disabled stay invalid. */
+  /**
+   * Rotates the signing key when authentication is enabled again, so that, as in etcd, tokens issued before
+   * it was disabled stay invalid.
+   */
   async authEnable(_: rpc.AuthEnableRequest, call: Call): Promise<rpc.AuthEnableResponse> {
     const { isEnabled, secret } = this.#backend.auth;
     const change = { action: 'enable', secret: newSecret() } as const;
@@ -62,7 +65,10 @@ export class AuthService {
     return create(rpc.AuthStatusResponseSchema, { header, enabled: auth.isEnabled, authRevision });
   }
 
-  /** Open to anonymous callers. An unknown name takes as long as a wrong password. */
+  /**
+   * Open to anonymous callers. Rejecting an unknown user takes as long as rejecting a wrong password, so
+   * timing does not reveal which users exist.
+   */
   async authenticate(
     { name, password }: rpc.AuthenticateRequest,
     { signal }: Pick<Call, 'signal'>,
@@ -78,8 +84,8 @@ export class AuthService {
   }
 
   /**
-   * A user added without a password cannot log in until one is set. That is rejected for root, because only
-   * root could set it.
+   * A user added without a password cannot log in until one is set. Adding root without a password is
+   * rejected, because only root could set the password later.
    */
   async userAdd(message: rpc.AuthUserAddRequest, call: Call): Promise<rpc.AuthUserAddResponse> {
     const user = nameOf(message.name);
@@ -106,7 +112,7 @@ export class AuthService {
     return create(rpc.AuthUserDeleteResponseSchema, await this.#change(change, call));
   }
 
-  /** As in etcd, a user that was added with `noPassword` does not get one. */
+  /** As in etcd, a user that was added with `noPassword` stays without a password. */
   async userChangePassword(
     message: rpc.AuthUserChangePasswordRequest,
     call: Call,
@@ -192,7 +198,10 @@ export class AuthService {
     return this.#backend.auth.secret;
   }
 
-  /** False during a rolling upgrade, which must not prevent enabling authentication. */
+  /**
+   * Whether the signing key can be rotated. False during a rolling upgrade; `authEnable` then skips the
+   * rotation instead of failing.
+   */
   async #supportsRotation(): Promise<boolean> {
     if (this.#versions === undefined) return false;
     const { version, members } = await this.#versions.report();
@@ -221,7 +230,8 @@ export class AuthService {
     const version = versionFor(change);
     if ((this.#backend.status().machineVersion ?? version) < version) {
       this.#refuseIfInvalid(change);
-      // The first user raises the store to version 2 despite a hold: cluster setup scripts rely on that.
+      // Adding the first user raises the store to version 2 even under `raftchart upgrade --hold`, because
+      // cluster setup scripts rely on that.
       if (version > WITH_USERS) await this.#refuseIfHeld(version);
     }
     await this.#backend.requireVersion(version, call.signal);
@@ -239,7 +249,10 @@ export class AuthService {
 
 type NewPassword = Pick<rpc.AuthUserAddRequest, 'password' | 'hashedPassword'>;
 
-/** bcrypt hashes need the newer version, because an older binary would reject those users' passwords. */
+/**
+ * The store version that a change requires. A bcrypt hash requires the same version as key rotation, because
+ * an older binary cannot verify the hash and would reject the user's password.
+ */
 function versionFor(change: AuthChange): number {
   const hasBcrypt = 'password' in change && isBcrypt(change.password);
   return hasBcrypt || change.action === 'replaceSecret' ? WITH_KEY_ROTATION : WITH_USERS;

@@ -33,8 +33,9 @@ export class ClusterService {
 
   /**
    * Lists the names and client URLs that members have announced, as applied locally. Clients that auto-sync
-   * replace their endpoints with a linearizable list, so as in etcd that waits for this server's own
-   * announcement. An embedded ApiServer announces nothing.
+   * replace their endpoints with a linearizable list, so, as in etcd, a linearizable call waits until the
+   * list includes this server's own announcement. An embedded ApiServer does not announce itself, and so does
+   * not wait.
    */
   async memberList(message: rpc.MemberListRequest, call: Call): Promise<rpc.MemberListResponse> {
     const { signal } = call;
@@ -128,7 +129,10 @@ function isDone(request: MemberChangeRequest, id: bigint, members: readonly List
     : member !== undefined;
 }
 
-/** Each server has one URL. */
+/**
+ * Returns the normalized peer URL. Throws etcd's error unless there is exactly one valid URL, because a
+ * raftchart server has only one peer address.
+ */
 function peerUrlOf(urls: readonly string[]): string {
   const [url] = urls;
   const isGood =

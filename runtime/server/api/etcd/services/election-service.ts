@@ -92,7 +92,10 @@ export class ElectionService {
     return this.#backend.ask('range', firstInQueue(name), call).catch(rethrowWithoutCode);
   }
 
-  /** Resolves with undefined if the history since the revision is compacted. */
+  /**
+   * Waits for the first put in `range` after `revision`. Resolves with undefined if that history has been
+   * compacted.
+   */
   async #firstPut(range: KeyRange, revision: number, call: Call): Promise<Leader | undefined> {
     const watched = { ...range, prevKv: false, withoutPuts: false, withoutDeletions: true };
     for await (const { events, isCanceled } of this.#watch.follow([watched], revision + 1, call)) {
@@ -103,7 +106,7 @@ export class ElectionService {
     return undefined;
   }
 
-  /** Ends when the key is deleted, or the history is compacted. */
+  /** Yields each new value of the leader's key. Ends when the key is deleted or the history is compacted. */
   async *#changesOf({ pair, revision }: Leader, call: Call): AsyncGenerator<Leader> {
     const watched = { ...onlyKey(pair.key), prevKv: false, withoutPuts: false, withoutDeletions: false };
     for await (const answer of this.#watch.follow([watched], revision + 1, call)) {

@@ -16,7 +16,8 @@ const SWEEP_CHECK_MS = 5;
 
 /**
  * All methods reject with a ConnectError, including when `signal` aborts on cancellation or at the deadline.
- * A caller that handles both itself omits the signal, which costs as much as the rest of a small call.
+ * A caller that handles cancellation and the deadline itself omits `signal`, because an AbortSignal costs as
+ * much as the rest of a small call.
  */
 export class KvService {
   readonly #backend: BackendClient;

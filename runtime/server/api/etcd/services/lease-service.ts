@@ -10,7 +10,7 @@ import { answerInOrder } from '../leases/answer-in-order.ts';
 import { askLeaderAboutLeases } from '../leases/leader-of-leases.ts';
 import { LeaseRenewals } from '../leases/lease-renewals.ts';
 
-/** Seconds, as in etcd. */
+/** The maximum TTL in seconds, as in etcd. */
 const MAX_TTL = 9_000_000_000n;
 /** The TTL reported for an unknown lease. */
 const NO_LEASE = -1n;
@@ -22,7 +22,10 @@ export class LeaseService {
   readonly #renewals: LeaseRenewals;
   /** The latest pending keepalive of each lease. */
   readonly #keepAlives = new Map<bigint, Promise<unknown>>();
-  /** 23 random bits, to avoid collisions with other servers, followed by a 40-bit counter. */
+  /**
+   * The last generated lease id: 23 random bits, to avoid collisions with other servers, followed by a 40-bit
+   * counter.
+   */
   #lastId = BigInt(randomInt(1, 2 ** 23)) << 40n;
 
   constructor(backend: BackendClient) {
@@ -33,7 +36,7 @@ export class LeaseService {
   async leaseGrant(message: rpc.LeaseGrantRequest, call: Call): Promise<rpc.LeaseGrantResponse> {
     const { minTtl } = this.#backend.requireLeases();
     if (message.TTL > MAX_TTL) {
-      // As in etcd, a lack of space is reported first.
+      // As in etcd, a NOSPACE alarm takes precedence over the TTL error.
       const { members } = await this.#backend.ask('alarms', { kind: 'alarms' }, call);
       throw etcdError(members.length > 0 ? 'noSpace' : 'leaseTtlTooLarge');
     }
@@ -44,7 +47,10 @@ export class LeaseService {
     return create(rpc.LeaseGrantResponseSchema, { header, ID: id, TTL: BigInt(ttl) });
   }
 
-  /** Waits for earlier keepalives of the lease, which the revocation could otherwise overtake and fail. */
+  /**
+   * First waits for pending keepalives of the lease. Otherwise the revocation could overtake them and make
+   * them fail.
+   */
   async leaseRevoke({ ID: id }: rpc.LeaseRevokeRequest, call: Call): Promise<rpc.LeaseRevokeResponse> {
     await this.#keepAlives.get(id)?.catch(() => undefined);
     const request = { kind: 'revokeLease', id, expiryToken: 0 } as const;
@@ -102,7 +108,7 @@ export class LeaseService {
     }
   }
 
-  /** Positive and increasing, so that a list in the order of ids has the oldest leases first, as in etcd. */
+  /** Ids are positive and increasing, so that, as in etcd, sorting by id lists the oldest leases first. */
   #newId(): bigint {
     this.#lastId += 1n;
     return this.#lastId;

@@ -40,7 +40,10 @@ export class MaintenanceService {
     this.#backend = backend;
   }
 
-  /** Responds immediately, even without a leader. Omits the store's figures until the log is replayed. */
+  /**
+   * Responds immediately, even without a leader. Omits the store's revision, size and alarms until the log is
+   * replayed.
+   */
   async status(_: rpc.StatusRequest, call: Call): Promise<rpc.StatusResponse> {
     const { size, alarms, notes } =
       this.#backend.status().hasRecovered === false ? unknownStore : await this.#store(call);
@@ -85,8 +88,9 @@ export class MaintenanceService {
   }
 
   /**
-   * Streams the snapshot in chunks, yielding to the event loop in between. It contains every write that this
-   * server has acknowledged; after a restart, that requires a leader.
+   * Streams the snapshot in chunks, yielding to the event loop in between. The snapshot contains every write
+   * that this server has acknowledged. After a restart, the server needs a leader to apply those writes
+   * again, so the call waits for one.
    */
   async *snapshot(_: rpc.SnapshotRequest, call: Call): AsyncGenerator<rpc.SnapshotResponse> {
     const { revision } = await this.#backend.ask('size', { kind: 'size' }, call);

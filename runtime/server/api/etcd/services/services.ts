@@ -72,8 +72,8 @@ export function servicesOn(
     lock: gated(Lock, new LockService(backend, queue)),
     election: gated(Election, new ElectionService(backend, queue, watch)),
     /**
-     * Whether to reject calls that require a leader. False at startup, when such calls wait for the first
-     * leader like any other.
+     * Whether to reject calls that require a leader. False until the server has recovered after a start;
+     * until then, such calls wait for the first leader like any other.
      */
     hasLostLeader: () => {
       const { leaderId, hasRecovered } = backend.status();

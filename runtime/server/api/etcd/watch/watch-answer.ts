@@ -41,7 +41,10 @@ export function watchAnswer(
 export const cancelReasonOf = ({ code, rawMessage }: ConnectError): string =>
   `rpc error: code = ${Code[code]} desc = ${rawMessage}`;
 
-/** Splits the events over several responses of at most about `maxBytes`, with at least one event each. */
+/**
+ * Splits the events into fragments of roughly `maxBytes` or less. Each fragment has at least one event,
+ * however large.
+ */
 export function inFragments(answer: WatchAnswer, maxBytes: number): WatchAnswer[] {
   const fragments: WatchAnswer[] = [];
   let events: KeyEvent[] = [];

@@ -22,7 +22,10 @@ const PROGRESS_JITTER = 0.1;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** Delay between attempts to reach a leader. Each attempt also waits for one. */
 const RETRY_MS = 50;
-/** Some clients resume immediately with the same token. This delay keeps them from spinning. */
+/**
+ * Delay before a watch stream fails because of an invalid auth token. Some clients reconnect at once with the
+ * same token, and would otherwise spin.
+ */
 const RESUME_MS = 500;
 
 export interface WatchServiceOptions {
@@ -50,8 +53,8 @@ export class WatchService {
   }
 
   /**
-   * Yields until the client disconnects, even after its last request. Requests are read only as fast as the
-   * client consumes responses. Rejects with a ConnectError.
+   * Yields responses until the client disconnects, even if it has ended its request stream. Requests are read
+   * only as fast as the client consumes responses. Rejects with a ConnectError.
    */
   async *watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<HeadedAnswer> {
     const stream = this.#open(call);
@@ -86,7 +89,7 @@ export class WatchService {
     yield* this.#answers(stream, signal);
   }
 
-  /** Closes the stream at the end. */
+  /** Yields the stream's responses until `signal` aborts or the stream fails, then closes the stream. */
   async *#answers(stream: WatchStream, signal: AbortSignal): AsyncGenerator<WatchAnswer> {
     const end = () => stream.fail(connectErrorOf(signal.reason));
     signal.addEventListener('abort', end, { once: true });
@@ -123,8 +126,9 @@ export class WatchService {
   async #create(request: WatchCreateRequest, stream: WatchStream, call: Call): Promise<void> {
     const options = watchOptionsOf(request);
     if (options === undefined) return stream.refuse('raftchart: the watch has an unknown filter');
-    // The client has seen a later revision on another server. Some clients resume from the revision in the
-    // first response, so this server should catch up before it sends that.
+    // A start revision beyond this server's means that the client may have seen that revision on another
+    // server. Some clients resume from the revision in the create response, so this server tries to catch up
+    // before it sends that response.
     const isAhead = options.startRevision > this.#watchers.through + 1;
     try {
       const freshness = isAhead ? 'patient' : 'local';
@@ -144,8 +148,8 @@ export class WatchService {
 
   /**
    * A restarted server replays its log, and a watcher for new changes would receive those old events. So the
-   * first watcher waits for a linearizable read, however long it takes to elect a leader. Rejects if this
-   * server stops.
+   * first watcher waits until a linearizable read succeeds or the server has recovered, however long it takes
+   * to elect a leader. Rejects if this server stops.
    */
   untilCaughtUp(): Promise<void> {
     this.#caughtUp ??= this.#catchUp().catch((thrown: unknown) => {

@@ -8,7 +8,7 @@ import type { WorkTurns } from './work-turns.ts';
 
 /** Backpressure: no more requests are read while this many responses are queued. */
 const MAX_WAITING_ANSWERS = 64;
-/** The work of encoding and sending a response, or an event, in units of the meter. */
+/** The work of encoding and sending a response, or an event, in units of the WorkMeter in `turns`. */
 const ANSWER_UNITS = 50;
 const EVENT_UNITS = 4;
 /** Memory limit for the watches of one stream: about 100,000 with short keys. */
@@ -26,14 +26,14 @@ export interface WatchStreamOptions {
 }
 
 export interface WatchAccess {
-  /** Keeps its identity until a result of `refusalOf` may change. */
+  /** Returns an object that is replaced whenever a result of `refusalOf` may have changed. */
   basis(): object;
   refusalOf(range: WatchedRange): ConnectError | undefined;
 }
 
 export interface WatchOptions {
   readonly range: WatchedRange;
-  /** The revision of the first changes; 0: only new changes. */
+  /** The first revision to report. 0 reports only new changes. */
   readonly startRevision: number;
   /** 0: the stream chooses an id. */
   readonly watchId: bigint;
@@ -53,8 +53,9 @@ interface OpenWatch {
 }
 
 /**
- * A pending progress request. Clients resume after the revision of the last response, so no later event is
- * sent before the notification: a reconnecting client would receive it twice.
+ * A pending progress request. No event after `revision` is sent before the progress notification. Clients
+ * resume after the revision of the last response, so a client that reconnects after the notification would
+ * otherwise receive that event twice.
  */
 interface ProgressGoal {
   readonly revision: number;
@@ -126,7 +127,8 @@ export class WatchStream {
     const watcher = watchers.open(range, from, () => this.#addReady(watch));
     const watch: OpenWatch = { id, watcher, options, reading: undefined, hasSentEvents: false };
     this.#watches.set(id, watch);
-    // Users and alarms may have changed since the request was admitted.
+    // Permissions and alarms may have changed since the request was admitted. If so, force the next `review`
+    // to recheck all watches.
     if (this.#options.access?.refusalOf(range) !== undefined) this.#basis = undefined;
     this.#watchBytes += bytesOf(range);
     this.#answer(watchAnswer(id, revision, { isCreated: true }));
@@ -303,7 +305,8 @@ export class WatchStream {
     const { through } = this.#options.watchers;
     const goal = this.#progressGoal;
     if (goal !== undefined) {
-      // Until `through` reaches the goal, more watches may fall behind it.
+      // Also wait until the watchers have been notified up to the goal's revision (`through`). Until then,
+      // more watches may be added to `behind`.
       if (goal.behind.size > 0 || through < goal.revision) return undefined;
       this.#progressRequests -= 1;
       this.#beginProgress();
@@ -325,7 +328,10 @@ export class WatchStream {
   }
 }
 
-/** After a lower revision, a resuming client would get duplicates or events from before its start. */
+/**
+ * Whether a progress notification at `revision` is safe for the watch. Clients resume after the notified
+ * revision, so one that is too low would give them duplicates, or events from before their start revision.
+ */
 const mayReport = ({ options, watcher }: OpenWatch, revision: number): boolean =>
   revision >= options.startRevision && revision >= watcher.next - 1;
 

@@ -21,7 +21,7 @@ const EVENTS_AT_A_TIME = 250;
 /** The size of the tag of a field with a number below 16. */
 const TAG_BYTES = 1;
 
-/** As in etcd, an empty key stands for the smallest one. Returns undefined if a filter is unknown. */
+/** As in etcd, an empty key means the smallest possible key. Returns undefined if a filter is unknown. */
 export function watchOptionsOf(message: WatchCreateRequest): WatchOptions | undefined {
   const { filters, prevKv, watchId } = message;
   if (filters.some((filter) => filter !== Filter.NOPUT && filter !== Filter.NODELETE)) return undefined;
@@ -74,7 +74,8 @@ export async function encodedWatchResponse({ answer, header }: HeadedAnswer): Pr
     parts.push(toBinary(WatchResponseSchema, create(WatchResponseSchema, { events })));
     await turn();
   }
-  // The library writes unknown fields as they are, after the tag of the first one.
+  // Pass the encoded events to protobuf-es as one unknown field. It writes the field's tag and then the bytes
+  // unchanged, so the first event's own tag is stripped.
   const { number: no } = WatchResponseSchema.field.events;
   const data = Buffer.concat(parts).subarray(TAG_BYTES);
   const head = watchResponse({ answer: { ...answer, events: [] }, header });

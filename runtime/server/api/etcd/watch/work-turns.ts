@@ -1,5 +1,5 @@
 /**
- * Shares the event loop among watch streams. One put can produce events for thousands of them, so the work
+ * Shares the event loop among watch streams. One put can produce events for thousands of streams, so the work
  * runs in time slices, between which heartbeats and other calls are served.
  */
 import { WorkMeter } from '../../../../store/work-meter.ts';

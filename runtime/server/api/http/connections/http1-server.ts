@@ -44,8 +44,8 @@ export function createHttp1Server(handle: Handler, idle: IdleConnections, silenc
 }
 
 /**
- * True if the client has stalled in a request or is not reading the response. A stream, whose response starts
- * before its request ends, may be silent.
+ * True if the client has stalled in a request or is not reading the response. A streaming call, whose
+ * response starts before its request ends, may stay silent without counting as stalled.
  */
 function isStuck(socket: Socket, connection: Connection | undefined): boolean {
   if (connection === undefined) return true;

@@ -4,10 +4,16 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Enough for the log, snapshots, peers and DNS lookups. At most a quarter of the limit is reserved. */
+/**
+ * Descriptors reserved for the log, snapshots, peers and DNS lookups: 100, but at most a quarter of the
+ * limit.
+ */
 const MAX_RESERVED = 100;
 const RESERVED_SHARE = 1 / 4;
-/** Counting costs a system call per hundred or so files, and the number of other files changes slowly. */
+/**
+ * How often the descriptors are recounted. Counting costs a system call per hundred or so files, and the
+ * number of descriptors other than client connections changes slowly.
+ */
 const COUNT_AGAIN_MS = 1000;
 
 export interface FileCounter {
@@ -56,7 +62,7 @@ const systemCounter: FileCounter = {
   count: () => entriesOf('/proc/self/fd') ?? entriesOf('/dev/fd'),
 };
 
-/** For Linux. */
+/** Reads the soft limit on open files from /proc, on Linux. */
 function limitInProc(): number | undefined {
   try {
     const [, soft] = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? [];
@@ -66,7 +72,10 @@ function limitInProc(): number | undefined {
   }
 }
 
-/** For other systems. Creating a report takes some milliseconds, so it is done once. */
+/**
+ * Reads the limit from Node's diagnostic report, on systems without /proc. Creating a report takes several
+ * milliseconds, so it is done only once.
+ */
 function limitInReport(): number | undefined {
   const report = process.report.getReport() as { userLimits?: { open_files?: { soft?: unknown } } };
   const soft = report.userLimits?.open_files?.soft;

@@ -51,7 +51,10 @@ export interface SharedPortOptions {
   readonly tls: TlsCredentials | null;
 }
 
-/** HTTP/1.1 clients show the message. Others only see a closed connection or an unexpected HTTP response. */
+/**
+ * A response that explains a TLS mismatch. HTTP/1.1 clients show its text; other clients see only a closed
+ * connection or an unexpected HTTP response.
+ */
 const badRequest = (text: string) =>
   `HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-type: text/plain\r\n\r\n${text}\n`;
 const TLS_NEEDED = badRequest('This port requires TLS. Use https:// instead of http://.');

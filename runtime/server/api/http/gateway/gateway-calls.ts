@@ -37,7 +37,7 @@ const AUTH_METHODS = {
   'auth/role/revoke': 'roleRevokePermission',
 } as const;
 
-/** By the path after `/v3/`. */
+/** Returns the unary calls, keyed by the path after `/v3/`. */
 export function gatewayCalls(services: Services, counters: CallCounters): ReadonlyMap<string, JsonCall> {
   const callsOf = countedCalls(counters);
   const leaseCalls = callsOf(Lease, services.lease, {
@@ -55,7 +55,7 @@ export function gatewayCalls(services: Services, counters: CallCounters): Readon
       'kv/compaction': 'compact',
     }),
     ...leaseCalls,
-    // Some of these calls have two paths in etcd. Here all have both.
+    // etcd serves some lease calls under both `lease/` and `kv/lease/`. Here all of them have both paths.
     ...leaseCalls.map(([path, call]) => [`kv/${path}`, call] as const),
     ...callsOf(Lock, services.lock, { 'lock/lock': 'lock', 'lock/unlock': 'unlock' }),
     ...callsOf(Election, services.election, {
@@ -83,7 +83,10 @@ export function gatewayCalls(services: Services, counters: CallCounters): Readon
   ]);
 }
 
-/** The calls are counted as those of gRPC, because etcd's gateway is a client of its gRPC server. */
+/**
+ * Gateway calls are counted in the gRPC metrics, as in etcd, whose gateway is a client of its own gRPC
+ * server.
+ */
 const countedCalls =
   (counters: CallCounters) =>
   /** `methods` has the name of the method for each path. */

@@ -18,7 +18,7 @@ export type JsonStream = (objects: AsyncIterable<string>, call: Call) => AsyncIt
  */
 const LARGE_LINE = 1024 * 1024;
 
-/** By the path after `/v3/`. */
+/** Returns the streaming calls, keyed by the path after `/v3/`. */
 export function gatewayStreams(services: Services): ReadonlyMap<string, JsonStream> {
   const { maintenance, watch, lease, election } = services;
   const { snapshot } = Maintenance.method;

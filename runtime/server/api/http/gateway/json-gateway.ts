@@ -51,7 +51,8 @@ export class JsonGateway {
         return refuseMethod(response, 'POST');
       }
       const requiresLeader = request.headers['grpc-metadata-hasleader'] === 'true';
-      // The Watch service waits for the next leader.
+      // A watch is not rejected here: it waits for the next leader, and OpenStreams ends it if none is
+      // elected.
       if (requiresLeader && method !== 'watch' && this.#services.hasLostLeader()) throw etcdError('noLeader');
       const { authorization, 'grpc-metadata-token': token } = request.headers;
       const client = this.#services.clientOf({
@@ -128,14 +129,17 @@ export function errorBody(code: Code, text: string): unknown {
   return { error: text, code, message: text };
 }
 
-/** Base64 has four characters for three bytes. The other fields of a request are short. */
+/**
+ * The body size limit for a request size limit: base64 takes four characters for three bytes, and 64 KiB is
+ * ample for the rest of the JSON.
+ */
 function bodyBytesFor(requestBytes: number): number {
   return Math.ceil(requestBytes / 3) * 4 + 64 * 1024;
 }
 
 /**
- * The same as in grpc-gateway 1.16, and in the official builds of etcd. Debian builds etcd 3.4 with an older
- * gateway, which has 412 for FailedPrecondition.
+ * The HTTP status for each gRPC code, as in grpc-gateway 1.16 and the official builds of etcd. Debian builds
+ * etcd 3.4 with an older gateway, which has 412 for FailedPrecondition.
  */
 const HTTP_STATUS: Readonly<Record<Code, number>> = {
   [Code.Canceled]: 408,
@@ -157,7 +161,8 @@ const HTTP_STATUS: Readonly<Record<Code, number>> = {
 };
 
 /**
- * Aborts when the client disconnects or the timeout expires. Throws a ConnectError if the header is invalid.
+ * Aborts when the client disconnects or the timeout expires. Throws a ConnectError if the `grpc-timeout`
+ * header is invalid.
  */
 function gatewaySignal(request: CallRequest, response: CallResponse): AbortSignal {
   const timeout = request.headers['grpc-timeout'];

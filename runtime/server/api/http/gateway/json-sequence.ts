@@ -20,7 +20,8 @@ export async function* requestsIn<Request extends DescMessage>(
 export async function* objectsIn(request: CallRequest, maxBytes: number): AsyncGenerator<string> {
   const decoder = new StringDecoder('utf8');
   const splitter = new ObjectSplitter();
-  // The iterator would otherwise close the connection when the response ends first.
+  // Without `destroyOnReturn: false`, the iterator would close the connection if the response ends before the
+  // request.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     yield* splitter.add(decoder.write(chunk as Buffer));
     if (splitter.rest.length > maxBytes) throw etcdError('requestTooLarge');
@@ -47,7 +48,7 @@ class ObjectSplitter {
 
   #endsObject(): boolean {
     const character = this.rest[this.#at];
-    // The character after a backslash may not have arrived yet.
+    // Skip the escaped character by position, which works even if it has not arrived yet.
     if (this.#isInString && character === '\\') this.#at += 1;
     else if (character === '"') this.#isInString = !this.#isInString;
     else if (!this.#isInString && character === '{') this.#depth += 1;

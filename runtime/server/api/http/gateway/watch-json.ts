@@ -1,6 +1,6 @@
 /**
- * Writes watch responses as ASCII JSON. The output equals that of protobuf-es, which encodes base64 byte by
- * byte and would block the server for seconds.
+ * Writes watch responses as ASCII JSON. The output is the same as from protobuf-es. That library is not used
+ * here because it encodes base64 byte by byte, which would block the server for seconds.
  */
 
 import { setImmediate as turn } from 'node:timers/promises';

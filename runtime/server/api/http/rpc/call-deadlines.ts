@@ -12,8 +12,8 @@ export interface LimitedCall {
 }
 
 /**
- * A sweep scans 100,000 open calls in about a millisecond. Pausing this long per call between sweeps limits
- * them to 1 % of the CPU time.
+ * The minimum pause between two sweeps, per open call. A sweep scans 100,000 open calls in about a
+ * millisecond, so this pause limits sweeping to 1 % of the CPU time.
  */
 const PAUSE_MS_PER_CALL = 0.001;
 

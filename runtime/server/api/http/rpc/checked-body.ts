@@ -19,7 +19,10 @@ const SMALL_BYTES = 16 * 1024;
 const ENVELOPE_BYTES = 5;
 const COMPRESSED = 1;
 
-/** The message that was parsed here. The library gets an empty one instead. */
+/**
+ * Holds a large JSON message that this module has already parsed. The Connect library is given an empty
+ * message to parse instead.
+ */
 const readMessage = createContextKey<Message | undefined>(undefined);
 
 export interface MessageOptions {
@@ -29,7 +32,7 @@ export interface MessageOptions {
   readonly maxBytes: number;
 }
 
-/** Passes the message that was parsed here to the implementation of the method. */
+/** Replaces the empty message with the one in `readMessage` before the service method is called. */
 export const useReadMessage: Interceptor = (next) => (request) => {
   const message = request.contextValues.get(readMessage);
   return next(message === undefined || request.stream ? request : { ...request, message });

@@ -13,12 +13,17 @@ const ORIGIN = 'http://raftchart';
 
 /** 2^31 - 1, the longest delay of a Node timer. */
 export const LONGEST_TIMER_MS = 0x7fff_ffff;
-/** About 25 days, in seconds because gRPC allows eight digits. */
+/**
+ * `LONGEST_TIMER_MS` (about 25 days) as a `grpc-timeout`. It is given in seconds, because that header allows
+ * only eight digits.
+ */
 const LONGEST_GRPC_TIMEOUT = `${Math.floor(LONGEST_TIMER_MS / 1000)}S`;
 const LONGEST_CONNECT_TIMEOUT = String(LONGEST_TIMER_MS);
 const GRPC_TIMEOUT = /^(\d{1,8})([HMS])$/;
 const CONNECT_TIMEOUT = /^(\d{1,10})$/;
-/** The units of gRPC. Connect uses milliseconds. */
+/**
+ * Milliseconds per unit of the `grpc-timeout` header. Connect's timeout has no unit and is in milliseconds.
+ */
 export const MS_PER_UNIT: Readonly<Record<string, number>> = {
   H: 3_600_000,
   M: 60_000,
@@ -111,8 +116,8 @@ function isTooLong(timeout: RegExpExecArray | null): boolean {
 }
 
 /**
- * Undoes unnecessary escapes, such as that of the colon in `etcdserver: …`. Clients that use grpc-js do not
- * undo them, and would not recognize etcd's errors.
+ * Removes unnecessary percent-encoding from `grpc-message`, such as that of the colon in `etcdserver: …`.
+ * Clients that use grpc-js do not decode those escapes, and would not recognize etcd's errors.
  */
 function legibleTrailer(trailer: Headers): Headers {
   const message = trailer.get('grpc-message');

@@ -1,4 +1,7 @@
-/** A unary gRPC call, from its first frame to the response trailers. */
+/**
+ * A unary gRPC call that is served without the Connect library, from its first frame to the response
+ * trailers.
+ */
 import { Code, ConnectError } from '@connectrpc/connect';
 import { ErrorCode } from '../../../http2/frames.ts';
 import { encodeHeaders } from '../../../http2/hpack/header-encoder.ts';
@@ -109,7 +112,7 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
     return this.#first === undefined ? [] : [this.#first, ...(this.#others ?? [])];
   }
 
-  /** Returns undefined if the body is not one message without compression. */
+  /** Returns the request body, or undefined unless it is exactly one uncompressed message. */
   #body(): Buffer | undefined {
     const body = this.#others === undefined ? this.#first : Buffer.concat(this.#chunks());
     if (body === undefined || body.length < ENVELOPE_BYTES || body[0] !== 0) return undefined;
@@ -209,7 +212,9 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
 let head: Buffer = Buffer.alloc(0);
 let headDate = '';
 
-/** The header of every response. It changes once per second. */
+/**
+ * The encoded header block that all responses share. It is rebuilt once per second, when its `date` changes.
+ */
 function responseHead(): Buffer {
   const date = dateNow();
   if (date !== headDate) head = encodeHeaders({ ':status': 200, 'content-type': CONTENT_TYPE, date });

@@ -92,7 +92,10 @@ function methodOf<Request extends DescMessage, Response extends DescMessage>(
   };
 }
 
-/** Returns 0 if the library should handle the header. */
+/**
+ * Parses a `grpc-timeout` header. Returns 0 if it is malformed or zero; the call is then left to the Connect
+ * library.
+ */
 function timeoutMsOf(header: string): number {
   if (!TIMEOUT.test(header)) return 0;
   return Number.parseInt(header, 10) * (MS_PER_UNIT[header.slice(-1)] as number);

@@ -1,9 +1,10 @@
 /**
- * Counts the fields of a protobuf message before it is parsed, because each field takes nearly a microsecond.
+ * Counts the fields of a protobuf message before it is parsed, because parsing takes nearly a microsecond per
+ * field and blocks the event loop.
  */
 import type { DescMessage } from '@bufbuild/protobuf';
 
-/** No valid request has more. */
+/** No valid request has more fields or nested messages than this. */
 const MAX_FIELDS = 65_536;
 const MAX_MESSAGES = 16_384;
 /** The parser refuses deeper nesting. */
@@ -58,7 +59,7 @@ class PartCounter {
     }
   }
 
-  /** Exact up to 2^53. No length is larger. */
+  /** Reads a varint. The result is exact up to 2^53, which is more than any valid length. */
   #varint(): number {
     let value = 0;
     for (let factor = 1; this.#at < this.#bytes.length; factor *= 128) {

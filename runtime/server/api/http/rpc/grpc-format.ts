@@ -3,13 +3,13 @@ import { Code, ConnectError } from '@connectrpc/connect';
 
 /** A content type with an optional format (`+proto`) and parameters (`; charset=utf-8`). */
 const GRPC_TYPE = /^(application\/grpc(?:-web)?)\s*(?:\+([^;]*?))?\s*(?:;.*)?$/i;
-/** Each message begins with a byte for its format, and four for its length. */
+/** Each message begins with one byte for the compression flag and four for its length. */
 const PREFIX_BYTES = 5;
 const COMPRESSED = 1;
 
 /**
- * Returns the content type as the library knows it. Unknown formats mean protobuf, as in Go's library. Other
- * types than those of gRPC stay as they are.
+ * Normalizes a gRPC content type to one that the Connect library knows. As in gRPC-Go, an unknown format
+ * means protobuf. Non-gRPC content types are returned unchanged.
  */
 export function plainContentType(type: string): string {
   const [, protocol, format] = GRPC_TYPE.exec(type) ?? [];

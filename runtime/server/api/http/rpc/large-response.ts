@@ -1,7 +1,7 @@
 /**
  * Sends a large gRPC, gRPC-web or Connect response in chunks. The Connect library can only write whole
- * messages, so it is given an empty one. It still writes the status, headers, trailers and, for gRPC-web, the
- * last frame.
+ * messages, so it is given an empty one. The library still writes the status, headers, trailers and, for
+ * gRPC-web, the last frame.
  */
 import { constants } from 'node:http2';
 import {
@@ -18,8 +18,9 @@ import { type CallResponse, hold } from '../call.ts';
 import { sendRouterStream } from './connect-adapter.ts';
 
 /**
- * Transactions may be nested 128 deep, with two messages each. The store refuses deeper ones with etcd's
- * error.
+ * The recursion limit of the protobuf parser. Transactions may be nested 128 deep, and each level takes two
+ * messages. The limit is well above that, so that the store, not the parser, rejects a transaction that is
+ * slightly too deep, with etcd's error.
  */
 export const DEEPEST_MESSAGE = 600;
 
@@ -76,8 +77,8 @@ export async function sendLargeResponse(
 }
 
 /**
- * gRPC needs the length before the message. JSON is generated twice to compute it, for the few clients that
- * use it.
+ * gRPC sends a message's length before the message. For JSON, which few gRPC clients use, the length is
+ * computed by generating the message twice.
  */
 async function messageOf(answer: KvResponse, isJson: boolean, isEnveloped: boolean): Promise<MessageChunks> {
   if (!isJson) return answer.protobufChunks();
@@ -93,7 +94,10 @@ function envelopeHead(length: number): Uint8Array {
   return head;
 }
 
-/** The client's own deadline expires at the same time, so no status is needed. */
+/**
+ * Aborts the response at the deadline. No gRPC status is sent, because the client's own deadline expires at
+ * the same time.
+ */
 function cancel(response: CallResponse): void {
   if ('stream' in response) response.stream.close(constants.NGHTTP2_CANCEL);
   else response.destroy();

@@ -27,19 +27,22 @@ import { routerRequest, sendRouterResponse, sendRouterStream } from './connect-a
 import { gzipCompression } from './gzip-compression.ts';
 import { DEEPEST_MESSAGE, libraryResponse, pendingAnswer, sendLargeResponse } from './large-response.ts';
 
-/** As in etcd, a message may be this much larger than the request in it. */
+/** As in etcd, a gRPC message may exceed the request size limit by this much. */
 const ENVELOPE_BYTES = 512 * 1024;
 /** Responses are not compressed: within a data center, that costs more time than it saves. */
 const NEVER_COMPRESS_BYTES = 0xffffffff;
 
-/** Streamed requests are parsed synchronously, and contain no values. */
+/**
+ * The size limit for Watch and Lease requests. It is low because streamed requests are parsed synchronously,
+ * and it suffices because they contain no values.
+ */
 const LARGEST_STREAMED_REQUEST = 64 * 1024;
 
 export type RpcHandler = (request: CallRequest, response: CallResponse) => Promise<void>;
 
 /**
- * Returns the handler for each path. Messages over the limit are refused by their announced length, before
- * they are read.
+ * Returns the handler for each path. Messages over the limit are refused by their length prefix, before they
+ * are read.
  */
 export function rpcHandlers(services: Services, maxRequestBytes: number): ReadonlyMap<string, RpcHandler> {
   const maxBytes = maxRequestBytes + ENVELOPE_BYTES;
@@ -117,7 +120,10 @@ function withCalls<Service extends DescService>(
   return Object.fromEntries(methods);
 }
 
-/** The services have the methods of `protocol/`, which take a message and a call. */
+/**
+ * Registers the services with the Connect router. Each service method takes a request message and a
+ * {@link Call}.
+ */
 function route(router: ConnectRouter, services: Services): void {
   const { kv, watch } = services;
   router.service(KV, {

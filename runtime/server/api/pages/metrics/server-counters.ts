@@ -9,7 +9,7 @@ import type { EtcdBackend, ServedMember, ServedNodeStatus } from '../../etcd/etc
 import { CallCounters } from './call-counters.ts';
 import { ServerHistory } from './server-history.ts';
 
-/** Frequent enough to see every leader, because servers wait longer than this before they elect another. */
+/** How often the leader is polled. An election timeout is longer than this, so no leader is missed. */
 const POLL_MS = 100;
 
 export class ServerCounters {

@@ -1,6 +1,6 @@
 /**
- * The last hour of role changes and 5-second samples, for dashboards that open later. Served at
- * `/metrics?history`.
+ * The last hour of role changes and 5-second samples, so that a dashboard can show what happened before it
+ * was opened. Served at `/metrics?history`.
  */
 
 import { estimateP99Ms, Histogram, type HistogramBuckets } from '../../../../node/histogram.ts';
@@ -8,7 +8,7 @@ import { diskSyncs } from '../../../../node/storage/disk-syncs.ts';
 import type { ServedNodeStatus } from '../../etcd/etcd-backend.ts';
 import type { CallCounters } from './call-counters.ts';
 
-/** In milliseconds. */
+/** The time between two samples. */
 export const HISTORY_STEP_MS = 5000;
 const MAX_VALUES = (60 * 60_000) / HISTORY_STEP_MS;
 const MAX_ROLES = 1000;

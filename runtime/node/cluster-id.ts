@@ -7,7 +7,10 @@ import { InvalidOptionsError } from '../raft/errors.ts';
 const MAX_TOKEN_LENGTH = 64;
 const DIGEST_LENGTH = 16;
 
-/** The cluster id is the token itself: it must not depend on the membership. Throws InvalidOptionsError. */
+/**
+ * Validates the cluster token and returns it as the cluster id. The id is not derived from the members,
+ * because it must stay the same when they change. Throws InvalidOptionsError.
+ */
 export function clusterIdOf(token: string): string {
   if (typeof token !== 'string') {
     throw new InvalidOptionsError(
@@ -30,7 +33,7 @@ export function clusterIdOf(token: string): string {
 
 /**
  * A digest of the initial voters. Servers that were bootstrapped with different lists reject each other,
- * because each list could elect its own leader.
+ * because the voters of each list could elect a leader of their own (split brain).
  */
 export function initialVotersId(names: readonly string[]): string {
   const sorted = JSON.stringify([...names].sort());

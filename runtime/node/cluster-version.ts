@@ -1,7 +1,7 @@
 /**
  * The cluster version determines which builds of raftchart may be members, and which messages and disk
  * formats they use. It never decreases. A server learns it from its disk and from its peers, and then rejects
- * builds that know only an earlier one. See docs/internals/versions.md.
+ * builds that support only earlier cluster versions. See docs/internals/versions.md.
  */
 
 import { crc32 } from 'node:zlib';
@@ -14,8 +14,9 @@ import { COMMAND_VERSION } from '../store/command-version.ts';
 export const WITH_MACHINE_VERSIONS = 2;
 
 /**
- * The formats of log segments and snapshot files that are written from a cluster version on, in ascending
- * order. Never edit a row: a rollback could not read the files. Append one with an unreleased `since`.
+ * The formats of log segments and snapshot files, in ascending order of `since`: the cluster version from
+ * which a row applies. Never edit a row: after a rollback, the previous release could not read the files.
+ * Instead, append a row whose `since` no release has used yet.
  */
 export const DISK_FORMATS = [{ since: 1, log: 4, snapshot: 3 }] as const;
 
@@ -37,7 +38,8 @@ export function messagesOf(clusterVersion: number): MessageLayout {
  */
 export function layoutOf(clusterVersion: number, commandVersion = COMMAND_VERSION): number {
   const { hash } = messagesOf(clusterVersion);
-  // This is what releases without cluster versions send, so they can connect until the version rises.
+  // Releases that predate cluster versions send the bare hash, so they can connect until the cluster version
+  // is raised.
   if (clusterVersion === 1 && commandVersion === 1) return hash;
   return crc32(`${hash} ${commandVersion} ${clusterVersion}`);
 }

@@ -69,7 +69,10 @@ export function decodeAs(encoding: TextEncoding, bytes: Uint8Array, firstLine: n
 
 const decoderOf = (encoding: TextEncoding) => new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
 
-/** The strict decoder does not report the offset of the error, but a lenient one inserts U+FFFD there. */
+/**
+ * Returns the offset of the first invalid byte. The strict decoder does not report it, but a lenient one
+ * inserts U+FFFD there.
+ */
 function firstInvalidByte(bytes: Uint8Array): number {
   const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
   let at = 0;

@@ -13,7 +13,7 @@ export interface Endpoint {
 
 const form = /^(https?):\/\/(?:\[([0-9a-f:.]+(?:%[\w.~-]+)?)\]|([^\s:/@?#[\]]+)):(\d{1,5})\/?$/i;
 
-/** Returns the problem with the URL and how to correct it; null if it is valid. */
+/** Returns a message that says what is wrong with the URL; null if it is valid. */
 export function urlProblem(url: string): string | null {
   const port = form.exec(url)?.[4];
   if (port === undefined)
@@ -75,7 +75,10 @@ export function addressIn(text: string): PeerAddress | undefined {
   return host === undefined || port > 65_535 ? undefined : { host, port };
 }
 
-/** Parses 'host:port' or '[IPv6]:port'. Throws InvalidOptionsError, which names `target`. */
+/**
+ * Parses 'host:port' or '[IPv6]:port'. Throws InvalidOptionsError, whose message uses `target` to say whose
+ * address is invalid.
+ */
 export function addressOf(target: string, text: string): PeerAddress {
   const address = addressIn(text);
   if (address !== undefined) return address;

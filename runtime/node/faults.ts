@@ -58,7 +58,7 @@ const triggers = {
   snapshot: 'CompactionRequested',
 } as const;
 
-/** `cuts` must wrap the transport of the node. */
+/** The node's transport must have been wrapped with `cuts.wrap`. */
 export function servedFaults(node: RaftNode, cuts: CutLinks): ServedFaults {
   return {
     obey: async (given) => {

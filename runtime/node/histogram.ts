@@ -1,6 +1,6 @@
 /** Counts durations in cumulative buckets, as Prometheus expects them. */
 
-/** Cumulative counts by their upper bounds in seconds. */
+/** Maps the upper bound of each bucket, in seconds, to its cumulative count. */
 export type HistogramBuckets = ReadonlyMap<number, number>;
 
 export class Histogram {

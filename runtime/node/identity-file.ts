@@ -1,6 +1,7 @@
 /**
  * The file `identity.json`: the server that owns a data directory, and the initial voters of its cluster. It
- * is written once, before the server first joins the protocol. On later starts it overrides the options.
+ * is written once, before the server first takes part in Raft. On later starts, the initial voters come from
+ * this file and not from the options.
  */
 
 import { join } from 'node:path';
@@ -19,7 +20,7 @@ export interface Identity {
 
 const FILE_NAME = 'identity.json';
 
-/** The content of the file. Its keys never change. */
+/** The content of the file. Its property names are part of the disk format, and must not change. */
 interface IdentityFile {
   readonly id: string;
   readonly founders: readonly string[];

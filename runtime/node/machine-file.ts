@@ -27,7 +27,8 @@ export class MachineFile {
   readonly #path: string;
   readonly #kind: string;
   /**
-   * True if the log seems to use sessions but the machine has none, so that replay may still stop the node.
+   * True if the log seems to contain session commands, but the state machine is not a SessionMachine.
+   * Replaying the log may then still stop the node, so the kind is not recorded.
    */
   #isInDoubt = false;
 
@@ -43,7 +44,8 @@ export class MachineFile {
     const recorded = this.#read();
     this.#isInDoubt = [NONE, PLAIN].includes(this.#kind) && isLogOfSessions({ snapshot, log });
     if (recorded === undefined || recorded === this.#kind) return;
-    // A server without a state machine stops before it applies a command, so it may restart with one.
+    // A server without a state machine stops instead of applying a command. So none of the commands in its
+    // log has been applied, and it may restart with a state machine.
     const hasCommands = recorded !== NONE && log.some((entry) => machineCommandOf(entry) !== null);
     if (snapshot === null && !hasCommands) return;
     const exception =
@@ -63,7 +65,8 @@ export class MachineFile {
     try {
       replaceFileSync(files, this.#path, `${JSON.stringify({ writtenFor: this.#kind })}\n`);
     } catch {
-      // The next log write reports a full or failing disk. The next start tries again.
+      // Ignore the error: the next log write reports a full or failing disk, and the next start writes this
+      // file again.
     }
   }
 

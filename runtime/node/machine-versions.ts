@@ -21,7 +21,7 @@ import {
 
 /** The minimum interval between attempts to raise the version. */
 const RETRY_MS = 1000;
-/** With a long delay, the members are polled only this many times per delay. */
+/** Limits polling if `delayMs` is long: the members are polled at most this many times per `delayMs`. */
 const ATTEMPTS_PER_DELAY = 1000;
 /** The timeout of `require`. It is below the five seconds that etcd clients wait. */
 const REQUIRE_TIMEOUT_MS = 4000;
@@ -62,7 +62,10 @@ interface VersionedNode {
 
 export class MachineVersions {
   readonly #options: MachineVersionsOptions;
-  /** Since when this server has supported its highest version, across restarts, in the time of `clock`. */
+  /**
+   * The time, on `clock`, since which this server has supported its highest version. It may precede this
+   * start.
+   */
   #sinceMs = 0;
   #node: VersionedNode | null = null;
   #timer: RunningTimer | null = null;
@@ -192,8 +195,9 @@ export class MachineVersions {
 
   /** Proposes the entry that raises the machine version. */
   async #append(node: VersionedNode, version: number, supporters: readonly MemberVersion[]): Promise<void> {
-    // Raise the cluster version first. It locks out builds without machine versions, which would ignore the
-    // entry and diverge. Peers then reconnect with the latest messages that all of them know.
+    // Raise the cluster version first. That locks out builds that predate machine versions, which would
+    // ignore the entry and diverge. Peers then reconnect with the newest message layout that all of them
+    // support.
     this.#options.clusterVersion.raise(Math.min(...supporters.map(({ clusterVersion }) => clusterVersion)));
     // The ids let the node reject the change if a member was added after the poll: it may run an old binary.
     const ids = supporters.map(({ id }) => id);

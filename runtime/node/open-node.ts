@@ -58,12 +58,13 @@ export interface OpenNodeOptions
   /**
    * The addresses of the servers by id, including this one, as 'host:port'. When a cluster is bootstrapped,
    * these are its members, and every server must list the same ids. After that, the membership and the
-   * addresses come from the log, and these are fallbacks for a peer that is unreachable at its address there.
+   * addresses come from the log. An address in `peers` is then only a fallback, for a peer that is
+   * unreachable at its address in the log.
    */
   readonly peers: Readonly<Record<string, string>>;
   /**
    * Additional addresses, as 'host:port', of servers whose ids are unknown, for example members that were
-   * added later and have since moved. The handshake reveals which server is at each. Default: none.
+   * added later and have since moved. The handshake reveals which server is at each address. Default: none.
    */
   readonly seeds?: readonly string[];
   /**
@@ -73,8 +74,9 @@ export interface OpenNodeOptions
   readonly joinExisting?: boolean;
   /**
    * Disaster recovery after the permanent loss of a quorum: makes this server the only member of the cluster,
-   * with all the data that it has. The lost servers must never be restarted with their data. It takes effect
-   * once, and again only after a start without it. Default: false. See docs/server/backup.md.
+   * with all the data that it has. The lost servers must never be restarted with their data. If the option
+   * stays set, later starts ignore it; it takes effect again only after a start without it. Default: false.
+   * See docs/server/backup.md.
    */
   readonly forceNewCluster?: boolean;
   /** The address to listen on for peers, as 'host:port'. Default: this server's address in `peers`. */
@@ -187,7 +189,10 @@ interface StorageCompanions {
   readonly machineFile: MachineFile;
 }
 
-/** Also maintains the metadata files of the directory, which may only be written while it is locked. */
+/**
+ * A FileStorage that also maintains the metadata files of the directory, which may only be written while it
+ * is locked.
+ */
 class IdentifiedStorage extends FileStorage {
   readonly #directory: string;
   readonly #identity: Identity;
@@ -214,9 +219,9 @@ class IdentifiedStorage extends FileStorage {
       this.#register.open(image.currentTerm);
       this.#versions.open();
       this.#clusterVersion.raise(this.clusterVersion);
-      // The transport starts later, so this listener runs first: a new cluster version is on disk before a
-      // peer can send anything that needs it. After a crash, an old binary can therefore never open such
-      // data.
+      // The transport registers its listener later, so this one runs first. A new cluster version is thus on
+      // disk before a peer can send data that requires it, and even after a crash an old binary refuses a
+      // directory with such data.
       this.#clusterVersion.onRaise((version) => this.raiseClusterVersion(version));
       return image;
     } catch (cause) {

@@ -1,4 +1,5 @@
 /**
- * Must equal the version in package.json. It is not read from there: a bundle would find the application's.
+ * Must equal the version in package.json. It is not read from that file, because a bundle would find the
+ * application's package.json instead.
  */
 export const packageVersion = (): string => '0.1.0';

@@ -9,7 +9,7 @@ import { codeOf } from '../raft/value-kinds.ts';
 import { decodeText, TextTooLongError } from './decode-text.ts';
 import { gzipDamage, isGzip, refusePacked, refusePackedTwice, START_BYTES } from './packed-files.ts';
 
-/** With the default size, a chunk would hold only a few lines. */
+/** The size of decompressed chunks. With zlib's default, a chunk would hold only a few lines. */
 const CHUNK_BYTES = 1_048_576;
 
 /** Throws an I/O error, PackedFileError, TextTooLongError, or NotUtf8Error if the file is not text. */
@@ -48,7 +48,7 @@ export async function* unpackedChunks(chunks: AsyncIterable<Buffer>): AsyncGener
 
 async function* unzippedChunks(packed: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
-  // A failure also ends the loop below.
+  // Ignore the rejection: an error also destroys `gunzip`, so reading from it below throws.
   const reading = pipeline(Readable.from(packed), gunzip).catch(() => undefined);
   try {
     const [start, whole] = await beginningOf(gunzip[Symbol.asyncIterator]());

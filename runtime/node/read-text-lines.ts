@@ -60,7 +60,9 @@ class LineSplitter {
     return rest.length === 0 ? begun : [...begun, ...this.#split(rest)];
   }
 
-  /** A pipe may deliver the byte-order mark in pieces. */
+  /**
+   * Detects the encoding once three bytes have arrived. A pipe may split the byte-order mark across chunks.
+   */
   #begin(isOver = false): readonly TextLine[] {
     if (this.#heldBytes < 3 && !isOver) return [];
     const start = this.#release();

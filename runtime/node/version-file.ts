@@ -30,7 +30,8 @@ export class VersionFile {
 
   /**
    * Call this at each start, once the directory is locked. Returns for how many milliseconds this server has
-   * supported the version, so that restarts do not reset the upgrade delay. If the file is unusable, it is 0.
+   * supported the version, so that restarts do not reset the upgrade delay. Returns 0 if the file is missing
+   * or unusable.
    */
   noteStart(supported: number): number {
     const nowMs = Date.now();
@@ -40,7 +41,7 @@ export class VersionFile {
       if (known !== null && known.supported >= supported) this.#record = known;
       else this.#write(this.#record);
     } catch {
-      // The next log write reports a full or failing disk.
+      // Ignore the error: the next log write reports a full or failing disk.
     }
     return Math.max(0, nowMs - this.#record.sinceMs);
   }

@@ -7,7 +7,7 @@ import { QueryRefusedError } from './transport/peer-query.ts';
 
 type VersionQuery =
   | { readonly ask: 'machineVersion' }
-  /** Only the leader can raise the version. */
+  /** Asks the leader to raise the version, which only the leader can do. */
   | { readonly ask: 'raiseMachineVersion'; readonly version: number };
 
 /** What the binary of a server supports. */
@@ -16,7 +16,7 @@ export interface SupportedVersion {
   readonly supported: number;
   /** The highest cluster version that its build of raftchart knows. */
   readonly clusterVersion: number;
-  /** For how long it has supported `supported`. */
+  /** For how many milliseconds the server has supported that machine version. */
   readonly forMs: number;
   /** The version of raftchart. Null if it is unknown. */
   readonly build: string | null;

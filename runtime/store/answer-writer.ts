@@ -88,7 +88,7 @@ export class AnswerWriter {
       whole.set(piece, length);
       length += piece.length;
       pieces[at] = last;
-      // Counted twice: the page faults of a fresh array take as long as the copy.
+      // Count the bytes twice: the page faults of a fresh array take as long as the copy.
       this.#meter.countBytes(2 * piece.length);
       if (this.#meter.isSpent) yield;
     }

@@ -57,7 +57,7 @@ export interface TxnAnswer {
 
 export type OperationAnswer = RangeAnswer | PutAnswer | DeleteRangeAnswer | TxnAnswer;
 
-/** The response to compactions, announcements, and lease grants and revocations. */
+/** The response to compactions, announcements, auth changes, and lease grants and revocations. */
 export interface DoneAnswer {
   readonly kind: 'done';
   readonly revision: number;
@@ -126,7 +126,7 @@ export interface ExpiryTokenAnswer {
 export interface LeaseAnswer {
   readonly kind: 'lease';
   readonly revision: number;
-  /** Seconds; 0 if there is no such lease. */
+  /** The granted TTL in seconds; 0 if there is no such lease. */
   readonly ttl: number;
   /** One page of the attached keys, in order. */
   readonly keys: readonly ByteString[];
@@ -145,7 +145,7 @@ export interface LeasesAnswer {
 
 /**
  * The reasons for rejecting a request. A rejected request has no effect, except that after `answerTooLarge` a
- * command may have been applied. The index is the encoding, so only append to this list.
+ * command may have been applied. A reason is encoded as its index, so only append to this list.
  */
 export const REFUSALS = [
   'malformed',

@@ -5,7 +5,7 @@ import { MAX_SHARED_BYTES, type SharedBuffer } from './shared-buffer.ts';
 const START_BYTES = 1024;
 /** Up to this size, a loop copies faster than `slice`. */
 const TINY_BYTES = 64;
-/** A larger buffer is handed to the caller instead of being reused. */
+/** A buffer that has grown beyond this size is handed to the caller instead of being reused. */
 const KEEP_BYTES = 64 * 1024;
 
 /** A growing buffer, reused after each {@link finish}. */

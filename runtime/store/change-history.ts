@@ -2,7 +2,10 @@
 import type { KeyRecord } from './key-record.ts';
 
 const BLOCK_CHANGES = 1024;
-/** Per change: its revision, negated for a deletion, and the row of the version it replaced, or 0. */
+/**
+ * Per change: its revision, negated for a deletion, and the row in OlderVersions of the version that it
+ * replaced, or 0 for a new key.
+ */
 const CHANGE_NUMBERS = 2;
 const START_CHANGES = 4;
 
@@ -71,7 +74,10 @@ export class ChangeHistory {
     addChange(block, record, isDeletion ? -revision : revision);
   }
 
-  /** Returns the compaction cursor if its change is at or before `revision`. The caller advances it. */
+  /**
+   * Returns the cursor at the next change to compact, or undefined if that change is after `revision`. The
+   * caller advances the cursor.
+   */
   firstUpTo(revision: number): ChangeCursor | undefined {
     const isUpTo = this.#next.revision <= revision;
     this.#dropBefore(revision);

@@ -62,7 +62,7 @@ export class ContentReader {
     return this.#view.getBigUint64(this.#at - 8, true);
   }
 
-  /** Bytes that have arrived, as a view that is valid until the next `yield`. */
+  /** Reads `length` bytes, which must have arrived. Returns a view that is valid until the next `yield`. */
   view(length: number): Uint8Array {
     this.#at += length;
     return this.#bytes.subarray(this.#at - length, this.#at);

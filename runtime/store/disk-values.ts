@@ -96,7 +96,7 @@ export class DiskValues {
     this.#closeIfUnused();
   }
 
-  /** Call this once all references are recorded, or the file has failed. */
+  /** Call this once all references are recorded, or a write has failed. Only then may the file be deleted. */
   complete(): void {
     this.#isComplete = true;
     this.#closeIfUnused();

@@ -7,12 +7,12 @@ export class HeldLeases {
   /** As in LeaseTable. */
   readonly expiryToken: number;
   readonly #table: LeaseTable;
-  /** Later grants are not part of the snapshot. */
+  /** The `grantedAt` of the last lease that was granted before the snapshot began. */
   readonly #lastGrant: number;
   /** Leases that were revoked before the snapshot got to them. */
   readonly #revoked = new Map<ByteString, Lease>();
   readonly #revokedNames = new OrderedKeys();
-  /** The first name that the snapshot has not read yet. */
+  /** The first lease name (see `leaseName`) that the snapshot has not read yet. */
   #next = '' as ByteString;
 
   constructor(table: LeaseTable, lastGrant: number) {

@@ -16,7 +16,7 @@ export interface KeyVersion extends ValueOwner {
 /** The latest version of a key. `older-versions.ts` has the earlier ones. */
 export interface KeyRecord extends KeyVersion {
   readonly key: ByteString;
-  /** The row of the previous version, or 0 if there is none. */
+  /** The row of the previous version in OlderVersions, or 0 if there is none. */
   older: number;
   /** The number of earlier versions, including those that were freed. */
   olderCount: number;

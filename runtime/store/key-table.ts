@@ -1,7 +1,7 @@
 /** A hash table keyed by byte strings. */
 import type { ByteString } from './byte-string.ts';
 
-/** A power of two. */
+/** The number of maps. It must be a power of two. */
 const SHARDS = 64;
 /** The last bytes of a key select its shard. Keys with a common prefix usually differ there. */
 const HASHED_UNITS = 16;

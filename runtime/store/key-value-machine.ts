@@ -38,7 +38,9 @@ import { Watchers } from './watch/watchers.ts';
 
 export { WITH_USERS } from './command-version.ts';
 
-/** How many compacted changes to sweep per batch, which takes one or two milliseconds. */
+/**
+ * How many compacted versions to free per batch of a background sweep. A batch takes one or two milliseconds.
+ */
 const SWEEP_BATCH = 2000;
 /**
  * How many compacted versions to free with each command, so that memory stays bounded while a starting server
@@ -53,7 +55,7 @@ export interface KeyValueMachineOptions {
   /**
    * Schedules low-priority work, for example with `setImmediate`. Compacted versions are then freed
    * incrementally. By default they are freed synchronously, so compacting a million versions blocks the
-   * server. Only the response to a size request differs.
+   * server. The option affects no response except that to a size request.
    */
   readonly later?: (work: () => void) => void;
   /** CRC-32 for snapshots, for example zlib's. Default: a slower implementation with the same results. */
@@ -158,7 +160,8 @@ export class KeyValueMachine implements StateMachine {
       return this.#applyNow(request);
     const refusal = refusalOf(request) ?? refusalForSpace(request, this.#state.alarms);
     if (refusal !== undefined) return refused(refusal);
-    // The command is only borrowed, and its values are needed after this call, so decode a copy.
+    // The command's buffer is valid only during this call, but later slices need its values, so decode a
+    // copy.
     const own = decodeCommand(withoutCaller(command).slice()) as LargeRequest;
     this.#unfinished = commandInSlices(this.#state.store, own, this.#limits, () => {
       this.#unfinished = undefined;
@@ -275,9 +278,9 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /**
-   * Calls `onFull` after each put, transaction or grant that leaves the store over its quota. A server with
-   * more space may have accepted the command. This one cannot reject it without diverging, so it must raise
-   * the alarm instead.
+   * Calls `onFull` after each put, transaction or grant that leaves the store over its quota. That happens if
+   * a server with more space has accepted the command. This server cannot reject a committed command without
+   * diverging, so it must raise the NOSPACE alarm instead.
    */
   whenFull(onFull: () => void): void {
     this.#onFull = onFull;

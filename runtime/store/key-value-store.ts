@@ -27,7 +27,7 @@ const VERSION_BYTES = 120;
 export type ReadableStore = Pick<KeyValueStore, 'revision' | 'latest' | 'valueOf'>;
 
 export class KeyValueStore {
-  /** The store attaches keys to leases and detaches them. */
+  /** The leases. The store itself attaches and detaches keys as they are put and deleted. */
   readonly leases: LeaseTable;
   #revision: number;
   #compactRevision: number;
@@ -78,7 +78,7 @@ export class KeyValueStore {
   }
 
   /**
-   * Starts a sliced command. Until it ends, readers see the current revision, never a partial transaction.
+   * Starts a sliced command. Until it ends, readers see the revision before it, never a partial transaction.
    */
   beginSlices(): void {
     this.begin();
@@ -198,15 +198,19 @@ export class KeyValueStore {
 
   /**
    * Whether a new watcher may start at the compacted revision after a restore, although snapshots omit that
-   * revision's deletions. If it has no puts, it had only deletions, and a client that has not seen them must
-   * relist. The latest revision is exempt: the client would just start there again, and loop forever.
+   * revision's deletions. It may if the revision has puts. Otherwise the revision had only deletions, and a
+   * client that has not seen them must relist. The latest revision is always allowed: after relisting, the
+   * client would start there again, and loop forever.
    */
   mayStartAt(revision: number): boolean {
     if (revision !== this.#compactRevision) return false;
     return revision === this.moment.revision || this.#changes.from(revision).revision === revision;
   }
 
-  /** Iterates over the changes from a watchable revision. Those after {@link moment} are incomplete. */
+  /**
+   * Iterates over the changes from a watchable revision. Changes after {@link moment} belong to a sliced
+   * command that is still running.
+   */
   changesFrom(revision: number): ChangeCursor {
     return this.#changes.from(revision);
   }
@@ -293,12 +297,12 @@ export class KeyValueStore {
     return putAt(this.#older, record, revision);
   }
 
-  /** The versions of a key that are readable within the given revisions. */
+  /** The versions of a key that are readable between the compacted and the latest revision of `moment`. */
   versionsOf(record: KeyRecord, moment: Moment): VisibleVersions {
     return new VisibleVersions(this.#older, record, moment);
   }
 
-  /** For an {@link OlderValueMover}. */
+  /** The internals that an {@link OlderValueMover} needs to spill old values to disk. */
   get olderValues(): OlderValues {
     return {
       older: this.#older,

@@ -17,7 +17,7 @@ import type { Steps } from './work-meter.ts';
 /** The page size for listing a lease's keys or all lease ids. A page takes about a millisecond. */
 export const ITEMS_PER_PAGE = 5000;
 const KEYS_AT_A_TIME = 128;
-/** The cost of finding a key, detaching it from its lease and deleting it. */
+/** The cost, in WorkMeter units, of finding a key, detaching it from its lease and deleting it. */
 const UNITS_PER_KEY = 4;
 
 const nothing = '' as ByteString;
@@ -44,8 +44,9 @@ function refusalOfRevocation(
   { leases }: KeyValueStore,
   { id, expiryToken }: RevokeLeaseRequest,
 ): Refusal | undefined {
-  // A deposed leader's expiry can reach the log after the new leader has renewed the lease. Without this
-  // fencing check, it would delete the keys of a client that was just told its lease is alive.
+  // A deposed leader's revocation of an expired lease can reach the log after the new leader has renewed the
+  // lease. Without this fencing check, it would delete the keys of a client that was just told its lease is
+  // alive.
   if (expiryToken !== 0 && expiryToken !== leases.expiryToken) return 'outdatedToken';
   return leases.get(id) === undefined ? 'leaseNotFound' : undefined;
 }

@@ -17,20 +17,20 @@ export interface Lease {
   readonly id: bigint;
   /** Seconds from the grant or the last renewal until expiry. */
   readonly ttl: number;
-  /** A sequence number of grants, by which an open snapshot ignores later leases. */
+  /** The sequence number of the grant, not a time. An open snapshot uses it to skip leases granted later. */
   readonly grantedAt: number;
   /** The attached keys; undefined before the first one. */
   keys: OrderedKeys | undefined;
 }
 
-/** Notified of grants and revocations by commands, but not of those from a restore. */
+/** Notified when a command grants or revokes a lease, but not when a restore replaces the leases. */
 export interface LeaseObserver {
   onGranted(lease: Lease): void;
   onRevoked(lease: Lease): void;
 }
 
 export class LeaseTable {
-  /** Set by the machine on this server. */
+  /** Set through `KeyValueMachine.observeLeases`. It is local to this server, not replicated. */
   observer: LeaseObserver | undefined;
   #expiryToken = 0;
   #isUsed = false;
@@ -41,8 +41,8 @@ export class LeaseTable {
   readonly #held = new Set<HeldLeases>();
 
   /**
-   * The fencing token of the leader that tracks expiry, or 0 if none ever did. An expiry is accepted only
-   * with this token.
+   * The fencing token of the leader that tracks expiry, or 0 if none ever did. The revocation of an expired
+   * lease is accepted only with this token.
    */
   get expiryToken(): number {
     return this.#expiryToken;
@@ -67,7 +67,7 @@ export class LeaseTable {
     return this.#leases.get(leaseName(id));
   }
 
-  /** Like {@link get}, by the name of the lease. */
+  /** Like {@link get}, but takes the id as encoded by `leaseName`. */
   named(name: ByteString): Lease | undefined {
     return this.#leases.get(name);
   }

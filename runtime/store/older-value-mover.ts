@@ -12,13 +12,16 @@ import { type Steps, WorkMeter } from './work-meter.ts';
 
 /** Below this total, values stay in memory. With regular compactions, most are never written. */
 const MIN_SPILL_BYTES = 32 * 1024 * 1024;
-/** Files grow with the store, so that there are at most about a hundred. Each caches one block. */
+/**
+ * A new file must hold at least this fraction of the bytes that are already spilled, so that there are at
+ * most about a hundred files. Each file keeps one block cached in memory.
+ */
 const MIN_SPILL_FRACTION = 1 / 16;
-/** The size limit of a file, except that its last revision is always completed. */
+/** The size limit of a file, which is exceeded only to avoid splitting a revision. */
 const MAX_FILE_BYTES = 1024 ** 3;
 /** Versions are grouped by key for this many keys at a time: growing a larger map would block the server. */
 const GROUPED_KEYS = 32 * 1024;
-/** About one millisecond. */
+/** The work per time slice: about one millisecond. */
 const UNITS_PER_SLICE = 1000;
 
 export interface OlderValues extends VersionValues {
@@ -31,7 +34,10 @@ export interface OlderValues extends VersionValues {
 /** Versions whose values are in memory, in the order in which they were replaced. */
 interface Replaced {
   readonly keys: readonly ByteString[];
-  /** The versions of each key in `keys`. If a key appears again, that group has later versions. */
+  /**
+   * The rows of the versions of each key in `keys`. If a key appears more than once, the later group has the
+   * later versions.
+   */
   readonly rows: readonly (readonly number[])[];
   /** The last revision that replaced one of them. */
   readonly through: number;
@@ -44,7 +50,7 @@ export class OlderValueMover {
   readonly #meter = new WorkMeter(UNITS_PER_SLICE);
   /** No value that was replaced at or before this revision is in memory. */
   #movedThrough = 0;
-  /** After an attempt that moved nothing, the size at which to try again. */
+  /** After an attempt that spilled nothing: the size of the old values in memory at which to try again. */
   #nextBytes = 0;
   #isMoving = false;
 

@@ -8,7 +8,10 @@ import type { ValueLocation, ValueOwner } from './value-arena.ts';
 
 const BLOCK_ROWS = 1024;
 
-/** The doubles of a row. The last one has the offset and the length of the value, as two 32-bit integers. */
+/**
+ * The indexes of the doubles in a row. The last one, VALUE_SPAN, holds the offset and the length of the
+ * value, as two 32-bit integers.
+ */
 const MOD_REVISION = 0;
 const CREATE_REVISION = 1;
 const VERSION = 2;
@@ -157,8 +160,9 @@ export class OlderVersions {
   }
 
   /**
-   * Numbering a key's versions from 1, version n points to n with its lowest set bit cleared, as in a Fenwick
-   * tree. So a search among a million versions takes a few dozen steps.
+   * Computes the skip pointer of a new row. If a key's versions are numbered from 1, version n points to the
+   * version whose number is n with its lowest set bit cleared, as in a Fenwick tree. So a search among a
+   * million versions takes a few dozen steps.
    */
   #jumpFrom({ older, olderCount }: KeyRecord): number {
     const target = olderCount & (olderCount + 1);
@@ -167,7 +171,7 @@ export class OlderVersions {
     return row;
   }
 
-  /** 0 if the row was freed with its block. */
+  /** Reads a field of a row. Returns 0 if the row's whole block has been freed. */
   #field(row: number, field: number): number {
     return this.#blockOf(row)?.doubles[(row % BLOCK_ROWS) * ROW_DOUBLES + field] ?? 0;
   }

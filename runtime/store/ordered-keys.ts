@@ -1,7 +1,9 @@
 /** An ordered set of keys, compared bytewise. */
 import type { ByteString } from './byte-string.ts';
 
-/** A larger block is split. Larger blocks make insertions slower, smaller ones make counting slower. */
+/**
+ * A block with more keys is split. Larger blocks make insertions slower, smaller ones make counting slower.
+ */
 const BLOCK_KEYS = 512;
 
 /** The position before the key `block[offset]`. */
@@ -107,8 +109,8 @@ export class OrderedKeys {
   }
 
   /**
-   * If the new key is the last one, only that key moves to the new block, so that keys that are inserted in
-   * order fill their blocks.
+   * Splits a block in half. But if the new key is the block's last, only that key moves to the new block, so
+   * that keys that are inserted in order fill their blocks.
    */
   #split(at: number, insertedAt: number): void {
     const block = this.#blockAt(at);

@@ -13,8 +13,8 @@ const HEAD_BYTES = 5;
 export const DEFAULT_PAGE_BYTES = 1024 * 1024;
 
 /**
- * Each range with a `limit` ends after `maxBytes` of keys and values, but returns at least one pair. It must
- * be sorted by key. In its response, `more` is exact and `count` is meaningless.
+ * Each range with a `limit` ends after `maxBytes` of keys and values, but returns at least one pair. The
+ * range must be sorted by key. In its response, `more` is exact and `count` is meaningless.
  */
 export function encodePage(query: KvQuery, maxBytes: number): Uint8Array {
   const encoded = encodeRequest(query);
@@ -44,7 +44,10 @@ export function withinBytes<Query extends KvQuery | Operation>(
   return isLimited ? { ...query, ...pageOf(store, query, maxBytes) } : query;
 }
 
-/** Ends the range after the first pair of the next page, because counting the rest would visit every key. */
+/**
+ * Returns the `limit` and `rangeEnd` of one page. The range still includes the first pair of the next page,
+ * so that `more` is set, but no later ones, because counting them would visit every key.
+ */
 function pageOf(store: KeyValueStore, request: RangeRequest, maxBytes: number): Partial<RangeRequest> {
   const revision = request.revision > 0 ? request.revision : store.moment.revision;
   let limit = 0;

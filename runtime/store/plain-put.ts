@@ -13,7 +13,7 @@ export interface PutBytes {
   readonly valueEnd: number;
 }
 
-/** The kind, the flags, and two lengths. */
+/** The size of a plain put without its key and value: the kind, the flags, and two lengths. */
 const FIXED_BYTES = 10;
 const NOTHING = new Uint8Array(0);
 
@@ -49,9 +49,9 @@ function writeLength(target: Uint8Array, at: number, length: number): void {
   target[at + 3] = length >>> 24;
 }
 
-/** The kind, the flags, and the length of the key. */
+/** The offset of the key: it follows the kind, the flags, and the key's length. */
 export const KEY_START = 6;
-/** The length of the value, after the key. */
+/** The size of the value's length prefix, which follows the key. */
 export const LENGTH_BYTES = 4;
 
 /** The end offset of the key if a valid plain put starts at `start`, otherwise 0. */

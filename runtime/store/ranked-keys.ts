@@ -6,12 +6,13 @@ import type { RangeRequest, SortTarget } from './requests.ts';
 import { type Order, sortInSlices } from './sort-in-slices.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
-/** A power of two. */
+/** The number of items per block of a LongList; a power of two. */
 const BLOCK_ITEMS = 8192;
 
 /**
- * Uses parallel lists, because collecting a million short-lived objects would pause the server for longer
- * than a slice. The sort values are captured up front, since the versions may change during the sort.
+ * Uses parallel lists, because garbage-collecting a million short-lived objects would pause the server for
+ * longer than a time slice. The sort values are captured up front, since the versions may change during the
+ * sort.
  */
 export class RankedKeys {
   readonly #store: ReadableStore;

@@ -54,7 +54,10 @@ interface TxnOutline {
   readonly failure: readonly unknown[];
 }
 
-/** Each level of nesting reduces the limit for the levels below it by its longest list. */
+/**
+ * The length of a transaction's longest list. As in etcd, it is subtracted from the operation limit of the
+ * transactions nested in it.
+ */
 export function longestList({ comparisons, success, failure }: TxnOutline): number {
   return Math.max(comparisons.length, success.length, failure.length);
 }

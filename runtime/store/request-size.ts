@@ -71,7 +71,7 @@ export function isSmall(
   return bytesRead(store, operation, putBytes(operation)) <= limits.bytesAtOnce;
 }
 
-/** Estimates how many keys an operation reads. Stops counting above `most`. */
+/** Estimates how many keys an operation reads. Stops counting once the count exceeds `most`. */
 function keysOf(store: KeyValueStore, operation: Operation, most: number): number {
   if (operation.kind === 'put') return 1;
   if (operation.kind === 'range') return keysRead(store, operation, most);
@@ -125,7 +125,9 @@ function bytesReadByTxn(store: KeyValueStore, request: TxnRequest, bytesPut: num
   return bytes;
 }
 
-/** Comparing one value reads at most as many bytes as the request has. */
+/**
+ * A comparison on a single key counts as 0, because it reads no more bytes than the request itself contains.
+ */
 function bytesCompared(store: KeyValueStore, comparison: Comparison): number {
   return comparison.target === 'value' && comparison.rangeEnd !== '' ? storedBytes(store, comparison) : 0;
 }

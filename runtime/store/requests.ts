@@ -70,7 +70,10 @@ export type Comparison = KeyRange & {
     | { readonly target: 'version' | 'create' | 'mod'; readonly value: number }
   );
 
-/** The required order: the property is equal to, greater than, less than, or not equal to the value. */
+/**
+ * The comparison operator: the key's property must be equal to, greater than, less than, or not equal to the
+ * value.
+ */
 export type ComparisonResult = 'equal' | 'greater' | 'less' | 'notEqual';
 
 /**
@@ -134,7 +137,10 @@ export interface SizeRequest {
 export interface AlarmRequest {
   readonly kind: 'alarm';
   readonly action: 'activate' | 'deactivate';
-  /** The id of the server that is out of space, as an unsigned 64-bit integer; 0 for all. */
+  /**
+   * The id of the server that is out of space, as an unsigned 64-bit integer. Any id is accepted, and 0 has
+   * no special meaning: it does not clear the alarms of other servers.
+   */
   readonly member: bigint;
 }
 
@@ -162,16 +168,16 @@ export interface RevokeLeaseRequest {
   readonly kind: 'revokeLease';
   readonly id: bigint;
   /**
-   * 0 if a client revokes the lease. For an expiry, the fencing token of the leader that detected it: the
-   * request is rejected if another server has taken a token since.
+   * 0 if a client revokes the lease. If the lease has expired, the fencing token of the leader that detected
+   * the expiry: the request is rejected if another server has taken a token since.
    */
   readonly expiryToken: number;
 }
 
 /**
  * Takes a new fencing token for revoking expired leases. After this entry, revocations with earlier tokens
- * are rejected. A new leader takes one before it renews any lease, so that a previous leader cannot revoke
- * it.
+ * are rejected. A new leader takes one before it renews any lease, so that a previous leader cannot revoke a
+ * lease after its renewal.
  */
 export interface TakeExpiryTokenRequest {
   readonly kind: 'takeExpiryToken';

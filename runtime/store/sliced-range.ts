@@ -1,4 +1,4 @@
-/** Reads ranges of any size in slices. The responses are byte-identical to those of `readRange`. */
+/** Reads ranges of any size in time slices. The responses are byte-identical to those of `readRange`. */
 import { ANSWER } from './answer-encoding.ts';
 import type { AnswerWriter } from './answer-writer.ts';
 import type { Refusal } from './answers.ts';
@@ -21,7 +21,7 @@ export interface SlicedExecution {
   readonly meter: WorkMeter;
 }
 
-/** Returns true to continue. */
+/** Called for each pair of a range. Returns true to continue. */
 type Visit = (key: ByteString, version: KeyVersion) => boolean;
 
 /** Rejects a range whose revision is in the future or compacted. */
@@ -80,7 +80,10 @@ interface RangeAt {
 
 interface Found {
   readonly count: number;
-  /** The number of keys within the revision bounds of the request. Counting stops above the limit. */
+  /**
+   * The number of keys within the revision bounds of the request. Counting may stop once it exceeds the
+   * request's limit.
+   */
   readonly within: number;
   readonly written: number;
 }

@@ -1,4 +1,4 @@
-/** Runs a command or a query in slices. */
+/** Runs a command or a query in time slices, between which the event loop is free. See `README.md`. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import type { SlicedWork } from '../raft/state-machine.ts';
 import { encodeAnswer } from './answer-encoding.ts';
@@ -85,7 +85,7 @@ export function commandInSlices(
 
 export interface QueryOptions extends WorkLimits {
   readonly checksum: Checksum;
-  /** Called once, when the versions of the store are no longer needed. */
+  /** Called once, when the query has finished or was abandoned, and no longer pins any versions. */
   readonly onEnd: () => void;
 }
 

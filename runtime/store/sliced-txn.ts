@@ -15,7 +15,8 @@ const KEYS_AT_A_TIME = 128;
 const UNITS_PER_DELETION = 2;
 
 /**
- * The visible revisions. For a query they never change; a command sees the changes of its earlier operations.
+ * Returns the latest and the compacted revision that a request sees. For a query they never change; a command
+ * sees the changes of its earlier operations.
  */
 export type Now = () => Moment;
 

@@ -18,8 +18,8 @@ const HEAD_BYTES: ReadonlyMap<number, number> = new Map([
 ]);
 
 /**
- * Uses generators, because an item may continue in the next section. For speed, items that do not are read
- * without creating another generator.
+ * Uses generators, because an item may continue in the next section. For speed, an item that lies within one
+ * section is read without creating another generator.
  */
 export class SnapshotContent {
   readonly #input = new ContentReader();

@@ -89,9 +89,9 @@ interface SnapshotState {
   readonly store: KeyValueStore;
   readonly hold: Hold;
   readonly announced: Announced;
-  /** In order. */
+  /** Sorted by member id. */
   readonly alarms: ReadonlySet<bigint>;
-  /** Undefined if no lease was ever granted. */
+  /** Undefined if no lease was ever granted and no expiry token taken. */
   readonly leases: HeldLeases | undefined;
   /** Undefined if there was never a user or role. */
   readonly auth: AuthContents | undefined;

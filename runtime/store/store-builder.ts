@@ -10,8 +10,8 @@ import { emptyContents, type StoreContents } from './store-contents.ts';
 import type { Version } from './version-rules.ts';
 
 /**
- * The minimum number of revisions per block of the change history. A transaction may have a hundred changes,
- * and sorting a block of ten thousand takes a few milliseconds.
+ * The minimum number of revisions per block of the change history. It is small because each revision may have
+ * a hundred changes, and sorting a block of ten thousand changes already takes a few milliseconds.
  */
 const MIN_REVISIONS = 64;
 const MAX_BLOCKS = 64 * 1024;
@@ -36,7 +36,7 @@ export class StoreBuilder {
     this.#compacted = newChangeBlock(compactRevision, true);
   }
 
-  /** Fill this before adding the first key. */
+  /** Add all leases to this table before adding the first key. */
   get leases(): LeaseTable {
     return this.#contents.leases;
   }
@@ -79,7 +79,8 @@ export class StoreBuilder {
     return new KeyValueStore({
       ...this.#contents,
       changes: new ChangeHistory(blocks, this.#compacted),
-      // The first revision has no changes.
+      // A snapshot omits the deletions of the compacted revision. But revision 1 is the empty store, so up to
+      // there nothing can be missing.
       hasCompactedChanges: this.#contents.compactRevision <= 1,
     });
   }

@@ -9,7 +9,7 @@ export interface Moment {
 
 /** A pinned view of the store between two commands. */
 export interface Hold extends Moment {
-  /** The last key of the store. */
+  /** The greatest key in the store when the hold was taken, including deleted keys. */
   readonly lastKey: ByteString;
 }
 

@@ -7,11 +7,14 @@ const CHUNK_BYTES = 32 * 1024;
 /** A value of at least this size gets its own chunk. */
 const LARGE_BYTES = CHUNK_BYTES / 4;
 /**
- * How many values to evacuate each time one is stored or released. At least half of a sparse chunk has
- * already been released, so this keeps up.
+ * How many values to evacuate (move out of a sparse chunk) each time a value is stored or released. A chunk
+ * becomes sparse only after half of it has been released, so evacuation keeps up at this rate.
  */
 const EVACUATION_BATCH = 4;
-/** How many dropped chunks to keep for reuse. V8 marks the whole heap after every 64 MiB of new buffers. */
+/**
+ * How many dropped chunks to keep for reuse. Allocating is costly, because V8 starts a full garbage
+ * collection after every 64 MiB of new buffers.
+ */
 const MAX_SPARES = 128;
 /** Defragmentation skips chunks whose live fraction is at least this. */
 const NEARLY_FULL = 7 / 8;
@@ -65,7 +68,10 @@ export class ValueArena {
   readonly #spares: Uint8Array[] = [];
   /** The queue of chunks to evacuate. */
   #sparse: Chunk[] = [];
-  /** True during a spill. Evacuation pauses meanwhile, because most of its values are about to be spilled. */
+  /**
+   * True during a spill. Evacuation pauses meanwhile, because most of the values that it would move are about
+   * to be spilled.
+   */
   isMovingToDisk = false;
 
   constructor(older: OlderVersions) {

@@ -15,7 +15,9 @@ export interface Bounds {
   readonly compactRevision: number;
 }
 
-/** Describes the expected version if `version` cannot follow `before`; undefined if it can. */
+/**
+ * Returns, for an error message, what was expected if `version` cannot follow `before`; undefined if it can.
+ */
 export function checkVersion(version: Version, before: Version, bounds: Bounds): string | undefined {
   const { modRevision } = version;
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
@@ -27,7 +29,9 @@ export function checkVersion(version: Version, before: Version, bounds: Bounds):
   return checkNumbers(version, before.createRevision, before.version + 1);
 }
 
-/** Describes the expected item if a deletion cannot follow `before`; undefined if it can. */
+/**
+ * Returns, for an error message, what was expected if a deletion cannot follow `before`; undefined if it can.
+ */
 export function checkDeletion(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
   if (before.version === 0) return 'a version, because nothing is there to be deleted';
@@ -42,7 +46,7 @@ function checkFirst({ modRevision, createRevision, version }: Version): string |
   return isBetween(version, 2, max) ? undefined : `a version from 2 to ${max}`;
 }
 
-/** A transaction may delete and set a key at the same revision. */
+/** The revision may equal that of `before`, because a transaction may both delete and put a key. */
 function checkRevision(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   const first = Math.max(before.modRevision, bounds.compactRevision + 1);
   return modRevision >= first ? undefined : `a revision from ${first} on`;

@@ -1,7 +1,7 @@
 /**
- * The file `disks.json`: the random id of a data directory, a random id for each of its starts, and what this
- * server remembers about its peers' disks. A copy of the directory includes the file, so peers can detect a
- * stale copy.
+ * The file `disks.json`: the random id of a data directory, a random id for each time that a server was
+ * started on it, and what this server remembers about its peers' disks. A copy of the directory includes the
+ * file, so peers can detect a stale copy.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -19,7 +19,10 @@ export interface DiskFileContent extends Pick<DiskDescription, 'diskId' | 'start
 }
 
 const FILE_NAME = 'disks.json';
-/** A peer that has missed more starts than this cannot tell whether the directory is a stale copy. */
+/**
+ * How many start ids the file keeps. A peer that has missed more restarts of this server no longer finds the
+ * id that it remembers, and cannot use it to detect a stale copy.
+ */
 const KEPT_STARTS = 500;
 
 export class DiskFile {

@@ -8,14 +8,15 @@ export interface DiskQuery {
   readonly from: string;
   readonly disk: DiskDescription;
   /**
-   * True before the first message on a new connection. False for later progress reports, which may be
-   * overtaken by messages on that connection, and so cannot prove data loss.
+   * True for the query that precedes the first Raft message on a new connection. False for later progress
+   * reports. Raft messages may overtake such a report, so it may be out of date when it arrives, and cannot
+   * prove data loss.
    */
   readonly isIntroduction: boolean;
 }
 
 export interface DiskResponse {
-  /** Null if the disk still has everything that the responding server remembers. */
+  /** What the sender's disk has lost, compared with what the responding server remembers; null if nothing. */
   readonly loss: DiskLoss | null;
 }
 

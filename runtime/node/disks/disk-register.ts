@@ -42,12 +42,15 @@ export class DiskRegister implements PeerScreening {
   readonly #file: DiskFile;
   /** The progress that was last reported to each peer, and when. */
   readonly #described = new Map<string, { readonly heldIndex: LogIndex; readonly atMs: number }>();
-  /** Null before the start, and if the disk was already full at the first start. */
+  /**
+   * The content of `disks.json`. Null before `open`, after `close`, and if the disk was too full to create
+   * the file.
+   */
   #own: DiskFileContent | null = null;
   #memory = new DiskMemory({});
   /** The latest durable term. */
   #currentTerm = 0 as Term;
-  /** Null before the start. */
+  /** Null until `follow` is called. */
   #node: RegisteredNode | null = null;
   #saving: Promise<void> = Promise.resolve();
   #savedAtMs = Number.NEGATIVE_INFINITY;
@@ -69,7 +72,10 @@ export class DiskRegister implements PeerScreening {
     this.#node = node;
   }
 
-  /** Call this only once the term is durable. A term that a crash then loses would look like data loss. */
+  /**
+   * Call this only once the term is durable. If a term were reported and then lost in a crash, the peers
+   * would take that for data loss.
+   */
   noticeTerm(currentTerm: Term): void {
     this.#currentTerm = currentTerm;
   }
@@ -102,8 +108,8 @@ export class DiskRegister implements PeerScreening {
       if (performance.now() - this.#savedAtMs > REPORT_MS) void this.#save();
       return encodeJson({ loss: null });
     }
-    // Save before responding. The peer may then vote and acknowledge entries, and a crash of this server must
-    // not make it forget which disk those are on.
+    // Persist the description before responding. After the response the peer may vote and acknowledge
+    // entries, and this server must remember, even across a crash, which disk holds them.
     if (loss === null) await this.#save();
     else this.#reportLoss(from as NodeId, loss);
     return encodeJson({ loss });
@@ -117,7 +123,10 @@ export class DiskRegister implements PeerScreening {
     await this.#saving;
   }
 
-  /** Call it when the connection to a server is lost. */
+  /**
+   * Call this when the connection to a peer is lost. A leader then records which entries the peer has
+   * acknowledged. The disk of a peer that is no longer a member is forgotten.
+   */
   noticeLost(peer: NodeId): void {
     if (this.#memory.noticeLost(peer, this.#status)) void this.#save();
   }

@@ -41,9 +41,10 @@ export interface ForcedClusterOptions {
 }
 
 /**
- * Call this before each start, while the directory is not in use. Returns the record of the forced cluster,
- * or null if there never was one. It returns a promise only if the directory must be changed. Fails with
- * InvalidOptionsError if there is no data or a quorum is still running, or with a storage error.
+ * Applies `forceNewCluster`, or completes an interrupted attempt. Call this before each start, while the
+ * directory is not in use. Returns the content of `forced-cluster.json`, or null if no new cluster was ever
+ * forced. It returns a promise only if the directory must be changed. Fails with InvalidOptionsError if there
+ * is no data or a quorum is still running, or with a storage error.
  */
 export function settleForcedCluster(
   options: ForcedClusterOptions,
@@ -84,7 +85,8 @@ async function settle(
   const known = readForcedCluster(dataDir);
   const begins = known === null || (known.phase === 'settled' && isRequested);
   const record = begins ? await newRecord(disk, known, options) : known;
-  // Write the record first. After a crash, a changed log without it would not keep the former members out.
+  // Write the record before changing the log. If a crash left the new configuration without the record,
+  // nothing would make this server reject the former members.
   if (begins) writeForcedCluster(dataDir, record);
   if (record.phase === 'begun') {
     const { termAndVote, entry } = forcedCluster(disk, peers[id] ?? '');
@@ -94,7 +96,8 @@ async function settle(
   try {
     writeForcedCluster(dataDir, completed);
   } catch (thrown) {
-    // Only the record that this start lacked the option is lost, and the next start writes it.
+    // A full disk need not prevent this start. All that is lost is the change to `settled`, which the next
+    // start without the option writes.
     if (record.phase === 'begun' || !isFullDisk((thrown as Error).cause)) throw thrown;
   }
   return completed;
@@ -138,7 +141,10 @@ function majorityRuns(id: string, live: readonly string[]): InvalidOptionsError 
   );
 }
 
-/** Duplicated from the server's peer-queries.ts, whose dependencies the library must not import. */
+/**
+ * Asks a server whether its cluster has ever had a leader. It is duplicated from the server's
+ * peer-queries.ts, whose dependencies the library must not import.
+ */
 export const HAS_BEGUN = '{"ask":"hasBegun"}';
 const QUERY_TIMEOUT_MS = 2000;
 
@@ -170,7 +176,8 @@ async function liveQuorum(search: Search): Promise<readonly NodeId[]> {
 }
 
 /**
- * A server that is waiting with an empty directory does not count: it has no data that a leader could use.
+ * Whether a server of this cluster responds at the address. One that is still waiting to bootstrap with an
+ * empty directory does not count, because it cannot help to elect a leader.
  */
 async function isAlive(text: string, { clusterId, tls }: Search): Promise<boolean> {
   const address = addressIn(text);

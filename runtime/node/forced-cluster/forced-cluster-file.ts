@@ -11,14 +11,17 @@ import { replaceFileSync } from '../storage/replace-file.ts';
 
 /**
  * - `begun`: the log may still lack the configuration in which this server is the only member.
- * - `requested`: the log has it, and the last start had `forceNewCluster`. If the option was left in place by
- * accident, it must not take effect again.
+ * - `requested`: the log has that configuration, and the last start had `forceNewCluster`. If the option was
+ * left in place by accident, it must not take effect again.
  * - `settled`: the last start did not have the option.
  */
 const phases = ['begun', 'requested', 'settled'] as const;
 
 export interface ForcedClusterRecord {
-  /** A random name that goes into the digest of the initial voters, so that the former ones are rejected. */
+  /**
+   * A random name that goes into the digest of the initial voters. The digest then differs from that of the
+   * former cluster, whose servers fail the handshake.
+   */
   readonly name: string;
   /** The other members of the former cluster, which are also rejected by id. */
   readonly formerMembers: readonly string[];

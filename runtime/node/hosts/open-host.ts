@@ -122,7 +122,10 @@ interface HostDisk {
   readonly register: DiskRegister;
 }
 
-/** Opens the disk before connecting, because the handshake reports its state. Closes the host on failure. */
+/**
+ * Opens the log before connecting, because each new connection reports the state of the disk to the peer.
+ * Closes the host on failure.
+ */
 async function start(host: RaftHost, { dataDir, log, register }: HostDisk): Promise<void> {
   try {
     await log.open();

@@ -8,8 +8,9 @@ import { diskMetrics, metricsOf } from './node-metrics.ts';
 
 export interface HostMetricsOptions {
   /**
-   * The maximum number of groups with their own metrics. If more are open, leaderless groups come first, then
-   * active ones. `raftchart_groups` counts all of them. Default: 100, which gives about 3000 lines.
+   * The maximum number of groups that get per-group metrics. If more are open, leaderless groups are chosen
+   * first, then active ones, then quiesced ones. `raftchart_groups` always counts all groups. Default: 100,
+   * which gives about 3000 lines.
    */
   readonly maxGroups?: number;
 }

@@ -16,7 +16,7 @@ export interface MeasuredStatus extends Readonly<Record<LogFigure | RequestFigur
   readonly hasLeader: boolean;
   readonly isLeader: boolean;
   readonly isLearner: boolean;
-  /** The other members. `member` is the value of the label. */
+  /** The other members. `member` becomes the value of the Prometheus label of that name. */
   readonly peers: readonly { readonly member: string; readonly isReachable: boolean }[];
   /** Empty unless this server is the leader. */
   readonly followers: readonly MeasuredFollower[];
@@ -24,7 +24,7 @@ export interface MeasuredStatus extends Readonly<Record<LogFigure | RequestFigur
 
 interface MeasuredFollower extends Readonly<Record<FollowerFigure, number>> {
   readonly member: string;
-  /** The active state of the follower's chart. */
+  /** The active state of the progress chart that the leader runs for this follower. */
   readonly progress: string;
   readonly isCaughtUp: boolean;
 }
@@ -122,7 +122,10 @@ export function diskMetrics(): Metric {
   };
 }
 
-/** Counts like `df`, without the space that is reserved for root. */
+/**
+ * The size and the free space of the disk. As in `df`, space that is reserved for root is not counted as
+ * available; it is excluded from the size too.
+ */
 export async function diskSpaceMetrics(dataDir: string | undefined): Promise<readonly Metric[]> {
   const found = dataDir === undefined ? null : await statfs(dataDir).catch(() => null);
   if (found === null) return [];

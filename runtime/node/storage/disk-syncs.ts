@@ -1,4 +1,4 @@
-/** Measures fsync latency. Check this first if a cluster is slow. */
+/** Measures fsync latency. This is the first metric to check if a cluster is slow. */
 
 import { doublingBounds, Histogram } from '../histogram.ts';
 import type { FileSystem } from './file-system.ts';

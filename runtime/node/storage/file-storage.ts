@@ -48,14 +48,15 @@ export interface FileStorageOptions extends StorageIdentity {
   readonly segmentBytes?: number;
   /**
    * A batch of up to this size is written and synced before `write` returns. That blocks the event loop, but
-   * saves a round trip through the thread pool. Default: 8 KiB; 0 disables it. While such writes take more
-   * than 10 ms, they go through the thread pool as well.
+   * saves a round trip through the thread pool. Default: 8 KiB; 0 disables it. As long as these small writes
+   * take more than 10 ms, they too go through the thread pool.
    */
   readonly synchronousBytes?: number;
   readonly files?: FileSystem;
   /**
    * @internal Called if a range of the log is unreadable although later batches are intact. `open` then
-   * succeeds, and the lost entries have empty commands. Only for logs that are never truncated.
+   * succeeds, and the lost entries have empty commands. Use it only for logs whose entries are never
+   * overwritten, such as the shared log.
    */
   readonly onLostEntries?: (damage: DamagedStorageError) => void;
 }
@@ -137,8 +138,8 @@ export class FileStorage implements Storage {
       assertCoveredBySnapshot(batch.logStart, this.#snapshots.metadata);
       const { termAndVote, logStart } = batch;
       if (typeof termAndVote?.votedFor === 'string') refuseId(termAndVote.votedFor);
-      // The term goes first. After a crash between the two writes, the log must not contain an entry of a
-      // later term than the saved one, which recovery reports as a lost vote.
+      // Persist the term first. Otherwise a crash between the two writes could leave an entry whose term
+      // exceeds the persisted `currentTerm`, which recovery reports as a lost vote.
       if (termAndVote !== null) opened.votes.save(termAndVote);
       if (logStart?.keepsRest === true) this.#releaseUpTo(opened, logStart.index);
       const written = this.#writeLog(opened, logStart, netEntries(batch.entries));
@@ -164,8 +165,9 @@ export class FileStorage implements Storage {
   }
 
   /**
-   * Records the version durably, so that builds that do not know it refuse to open the directory. If the disk
-   * fails, the next write throws the error, so nothing that needs this version is stored without it.
+   * Records the version durably, so that builds that do not know it refuse to open the directory. It does not
+   * throw. If the disk fails, the next write throws the error, so data that requires this version is never
+   * stored before the version is.
    */
   raiseClusterVersion(version: number): void {
     try {
@@ -227,8 +229,8 @@ export class FileStorage implements Storage {
   }
 
   /**
-   * Releases for reuse the segments that contain only entries up to `index`. The log that a later `open`
-   * finds starts at or before the next entry.
+   * Releases for reuse the segments that contain only entries up to `index`. Only whole segments are
+   * released, so the log that a later `open` finds may start before `index + 1`.
    */
   #releaseUpTo({ votes, writer }: Opened, index: number): void {
     writer.startAfter(index);
@@ -297,13 +299,14 @@ export class FileStorage implements Storage {
   async #openLog(votes: VoteFile, syncs: SyncRecord): Promise<{ image: DiskImage; writer: LogWriter }> {
     const { codec, synchronousBytes = DEFAULT_SYNCHRONOUS_BYTES, onLostEntries = null } = this.#options;
     const { currentTerm, votedFor, firstSegment, sequence } = votes.record;
-    // Both copies of the vote file are durable by now. A binary that cannot read this format therefore
-    // refuses the directory even after a crash, instead of discarding the new batches as a torn write.
+    // `accept` makes the format number in the vote file durable before any batch is written in this log
+    // format. A binary that cannot read the format therefore refuses the directory even after a crash,
+    // instead of discarding the new batches as a torn write.
     const location = { ...this.#location, format: formatsOf(votes.clusterVersion).log };
     const recovered = recoverLog(location, {
       accept: ({ before }) => {
-        // Upgrade only after all checks have passed, so that the old binary can still open a rejected
-        // directory.
+        // Upgrade the vote file only after all checks have passed. If this release rejects the directory, the
+        // previous one can then still open it.
         this.#snapshots.refuseHole(before);
         votes.upgrade();
       },

@@ -117,7 +117,8 @@ function inheritOwner(path: string, setOwner: (uid: number, gid: number) => void
   const directory = dirname(path);
   const parent = fs.statSync(directory);
   if ((parent.mode & STICKY) !== 0) return;
-  // Prefer the owner of the vote file: the directory may be a root-owned volume that the service can write.
+  // Prefer the owner of the vote file: the directory may be a root-owned volume to which the service has
+  // write access.
   const { uid, gid } = fs.lstatSync(join(directory, VOTE_FILE), { throwIfNoEntry: false }) ?? parent;
   if (uid !== 0) setOwner(uid, gid);
 }
@@ -130,7 +131,7 @@ function ifSupported(change: () => void): void {
   try {
     change();
   } catch {
-    // The file is still usable, and has no more permissions than it was created with.
+    // Ignore the error: the file is still usable, and has no more permissions than it was created with.
   }
 }
 
@@ -162,7 +163,10 @@ function makeUnlessPresent(path: string): void {
   ifSupported(() => inheritOwner(resolve(path), (uid, gid) => chownDirectory(path, uid, gid)));
 }
 
-/** Uses a descriptor, because the owner of the parent may have swapped the directory for a symlink. */
+/**
+ * Changes the owner through a descriptor, because the owner of the parent may have swapped the directory for
+ * a symlink.
+ */
 function chownDirectory(path: string, uid: number, gid: number): void {
   const directory = fs.openSync(path, O_DIRECTORY | O_NOFOLLOW);
   try {

@@ -5,7 +5,10 @@
 
 import { DISK_FORMATS, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
 
-/** The format numbers of the files in a data directory. Each is in the fourth byte of a file or a batch. */
+/**
+ * The format numbers of the files in a data directory. A format number is the fourth byte of a file or a
+ * batch.
+ */
 export interface DiskFormats {
   readonly vote: number;
   readonly log: number;
@@ -13,8 +16,9 @@ export interface DiskFormats {
 }
 
 /**
- * The vote record never changed, but its format number rises with every cluster version. All releases check
- * it first, so one that is too old refuses the directory before it can misread or modify anything.
+ * The format number of the vote file is the cluster version plus this offset, although the layout of the file
+ * has never changed. All releases check that number first, so one that is too old refuses the directory
+ * before it can misread or modify anything.
  */
 const VOTE_FORMAT_OFFSET = 3;
 
@@ -33,9 +37,9 @@ export const OLDEST_VOTE_FORMAT = 3;
 export const LATEST_VOTE_FORMAT = formatsOf(LATEST_CLUSTER_VERSION).vote;
 
 /**
- * The log format of the first release, which is only read. Its batches share disk blocks, and a segment's
- * header is written with its first batch. Since format 4, each batch has its own blocks of 4096 bytes, and
- * the header is durable before the first batch.
+ * The log format of the first release. It is still read, but no longer written. Its batches share disk
+ * blocks, and a segment's header is written with its first batch. Since format 4, each batch has its own
+ * blocks of 4096 bytes, and the header is durable before the first batch.
  */
 export const SHARED_BLOCKS_FORMAT = 3;
 

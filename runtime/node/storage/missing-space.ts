@@ -16,7 +16,7 @@ export function spaceNeedOf(
   const segmentCount = valueOrNull(
     () => files.list(directory).filter((name) => ordinalOf(name) !== null).length,
   );
-  // The newest segment may be full.
+  // Even if both segments exist, one more may be needed, because the newest may be full.
   const missingCount = (segmentCount ?? 0) < SEGMENTS ? SEGMENTS : 1;
   return {
     directory,

@@ -15,7 +15,7 @@ export const DISK_BLOCK_BYTES = 4096;
 /** Room for a header and the smallest batch. */
 export const SMALLEST_SEGMENT_BYTES = 2 * DISK_BLOCK_BYTES;
 
-/** A header with a larger size is invalid. */
+/** A segment header that declares a larger size is invalid. */
 export const LARGEST_SEGMENT_BYTES = 2 ** 31;
 
 const zeros = Buffer.alloc(65_536);

@@ -57,14 +57,16 @@ export class SyncRecord {
   }
 
   /**
-   * Call this when an fsync has failed, and before a torn batch is zeroed. If the process is killed while the
-   * fsync of those zeros fails, the next start then writes them again.
+   * Call this when an fsync has failed, and before a torn batch is zeroed. Without the file, the next start
+   * writes those zeros again, which is necessary if their fsync fails and the process is killed before it
+   * notices.
    */
   forget(): void {
     try {
       this.#files.remove(this.#path);
     } catch {
-      // The file is missing, or the directory is not writable. In that case no server starts here.
+      // Either the file is already missing, or the directory is not writable, and then no server can start on
+      // it anyway.
     }
   }
 

@@ -26,7 +26,7 @@ const LETTERS = 'VCV';
 const CHECKSUM_AT = SLOT_BYTES - 4;
 
 export interface VoteRecord extends StorageIdentity {
-  /** Counts the saves from 1. */
+  /** Incremented with each update, starting at 1. The copy with the higher number is newer. */
   readonly sequence: number;
   readonly currentTerm: Term;
   readonly votedFor: NodeId | null;
@@ -99,8 +99,9 @@ export class VoteFile {
       const { first, second, newest } = readCopies(files, file, path);
       accept(newest.record);
       const voteFile = new VoteFile(files, file, newest);
-      // The second slot is written only after the first one was synced. If they differ, that sync may have
-      // failed. The only good copy is always overwritten last, so a power failure here cannot destroy both.
+      // The second slot is written only after the first one was synced. If the slots differ, the sync of the
+      // first may have failed, so it is written again. The only good copy is always overwritten last, so a
+      // power failure here cannot destroy both.
       const isFirstCertain =
         first?.record.sequence === second?.record.sequence && first?.version === second?.version;
       if (second !== null && !isFirstCertain) voteFile.#writeSlot(0);
@@ -130,7 +131,8 @@ export class VoteFile {
 
   /**
    * Converts a format 3 file to the format of cluster version 1. From then on, binaries that know only log
-   * format 3 refuse the directory. It must precede the first write in log format 4, which they would misread.
+   * format 3 refuse the directory. Call this before the first write in log format 4, which those binaries
+   * would misread.
    */
   upgrade(): void {
     this.raiseClusterVersion(1);

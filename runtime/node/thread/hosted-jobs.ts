@@ -57,7 +57,7 @@ export class HostedJobs {
     await Promise.allSettled(this.#ends);
   }
 
-  /** Starts a run, unless its lease expired while this thread was blocked. */
+  /** Starts one run of a job, unless its lease expired while this thread was blocked. */
   async start({ id, token, memory }: JobStart): Promise<JobEnd> {
     const call = this.#calls.get(id) as Call;
     const { run: job, maxBlockedMs, lostError } = call.job;

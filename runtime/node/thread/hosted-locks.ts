@@ -30,7 +30,8 @@ export class HostedLocks implements Pick<Locks, 'request'> {
   }
 
   async #request(name: string, given: LockOptions, job?: AnyJob): Promise<unknown> {
-    // An invalid job takes precedence over invalid options, and is reported by the node's thread.
+    // If the job is not a function, that error takes precedence over invalid options. The node's thread
+    // reports it.
     if (typeof job === 'function') validateOptions('locks.request', given, lockOptions(0));
     const { signal, ttlMs, ifAvailable } = given;
     const options = {

@@ -10,7 +10,9 @@ import type { KeyRange, KvCommand, KvQuery } from '../../store/requests.ts';
 import type { CallNode } from './thread-calls.ts';
 
 type Call = CallNode<'nextChange' | 'endChanges'>;
-/** Counts towards the limits on pending requests. */
+/**
+ * Sends a request to the node's thread. Unlike a `Call`, it counts towards the limits on pending requests.
+ */
 type Request = (name: 'readStore' | 'changeStore', payload: Uint8Array) => Promise<Uint8Array>;
 
 const nothing = new Uint8Array(0);

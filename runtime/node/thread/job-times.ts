@@ -30,7 +30,9 @@ export class JobTimes {
     this.#write(LAST_HEARTBEAT, threadClock.nowMs());
   }
 
-  /** The time at which the thread of the job counts as blocked. */
+  /**
+   * The time at which the job's thread counts as blocked, unless it records another heartbeat before then.
+   */
   get blockedEndMs(): number {
     return this.#read(LAST_HEARTBEAT) + this.#maxBlockedMs;
   }

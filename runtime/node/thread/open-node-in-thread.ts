@@ -52,7 +52,8 @@ export async function openNodeWith(
 ): Promise<HostedNode> {
   validateOptions('openNodeInThread', options, threadOptions);
   const start = threadStart(options);
-  // A worker inherits the flags of its process, but Node accepts this flag only together with `--eval`.
+  // A worker inherits the flags of its process, but would fail on `--input-type`, which Node does not accept
+  // with an entry file.
   const isEvaluated = process.execArgv.some((flag) => flag.startsWith('--input-type'));
   const inherited = isEvaluated ? { execArgv: [] } : {};
   const worker = new Worker(program, { name: `raftchart ${options.id}`, ...inherited });

@@ -118,7 +118,7 @@ class SharedLease {
     this.#maxBlockedMs = maxBlockedMs;
   }
 
-  /** Returns the memory that the thread of the job reads. */
+  /** Starts a run. Returns the shared memory from which the job's thread reads the expiry time. */
   begin(): SharedArrayBuffer {
     this.#times = new JobTimes(this.#maxBlockedMs);
     this.#times.recordHeartbeat();

@@ -22,8 +22,8 @@ interface Watch {
 }
 
 /**
- * The key ranges that the application watches. It pulls one change at a time, and only the latest change of
- * each key is buffered, so a busy application thread does not exhaust memory.
+ * The key ranges that the application watches. The application pulls one change at a time, and only the
+ * latest change of each key is buffered, so a busy application thread does not exhaust memory.
  */
 export class RangeWatches {
   readonly #watches = new Map<number, Watch>();

@@ -28,7 +28,7 @@ type SentOptions = Omit<
 
 export interface ThreadStart {
   readonly options: SentOptions;
-  /** The URL of the module; null without a state machine. */
+  /** The URL of the state machine's module; null without a state machine. */
   readonly stateMachine: string | null;
   readonly answersPeerQueries: boolean;
 }
@@ -43,7 +43,7 @@ export interface JobStart {
   readonly id: number;
   /** The fencing token of the leadership or lock. */
   readonly token: number;
-  /** The memory of the JobTimes. */
+  /** The shared memory with the job's deadlines: see JobTimes. */
   readonly memory: SharedArrayBuffer;
 }
 

@@ -141,7 +141,10 @@ export class ThreadChannel<Remote extends Functions<Remote>> {
   }
 }
 
-/** Copies a response out of the shared buffer, because its caller may retain or transfer the buffer. */
+/**
+ * Copies a response out of the message's shared buffer, because the recipient may retain or transfer the
+ * underlying ArrayBuffer.
+ */
 function withOwnBuffer(bytes: Uint8Array): Uint8Array {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }

@@ -60,7 +60,10 @@ function keyIn(file: PemFile): KeyObject {
   }
 }
 
-/** The key must match the first certificate. A common error is to put the CA certificate first. */
+/**
+ * Builds the error for a key that does not match the first certificate in the file. A common cause is to put
+ * the CA certificate first.
+ */
 function mismatch(cert: PemFile, { path }: PemFile, key: KeyObject): InvalidOptionsError {
   const index = certificateBlocks(cert).findIndex((block) => certificateIn(cert, block).checkPrivateKey(key));
   if (index < 0)

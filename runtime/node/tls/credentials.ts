@@ -5,7 +5,7 @@ import { issueCertificate } from './certificate.ts';
 import { type Certificates, readCertificates, versionOfFiles } from './certificate-files.ts';
 import { isSelfSigned, type TlsOptions } from './tls-options.ts';
 
-/** Longer than a server runs without a restart. */
+/** The validity of a self-signed certificate. Each start issues a new one, so it never expires in use. */
 const SELF_SIGNED_MS = 10 * 365 * 86_400_000;
 
 export class TlsCredentials {
@@ -34,7 +34,7 @@ export class TlsCredentials {
     }
   }
 
-  /** The same object until a file changes. */
+  /** Returns the same object until a file changes, so callers can detect a reload by identity. */
   get certificates(): Certificates {
     const options = this.#options;
     if (isSelfSigned(options)) return this.#current;

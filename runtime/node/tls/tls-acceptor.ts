@@ -20,8 +20,8 @@ export interface TlsAcceptorOptions {
   /** Called if the handshake has failed. The connection is closed. `address` may be unknown by then. */
   readonly onFailure?: (failure: TlsFailure, address: string | undefined) => void;
   /**
-   * Called if the client has no certificate from a trusted CA. The callback must end the connection. Default:
-   * the handshake fails.
+   * Called if the client has no certificate from a trusted CA. The callback must close the connection.
+   * Default: the handshake fails.
    */
   readonly onUntrusted?: (socket: TLSSocket, failure: TlsFailure) => void;
 }
@@ -93,7 +93,7 @@ export class TlsAcceptor {
   #finish(socket: TLSSocket, isMutual: boolean): void {
     const key = addressesOf(socket);
     const accepted = this.#pending.get(key);
-    // A closed connection no longer has addresses.
+    // The lookup fails if the connection was closed meanwhile, because a closed socket has no addresses.
     if (accepted === undefined) return void socket.destroy();
     this.#pending.delete(key);
     if (!isMutual || socket.authorized) this.#options.onSecure(socket, accepted);

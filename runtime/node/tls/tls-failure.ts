@@ -73,7 +73,7 @@ export function isTlsFailure(error: Error): boolean {
  * @param certificate Our own certificate in PEM, if this is the accepting side.
  */
 export function explainTlsFailure(error: Error | null, socket?: TLSSocket, certificate?: string): TlsFailure {
-  // Node declares this as an Error, but sets it to the error code.
+  // Node's types declare `authorizationError` as an Error, but its value is the error code.
   const refusal = socket?.authorizationError as unknown;
   const code = typeof refusal === 'string' ? refusal : codeOf(error);
   if (certificate !== undefined && vagueAlerts.includes(code)) {

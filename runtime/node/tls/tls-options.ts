@@ -12,8 +12,8 @@ export interface TlsFiles {
   readonly keyFile: string;
   /**
    * The trusted CA certificates. Setting this enables mutual TLS: the remote end must present a certificate
-   * from one of these CAs. Default: incoming connections need no certificate, and a server that this one
-   * connects to needs one from a public CA.
+   * from one of these CAs. Default: incoming connections need no client certificate, and outgoing connections
+   * require a server certificate from a public CA.
    */
   readonly trustedCaFile?: string | undefined;
 }

@@ -21,12 +21,14 @@ export class LiveTrace {
   readonly #core: WatchedCore;
   #stop: (() => void) | null = null;
 
-  /** `core` replaces the generated core, for example with that of openTrace. */
+  /**
+   * `core` is used instead of the generated core. Pass the `core` from openTrace to write a trace file too.
+   */
   constructor(core?: ServerCore) {
     this.#core = new WatchedCore({ ...tracingDependencies(), ...(core === undefined ? {} : { core }) });
   }
 
-  /** The option `core` for openNode and RaftNode. */
+  /** Pass this as the `core` option of openNode or RaftNode. */
   get core(): ServerCore {
     return this.#core;
   }
@@ -35,7 +37,7 @@ export class LiveTrace {
     return this.#stop !== null;
   }
 
-  /** @internal The commands in the log of the server, also those that are not applied yet. */
+  /** @internal The commands in the server's log, including those that are not applied yet. */
   get commands(): readonly Uint8Array[] {
     return this.#core.log.map(({ command }) => command);
   }

@@ -8,7 +8,10 @@ import { packageVersion } from '../package-version.ts';
 import { TraceFile, type TraceFileOptions, traceFileOptions } from './trace-file.ts';
 
 export interface NodeTrace {
-  /** Pass this as the `core` option of openNode, openGroup or RaftNode. It serves one start of one node. */
+  /**
+   * Pass this as the `core` option of openNode, openGroup or RaftNode. Use it for only one node, and open a
+   * new trace for a restart.
+   */
   readonly core: ServerCore;
   /** Call it after node.stop(). Resolves when the file is complete. */
   close(): Promise<void>;
@@ -38,7 +41,10 @@ export function tracingDependencies() {
   return { nowMs, base64: toBase64, version: packageVersion() };
 }
 
-/** Every payload in a trace passes through here: proposals, entries in messages, and the log. */
+/**
+ * Encodes a payload, with its secrets redacted. Every payload in a trace passes through here: proposals,
+ * entries in messages, and the log.
+ */
 function toBase64(bytes: Uint8Array): string {
   const { buffer, byteOffset, byteLength } = withoutSecrets(bytes);
   return Buffer.from(buffer, byteOffset, byteLength).toString('base64');

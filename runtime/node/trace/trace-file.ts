@@ -45,7 +45,8 @@ export class TraceFile extends QueuedTrace {
 
   /** Opens the file for appending, or creates it. Rejects with the error of the file system. */
   static async open(path: string, options: TraceFileOptions = {}): Promise<TraceFile> {
-    // Not append mode: an exit during a write repeats it, and the bytes must land at the same offset.
+    // Do not use append mode. If the process exits during a write, the exit handler repeats that write, and
+    // the bytes must land at the same offset.
     const file = await open(path, 'r+').catch((cause: NodeJS.ErrnoException) => {
       if (cause.code !== 'ENOENT') throw cause;
       return open(path, 'wx+', 0o600);
@@ -53,8 +54,9 @@ export class TraceFile extends QueuedTrace {
     try {
       const stats = await file.stat();
       const { size } = stats;
-      // A trace contains client data, and an existing file may have any mode. Devices are left alone, and
-      // chmod may fail on another user's file or on a file system without modes.
+      // Restrict the mode, because a trace contains client data and an existing file may be readable by
+      // others. Devices are left alone. chmod may fail on another user's file, or on a file system without
+      // modes.
       if (stats.isFile()) await file.chmod(0o600).catch(() => undefined);
       const last = Buffer.alloc(1);
       if (size > 0) await file.read(last, 0, 1, size - 1);

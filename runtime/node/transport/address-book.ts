@@ -9,7 +9,7 @@ const LONGEST_ADDRESS = 255;
 
 /** An address at which a server may be reachable. */
 export interface CandidateAddress extends PeerAddress {
-  /** True if it is not known which server has this address. */
+  /** True for a seed address, at which any server may be listening. */
   readonly isGuess: boolean;
 }
 
@@ -127,7 +127,7 @@ const keyOf = ({ host, port }: PeerAddress) => hostAndPort({ host: canonicalHost
 
 /**
  * True if peers that can reach `listed` can also reach `known`. That is not the case if only `known` is a
- * loopback address, which means a different machine to each of them.
+ * loopback address, which each peer would resolve to its own machine.
  */
 function isReachableLike(known: PeerAddress, listed: PeerAddress | undefined): boolean {
   if (listed === undefined) return true;

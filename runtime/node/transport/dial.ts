@@ -45,8 +45,8 @@ export function dial({ host, port }: PeerAddress, options: DialOptions): Socket 
 }
 
 /**
- * Formats a dial error: the reason, `note`, and for a TLS failure the fix. If several addresses fail, Node
- * reports an AggregateError with an empty message.
+ * Formats a dial error as its reason followed by `note`, and for a TLS failure by the suggested fix. If
+ * several addresses fail, Node reports an AggregateError with an empty message.
  */
 export function dialFailure(error: Error, note = ''): string {
   if (isTlsFailure(error)) {

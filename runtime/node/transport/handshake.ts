@@ -45,15 +45,21 @@ export type HandshakeRefusal = (typeof REFUSALS)[number];
 export interface Hello {
   readonly clusterId: string;
   readonly from: NodeId;
-  /** The server that it wants to reach. */
+  /** The server that the dialler wants to reach. */
   readonly to: NodeId;
-  /** True if the dialler's configuration lists `to`; false if it dials only to respond to `to`. */
+  /**
+   * True if the dialler's configuration lists `to` as a member. False if the dialler connects only because
+   * `to` has connected to it, and needs its responses.
+   */
   readonly asMember: boolean;
   /** True if the dialler is trying a seed address, and does not know which server is there. */
   readonly isSearching?: boolean;
   /** The advertised address of the dialler, for peers that do not know it; empty if it has none. */
   readonly address: string;
-  /** A digest of the initial voters of its cluster; empty if it has joined an existing cluster. */
+  /**
+   * A digest of the initial voters of the dialler's cluster; empty if the dialler has joined an existing
+   * cluster.
+   */
   readonly initialVotersId: string;
   /** The cluster version of the connection, which both servers know. Default: 1. */
   readonly clusterVersion?: number;
@@ -65,7 +71,10 @@ export interface Reply {
   readonly refusal: HandshakeRefusal | null;
   readonly clusterId: string;
   readonly from: NodeId;
-  /** The hello's cluster version, or the sender's own in a `wrongVersion` rejection. Default: 1. */
+  /**
+   * Echoes the cluster version of the hello, or is the acceptor's own in a `wrongVersion` rejection. Default:
+   * 1.
+   */
   readonly clusterVersion?: number;
 }
 
@@ -156,7 +165,7 @@ function decode<Content extends { readonly from: NodeId }>(
   if (reader.u8('version') !== PROTOCOL_VERSION) return new OtherVersion(null);
   const clusterVersion = clusterVersionWith(reader.u32('layout'));
   const content = read(reader);
-  // Check this before the length, because a later build may append fields.
+  // Check for an unknown version before checking for trailing bytes, because a later build may append fields.
   if (clusterVersion === null) return new OtherVersion(reader.refusal === null ? content.from : null);
   reader.expectEnd();
   return reader.refusal === null ? { ...content, clusterVersion } : 'notRaftchart';

@@ -10,7 +10,7 @@ import { codeOf, messageOf } from '../../raft/value-kinds.ts';
 
 type Addresses = readonly LookupAddress[];
 
-/** A lookup that takes longer may never end, so a second one is started. */
+/** A lookup that has been running for this long may never finish, so another one is started. */
 const LOST_MS = 15_000;
 
 export interface LookupAttempt {

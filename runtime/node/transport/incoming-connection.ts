@@ -170,14 +170,18 @@ export class IncomingConnection {
     const codec = this.#dependencies.codecs.codecFor(clusterVersion);
     this.#reader = new FrameReader(codec, this.#dependencies.checksum, hello.from);
     this.#dependencies.trafficWith(hello.from).add(this.#socket);
-    // Raise the version, which makes it durable, before replying. The peer may then send entries that an
-    // older binary must not find on this disk after a crash.
+    // Raise the cluster version, which persists it, before replying. After the reply, the peer may send
+    // entries that an older binary would misread, so by then such a binary must refuse to open the data
+    // directory.
     this.#dependencies.clusterVersion.raise(clusterVersion);
     this.#reply(null, clusterVersion);
     this.#events.onAccepted(hello, this);
   }
 
-  /** Sends the reason and ends the connection. The deadline closes it if the peer does not. */
+  /**
+   * Sends the reason and ends the connection. If the peer does not close its side, the handshake timeout
+   * destroys the socket.
+   */
   #refuse(refusal: HandshakeRefusal, hello: Hello | OtherVersion): void {
     // This detailed report suppresses the generic one below, because each kind is reported only once.
     if (refusal === 'otherFounders' && !(hello instanceof OtherVersion))
@@ -206,7 +210,10 @@ export class IncomingConnection {
     this.#report(refusal, `${server} ${dialled}${why}.`, cause);
   }
 
-  /** A TLS client cannot parse the reply, but concludes from it that this server does not use TLS. */
+  /**
+   * Rejects a TLS client in plaintext. The client cannot parse the reply, but concludes from it that this
+   * server does not use TLS.
+   */
   #refuseTls(): void {
     const detail =
       `A server with TLS dialled from ${this.#remoteAddress}, and this server has no certificate. ` +

@@ -26,7 +26,7 @@ export class MessageCodecs {
     return this.encoderFor(clusterVersion).codec;
   }
 
-  /** Call this before a buffer with encoded messages is reused. */
+  /** Drops the cached encodings. Call this before a buffer with encoded messages is reused. */
   forget(): void {
     for (const encoder of this.#encoders.values()) encoder.forget();
   }

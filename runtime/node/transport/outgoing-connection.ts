@@ -57,7 +57,7 @@ export class OutgoingConnection {
   #socket: Socket | null = null;
   #isOpen = false;
   #isStopped = false;
-  /** Runs until the next attempt, the handshake timeout, or the next check for silence. */
+  /** The one pending timer: the redial backoff, the handshake timeout, or the next keepalive check. */
   #timer: RunningTimer | null = null;
   #isBackingOff = false;
   #failures = 0;
@@ -122,7 +122,10 @@ export class OutgoingConnection {
     this.#listenTo(socket);
   }
 
-  /** The timeout does not include the name lookup: a slow lookup says nothing about the peer. */
+  /**
+   * Starts the handshake timeout. It does not include the name lookup: a slow lookup says nothing about the
+   * peer.
+   */
   #startDeadline(socket: Socket): void {
     const { limits, clock } = this.#dependencies;
     if (this.#isStopped) return;
@@ -237,7 +240,7 @@ export class OutgoingConnection {
     // This detailed report suppresses the generic one below, because each kind is reported only once.
     if (refusal === 'otherFounders')
       this.#dependencies.voterLists.reportDifference(this.#peer, this.#address ?? undefined);
-    // A wrong guess is not a problem: the next address is tried.
+    // Finding another server at a seed address is expected: the next address is tried.
     if (refusal === 'wrongPeer' && this.#address?.isGuess === true) return;
     const server =
       'clusterId' in reply ? `${reply.from} of cluster ${reply.clusterId}` : (reply.from ?? 'a server');
@@ -271,7 +274,10 @@ export class OutgoingConnection {
     }
   }
 
-  /** Sends a query to this connection's address. Returns null if the peer does not support screening. */
+  /**
+   * Sends a query to this connection's address. Returns null if the peer runs a release that does not check
+   * for data loss.
+   */
   async #query(query: Uint8Array): Promise<Uint8Array | null> {
     const { clusterId, limits, tls } = this.#dependencies;
     const address = this.#address as PeerAddress;
@@ -305,7 +311,8 @@ export class OutgoingConnection {
     const nextMs = clock.nowMs() + limits.probeMs;
     this.#timer = clock.startTimer(limits.probeMs, () => {
       const now = clock.nowMs();
-      // The timer is late if this process was paused. It could not read then, so the peer gets more time.
+      // A late timer means that this process was paused and could not read acknowledgements, so restart the
+      // silence timeout.
       if (now - nextMs > limits.probeMs) this.#lastHeardMs = now;
       if (now - this.#lastHeardMs > limits.silenceMs) {
         const detail = `${this.#addressText} has acknowledged nothing for ${limits.silenceMs} ms.`;

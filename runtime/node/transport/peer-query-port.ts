@@ -32,7 +32,7 @@ export async function openPeerQueryPort({
     const assembler = new FrameAssembler(MAX_QUERY_BYTES);
     socket.on('data', (chunk) => {
       const tooLarge = assembler.push(chunk, (...frame) => {
-        // Other frames come from running servers, which dial again later.
+        // Any other frame is the hello of a running server, which will redial later.
         if (!isPeerQuery(...frame)) socket.destroy();
         else if (early !== null) socket.end(refusePeerQuery(early.refusal));
         else

@@ -11,7 +11,8 @@ import { FrameBuilder, type FrameTools } from '../../raft/transport/message-fram
 import type { TcpTransportLimits } from './tcp-transport-options.ts';
 
 /**
- * The backlog limit, as a multiple of `maxQueueBytes`. By default, twice a server's limit on pending bytes.
+ * The backlog limit, as a multiple of `maxQueueBytes`. With the default limits, the backlog holds twice as
+ * many bytes as a server accepts in pending requests.
  */
 const BACKLOG_FACTOR = 8;
 /** The backlog is written to the socket in chunks of about this size. */
@@ -38,7 +39,8 @@ export class SendQueue {
 
   add(message: PeerMessage, output: Output): 'added' | 'full' | 'tooLarge' {
     const isForwarded = message.type === 'ForwardRequest' || message.type === 'ForwardResponse';
-    // A request must not overtake the backlog: the receiver would discard the lower ids as duplicates.
+    // A request must not overtake the backlog: the receiver would then discard the overtaken requests, whose
+    // ids are lower, as duplicates.
     if (isForwarded && (this.#hasBacklog || this.#isCrowded(output))) return this.#addToBacklog(message);
     if (this.#frames.byteLength + output.writableLength > this.#maxQueueBytes) return 'full';
     return this.#frames.add(message) ? 'added' : 'tooLarge';

@@ -64,7 +64,10 @@ export interface TcpTransportOptions extends DeprecatedTransportOptions {
    * After that, these addresses are fallbacks for a peer that is unreachable at its address from setPeers.
    */
   readonly peers: ReadonlyMap<NodeId, PeerAddress>;
-  /** Additional addresses of servers whose ids are unknown. The handshake reveals which server is at each. */
+  /**
+   * Additional addresses of servers whose ids are unknown. The handshake reveals which server is at each
+   * address.
+   */
   readonly seeds?: readonly PeerAddress[];
   /** A digest of the initial voters. Peers with a different one are rejected. Default: empty, not checked. */
   readonly initialVotersId?: string;
@@ -84,7 +87,7 @@ export interface TcpTransportOptions extends DeprecatedTransportOptions {
   readonly tls?: TlsOptions;
   readonly clock: Clock;
   readonly random: Random;
-  /** Called once per kind and peer, until that peer is reachable again. */
+  /** Called for each problem, but only once per kind and peer until that peer is reachable again. */
   readonly onProblem?: (problem: TransportProblem) => void;
   readonly limits?: Partial<TcpTransportLimits>;
   /** Looks up host names, for tests. Default: the system's lookup. */

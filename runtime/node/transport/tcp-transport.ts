@@ -44,7 +44,7 @@ export class TcpTransport implements Transport {
   private readonly incoming = new Set<IncomingConnection>();
   /** The newest incoming connection of each peer. It replaces older ones. */
   private readonly accepted = new Map<NodeId, IncomingConnection>();
-  /** The peers with an incoming connection whose configuration lists this server. */
+  /** The connected peers whose hello said that their configuration lists this server. */
   private readonly peersListingUs = new Set<NodeId>();
   private readonly traffic = new Map<NodeId, SocketTraffic>();
   private readonly disconnectTimers = new Set<RunningTimer>();
@@ -247,7 +247,7 @@ export class TcpTransport implements Transport {
   private ensureConnection(peer: NodeId): void {
     const [dependencies, book] = [this.dependencies, this.book];
     if (dependencies === null || peer === dependencies.nodeId || this.outgoing.has(peer)) return;
-    // A server without a configuration cannot tell that the peer is not a member.
+    // A server that has no configuration yet assumes that the peer is a member.
     const asMember = book.members.has(peer) || book.members.size === 0;
     const options = {
       asMember,

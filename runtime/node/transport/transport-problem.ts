@@ -25,7 +25,10 @@ export interface TransportProblem {
     | 'tlsFailed'
     /** The peer has lost its data or came back with a stale copy, and is rejected. */
     | 'lostData'
-    /** This server's changed certificate is unusable. The previous one stays in use. */
+    /**
+     * This server's certificate files have changed, and cannot be loaded. The previous certificate stays in
+     * use.
+     */
     | 'certificateRefused'
     /** A problem with the application's code on this server: see NodeProblem. */
     | NodeProblem['kind'];

@@ -1,5 +1,6 @@
 /**
- * Reports that a peer was bootstrapped with different initial voters, and fetches its list for the message.
+ * Reports that a peer was bootstrapped with different initial voters, and queries the peer for its initial
+ * voters, to name them in the error message.
  */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
@@ -11,7 +12,7 @@ import type { ProblemReporter } from './transport-problem.ts';
 
 /** How a cluster was bootstrapped, as one server describes it to another. */
 interface Bootstrap {
-  /** Empty if they are not known. */
+  /** Empty if the initial voters are not known. */
   readonly initialVoters: readonly string[];
   /** True if the server was made the only member of a new cluster, after a majority was lost. */
   readonly isForced: boolean;
@@ -60,7 +61,7 @@ export class VoterLists {
     return { initialVoters: initialVoters ?? [], isForced };
   }
 
-  /** Older releases do not support the query. */
+  /** Returns `unknown` if the query fails, as it does with older releases. */
   async #query(address: PeerAddress): Promise<Bootstrap> {
     const { clusterId, timeoutMs, tls } = this.#options;
     try {

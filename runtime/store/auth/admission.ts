@@ -18,8 +18,9 @@ export function concernsUsers(command: Uint8Array): boolean {
 }
 
 /**
- * Returns the command, or the reason to reject it. A command that needs a later machine `version` is
- * malformed, as it is for an older binary. Otherwise the replicas would diverge during a rolling upgrade.
+ * Returns the command, or the reason to reject it. A command that needs a later machine version than
+ * `version` is rejected as malformed, just as an older binary rejects it. Otherwise the replicas would
+ * diverge during a rolling upgrade.
  */
 export function admittedCommand(
   context: AuthContext,

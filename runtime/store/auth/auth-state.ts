@@ -33,7 +33,9 @@ export interface AuthContents {
   readonly roles: ReadonlyMap<ByteString, readonly Permission[]>;
 }
 
-/** A server's applied users and roles. The checks return undefined if the caller is authorized. */
+/**
+ * The users and roles that this server has applied. The checks return undefined if the caller is authorized.
+ */
 export interface ReadableAuth extends AuthContents {
   /** Requires any authenticated user. */
   refusalOfUser(caller: Caller): Refusal | undefined;
@@ -199,13 +201,14 @@ export class AuthState implements ReadableAuth {
   }
 
   #replaceSecret(previous: Uint8Array, secret: Uint8Array): undefined {
-    // Without users, snapshots would not contain the secret.
+    // Do nothing if no user or role ever existed: snapshots then omit the secret, so a restored replica would
+    // diverge.
     if (!this.isUsed || byteString(previous) !== byteString(this.#secret)) return;
     this.#secret = secret;
     if (previous.length === 0) return;
-    // Also invalidate callers whose tokens were already verified: open streams, and commands in flight from a
-    // lagging follower. Sort the names, because map order differs after a restore and the replicas would
-    // diverge.
+    // Give every user a new `since`. That also invalidates callers whose tokens were already verified: open
+    // streams, and commands in flight from a lagging follower. Sort the names, because map order differs
+    // after a restore and the replicas would diverge.
     for (const name of [...this.#users.keys()].sort()) {
       this.#bumpRevision();
       this.#users.set(name, { ...(this.#users.get(name) as User), since: this.#revision });

@@ -1,4 +1,7 @@
-/** Authorizes a put directly from its bytes, because decoding it would take longer than the put itself. */
+/**
+ * Authorizes a put directly from its bytes, because decoding the command would take longer than the put
+ * itself.
+ */
 import { type ByteString, byteString } from '../byte-string.ts';
 import { lengthAt } from '../plain-put.ts';
 import type { AuthState } from './auth-state.ts';

@@ -3,7 +3,10 @@ import { type ByteString, byteString, writeByteString } from '../byte-string.ts'
 
 export interface Caller {
   readonly name: ByteString;
-  /** The user's `since` revision from the auth token, or 0 if a client certificate identifies the user. */
+  /**
+   * The auth revision in the caller's auth token (see `User.since`), or 0 if a client certificate identifies
+   * the user.
+   */
   readonly since: number;
 }
 

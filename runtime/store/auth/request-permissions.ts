@@ -45,7 +45,8 @@ export function refusalForCaller(
 
 /**
  * Rejects a client command without a caller while authentication is enabled. Such a command was accepted by a
- * server that had not yet applied the `enable`. The other kinds of request are internal to the servers.
+ * server that had not yet applied the command that enabled authentication. The other kinds of request are
+ * internal to the servers.
  */
 export function refusalWithoutCaller(auth: AuthState, request: KvRequest): Refusal | undefined {
   const isFromClient =

@@ -5,8 +5,9 @@ import { AUTH, type AuthChange } from './auth-requests.ts';
 import { splitCaller } from './caller.ts';
 
 /**
- * Zeroes all binary fields of an auth command, and returns other bytes unchanged. The length is preserved,
- * because the protocol counts bytes.
+ * Zeroes all binary fields of an auth command, and returns any other payload unchanged. The length is
+ * preserved, because flow control counts the bytes of commands, and replaying the trace must give the same
+ * results.
  */
 export function withoutSecrets(bytes: Uint8Array): Uint8Array {
   const { caller, request = bytes } = splitCaller(bytes) ?? {};

@@ -13,9 +13,12 @@ import type { Steps, WorkMeter } from '../work-meter.ts';
 /** A batch ends after the revision that reaches one of these limits. */
 const BATCH_EVENTS = 1000;
 const BATCH_BYTES = 512 * 1024;
-/** The cost of skipping a change outside the range. */
+/** The cost, in WorkMeter units, of skipping a change outside the range. */
 const CHANGE_UNITS = 1 / 16;
-/** The cost of a spilled value. Files are in key order, so consecutive changes rarely share a block. */
+/**
+ * The cost of reading a value from a spill file. Files are in key order, so consecutive changes rarely share
+ * a block.
+ */
 const DISK_UNITS = 20;
 const NOTHING = new Uint8Array(0);
 
@@ -41,7 +44,7 @@ export interface WatchedRange extends KeyRange {
 export interface NextEvents {
   readonly range: WatchedRange;
   readonly from: number;
-  /** The last revision to read, if the store has it. */
+  /** The last revision to read. Reading also stops at the store's latest revision. */
   readonly until: number;
   /** True if the watcher has not read anything yet. */
   readonly isStart: boolean;

@@ -44,7 +44,7 @@ export class Watchers {
     return this.#through;
   }
 
-  /** The revision of the store. {@link through} reaches it soon. */
+  /** The latest revision of the store. {@link through} lags behind it while changes are being dispatched. */
   get latest(): number {
     return this.#options.store().moment.revision;
   }
@@ -61,7 +61,8 @@ export class Watchers {
    *   synchronously.
    */
   open(range: WatchedRange, from: number, onEvents: (watcher: Watcher) => void): Watcher {
-    // If this is the first watcher, the getter skips ahead to the current revision.
+    // Nothing is dispatched while there are no watchers. For the first one, the `through` getter therefore
+    // skips ahead to the current revision.
     this.#through = this.through;
     return new Watcher({ ...this.#options, index: this.#index, range, from, onEvents });
   }
@@ -72,7 +73,10 @@ export class Watchers {
     else if (!this.#isBehind) this.#dispatch();
   }
 
-  /** Call this when a restore has replaced the store. Wakes all watchers, which continue in its history. */
+  /**
+   * Call this when a restore has replaced the store. Wakes all watchers, which continue in the history of the
+   * new store.
+   */
   restart(): void {
     const next = this.#through + 1;
     this.#changes = undefined;

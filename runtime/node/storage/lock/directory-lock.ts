@@ -64,9 +64,9 @@ export class DirectoryLock {
   }
 
   /**
-   * On a full disk no claim file can be written. The kernel lock on the current lock file, which needs no
-   * space, then decides. Returns null if another process won the race. Throws `diskError` if kernel locks are
-   * unavailable.
+   * On a full disk no claim file can be written. The directory then goes to the process that gets the kernel
+   * lock on the current lock file, which needs no space. Returns null if another process won the race. Throws
+   * `diskError` if kernel locks are unavailable.
    */
   static #reuse(files: FileSystem, directory: string, diskError: unknown): DirectoryLock | null {
     const highest = freeGeneration(files, directory, isHeld);
@@ -99,7 +99,7 @@ export class DirectoryLock {
 
 /**
  * For read-only commands. Throws StorageLockedError if a process is known to hold the directory. It writes
- * nothing, so it misses a holder that only a probe would detect.
+ * nothing, so it cannot probe (see lock-probe.ts), and misses a holder that only a probe would detect.
  */
 export function refuseIfInUse(files: FileSystem, directory: string): void {
   freeGeneration(files, directory, isHeldWithoutProbe);
@@ -149,9 +149,9 @@ function freeGeneration(files: FileSystem, directory: string, isAlive: typeof is
 }
 
 /**
- * The path whose kernel lock reveals a holder. A directory with data has a lock file, unless that was deleted
- * or not copied. An empty directory is not checked: its lock may belong to the command that started this
- * server.
+ * Returns the path on which a live holder would have a kernel lock: the current lock file or, if that was
+ * deleted or not copied, the directory itself. Returns null for a directory without data, because its kernel
+ * lock may belong to the command that started this server.
  */
 function guardOf(directory: string, generation: number): string | null {
   if (generation > 0) return pathOf(directory, generation);
@@ -163,7 +163,10 @@ function isGuarded(directory: string, generation: number): boolean {
   return guard !== null && kernelLockOf(guard) === 'held';
 }
 
-/** Takes the kernel lock first, so that no process ever sees the file without it. */
+/**
+ * Takes the kernel lock before writing the content, so that no process ever sees a complete but unlocked lock
+ * file.
+ */
 function writeClaim(files: FileSystem, path: string): Claim {
   const file = files.open(path, 'create');
   const isReal = existsSync(path);

@@ -9,7 +9,7 @@ import { closeSync, openSync } from 'node:fs';
 import module from 'node:module';
 import { moduleFile } from '../../module-file.ts';
 
-/** A network file system may block on a server that is gone. */
+/** The timeout of the `flock` utility, which may hang on a network file system whose server is gone. */
 const UTILITY_TIMEOUT_MS = 10_000;
 const UTILITY = 'flock';
 /** Searched after PATH, which may be unset. */
@@ -111,7 +111,7 @@ function openedOrNull(path: string): number | null {
     try {
       return openSync(path, flags);
     } catch {
-      // A directory or a read-only file can still be locked.
+      // Try again read-only: a directory or a read-only file can still be locked.
     }
   }
   return null;

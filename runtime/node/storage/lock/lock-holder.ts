@@ -7,7 +7,9 @@ import { codeOf } from '../../../raft/value-kinds.ts';
 /** Pids are reused, but the combination of pid, boot id and process start time is unique. */
 export interface LockHolder {
   readonly pid: number;
-  /** Null if the system does not provide it. */
+  /**
+   * The kernel's boot id, and the start time of the process. Each is null if the system does not provide it.
+   */
   readonly boot: string | null;
   readonly start: string | null;
   /** The PID namespace of `pid`; null if unknown. The first releases do not write it. */
@@ -47,7 +49,7 @@ export function holderIn(text: string): LockHolder | null {
   };
 }
 
-/** Only valid for a holder in the PID namespace of this process. */
+/** Whether the holder's process is alive. Valid only for a holder in the PID namespace of this process. */
 export function isRunning(holder: LockHolder): boolean {
   try {
     process.kill(holder.pid, 0);

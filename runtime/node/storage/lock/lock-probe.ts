@@ -9,8 +9,8 @@ import { closeSync, fstatSync, ftruncateSync, openSync, writeSync } from 'node:f
 /** How often a holder polls its lock file. */
 const HOLDER_POLL_MS = 500;
 /**
- * Several poll intervals, because the holder may be late, and a network file system may report a stale size
- * for a second.
+ * How long a prober waits. It spans several poll intervals of the holder, because the holder may be late, and
+ * a network file system may report a stale size for a second.
  */
 const PROBE_TIMEOUT_MS = 5000;
 const PROBE_POLL_MS = 50;

@@ -51,7 +51,7 @@ export function lockedError(directory: string, holder: LockHolder): StorageLocke
   return error;
 }
 
-/** The kernel reports that a holder exists, but not which process it is. */
+/** The error for a kernel lock that is held although no lock file names the holder. */
 export function unknownHolderError(directory: string): StorageLockedError {
   const error = new StorageLockedError(directory, 0);
   error.message =
@@ -65,7 +65,10 @@ const AFTER_MACHINE_LOSS =
   'If that machine is gone, nothing needs to be deleted: a network file system releases its lock ' +
   'automatically, NFS after up to 90 seconds. Start this server again then.';
 
-/** Systems without a boot id have no containers either, so the host name identifies the machine. */
+/**
+ * True if the holder was started on this machine since its last boot. Systems without a boot id have no
+ * containers either, so there the host name identifies the machine.
+ */
 function isOfThisBoot({ boot, host }: LockHolder): boolean {
   const own = thisProcess(false);
   return boot === own.boot && (boot !== null || host === own.host);

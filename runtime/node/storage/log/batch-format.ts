@@ -20,7 +20,7 @@ import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, roundUpToSector, SECTOR_BYTE
 /** Only the first sector of a batch begins with 'R', so client data can never be mistaken for a batch. */
 const LETTERS = 'RCB';
 const FORMATS_BY_MAGIC = formatsByMagic(LETTERS, READABLE_LOG_FORMATS);
-/** The entries of a batch begin after its header. */
+/** The size of a batch's header. The entries follow it. */
 export const HEADER_BYTES = 48;
 
 /** The offsets of the header fields. */
@@ -47,7 +47,10 @@ const SMALLEST_BYTES = 64 * 1024;
 
 /** A batch must fit into a segment, with its displaced bytes and the header of the segment. */
 const LARGEST_PAYLOAD_BYTES = LARGEST_SEGMENT_BYTES - 8 * 1024 * 1024;
-/** Larger commands are decoded as a check. Smaller ones are far below the codec's limit, and too frequent. */
+/**
+ * An entry with a larger command is decoded before it is written, to verify that recovery can read it.
+ * Smaller commands are far below the codec's size limit, and too frequent to check.
+ */
 const VERIFIED_COMMAND_BYTES = 1024 * 1024;
 
 /** The changes that a batch makes to the log. */

@@ -100,7 +100,10 @@ export function compare(what: string, found: number, wanted: number): LogDamage 
   return found === wanted ? null : { offset: 0, expected: `${what} ${wanted}`, actual: `${what} ${found}` };
 }
 
-/** Describes an unreadable range before a later segment. It is reported only if a batch is missing. */
+/**
+ * Describes an unreadable range before a later segment. The damage is reported only if a sequence number
+ * turns out to be missing.
+ */
 export function unreadable(offset: number, expected: string): LogDamage {
   return { offset, expected, actual: 'only part of it, although a later segment was written' };
 }

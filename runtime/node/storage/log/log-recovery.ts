@@ -35,7 +35,7 @@ export interface LogDirectory {
 }
 
 export interface RecoverySettings extends Omit<ReplaySettings, 'files' | 'identity'> {
-  /** True if nothing was ever saved here, so that the first segment may be missing. */
+  /** True if nothing was ever persisted in this directory. Only then may the first segment be missing. */
   readonly isNew: boolean;
   /** Records whether an earlier fsync has failed. */
   readonly syncs: SyncRecord;
@@ -91,7 +91,10 @@ function ordinalsIn({ files, directory }: LogLocation): number[] {
   return ordinals.sort((one, other) => one - other);
 }
 
-/** Returns the ordinals of the required segments. Throws on a gap, or if a used directory has none. */
+/**
+ * Returns the ordinals of the required segments. Throws if one is missing, or if a directory that is not new
+ * has no segments.
+ */
 function presentSegments(location: LogLocation, { firstSegment, isNew }: ReadSettings): number[] {
   const { directory } = location;
   const ordinals = ordinalsIn(location).filter((ordinal) => ordinal >= firstSegment);
@@ -188,7 +191,10 @@ interface NextSegment {
   readonly syncs: SyncRecord;
 }
 
-/** Returns the next segment to its preallocated state if it exists, and removes all other unused segments. */
+/**
+ * Resets the next segment, if it exists, to its preallocated state, and removes all other unused segments.
+ * Returns the ordinal of that segment, or null.
+ */
 function preparedSegment(
   location: LogDirectory,
   { ordinals, next, isPrepared, syncs }: NextSegment,
@@ -216,7 +222,7 @@ function preparedSegment(
  * Zeroes the rest of the newest segment, unless the zeros are known to be durable, and syncs the file.
  * Remains of a torn batch could otherwise make the next torn write at this offset look like corruption. Also
  * restores the length of a truncated file. It never writes to a block of a complete batch, so it leaves a
- * format 3 segment unchanged; appending resumes in the next one.
+ * format 3 segment unchanged; appending then resumes in the next segment.
  */
 function repairTail(location: LogDirectory, segment: ReplayedSegment, syncs: SyncRecord): void {
   const { path, version, end, segmentBytes, isBlankAfterEnd } = segment;

@@ -65,10 +65,13 @@ export interface ReplaySettings {
   readonly files: FileSystem;
   readonly identity: StorageIdentity;
   readonly codec: EntryCodec;
-  /** No entry can have a later term. */
+  /** The persisted term. No entry can have a later one. */
   readonly currentTerm: Term;
   readonly firstSegment: number;
-  /** Called for each gap in the log, whose entries then get empty commands. If null, a gap is an error. */
+  /**
+   * Called for each gap in the log. The lost entries are then replaced by entries with empty commands. If
+   * null, a gap is an error.
+   */
   readonly onLostEntries: ((damage: DamagedStorageError) => void) | null;
 }
 
@@ -198,7 +201,10 @@ export class LogReplay {
     };
   }
 
-  /** Records both diagnoses of a tail. Which one applies depends on whether a later batch turns up. */
+  /**
+   * Records two diagnoses of a segment's tail: `asLast` applies if the log ends there, and `beforeOthers` if
+   * a later batch turns up.
+   */
   #recordTail(
     path: string,
     { asLast, beforeOthers }: Record<'asLast' | 'beforeOthers', LogDamage | null>,

@@ -133,7 +133,8 @@ export class LogWriter {
   }
 
   /**
-   * Moves the start of the log: entries up to `index` can no longer be overwritten. Throws if it is shorter.
+   * Moves the start of the log: entries up to `index` can no longer be overwritten. Throws if the log ends
+   * before `index`.
    */
   startAfter(index: number): void {
     if (index > this.#lastIndex) {
@@ -161,7 +162,7 @@ export class LogWriter {
     return (needed ?? this.#held.at(-1))?.ordinal ?? null;
   }
 
-  /** Releases all segments before this one. */
+  /** Releases all segments whose ordinal is below `firstNeeded`. */
   release(firstNeeded: number): void {
     while (this.#held[0] !== undefined && this.#held[0].ordinal < firstNeeded) {
       this.#supply.release(this.#held[0].ordinal);
@@ -228,7 +229,8 @@ export class LogWriter {
   }
 
   /**
-   * A failed fsync is never retried: the data may be lost even if a later one succeeds. The storage fails.
+   * Writes and syncs a batch. A failed fsync fails the storage and is never retried, because the data may be
+   * lost even if a later fsync succeeds.
    */
   #write(pending: PendingWrite): Promise<void> | void {
     const { request } = pending;

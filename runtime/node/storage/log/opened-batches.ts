@@ -9,7 +9,8 @@ import { bodyChecksum, readBatchHeader, withoutMarkers } from './batch-format.ts
 import type { BatchLocation } from './stored-batch.ts';
 
 /**
- * Large enough for the 256 KiB of entries in an AppendEntries request, which a follower writes as a batch.
+ * The read-ahead size. It holds a whole batch of a follower, which writes the 256 KiB of entries of an
+ * AppendEntries request at once.
  */
 const WINDOW_BYTES = 320 * 1024;
 /** The cache has two generations of about this size. When the newer one is full, the older one is dropped. */
@@ -30,7 +31,10 @@ export class OpenedBatches {
   #cacheBytes = 0;
   #previousCache = this.#cache;
   #window: Window | null = null;
-  /** A shared log reads a record once for each entry in it. This avoids verifying its checksum each time. */
+  /**
+   * The command that was read last. The shared log reads a record once for each group entry in it, and this
+   * cache avoids verifying the record's checksum each time.
+   */
   #lastCommand: { readonly batch: Buffer; readonly start: number; readonly command: Uint8Array } | null =
     null;
   /** Reused for the next window, because allocating would take longer than reading. */

@@ -6,7 +6,7 @@ import { DISK_BLOCK_BYTES } from '../sectors.ts';
 /** The filler for unreadable blocks. It looks neither like a blank sector nor like valid data. */
 const UNREADABLE = 0xff;
 
-/** Give up after this many bad blocks, because reading on could take hours. */
+/** Give up after this many bad blocks, because reading the rest of a failing disk could take hours. */
 const MAX_FAILURES = 16;
 
 export interface ReadBlocks {

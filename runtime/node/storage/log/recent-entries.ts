@@ -3,7 +3,10 @@
  * need them. Older entries are read from disk when a slow follower needs them.
  */
 
-/** Evicted writes are removed in bulk: shifting an array of 50,000 items takes longer than a disk write. */
+/**
+ * Evicted writes are removed from the array this many at a time: shifting an array of 50,000 items takes
+ * longer than a disk write.
+ */
 const REMOVAL_BATCH = 1024;
 
 export class RecentEntries<Write extends { readonly byteLength: number }> {

@@ -1,6 +1,7 @@
 /**
  * Makes the last batch durable at startup. The previous process may have exited before its fsync, or because
- * it failed, and the kernel does not retry a failed fsync. The batch may thus exist only in the page cache.
+ * that fsync failed, and the kernel does not retry a failed fsync. The batch may thus exist only in the page
+ * cache.
  */
 
 import { DiskFullError } from '../../../raft/storage/storage-errors.ts';

@@ -17,7 +17,10 @@ export interface SegmentHeader extends StorageIdentity {
   /** Counts the segments from 1. It is also in the file name. */
   readonly ordinal: number;
   readonly segmentBytes: number;
-  /** In format 3, the sequence number of the first batch. Since format 4 it is 0: only the batch has it. */
+  /**
+   * In format 3, the sequence number of the first batch. Since format 4 it is 0, because the header is
+   * written before that batch.
+   */
   readonly firstSequence: number;
   /** In format 3, the first index of the first batch. Since format 4 it is 0. */
   readonly firstIndex: number;

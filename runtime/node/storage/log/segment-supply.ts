@@ -86,12 +86,15 @@ export class SegmentSupply {
     return this.take(byteLength) ?? ready;
   }
 
-  /** Takes back an unused segment. It contains only zeros, or the storage has failed. */
+  /**
+   * Takes back a segment whose first write has failed. Either it contains only zeros again, or the storage
+   * has failed and will not use it.
+   */
   putBack(segment: PreparedSegment): void {
     this.#ready = segment;
   }
 
-  /** Waits for the current preallocation. Rejects if it has failed, or an earlier one. */
+  /** Waits for the current preallocation. Rejects if the most recent preallocation has failed. */
   async settle(): Promise<void> {
     await this.#work;
     if (this.#failure !== null) throw this.#failure;
@@ -127,7 +130,10 @@ export class SegmentSupply {
     this.#ready = null;
   }
 
-  /** Unlike `prepare`, it keeps reporting a full disk until the attempt succeeds. */
+  /**
+   * Retries the preallocation. Unlike with `prepare`, `hasRoom` keeps reporting a full disk until the attempt
+   * succeeds.
+   */
   #tryAgain(): void {
     const failure = this.#failure;
     this.prepare(this.#next);
@@ -155,7 +161,8 @@ export class SegmentSupply {
       // Rename only after the sync, so that a crash never exposes a segment with stale batches in it.
       const final = join(directory, segmentName(ordinal));
       this.#files.rename(temporary, final);
-      // The replaced segment is unlinked by now, even if syncing the directory fails.
+      // The rename has replaced any smaller preallocated segment, so close that one even if syncing the
+      // directory fails.
       path = final;
       this.#closeReady();
       await this.#files.flushDirectory(directory);

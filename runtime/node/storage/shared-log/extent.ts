@@ -33,7 +33,10 @@ export class Extent {
   readonly record: LogEntry;
   readonly #entries: SealedEntries;
   readonly #codec: EntryCodec;
-  /** The server's objects for these entries, in order. May include entries outside the extent. */
+  /**
+   * The LogEntry objects that the group's Raft server holds for these entries, in order. May include entries
+   * outside the extent.
+   */
   #held: readonly LogEntry[] = [];
 
   constructor(record: LogEntry, entries: SealedEntries, codec: EntryCodec, range = wholeRange(entries)) {
@@ -49,15 +52,16 @@ export class Extent {
     return new Extent(this.record, this.#entries, this.#codec, range).holding(this.#held);
   }
 
-  /** Remembers the server's objects for these entries, so that `movedTo` can redirect them. */
+  /** Remembers the LogEntry objects that the server holds, so that `movedTo` can point them at a copy. */
   holding(entries: readonly LogEntry[]): this {
     this.#held = entries;
     return this;
   }
 
   /**
-   * The same entries in a copy of the record. The server's objects are redirected to the copy, because the
-   * original is about to be deleted while the server may still read from it.
+   * Returns the extent of the same entries in a copy of the record. The LogEntry objects that the server
+   * holds are pointed at the copy, because the original is about to be deleted while the server may still
+   * read from it.
    */
   movedTo(copy: Extent): Extent {
     const moved = copy.within(this.first, this.last).holding(this.#held);

@@ -27,7 +27,10 @@ export class GroupLog {
   /** The index before the first entry. */
   before: number;
   lastIndex: number;
-  /** True if a record of the group may be lost. It must not open then: it could forget a vote or an entry. */
+  /**
+   * True if a record of the group may be lost. The group must then refuse to open, because it may have
+   * forgotten a vote or an entry.
+   */
   isDamaged: boolean;
   /** Where the entries are stored. Sorted by index, without overlaps. */
   #extents: Extent[] = [];
@@ -49,7 +52,10 @@ export class GroupLog {
     return this.isDamaged ? { ...summary, isDamaged: true } : summary;
   }
 
-  /** Throws BrokenInvariantError if the write would leave a gap, or store an entry of an unknown term. */
+  /**
+   * Throws BrokenInvariantError if the write would leave a gap, or store an entry whose term exceeds
+   * `currentTerm`.
+   */
   validate({ termAndVote, logStart }: SaveBatch, entries: readonly LogEntry[]): void {
     const restarts = logStart?.keepsRest === false;
     const before = restarts ? logStart.index : Math.max(this.before, logStart?.index ?? 0);
@@ -81,8 +87,8 @@ export class GroupLog {
   }
 
   /**
-   * Fills gaps in the log from a `copied` record; they arise when the original records were compacted away.
-   * Entries that are present stay, because they may have replaced the copied ones.
+   * Restores, from a `copied` record, the entries that are missing because their original records were
+   * compacted away. Entries that are present stay, because they may have replaced the copied ones.
    */
   fill(copied: Extent): void {
     const extents: Extent[] = [];

@@ -43,7 +43,7 @@ export interface BatchList {
   readonly changes: readonly Uint8Array[];
 }
 
-/** One `Storage.write` of a group, or a piece of a large one. */
+/** One `Storage.write` of a group, or part of one that was split across records. */
 export interface SavedRecord extends Pick<SaveBatch, 'termAndVote' | 'logStart'> {
   readonly kind: 'saved';
   readonly group: number;
@@ -60,7 +60,10 @@ export interface SealedEntries {
 }
 
 const BUFFER_BYTES = 64 * 1024;
-/** A record starts in a new buffer if less than this is left. The buffer grows for a larger record. */
+/**
+ * A record starts in a new buffer if fewer bytes than this are left in the current one. The buffer grows for
+ * a larger record.
+ */
 const MIN_FREE_BYTES = 4096;
 
 /** Successive records share a buffer, because allocating one each would cost more than encoding them. */

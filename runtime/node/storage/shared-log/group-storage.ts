@@ -38,7 +38,7 @@ export class GroupStorage implements Storage {
   readonly #options: GroupStorageOptions;
   #snapshots: SnapshotDirectory | null = null;
   #log: GroupLog | null = null;
-  /** Null until the disk is full for the first time. */
+  /** The fallback file for the term and vote. Null until the disk is full for the first time. */
   #votes: VoteFile | null = null;
   #failure: RaftError | null = null;
   #pendingWrite: Promise<void> | null = null;
@@ -147,8 +147,8 @@ export class GroupStorage implements Storage {
   }
 
   /**
-   * Saves the term and vote in the vote file. A compaction of the log is applied only in memory; if a crash
-   * loses it, the log merely starts earlier than necessary.
+   * Persists the term and vote in the vote file. If the write also compacts the log, that is applied only in
+   * memory; if a crash loses it, the log merely starts earlier than necessary.
    */
   #saveOnFullDisk(log: GroupLog, { termAndVote, logStart }: SaveBatch): void {
     const { files, directory } = this.#options;

@@ -32,7 +32,10 @@ import { entriesPerRecord, withoutSizeLimit } from './record-size.ts';
 
 export interface SharedLogOptions extends FileStorageOptions {
   readonly clock: Pick<Clock, 'defer'>;
-  /** The log is compacted when its garbage exceeds its live data by this many bytes. Default: 64 MiB. */
+  /**
+   * The log is compacted when its obsolete records take this many bytes more than its live ones. Default: 64
+   * MiB.
+   */
   readonly spareBytes?: number;
   /** A larger write of a group is split into several records. Default: 1 MiB. */
   readonly recordBytes?: number;
@@ -91,16 +94,22 @@ export class SharedLog {
   #nextGroup = 1;
   /** The index of the last record. */
   #lastRecord = 0;
-  /** The points at which the log can be cut: a record, and the size of the log up to and including it. */
+  /**
+   * The points up to which the log can be compacted: the index of a record, and the size of the log up to and
+   * including it.
+   */
   #marks: { readonly record: number; readonly bytes: number }[] = [];
   #bytes = 0;
-  /** Copies go first in a batch, because other records of the batch may replace some of their entries. */
+  /**
+   * The queued `copied` records. They go first in a batch, because other records of the batch may replace
+   * some of their entries.
+   */
   #copies: QueuedRecord[] = [];
   #queue: QueuedRecord[] = [];
   #newStart: LogStart | null = null;
   #isScheduled = false;
   #isWriting = false;
-  /** True if a mark was added since the last check for compaction. */
+  /** True if `#marks` has grown since the last check for compaction. */
   #hasGrown = false;
   #isCompacting = false;
   readonly #lastBatch = new BatchTracker();
@@ -159,7 +168,8 @@ export class SharedLog {
     const list = decodeRecord(next.command);
     if (list?.kind !== 'listed' || list.first > lost.index)
       throw this.#damage ?? this.#damaged(lost, 'nothing');
-    // Otherwise a group created in the lost batch would reopen empty, and a removed one would come back.
+    // Replay the lost `opened` and `removed` records from their copies. Otherwise a group created in the lost
+    // batch would reopen empty, and a removed one would come back.
     for (const change of list.changes) this.#apply({ ...lost, command: change });
     for (const group of list.groups) {
       const log = this.#byNumber.get(group);
@@ -210,7 +220,10 @@ export class SharedLog {
     if (log !== undefined) await this.#append(() => encodeRemoved(log.group));
   }
 
-  /** Settles like `Storage.write`. Throws BrokenInvariantError if the batch does not fit the group's log. */
+  /**
+   * Settles like `Storage.write`. Throws BrokenInvariantError if the write is inconsistent with the group's
+   * log: see `GroupLog.validate`.
+   */
   save(log: GroupLog, batch: SaveBatch): Promise<unknown> {
     const entries = netEntries(batch.entries);
     log.validate(batch, entries);
@@ -374,7 +387,8 @@ export class SharedLog {
     const middle = this.#marks.findLast(({ bytes }) => bytes <= this.#bytes / 2);
     if (middle === undefined) return;
     this.#isCompacting = true;
-    // On a full disk, a later write triggers another attempt. Other errors also stop the groups.
+    // Ignore the error. On a full disk, a later write triggers another attempt. Any other I/O error fails the
+    // storage, and so is reported by the groups' next writes.
     void this.#compact(middle.record)
       .catch(() => undefined)
       .finally(() => {

@@ -41,8 +41,8 @@ export class SnapshotDirectory {
 
   /**
    * Finds and verifies the newest snapshot, without modifying anything. Throws DamagedStorageError or
-   * ForeignStorageError if it is invalid. It never falls back to an older snapshot, because the log after
-   * that one may be gone. The snapshot's term may exceed the persisted `currentTerm`.
+   * ForeignStorageError if it is invalid. It never falls back to an older snapshot, because the log entries
+   * that follow it may already be compacted. The snapshot's term may exceed the persisted `currentTerm`.
    */
   open(): void {
     const { files, directory, identity } = this.#location;

@@ -18,7 +18,9 @@ import {
 
 /** Blocks are buffered until this many bytes can be written at once. */
 const WRITE_BUFFER_BYTES = 256 * 1024;
-/** The file is synced at this interval, because one large fsync at the end would stall those of the log. */
+/**
+ * The file is synced after this many bytes, because one large fsync at the end would stall the log's fsyncs.
+ */
 const SYNC_INTERVAL_BYTES = 2 * 1024 * 1024;
 
 export interface SnapshotLocation {
@@ -202,8 +204,8 @@ export class SnapshotFileWriter implements SnapshotWriter {
       files.close(this.#file);
       if (this.#temporary !== null) files.remove(this.#temporary);
     } catch {
-      // The error was reported before, or the snapshot was discarded. The temporary name marks the file as
-      // unused.
+      // Nothing to report: either an earlier error was already reported, or the snapshot was discarded. A
+      // leftover file has a temporary name, so it is never mistaken for a snapshot.
     }
     this.#temporary = null;
     this.#markClosed();

@@ -26,7 +26,7 @@ export class BranchTable {
   /** The generated table. */
   readonly rows: readonly Branch[];
   readonly #numbers: ReadonlyMap<AnyTransitionDefinition, number>;
-  /** By state and event. */
+  /** The branches of each pair of state and event, in the order in which XState tries them. */
   readonly #lists: ReadonlyMap<string, readonly ChartBranch[]>;
   /** Caches the branches of each state node, by event type. */
   readonly #cache = new WeakMap<AnyStateNode, Map<string, readonly ChartBranch[]>>();
@@ -98,8 +98,8 @@ export class BranchTable {
   }
 
   /**
-   * 'follower × AppendEntriesRequest [termIsCurrent && logMatches] (server chart:
-   * follower.on.AppendEntriesRequest[1])'
+   * The title by which reports name a branch, such as 'follower × AppendEntriesRequest [termIsCurrent &&
+   * logMatches] (server chart: follower.on.AppendEntriesRequest[1])'.
    */
   titleOf(number: number): string {
     const branch = number < 0 ? undefined : this.branches.find((each) => each.number === number);

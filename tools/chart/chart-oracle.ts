@@ -1,6 +1,6 @@
 /**
- * Runs a chart in XState and records the effect calls of each step. Tests and tools use them as the expected
- * output of the generated code.
+ * Runs a chart in XState and records the effect calls of each step. Tests and tools use these calls as the
+ * expected output of the generated code.
  */
 
 import {
@@ -23,8 +23,8 @@ export interface ChartStep {
 }
 
 /**
- * Called whenever XState selects a branch, with the snapshot before it. `event` is null for eventless
- * transitions.
+ * Called whenever XState selects a branch, with the snapshot in which it evaluates the guards. `event` is
+ * null for eventless transitions.
  */
 export type Observer = (snapshot: AnyMachineSnapshot, event: EventObject | null) => void;
 
@@ -62,7 +62,9 @@ export class ChartOracle {
     return this.#record(entryOrders, () => this.machine.getInitialSnapshot(this.#scope, input));
   }
 
-  /** Like an XState actor, ignores all events in a final state. `transition` itself would handle them. */
+  /**
+   * In a final state, ignores all events, as an XState actor does. `machine.transition` would handle them.
+   */
   step(snapshot: AnyMachineSnapshot, event: EventObject): ChartStep {
     if (snapshot.status !== 'active') return { snapshot, trace: [] };
     this.#before = snapshot;
@@ -77,7 +79,10 @@ export class ChartOracle {
     return { snapshot, trace: this.#trace };
   }
 
-  /** XState reports a microstep after its actions, so its branches are inserted before their effect calls. */
+  /**
+   * XState reports a microstep only after its actions, but generated code calls `took` before them. So the
+   * `took` calls are inserted at the index where the microstep began.
+   */
   #inspect(inspected: InspectionEvent): void {
     if (inspected.type !== '@xstate.microstep') return;
     const { event, _transitions: transitions } = inspected;
@@ -118,7 +123,10 @@ export function timerOf(type: string): string | undefined {
   return type.startsWith('xstate.after.') ? type.split('.')[2] : undefined;
 }
 
-/** The event that fires this timer, or null if no active state has it. XState names it after the state. */
+/**
+ * The event that XState raises when this timer expires, or null if no active state has the timer. The event
+ * type includes the name of the state, so it must be looked up in the snapshot.
+ */
 export function timeoutIn(snapshot: AnyMachineSnapshot, timer: string): EventObject | null {
   const types = snapshot._nodes.flatMap((node) => [...node.transitions.keys()]);
   const type = types.find((each) => timerOf(each) === timer);

@@ -27,7 +27,10 @@ export interface SampleContext {
 /** A request token that no tool uses for its own requests. */
 const unusedToken = 1_000_000;
 
-/** The most important values come first, because `pairwise` may leave out the last ones. */
+/**
+ * Sample values for a field. The most important come first, because `pairwise` may combine only the first
+ * value with all values of the other fields.
+ */
 export function valuesOf(name: string, type: FieldType, context: SampleContext): readonly unknown[] {
   const known = knownValue(name, type, context);
   if (known !== undefined && !context.mayContradict) return [known];

@@ -16,7 +16,10 @@ export function readGuard(guard: unknown): Guard | undefined {
   return { kind, parts: guards.map((part) => readGuard(part) as Guard) };
 }
 
-/** Identified by function identity, because a bundler may have stripped the function names. */
+/**
+ * XState's `and`, `or` and `not` are recognized by the identity of their `check` function, because a bundler
+ * may have stripped the function names.
+ */
 const combinators = [
   { kind: 'and', check: checkOf(and([])) },
   { kind: 'or', check: checkOf(or([])) },

@@ -46,9 +46,9 @@ export function sampleEvents<Type extends AnyEvent['type']>(
 /**
  * Generates events for the simulator and the model checker, which must be consistent with the server's state.
  * It covers the types that these tools do not model themselves, and assumes that each can occur at any time,
- * like a client request. A field that is named after a state field takes its value, and server ids are those
- * of the cluster. Messages are excluded, because only servers send them. The result is empty unless an event
- * has been added to spec/events.ts.
+ * like a client request. An event field with the same name as a field of the server's state takes the value
+ * from that state, and server ids are those of the cluster. Messages are excluded, because only servers send
+ * them. The result is empty unless an event has been added to spec/events.ts.
  */
 export function otherLocalEvents({ state, servers }: Receiver): readonly ServerEvent[] {
   return otherLocalTypes.flatMap((type) =>

@@ -18,7 +18,7 @@ export const sampleSender = 'n1' as NodeId;
 const receiver = 'größe' as NodeId;
 const servers = [sampleSender, receiver];
 
-/** Numbers above 255 take more than one byte. */
+/** The index and the term are above 255, so that their encoding takes more than one byte. */
 const snapshot: SnapshotMetadata = {
   lastIncludedIndex: 300 as LogIndex,
   lastIncludedTerm: 299 as Term,

@@ -22,16 +22,16 @@ export interface Action<Step = unknown> {
   readonly isSelfLoop: boolean;
   readonly isBeyond: boolean;
   readonly isCrash: boolean;
-  /** The slower variants of this action. Empty if it is such a variant itself. */
+  /** The variants of this action in which some components are slow (see `Pace`). Empty in such a variant. */
   readonly slower: readonly SlowerPace[];
 }
 
 /** An `EnabledEvent` with an interned event, and −1 in place of null. */
 export interface NumberedEvent {
   readonly event: number;
-  /** −1 if the event has no budget. */
+  /** The index of the budget that the event counts against, or −1 if it has none. */
   readonly spends: number;
-  /** −1 if it does not depend on earlier events. */
+  /** The event is enabled only when exactly this much of its budget has been spent. −1 means any amount. */
   readonly onlyIfSpent: number;
 }
 

@@ -31,7 +31,7 @@ export interface SlowerPace {
 
 /** Deterministic: equal states and events give equal steps. */
 export interface Behaviour<Local, Message, Event, Step extends LocalStep<Local, Message>> {
-  /** The pace that is charged to no budget. */
+  /** The default pace. Unlike the slower ones, it does not count against any budget. */
   readonly usualPace: Pace;
   /** The actors before their first start. */
   readonly unstarted: readonly Local[];

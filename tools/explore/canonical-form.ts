@@ -4,8 +4,8 @@
  */
 
 /**
- * Maps old actor names to new ones; other names are kept. A list is treated as a set, and sorted by name, if
- * `has` is true for all its items.
+ * Maps old actor names to new ones; other names are kept. If `has` is true for every item of a list, the list
+ * is treated as a set of actors and sorted by name.
  */
 export type Names = ReadonlyMap<string, string>;
 

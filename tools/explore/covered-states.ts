@@ -37,7 +37,7 @@ export class CoveredStates {
     return true;
   }
 
-  /** False if a state that was added later covers this one. */
+  /** False if this state is covered by a state that was added after it. */
   isLargest(state: Int32Array, length: number): boolean {
     const searched = this.#flightOf(state, length);
     const known = this.#largest[this.#chainOf(state)] ?? [];
@@ -86,7 +86,7 @@ function isSubset({ messages, bits }: Flight, other: Flight): boolean {
 export class MostMessagesFirst implements OpenStates {
   lastNumber = -1;
   size = 0;
-  /** Indexed by state length. */
+  /** One queue per length of the packed state, which grows with the number of messages in flight. */
   readonly #queues: StateQueue[] = [];
   readonly #numbers: number[][] = [];
 

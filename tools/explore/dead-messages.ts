@@ -1,14 +1,15 @@
 /**
  * Finds dead messages, which the search may drop. A message is dead in a local state if it would cause no
- * change and no response there or in any state reachable from it. This is computed from the transitions found
- * so far, so it must be confirmed at the end.
+ * change and no response there or in any state reachable from it. Only the transitions found so far are
+ * known, so this is an assumption that must be confirmed when the search ends.
  */
 
 import type { Action, AnyActions } from './actions.ts';
 import type { StateSpace } from './state-space.ts';
 
 /**
- * For each message to the first actor of a symmetry class, a bit set of the local states in which it is dead.
+ * Indexed by message id: a bit set of the local states in which the message is dead. Only messages to the
+ * first actor of a symmetry class have an entry.
  */
 type DeadBits = (Uint8Array | undefined)[];
 
@@ -21,7 +22,7 @@ export class DeadMessages {
   readonly #crash: number;
   /**
    * For each actor, a permutation that maps it to the first actor of its symmetry class. Dead messages are
-   * computed only for that one.
+   * computed only for that first actor.
    */
   readonly #toFirst: readonly number[];
   /** Indexed by phase: while a crash is still possible, and afterwards, when more messages are dead. */

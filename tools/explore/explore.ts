@@ -15,8 +15,8 @@ export interface ExploreOptions {
   /** True enables subsumption: a state is skipped if an otherwise equal one has more messages in flight. */
   readonly leavesOutCovered?: boolean;
   /**
-   * The state limits of the preliminary searches that learn which messages are dead. The more of them are
-   * known, the fewer states the final search has.
+   * The state limits of the preliminary searches that learn which messages are dead. The more dead messages
+   * are known, the fewer states the final search has.
    */
   readonly learningRounds?: readonly number[];
   /** Called after every 65,536 explored states. */
@@ -70,7 +70,10 @@ export function explore<Step, Violation>(
 
 type SearchUpTo<Step, Violation> = (maxStates: number) => SearchResult<Step, Violation>;
 
-/** Only `breadthFirst` finds shortest counterexamples, and shallow violations in an infinite state space. */
+/**
+ * Combines two searches. `searchAll` visits fewer states, but only `breadthFirst` finds shortest
+ * counterexamples, and shallow violations in an infinite state space.
+ */
 function searchWithSubsumption<Step, Violation>(
   maxStates: number,
   breadthFirst: SearchUpTo<Step, Violation>,
@@ -86,8 +89,9 @@ function searchWithSubsumption<Step, Violation>(
 }
 
 /**
- * A search result is valid if the transitions that it found confirm that the dropped messages are dead. A
- * counterexample is always valid, because dropping a message is the same as never delivering it.
+ * Repeats the search with growing state limits, and recomputes the dead messages after each round. A search
+ * without a violation is valid only if the transitions that it found confirm that the dropped messages are
+ * dead. A counterexample is always valid, because dropping a message is the same as never delivering it.
  */
 function searchAndLearn<Step, Violation>(
   knowledge: SearchModel<Step, Violation>,
@@ -108,7 +112,7 @@ function searchAndLearn<Step, Violation>(
 }
 
 const walkCount = 1500;
-/** Most walks end earlier. */
+/** The maximum length of a random walk. Most walks reach a state without successors earlier. */
 const maxWalkSteps = 80;
 
 /** Takes random walks with a fixed seed, to discover local states far from the initial state. */

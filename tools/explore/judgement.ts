@@ -24,7 +24,9 @@ export interface Judge<Step, History, Violation> {
   hasReadOthers: boolean;
   /** Returns the same number for local states that no property can distinguish from outside the actor. */
   classOf(local: number): number;
-  /** The violation, or the history after the step: the same object if nothing was added. */
+  /**
+   * Returns the violation, or the history after the step, which is `past` itself if the step added nothing.
+   */
   judge(judged: JudgedStep<Step, History>): Verdict<History, Violation>;
 }
 
@@ -34,11 +36,14 @@ export interface Verdict<History, Violation> {
   readonly history: History | null;
 }
 
-/** Results of `historyAfter`. */
+/** Special results of `historyAfter`: a property is violated, or the next state is not to be explored. */
 export const violates = -2;
 export const notFollowed = -1;
 
-/** A marker in the cache. All other cached values are results plus `shift`. */
+/**
+ * In the cache, marks a result that depends on other actors, and so is stored in `#byOthers`. All other
+ * cached values are results plus `shift`, because a `PairMap` cannot store negative values.
+ */
 const dependsOnOthers = 1;
 const shift = 3;
 

@@ -11,9 +11,12 @@ export interface Addressed {
 
 /** The indexes in `spending` of the budgets for the faults that the model checker injects. */
 export interface Faults {
-  /** Explicit message losses. Even without them, a message need never be delivered. */
+  /**
+   * The budget for explicit message loss. Even if it is 0, the search covers runs that never deliver a
+   * message.
+   */
   readonly drop: number;
-  /** Deliveries that leave a copy of the message in flight. */
+  /** The budget for duplication: deliveries that leave a copy of the message in flight. */
   readonly duplicate: number;
   readonly crash: number;
 }
@@ -75,7 +78,10 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
     return this.actors.indexOf(this.#options.ownerOf(local));
   }
 
-  /** A key that is equal for local states that differ only in actor names. Other states may share it too. */
+  /**
+   * The shape of a local state: a number that is equal for states that differ only in actor names. States
+   * that differ in other ways may have the same shape too.
+   */
   shapeOf(local: number): number {
     const known = this.#shapes[local];
     if (known !== undefined) return known;

@@ -14,7 +14,7 @@ import type { StateSpace } from './state-space.ts';
  */
 export interface Move<Step = unknown> {
   readonly kind: 'arrival' | 'loss' | 'repetition' | 'time' | 'localEvent';
-  /** −1 if there is none. */
+  /** The id of the message that is delivered or lost, or −1 if the move involves no message. */
   readonly message: number;
   readonly action: Action<Step> | null;
 }

@@ -6,7 +6,7 @@ import type { Fingerprint } from '../../runtime/raft/fingerprint.ts';
 export const noParent = -1;
 
 export class VisitedStates {
-  /** For each state, in the order in which they were found. */
+  /** The two halves of each state's fingerprint, and its parent. Indexed by state number. */
   #highs = new Int32Array(1 << 12);
   #lows = new Int32Array(1 << 12);
   #parents = new Int32Array(1 << 12);

@@ -1,7 +1,7 @@
 /** Counts the steps and the time of a search, and ends it when a limit is reached. */
 import type { Limit, Limits } from './verdict.ts';
 
-/** Reading the clock costs more than a step, so it is not read after each of them. */
+/** Reading the clock costs more than a search step, so it is read only once per this many steps. */
 const STEPS_PER_CLOCK_READ = 4096;
 
 export const DEFAULT_MILLISECONDS = 60_000;

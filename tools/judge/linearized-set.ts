@@ -16,7 +16,10 @@ export class LinearizedSet {
     this.#keys = Int32Array.from({ length: count }, (_, operation) => mix(operation + 1));
   }
 
-  /** A Zobrist hash: the XOR of one random key per member, so that adding a member takes one instruction. */
+  /**
+   * A Zobrist hash: the XOR of one random key per operation in the set, so that updating it takes one
+   * instruction.
+   */
   get hash(): number {
     return this.#hash;
   }

@@ -5,7 +5,7 @@ import type { Unknown } from './operation.ts';
 export type Canonical = string | number | boolean | null;
 
 export interface Stepped<State> {
-  /** True if this input may give this output in the state before. */
+  /** True if the operation may return this output in the given state. */
   readonly ok: boolean;
   /** The state afterwards. It has no meaning unless `ok` is true. */
   readonly state: State;

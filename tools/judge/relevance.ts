@@ -27,7 +27,7 @@ export class Relevance<Input, Output> {
     this.#natures = natures;
   }
 
-  /** True if no operation of the partition depends on this known operation. */
+  /** True if no operation of the partition depends on this operation, whose outcome is known. */
   isUnseen(operation: number): boolean {
     const known = this.#unseen[operation];
     if (known !== undefined) return known;
@@ -37,8 +37,9 @@ export class Relevance<Input, Output> {
   }
 
   /**
-   * `next` are the known operations that can come next. Returns the groups of unknown operations that can
-   * change the result of one of them, directly or through another unknown operation.
+   * `next` holds the operations with a known outcome that can be placed next. Returns the groups of unknown
+   * operations (see `Timeline.unknown`) that can change the result of one of those, directly or through
+   * another unknown operation.
    */
   groupsFor(next: readonly number[]): readonly number[] {
     const groups = new Set<number>();

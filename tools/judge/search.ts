@@ -1,7 +1,8 @@
 /**
  * Searches for a linearization of one partition, with the algorithm of Wing and Gong and Lowe's cache of
  * visited configurations. It linearizes ("places") one operation at a time. A candidate must have been called
- * before any remaining operation returned. If no candidate is legal, the search backtracks.
+ * before any remaining operation returned. If no candidate is legal, the search backtracks. An operation is
+ * called "known" or "unknown" according to whether its outcome is known.
  */
 import type { Budget } from './budget.ts';
 import { EntryList } from './entry-list.ts';
@@ -48,7 +49,8 @@ export class Search<State, Input, Output> {
   readonly #placed: LinearizedSet;
   readonly #visited: Visited;
   // The search stack has one frame per placed known operation, plus one for the next. For each frame, these
-  // arrays hold its operation, the next entry to try, its start states, and the index of the current one.
+  // arrays hold its operation, the next entry to try, its start states, and the index of the current start
+  // state.
   readonly #frameOperations: Int32Array;
   readonly #cursors: Int32Array;
   readonly #startStates: StartState[][] = [[startAt(0, [])]];
@@ -188,8 +190,9 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * Finds a candidate write whose value no operation returns. Directly before another write it has no effect,
-   * so it is placed now, and no other write needs to be tried at this position.
+   * Finds a candidate write whose value no operation returns. Such a write is unobservable if another write
+   * follows it directly. So if several writes are candidates, it is placed first, and the others need not be
+   * tried at this position.
    */
   #unseenWrite(): number {
     let found = NONE;

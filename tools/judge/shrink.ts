@@ -9,15 +9,15 @@ import type { Model } from './model.ts';
 import { type Operation, UNKNOWN, type Unknown } from './operation.ts';
 import { Search } from './search.ts';
 
-/** The number of operations before the failing one that are tried first. */
+/** `keepWindow` first tries to keep only this many operations before the one that cannot be placed. */
 const FIRST_WINDOW = 8;
 
-/** If the search in a shorter history needs more steps, the longer one is kept. */
+/** The step limit for judging a shrunk history. If it is reached, the longer history is kept. */
 const STEPS_PER_ATTEMPT = 10_000_000;
 
 /**
- * `operations` is an illegal partition. After `milliseconds`, the shortest history that was found is
- * returned.
+ * Shrinks `operations`, which must be an illegal partition. When `milliseconds` have passed, returns the
+ * shortest illegal history found so far.
  */
 export function shrink<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
@@ -100,7 +100,7 @@ class Shrinker<State, Input, Output> {
     return performance.now() >= this.#deadline;
   }
 
-  /** Keeps these operations if they are illegal. */
+  /** If `operations` is still illegal, makes it the current result and returns true. */
   #accept(operations: readonly Operation<Input, Output>[]): boolean {
     if (this.#isTimeUp || operations.length === 0) return false;
     const budget = new Budget({ steps: STEPS_PER_ATTEMPT, milliseconds: this.#deadline - performance.now() });

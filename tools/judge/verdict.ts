@@ -32,7 +32,7 @@ interface Figures {
   readonly operations: number;
   /** The number of partitions, see `Model.partition`. */
   readonly keys: number;
-  /** Steps of the model, without those for shrinking. */
+  /** The number of model steps that the search took, excluding shrinking. */
   readonly steps: number;
 }
 
@@ -58,7 +58,7 @@ export interface Illegal<Input, Output> extends Figures {
   readonly unplaceable: Operation<Input, Output>;
   /**
    * A few operations of this key, in call order, that have no legal order by themselves. If an operation
-   * returns after the last relevant moment, its output is replaced by `UNKNOWN`.
+   * returns only after the history has become illegal, its output is replaced by `UNKNOWN`.
    */
   readonly shrunk: readonly Operation<Input, Output>[];
 }

@@ -2,9 +2,9 @@
  * The configurations that the search has visited, so that it does not explore them again (Lowe).
  *
  * A configuration consists of the placed operations and the state. Operations with an unknown outcome are
- * stored separately, because they are optional: a continuation that is possible after more of them is also
- * possible after fewer. So a configuration also counts as visited if one with the same known operations, the
- * same state and a *subset* of its unknown operations was visited.
+ * stored separately, because they are optional: one that is not placed yet can still be placed later, or
+ * never. So a configuration also counts as visited if one with the same known operations, the same state and
+ * a *subset* of its unknown operations was visited.
  *
  * This is a chained hash table in one integer array, with about forty bytes per record. A record holds the
  * offset of the next record in its chain, the hash, the state, the index of the first bitset word, the number

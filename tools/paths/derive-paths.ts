@@ -8,7 +8,10 @@ import type { Path } from './shortest-paths.ts';
 import { tracedLogic } from './traced-chart.ts';
 import { keysTaken } from './transitions.ts';
 
-/** Omits paths that are a prefix of another. `path.testSync` executes a path step by step. */
+/**
+ * Converts `found` to test paths, omitting any that is a prefix of another. `path.testSync` executes a path
+ * step by step.
+ */
 export function derivePaths<State, Image>(
   { machine, table }: Pick<Model<State, Image>, 'machine' | 'table'>,
   found: readonly Path<Image>[],

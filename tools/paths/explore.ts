@@ -22,7 +22,7 @@ export interface Model<State, Image> {
 export interface Bounds<State> {
   /** True for states that are not expanded. */
   isBeyond(state: State): boolean;
-  /** The maximum number of states to expand per role. Those closest to boot come first. */
+  /** The maximum number of states to expand per role. The states closest to boot are expanded first. */
   statesIn(role: string): number;
   /** True for transient states, which count towards neither the depth nor `statesIn`. */
   isPassing?(state: State): boolean;
@@ -98,7 +98,7 @@ export function traversalOf<State, Image>(model: Model<State, Image>, bounds: Bo
       return count > bounds.statesIn(role);
     },
     serializeState: ({ at, role }: Traced) => (at === null ? '' : model.keyOf(role, at.context as State)),
-    /** Every event in a state is a separate edge, so a counter is enough. */
+    /** Every event must be a separate edge, so any unique string will do, and a counter is the cheapest. */
     serializeEvent: () => {
       eventNumber += 1;
       return String(eventNumber);
@@ -115,7 +115,10 @@ export function eventsFrom<State, Image>(
   return [...model.eventsIn(role, at.context as State), ...timeoutsIn(at)];
 }
 
-/** A timeout for every timer of the chart. Those of inactive states are included, and must be ignored. */
+/**
+ * A timeout for every timer of the chart. Timers of inactive states are included, to test that their timeouts
+ * are ignored.
+ */
 function timeoutsIn(snapshot: AnyMachineSnapshot): readonly EventObject[] {
   const active = new Set(snapshot._nodes.flatMap((node) => node.after.map(({ eventType }) => eventType)));
   const running = new Set([...active].map(timerOf));

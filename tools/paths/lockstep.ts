@@ -87,7 +87,8 @@ function difference<State>(after: Traced, { live, trace }: Run<State>): string |
 }
 
 /**
- * Generated code stores the role among the state fields. To avoid a copy, it is stripped only on a mismatch.
+ * Compares the chart's context with the state of the generated code, which has `role` as an extra field.
+ * Removing that field needs a copy, so it is done only to describe a mismatch.
  */
 function stateDifference(chart: Readonly<Record<string, unknown>>, live: object): string | null {
   const fields = live as Readonly<Record<string, unknown>>;
@@ -102,7 +103,7 @@ function stateDifference(chart: Readonly<Record<string, unknown>>, live: object)
   return firstDifference(chart, state, 'state');
 }
 
-/** Transitions, effects and timers in one list, because their order matters. */
+/** Compares transitions, effects and timer calls as one sequence, because their relative order matters. */
 function traceDifference(chart: readonly EffectCall[], generated: readonly EffectCall[]): string | null {
   const length = Math.max(chart.length, generated.length);
   for (let position = 0; position < length; position += 1) {

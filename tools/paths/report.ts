@@ -23,7 +23,7 @@ export function coverageRows(
   });
 }
 
-/** Possible, but never taken: the tests fail. */
+/** True if the transition was never taken, although it is not declared unreachable. This fails the tests. */
 export const isMissed = ({ edgeCount, reason }: CoverageRow) => edgeCount === 0 && reason === null;
 
 export const counted = (count: number) => count.toLocaleString('en-US');

@@ -9,7 +9,7 @@ export interface Transition extends Branch {
   readonly name: string;
   /** The title in test reports, with guard and location. */
   readonly title: string;
-  /** Identifies it among the transitions of all charts. */
+  /** Identifies the transition among those of all charts. */
   readonly key: string;
   /** The name of the child chart, such as 'follower', or '' for the machine itself. */
   readonly child: string;

@@ -47,7 +47,10 @@ async function showRun(file: string, port: number): Promise<InspectorServer> {
   );
 }
 
-/** The inspector shows the actors as a connected program, so the connection must stay open. */
+/**
+ * Shows the charts by connecting to the inspector as a running XState program would. The connection must
+ * therefore stay open.
+ */
 async function showCharts(port: number): Promise<InspectorServer> {
   const given = await loadSystem(process.cwd());
   const server = await openServer(port, []);

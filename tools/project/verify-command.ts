@@ -40,7 +40,10 @@ export function verifyCommand(end: (exitCode: number) => void): Command {
     });
 }
 
-/** Returns the exit code. A stale generated/ turns "safe" into "no verdict": it is not what was checked. */
+/**
+ * Reports why the charts do not compile, and returns the exit code. If an outdated generated/ remains, "safe"
+ * becomes "no verdict", because that code is not what was checked.
+ */
 function reportRefusals(folder: string, { refusals }: GenerateResult, exitCode: number): number {
   console.log(`\nThe charts were checked in XState only, because they do not compile:\n${textOf(refusals)}`);
   if (!existsSync(join(folder, 'generated'))) return exitCode;

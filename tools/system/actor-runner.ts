@@ -102,7 +102,10 @@ export class ActorRunner {
     }
   }
 
-  /** XState cannot find the receiver of sendTo('server') or sendParent(), because each actor runs alone. */
+  /**
+   * Returns the message of an error. Each actor runs alone, so XState cannot find the receiver of
+   * sendTo('server') or sendParent(); that error is thrown as a SystemMistake that explains the fix.
+   */
   #reasonOf(cause: unknown): string {
     const reason = messageOf(cause);
     const [, receiver = null] = /Unable to send event to actor '(.*)' from machine/.exec(reason) ?? [];
@@ -144,7 +147,7 @@ export class ActorRunner {
 
   #promiseOf(params: Readonly<Record<string, unknown>> | undefined): string {
     const { logic } = (params?.actorRef ?? {}) as { readonly logic?: unknown };
-    // The project may have another copy of XState.
+    // Recognize a machine by duck typing: `instanceof` would fail if the project has its own copy of XState.
     if (typeof logic === 'object' && logic !== null && 'getStateNodeById' in logic)
       throw this.#unsupportedSend('A machine that is invoked or spawned', null);
     return String(params?.id);

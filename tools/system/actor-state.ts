@@ -8,7 +8,10 @@ export interface Timer {
   readonly id: string;
   /** The event that the actor receives when the timer fires. */
   readonly event: EventObject;
-  /** With `clocks`, the remaining time in units. Otherwise null: the timer may fire at any time. */
+  /**
+   * If the system has `clocks`, the remaining time in clock units (see clock.ts). Otherwise null: the timer
+   * may fire at any time.
+   */
   readonly left: number | null;
 }
 

@@ -9,7 +9,7 @@ import { Node, type ObjectLiteralExpression, Project, type SourceFile, type Type
 
 const ownFolder = dirname(fileURLToPath(import.meta.url));
 
-/** Skips this folder and all packages, because XState's types take seconds to load. */
+/** A module resolver that skips this folder and all packages, because XState's types take seconds to load. */
 const onlyCharts = {
   resolveModuleNames: (names: readonly string[], file: string) =>
     names.map((name) => {
@@ -63,8 +63,8 @@ export class SystemSource {
   }
 
   /**
-   * The lines at a key path in the chart, such as `on`, `Write`, 0, or else those of the nearest enclosing
-   * key. Null if unknown.
+   * The source lines at a key path in the chart, such as ['on', 'Write', 0]. If the path does not exist,
+   * those of its longest existing prefix. Null if the chart is not found.
    */
   linesOf(actor: string, path: readonly (string | number)[]): Lines | null {
     let found: Node | undefined = this.#findFrom(actor, configurationIn);

@@ -12,7 +12,10 @@ export interface Clock {
   readonly slack: number;
 }
 
-/** Each unit multiplies the number of states. */
+/**
+ * The maximum duration of a timer, in units. Every possible remaining time is a separate state, so long
+ * timers blow up the state space.
+ */
 const maxUnits = 100;
 
 /** Null if the system does not model time, so that a running timer may fire at any time. */
@@ -27,7 +30,7 @@ export function clockOf({ actors, clocks }: System): Clock | null {
       `Cannot model time: the timers (${delays.join(', ')} ms) are multiples of only ${unitMs} ms.`,
       'Use durations with a larger common divisor, such as 2,000 and 10,000.',
     );
-  // One clock may be fast while the other is slow.
+  // The drift counts twice, because one actor's clock may be fast while another's is slow.
   return { unitMs, slack: Math.floor(2 * clocks.drift * longest) };
 }
 

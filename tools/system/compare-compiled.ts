@@ -10,7 +10,7 @@ import type { System } from './system.ts';
 import type { SystemStep } from './system-behaviour.ts';
 import { knowledgeOf, withSymmetryFallback } from './system-knowledge.ts';
 
-/** Enough to find each local state of a small system. */
+/** The state limit of the search. It is enough to reach every local state of a small system. */
 const exploredStates = 20_000;
 
 /**

@@ -38,7 +38,7 @@ export function drawRun(actors: readonly string[], run: readonly RunStep[], note
   return [`${heading}  ${lanes.heading}`, ...lines].join('\n');
 }
 
-/** '12.3 s' */
+/** Formats a time for its column, such as '12.3 s'. */
 const timeOf = (timeMs: number | undefined) =>
   (timeMs === undefined ? '' : `${(timeMs / 1000).toFixed(1)} s`).padStart(timeWidth);
 
@@ -55,7 +55,10 @@ function laneRow(lanes: Lanes, names: readonly string[], step: RunStep): string 
   return lanes.row(to, isOther ? 'role' : 'event');
 }
 
-/** 'Granted token 1  ⇒ holding, token 1', or 'Release token 1  (ignored: The lease has already expired.)' */
+/**
+ * Describes a step, such as 'Granted token 1  ⇒ holding, token 1' or 'Release token 1  (ignored: The lease
+ * has already expired.)'.
+ */
 function textOfStep(step: RunStep): string {
   const { event, before, after, mayRepeat, taken } = step;
   if (isIgnored(step)) {
@@ -88,7 +91,7 @@ export function textOfEvent(event: SystemEvent): string {
   );
 }
 
-/** 'holding, token 1': the state, and all fields of the context. */
+/** Formats the state and all context fields, such as 'holding, token 1'. */
 export const textOfActor = (state: ActorState): string => changesOf(null, state).join(', ');
 
 /** With a null `before`, everything counts as changed. */
@@ -104,7 +107,7 @@ function changesOf(before: ActorState | null, after: ActorState): readonly strin
   ];
 }
 
-/** 'paying.asking'. Parallel states are separated by commas. */
+/** Formats a state value as a path, such as 'paying.asking'. Parallel states are separated by commas. */
 const textOfState = (value: unknown): string => pathsIn(value).join(', ');
 
 function pathsIn(value: unknown): readonly string[] {

@@ -9,7 +9,7 @@ import { keysOfTransition, nameOfTransition } from './transition-name.ts';
 export interface EditedPart {
   /** The name of the guard, action or transition. */
   readonly name: string;
-  /** 'spec/server.machine.ts:25' */
+  /** The file and line, such as 'spec/server.machine.ts:25'. */
   readonly location: string;
   /** The steps that used it, numbered from 1. */
   readonly steps: readonly number[];
@@ -56,7 +56,7 @@ function nameOfRule(rule: unknown): string | null {
 const overlaps = (one: Lines, other: Lines) =>
   one.file === other.file && one.first <= other.last && other.first <= one.last;
 
-/** Empty if the current folder is not in a git repository. */
+/** The lines edited since the last commit. Empty if the current folder is not in a git repository. */
 export function editedLines(): readonly Lines[] {
   const options = ['diff', '--unified=0', '--no-color', '--no-ext-diff', '--relative', 'HEAD', '--', '*.ts'];
   const { status, stdout } = spawnSync('git', options, { encoding: 'utf8' });

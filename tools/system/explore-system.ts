@@ -48,7 +48,10 @@ export function exploreSystem(given: System, limits: ExplorationLimits): SystemE
   return { ...found, seconds: (performance.now() - began) / 1000 };
 }
 
-/** Most dead messages are found early, because a small search already shows all that an actor does. */
+/**
+ * The state limits of the searches that learn which messages are dead. They are low, because a small search
+ * already reaches most local states of an actor.
+ */
 export const learningRounds = [2_000, 20_000, 200_000];
 
 function exploreWith(

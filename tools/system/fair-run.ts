@@ -110,7 +110,8 @@ export class FairRuns implements Liveness<SystemViolation> {
     const good = this.#good[condition] as VisitedStates;
     const first = good.size;
     for (let step = 0; step < maxRunSteps; step += 1) {
-      // A state that an earlier run visited reaches the goal. One that this run visited closes a cycle.
+      // If an earlier run visited this state, it is known to reach the second condition. If this run visited
+      // it, the run is a cycle.
       if (!good.add(this.#fingerprintOf(run), noParent))
         return this.#isIn(good, first) ? this.#ending('circle', run, condition) : null;
       for (const [actor, local] of run.locals.entries()) this.#runView.locals[actor] = local;

@@ -3,7 +3,7 @@
 import type { SystemSpace } from './system-space.ts';
 
 export interface Growth {
-  /** 'server.context.token' */
+  /** The path of the field, such as 'server.context.token'. */
   readonly field: string;
   /** The field's third smallest value, which is suggested as a bound. */
   readonly third: number;

@@ -36,7 +36,10 @@ export function matchesOf(machine: AnyStateMachine): Matches {
   return matches;
 }
 
-/** XState escapes dots in state names. */
+/**
+ * The dotted paths of the states that a `matches()` argument names. Removes the backslashes with which XState
+ * escapes dots in state names.
+ */
 function pathsIn(asked: StateValue | undefined): readonly string[] {
   if (typeof asked !== 'object') return [String(asked).replaceAll('\\', '')];
   return Object.entries(asked).flatMap(([name, inner]) => [

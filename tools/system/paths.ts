@@ -26,12 +26,12 @@ export interface PathStep<Machine extends AnyStateMachine = AnyStateMachine> {
 }
 
 export interface Path<Machine extends AnyStateMachine = AnyStateMachine> {
-  /** 'lent × Release [tokenIsCurrent] → free' */
+  /** The transition that the path ends with, such as 'lent × Release [tokenIsCurrent] → free'. */
   readonly title: string;
   readonly steps: readonly PathStep<Machine>[];
 }
 
-/** Enough to cover a small system. */
+/** The state limit of the search. It is enough to cover a small system. */
 const exploredStates = 50_000;
 
 /**
@@ -69,7 +69,9 @@ interface PathNode {
 class PathFinder {
   readonly #knowledge: SystemModel;
   readonly #name: string;
-  /** The events that occurred in each state of the actor. Both are keyed by canonical form. */
+  /**
+   * The events that occurred in each state of the actor. States and events are keyed by their canonical form.
+   */
   readonly #events = new Map<string, Map<string, SystemEvent>>();
   readonly #found = new Map<AnyTransitionDefinition, Path>();
 
@@ -161,7 +163,10 @@ class PathFinder {
 
 const keyOf = ({ state, left }: PathNode) => `${canonicalForm(state)} ${left.join()}`;
 
-/** 'lent × Release [tokenIsCurrent] → free'. A targetless transition shows its description instead. */
+/**
+ * A title such as 'lent × Release [tokenIsCurrent] → free'. A transition without a target shows its
+ * description instead of the arrow and target.
+ */
 function titleOf(transition: AnyTransitionDefinition): string {
   const { target, description } = transition;
   const name = nameOfTransition(transition);

@@ -93,7 +93,7 @@ function textOfEnding(ending: NonNullable<SystemViolation['ending']>): readonly 
   ];
 }
 
-/** 'Granted token 1 to ann' */
+/** Formats a message, such as 'Granted token 1 to ann'. */
 const textOfMessage = ({ to, event }: Message) => `${textOfEvent({ kind: 'message', event })} to ${to}`;
 
 function textOfSafe(given: System, found: SystemExploration): string {

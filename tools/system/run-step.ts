@@ -22,7 +22,7 @@ export interface RunStep {
   readonly after: ActorState;
   /** The transitions that XState has taken, in order. */
   readonly taken: readonly AnyTransitionDefinition[];
-  /** Messages have a field `to`. */
+  /** The events that the actor emitted. Those with a `to` field are messages. */
   readonly emitted: readonly Emitted[];
 }
 

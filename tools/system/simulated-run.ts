@@ -41,7 +41,7 @@ export class SimulatedRun {
   readonly #given: System;
   readonly #knowledge: SystemModel;
   readonly #state: Int32Array;
-  /** In insertion order, which breaks ties. */
+  /** The scheduled events. Of those that are due at the same time, the one added first runs first. */
   readonly #planned = new Set<PlannedEvent>();
   /** For each actor, the real duration of one millisecond on its clock. */
   readonly #rates: readonly number[];

@@ -157,7 +157,10 @@ export class SystemBehaviour implements Behaviour<ActorState, Message, SystemEve
     return [...given.filter(({ type }) => !type.startsWith('xstate.')), ...outcomes];
   }
 
-  /** A promise may reject only if the chart handles that. Its results are taken from `outside`. */
+  /**
+   * The events with which a pending promise may settle. It resolves or rejects only if the chart has a
+   * transition for that. Its results are taken from `outside`, if they are listed there.
+   */
   #outcomesOf(local: ActorState, id: string, given: readonly EventObject[]): readonly EventObject[] {
     const { machine } = this.runnerOf(local.actor);
     const { _nodes: nodes } = snapshotOf(local, machine);

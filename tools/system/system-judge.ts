@@ -24,7 +24,9 @@ export interface SystemViolation {
   readonly ending: Ending | null;
 }
 
-/** 'It happens that a write replaces that of a newer holder.' */
+/**
+ * Describes a violation in one sentence, such as 'It happens that a write replaces that of a newer holder.'
+ */
 export function sentenceOf({ kind, title, values }: SystemViolation): string {
   if (kind === 'never') return `It happens that ${title}.`;
   if (kind === 'leadsTo') return `A liveness property is violated: ${title}.`;

@@ -42,7 +42,10 @@ export function knowledgeOf(given: System, assumptions: Assumptions) {
   } satisfies SystemModel;
 }
 
-/** Restarts a search whenever actors turn out not to be symmetric. `named` lists those found so far. */
+/**
+ * Restarts a search whenever actors turn out not to be symmetric. `named` lists the asymmetric actors found
+ * so far.
+ */
 export function withSymmetryFallback<Result>(run: (named: ReadonlySet<string>) => Result): Result {
   const named = new Set<string>();
   for (;;) {

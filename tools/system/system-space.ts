@@ -15,7 +15,10 @@ export type SystemSpace = StateSpace<ActorState, Message, Agreed>;
 /** The indexes of the fault budgets. */
 const faults = { duplicate: 0, crash: 1, drop: 2 };
 
-/** Senders may retransmit without limit, so further copies in flight are dropped. */
+/**
+ * The maximum number of equal messages in flight. Senders may retransmit without limit, so further copies are
+ * dropped to keep the state space finite.
+ */
 const maxCopies = 2;
 
 /** `named` lists the actors that are excluded from symmetry reduction. */

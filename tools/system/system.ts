@@ -45,7 +45,10 @@ export interface System<All extends Actors = Actors> {
   readonly never?: Readonly<Record<string, Conditions<All>['happens']>>;
   /** Liveness properties: if the first condition holds, the second eventually holds once faults stop. */
   readonly leadsTo?: Readonly<Record<string, readonly [Holds<All>, Holds<All>]>>;
-  /** All values that are not undefined must be equal, and never change. */
+  /**
+   * Agreement properties: the values that a function returns, other than undefined, must all be equal, and
+   * must stay the same for the rest of the run.
+   */
   readonly agree?: Readonly<Record<string, Conditions<All>['values']>>;
   /** Bounds the search: states in which this holds are not explored further. */
   readonly until?: Holds<All>;

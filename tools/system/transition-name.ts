@@ -4,7 +4,7 @@ import type { AnyTransitionDefinition } from 'xstate';
 import { timerOf } from '../chart/chart-oracle.ts';
 import { guardText, readGuard } from '../chart/guard.ts';
 
-/** 'lent × Release [tokenIsCurrent]'. For the root state, the machine's id is used. */
+/** A name such as 'lent × Release [tokenIsCurrent]'. The root state is named by the machine's id. */
 export function nameOfTransition({ source, eventType, guard }: AnyTransitionDefinition): string {
   const state = source.path.length === 0 ? source.machine.id : source.path.join('.');
   const condition = nameOfGuard(guard);

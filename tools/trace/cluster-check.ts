@@ -26,8 +26,8 @@ export class ClusterCheck {
   }
 
   /**
-   * Checks that all servers apply the same entry at an index, across restarts. Throws IllegalTrace. @paper
-   * §5.4
+   * Checks that all servers apply the same entry at an index, across restarts. Throws IllegalTrace.
+   * @paper §5.4
    */
   applies(server: string, { index, term, kind, command }: LogEntry, location: string): void {
     // Older releases did not redact secrets, so redact them here to make the checksums comparable.

@@ -78,7 +78,7 @@ const step = z.object({
   threw: z.string().optional(),
 });
 
-/** Fields of the state have the names that `tracedNames` gives them. */
+/** Traces keep the field names of the first release. `tracedNames` maps the current names to them. */
 const progress = z
   .strictObject({
     id: name,

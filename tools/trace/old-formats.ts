@@ -58,7 +58,10 @@ function read<Shape extends z.ZodType>(shape: Shape, line: unknown, writer: stri
 }
 
 const simulatorLine = z.looseObject({ tick: z.number(), what: z.string() });
-/** Events and messages are text: 'RequestVoteRequest n1 t2 last 0@0'. `sent` has the receiver before it. */
+/**
+ * Events and messages are strings, such as 'RequestVoteRequest n1 t2 last 0@0'. In `sent`, each is prefixed
+ * with its receiver.
+ */
 const simulatorStep = z.looseObject({
   server: z.string(),
   event: z.string(),

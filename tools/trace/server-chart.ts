@@ -68,7 +68,7 @@ export class ServerChart {
     return this.#snapshot.context as ServerState;
   }
 
-  /** For a timeout, the timer must be running. The caller has checked it. */
+  /** Handles one event. For a timeout, the caller must have checked that the timer is running. */
   step(event: ServerEvent | Timeout): ChartMove {
     const seen = event.type === 'Timeout' ? timeoutIn(this.#snapshot, event.timer) : event;
     const timer = timerKeyOf(event);

@@ -202,7 +202,8 @@ export class ServerValidator {
       this.#hasOtherChart ? all.filter(([type]) => type !== 'took') : all;
     const inChart = compared(text.orders(orders, state));
     const inTrace = compared(line.orders as readonly SerializedEffect[]);
-    // Another release may lack fields of the state. If one matters, an effect or another field differs too.
+    // A trace from another release may lack state fields, so those are taken from the chart. If such a field
+    // matters, the difference also shows in an effect or in another field.
     const view = this.#hasOtherRules ? { ...chartView, ...this.#view } : this.#view;
     return [...viewDifferences(chartView, view), ...orderDifferences(inChart, inTrace, titleOfBranch)];
   }

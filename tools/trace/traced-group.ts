@@ -6,7 +6,7 @@
 import { visibleText } from '../../runtime/raft/trace/visible-text.ts';
 
 interface Life {
-  /** Null for a single server. */
+  /** Null for a standalone server. */
   readonly group: string | null;
   readonly file: string;
 }

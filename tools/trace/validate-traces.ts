@@ -15,7 +15,10 @@ export const EXIT_ILLEGAL = 1;
 /** The trace is malformed, or has gaps. */
 export const EXIT_UNKNOWN = 2;
 
-/** Validates each file, and all files against each other. An illegal file decides the exit code. */
+/**
+ * Validates each file, and all files against each other. Returns the exit code, in which an illegal file
+ * takes precedence over one without a verdict.
+ */
 export async function validateTraces(paths: readonly string[], output: VerdictOutput): Promise<number> {
   const cluster = new ClusterCheck();
   const codes: number[] = [];

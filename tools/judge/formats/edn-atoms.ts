@@ -43,7 +43,7 @@ function ratioText(sign: string, numerator: bigint, denominator: bigint): string
   return denominator === divisor ? whole : `${whole}/${denominator / divisor}`;
 }
 
-/** The result always has a point or an exponent, because 1.0 does not equal 1. */
+/** The result always has a decimal point or an exponent, because 1.0 does not equal 1 in Clojure. */
 function doubleText(token: string): string {
   const text = String(Number(token) || 0);
   return /^-?\d+$/.test(text) ? `${text}.0` : text;

@@ -123,8 +123,8 @@ function fieldsOf({ items }: EdnCollection, line: number): Fields {
 }
 
 /**
- * Sorts the events by `:index`, in which Jepsen numbers them, because the file may have another order. Events
- * without an index, or with -1, keep the order of the file.
+ * Sorts the events by `:index`, Jepsen's sequence number, because the file may have another order. Events
+ * without an index, or with -1, are accepted only if the other events are already in order.
  */
 function inOrder(events: readonly IndexedEvent[]): readonly RecordedEvent[] {
   let previous = -1;

@@ -124,7 +124,7 @@ function shortJson(value: unknown): string {
   return text.length <= 60 ? text : `${text.slice(0, 60)}…`;
 }
 
-/** These match only fields, because quotes within a string are escaped. */
+/** These patterns cannot match inside a string value, because quotes within a JSON string are escaped. */
 const longTime = /"(?:call|return)"\s*:\s*(\d{16,})(?=\s*[,}])/;
 const everyTime = /("(?:call|return)"\s*:\s*)(-?\d[\d.eE+-]*)(?=\s*[,}])/g;
 

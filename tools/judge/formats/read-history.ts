@@ -10,14 +10,16 @@ import type { EventType, RecordedEvent } from './recorded-event.ts';
 import { readRecordedHistory } from './recorded-history.ts';
 
 export interface ReadingOptions {
-  /** The value of registers before the first write, as on the command line. Absent: they have no value. */
+  /**
+   * The value of registers before the first write, as given to `--initial`. By default, they have no value.
+   */
   readonly initial?: string;
 }
 
 /**
- * `text` has `\n` at the ends of lines, as `decodeText` returns it.
+ * Parses a history. The lines of `text` must end in `\n`, as in the result of `decodeText`.
  *
- * @throws MalformedHistory also for a history without operations, because it would prove nothing.
+ * @throws MalformedHistory if the text is invalid, or has no operations and so would prove nothing.
  */
 export function readHistory(text: string, { initial }: ReadingOptions = {}): History {
   const start = text.search(/\S/);
@@ -35,7 +37,8 @@ function readEvents(text: string, head: string) {
     const fix = 'Write each object on its own line, without the brackets and commas around them';
     throw new MalformedHistory(1, 'the file is a JSON array', fix);
   }
-  // A bracket is EDN only if whitespace or another bracket follows it. Loggers write "[main] INFO".
+  // A leading `[` starts EDN only if whitespace or an EDN delimiter follows it, because a log may also begin
+  // with one: "[main] INFO".
   if (/^([{(;^#]|\[(\s*$|\s*[[\]{(;^#]|\s+))/.test(head)) return readEdnEvents(text);
   if (hasLogEvents(text)) return readLogEvents(text);
   const fix = 'Use a Jepsen log, EDN, or the NDJSON format in tools/judge/README.md';

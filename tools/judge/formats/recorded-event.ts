@@ -25,7 +25,7 @@ export interface RecordedEvent {
 
 export interface RecordedOperation {
   readonly invocation: RecordedEvent;
-  /** Undefined if the history ends before it. Then the outcome is unknown. */
+  /** Undefined if the history ends before the operation completes. Its outcome is then unknown. */
   readonly completion: RecordedEvent | undefined;
 }
 

@@ -166,8 +166,8 @@ interface Fields {
 }
 
 /**
- * Formats keys and operations for a report, in EDN and with their lines. Their calls and returns are indexes
- * in `events`.
+ * Formats keys and operations for a report, in EDN and with their line numbers. The call and return times of
+ * an operation are indexes into `events`.
  */
 function recordedTexts(events: readonly RecordedEvent[]): HistoryTexts {
   const lineOf = (time: number | null) => (time === null ? undefined : events[time]?.line);

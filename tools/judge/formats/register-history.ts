@@ -1,6 +1,7 @@
 /**
- * A history of registers. Two assumptions can make it illegal: the value before the first write, and that a
- * read of `nil` found a register without a value. The report says so if one of them decides the verdict.
+ * A history of registers. The verdict rests on two assumptions: that each register starts with the given
+ * initial value, and that a read of `nil` means that the register had no value. The report says so if the
+ * history is illegal only because of one of them.
  */
 import { judge } from '../judge.ts';
 import type { Model } from '../model.ts';
@@ -22,7 +23,7 @@ interface RegisterHistory {
   readonly nothing: string;
 }
 
-/** The limits for judging one key again. Its first search was short, so these suffice. */
+/** The limits for judging the illegal key again under other assumptions, for the remarks in the report. */
 const REMARK_LIMITS: Limits = { milliseconds: 2000, shrinkMilliseconds: 0 };
 
 export function registerHistory({
@@ -60,8 +61,8 @@ export function registerHistory({
 }
 
 /**
- * The values of reads that may have seen the initial value, because no write had certainly taken effect
- * before.
+ * Candidates for another initial value: the values observed by reads and compare-and-sets that were called
+ * before any write had certainly taken effect.
  */
 function firstValuesSeen(operations: readonly RegisterOperation[], initial: Value): readonly Value[] {
   let firstWrite = Number.POSITIVE_INFINITY;

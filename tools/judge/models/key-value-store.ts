@@ -48,8 +48,9 @@ function nature({ op }: KeyValueInput, output: KeyValueOutput | Unknown): Nature
 }
 
 /**
- * An output with a value depends on every put of this value, and a null on every delete. A delete that only
- * reports the number of removed keys depends on every put, or on every delete.
+ * An operation that observed a value depends on every put of that value; one that observed null depends on
+ * every delete. A delete that reports only the number of removed keys depends on every put if the number is
+ * 1, and on every delete if it is 0.
  */
 function dependsOn(effect: KeyValueOutcome, cause: KeyValueOutcome): boolean {
   const { input, output } = effect;

@@ -19,7 +19,10 @@ export function appendEvents(role: string, state: ServerState, peers: readonly N
   ];
 }
 
-/** For an older or newer term, only the term matters, so one or two messages are enough. */
+/**
+ * Varies the log position in detail only for the current term, and only with `inDetail`. For an older or
+ * newer term, the term decides the transition, so two positions are enough.
+ */
 function appendRequests(
   state: ServerState,
   from: NodeId,
@@ -73,7 +76,10 @@ function otherTermAt(state: ServerState, index: number): number {
   return term > 1 ? term - 1 : term + 1;
 }
 
-/** Batches: empty, already stored, with one or two new entries, and with an entry from an older term. */
+/**
+ * The batches of entries to send after a position: an empty one, an entry that the server already has, new
+ * entries, and an entry from an older term.
+ */
 function batchesAfter(
   state: ServerState,
   prevLogIndex: number,
@@ -98,7 +104,8 @@ function commitsFor(state: ServerState, verified: number): readonly number[] {
 }
 
 /**
- * Every success up to one index beyond the log, and rejections near the follower's matchIndex and nextIndex.
+ * A successful response for every index up to one past the end of the log, and rejections near the follower's
+ * matchIndex and nextIndex.
  */
 function responsesToLeader(state: ServerState, from: NodeId): readonly Draft<AppendEntriesResponse>[] {
   const last = lastLogIndex(state);

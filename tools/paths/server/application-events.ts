@@ -1,4 +1,7 @@
-/** A slow state machine, and requests that wait for it. Few other events keep the graph narrow and deep. */
+/**
+ * Events for a slow state machine, and for requests that wait for it. Other events are kept few, so that the
+ * search reaches deep states.
+ */
 
 import type { BootImage } from '../../../spec/boot.ts';
 import { lastLogIndex } from '../../../spec/rules/log.ts';
@@ -36,7 +39,10 @@ export const finishApplyingFirst =
   (role, state) =>
     isApplying(state) ? [{ type: 'EntriesApplied', index: state.applyingIndex }] : eventsIn(role, state);
 
-/** EntriesApplied for all pending entries, for one, for none, and for an entry that was never handed over. */
+/**
+ * EntriesApplied for all pending entries, for one, for none, and for an entry that was never passed to the
+ * state machine.
+ */
 export function appliedEntries({ lastApplied, applyingIndex }: ServerState): readonly Draft[] {
   const indexes = new Set([applyingIndex, lastApplied + 1, lastApplied, applyingIndex + 1]);
   return [...indexes].map((index) => ({ type: 'EntriesApplied', index: index as LogIndex }));

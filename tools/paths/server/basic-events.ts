@@ -1,4 +1,4 @@
-/** The basic events of a cluster. Each topic graph adds its own. */
+/** The events that the topic graphs (snapshots, members, leases) have in common. Each graph adds its own. */
 
 import type { AppendEntriesRequest, AppendEntriesResponse } from '../../../spec/messages.ts';
 import { lastLogIndex, lastLogTerm, termAt } from '../../../spec/rules/log.ts';
@@ -36,7 +36,7 @@ function ownEvents(state: ServerState): readonly Draft[] {
   ];
 }
 
-/** All entries are on the server's disk. */
+/** The event that reports the whole log as persisted. */
 export function allSaved(state: ServerState): Draft {
   const { currentTerm } = state;
   return { type: 'EntriesSaved', index: lastLogIndex(state), term: lastLogTerm(state), currentTerm };
@@ -56,7 +56,10 @@ export function grants(state: ServerState, from: NodeId): readonly Draft[] {
   ];
 }
 
-/** Requests from a leader: the next entry, a heartbeat that commits, and a conflict with the last entry. */
+/**
+ * AppendEntries requests from a leader: one with the next entry, a heartbeat that advances the commit index,
+ * and one that conflicts with the last entry.
+ */
 function leaderRequests(state: ServerState): readonly Draft[] {
   if (state.currentTerm === 0) return [];
   const last = lastLogIndex(state);
@@ -81,7 +84,10 @@ export function append(
   return { type: 'AppendEntriesRequest', from, term, leaderId: from, ...position, readRound: 0, session: 3 };
 }
 
-/** A success for the whole log, one without progress, and a rejection for an empty log. */
+/**
+ * A follower's responses: a success for the whole log, a success that acknowledges nothing new, and a
+ * rejection because its log is empty.
+ */
 function responses(state: ServerState, from: NodeId): readonly Draft[] {
   const progress = state.followers.get(from);
   const matchIndex = progress?.matchIndex ?? 0;

@@ -39,7 +39,10 @@ export const learnerImages: readonly BootImage[] = [
 
 const followerTimers = Object.keys(delays.followerProgress) as FollowerTimer[];
 
-/** The shortest route to leadership, and then all events that concern n2. */
+/**
+ * Offers only the events that win an election until the server leads, and then all events that concern the
+ * follower n2.
+ */
 export function followerEvents(role: string, state: ServerState): readonly Draft[] {
   const { currentTerm, durableIndex } = state;
   const index = lastLogIndex(state);
@@ -64,7 +67,7 @@ export function followerEvents(role: string, state: ServerState): readonly Draft
 
 /**
  * Three servers, where n3 needs a snapshot and n2 suffices for a quorum. A learner joins, and reads are
- * confirmed. Few events keep the graph narrow and deep.
+ * confirmed. The events are kept few, so that the search reaches deep states.
  */
 export function learnerEvents(role: string, state: ServerState): readonly Draft[] {
   if (!role.startsWith('leader')) return followerEvents(role, state);

@@ -46,10 +46,10 @@ const disks: readonly Disk[] = [
 /** Small batches, so that short logs need several messages. */
 const batchLimits = { maxBatchBytes: 3, maxBatchEntries: 2 };
 
-/** A window that holds one message, and a backlog that holds one byte. */
+/** The leader may have only one message in flight per follower, and only one uncommitted byte. */
 const flowLimits = { maxInFlightMessages: 1, maxInFlightBytes: 100, maxUncommittedBytes: 1 };
 
-/** The same limits, with a backlog large enough for all entries of a graph. */
+/** Like `flowLimits`, but `maxUncommittedBytes` is large enough for all entries of a graph. */
 export const roomyLimits = { ...flowLimits, maxUncommittedBytes: 100 };
 
 /** High enough that no snapshot is triggered automatically. The snapshot graph sets its own limits. */

@@ -12,7 +12,7 @@ import { termsAround, voteEvents } from './vote-events.ts';
 
 const n2 = 'n2' as NodeId;
 
-/** A lease lasts for 6 2/3 ms. */
+/** With these limits, a leader lease lasts 6.67 ms. */
 const leaseLimits = { minimumElectionTimeoutMs: 10, clockDrift: 0.2 };
 
 const images = bootImages(3);
@@ -38,7 +38,10 @@ export function leaseEvents(role: string, state: ServerState): readonly Draft[] 
   ];
 }
 
-/** Reads before, at and after the end of a lease, and one without an arrival time. */
+/**
+ * Reads that arrive when a leader lease begins, just before it expires and just after, and a read without an
+ * arrival time.
+ */
 function reads(state: ServerState): readonly Draft[] {
   const token = 200 + lastLogIndex(state);
   const untimed = { type: 'ClientRead', token, count: 1 } as const;
@@ -46,7 +49,7 @@ function reads(state: ServerState): readonly Draft[] {
   return [untimed, ...[began, began + 6, began + 7].map((atMs) => ({ ...untimed, atMs }))];
 }
 
-/** Responses in all terms, both to read round 0 and to the latest round. */
+/** Responses in an older, the current and a newer term, both to read round 0 and to the latest round. */
 function responses(state: ServerState): readonly Draft[] {
   const session = state.followers.get(n2)?.session ?? 1;
   const index = lastLogIndex(state);

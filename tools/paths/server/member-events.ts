@@ -33,8 +33,8 @@ function image(currentTerm: number, configuration: Configuration, log: readonly 
 }
 
 /**
- * A single voter with a learner, where changes complete fastest; two voters; changes in progress; and a
- * learner.
+ * The server boots as the only voter with a learner, where changes complete fastest; as one of two voters; in
+ * a joint configuration; during its own removal; or as a learner.
  */
 export const memberImages: readonly BootImage[] = [
   image(0, of([n1], [n2]), []),
@@ -81,7 +81,10 @@ function transfers(state: ServerState): readonly Draft[] {
   return [null, n2, nonMember].map((target) => ({ type: 'TransferRequested', token, target }));
 }
 
-/** TimeoutNow of all terms, with a known last index and with a later one. */
+/**
+ * TimeoutNow requests in an older, the current and a newer term. The sender's log ends at the server's last
+ * index, or one entry later.
+ */
 function timeoutNowRequests(state: ServerState): readonly Draft[] {
   const last = lastLogIndex(state);
   return termsAround(state).flatMap((term) =>
@@ -95,7 +98,10 @@ function timeoutNowRequests(state: ServerState): readonly Draft[] {
   );
 }
 
-/** A leader changes the members, and another one undoes the change. */
+/**
+ * AppendEntries requests that append a configuration entry, or overwrite the last uncommitted entry and so
+ * may undo a membership change.
+ */
 function newMembers(state: ServerState): readonly Draft[] {
   const { currentTerm, commitIndex } = state;
   if (currentTerm === 0) return [];

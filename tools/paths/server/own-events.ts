@@ -36,7 +36,8 @@ function proposals(state: ServerState): readonly Draft[] {
 }
 
 /**
- * EntriesSaved for all entries, the next one, no new one, a replaced or truncated entry, and an older term.
+ * EntriesSaved events: for the whole log, for one more entry, for an entry that is already durable, for an
+ * entry that has since been replaced or truncated, and for a write that was requested in an older term.
  */
 function savedWrites(state: ServerState): readonly Draft[] {
   const { currentTerm, durableIndex } = state;
@@ -58,7 +59,7 @@ function savedWrites(state: ServerState): readonly Draft[] {
   }));
 }
 
-/** A known server, if there is one, and an unknown one. */
+/** Events about one of the server's followers, if it has any, and about a non-member. */
 function aboutFollowers({ followers }: ServerState): readonly Draft[] {
   const [known = nonMember] = followers.keys();
   return [...new Set([known, nonMember])].flatMap((peer): readonly Draft[] => [

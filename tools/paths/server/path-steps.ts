@@ -14,11 +14,11 @@ import { isBooted } from '../traced-chart.ts';
 import { keysTaken } from '../transitions.ts';
 
 export interface PathStep {
-  /** 'n2: RequestVoteResponse term 1, granted'. */
+  /** The event as text, such as 'n2: RequestVoteResponse term 1, granted'. */
   readonly event: string;
-  /** 'leader.supported.heartbeat, term 1, vote n1, log [1], commit 0'. */
+  /** The state after the step, such as 'leader.supported.heartbeat, term 1, vote n1, log [1], commit 0'. */
   readonly state: string;
-  /** The transitions that it took, in order. */
+  /** The keys of the transitions that the step took, in order. */
   readonly keys: readonly string[];
 }
 

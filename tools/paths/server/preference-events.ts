@@ -11,7 +11,7 @@ import { bootImages, voters } from './images.ts';
 
 const [n1, n2, n3] = voters(3) as [NodeId, NodeId, NodeId];
 
-/** Two servers, of which the peer has the higher priority, so that few steps reach every outcome. */
+/** A cluster of two, so that every outcome is only a few steps away. The peer has the higher priority. */
 export const preferenceImages: readonly BootImage[] = bootImages(2).map((image) => ({
   ...image,
   configuration: configurationWith([n1, n2], [], []),
@@ -30,7 +30,10 @@ export function preferenceEvents(role: string, state: ServerState): readonly Dra
   return [saved, { type: 'ElectionRequested' }, ...requests];
 }
 
-/** The preferred server responds, or a client starts another change first. */
+/**
+ * The follower with the higher priority responds, or a client's request competes with the automatic
+ * leadership transfer.
+ */
 function leaderEvents(state: ServerState): readonly Draft[] {
   const token = 400 + lastLogIndex(state);
   const matchIndex = state.followers.get(n2)?.matchIndex ?? 0;
@@ -47,7 +50,10 @@ function leaderEvents(state: ServerState): readonly Draft[] {
   ];
 }
 
-/** TimeoutNow for a requested transfer, and for a transfer with a low and with a high priority. */
+/**
+ * TimeoutNow for a transfer that a client requested (priority 0), and for automatic transfers with a low and
+ * a high priority.
+ */
 function nominations(state: ServerState): readonly Draft[] {
   const last = Math.max(1, lastLogIndex(state)) as LogIndex;
   return [0, 1, 2].map((priority) => ({

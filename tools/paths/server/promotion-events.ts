@@ -1,4 +1,7 @@
-/** A leader with a future voter, and the events that can delay its promotion. */
+/**
+ * A leader with a future voter (a learner that is promoted automatically once it has caught up), and the
+ * events that can delay the promotion.
+ */
 
 import type { BootImage } from '../../../spec/boot.ts';
 import { lastLogIndex } from '../../../spec/rules/log.ts';
@@ -11,7 +14,10 @@ import { bootImages, entryAt, voters } from './images.ts';
 
 const [n1, n2, n3, n4] = voters(4) as [NodeId, NodeId, NodeId, NodeId];
 
-/** The log is not empty. Otherwise the leader's first entry would be a change in progress. */
+/**
+ * The log must not be empty. Otherwise the leader's first entry would be a configuration entry, which counts
+ * as a membership change in progress.
+ */
 export const promotionImages: readonly BootImage[] = bootImages(2)
   .slice(0, 1)
   .map((image) => ({
@@ -28,7 +34,10 @@ export function promotionEvents(role: string, state: ServerState): readonly Draf
   return [saved, { type: 'ElectionRequested' }, append(state, n2, lastLogIndex(state), [])];
 }
 
-/** The voter has the whole log, or nothing new; the learner has the whole log. */
+/**
+ * The learner n3 acknowledges the whole log. The voter n2 acknowledges the whole log, or nothing new. A
+ * client requests a leadership transfer or another membership change.
+ */
 function leaderEvents(state: ServerState): readonly Draft[] {
   const token = 400 + lastLogIndex(state);
   return [

@@ -1,6 +1,6 @@
 /**
- * Events generated from their types, to cover whatever the lists in this folder miss. A new message type
- * therefore needs no list.
+ * Events generated from their types, to cover whatever the hand-written event lists in this folder miss. A
+ * new message type is therefore tested without a list of its own.
  */
 
 import { chartEvents } from '../../../generated/event-fields.ts';
@@ -14,7 +14,7 @@ type EventType = ServerEvent['type'];
 
 const allTypes = chartEvents.server as readonly EventType[];
 
-/** The event types that the lists cover. */
+/** The event types that the hand-written lists cover. */
 const listedTypes: ReadonlySet<EventType> = new Set<EventType>([
   'PreVoteRequest',
   'PreVoteResponse',
@@ -42,19 +42,22 @@ const listedTypes: ReadonlySet<EventType> = new Set<EventType>([
   'FollowerTimeout',
 ]);
 
-/** Types that an edit of the specification has added. */
+/** Event types that were added to the spec, and have no hand-written list. */
 export const newTypes = allTypes.filter((type) => !listedTypes.has(type));
 
 /**
- * The event types that may trigger transitions on these events. Timeouts and eventless transitions have no
- * type, so if no other type matches and none is new, all types are tried.
+ * The event types to sample in order to reach uncovered transitions, whose triggers are `events`. Timeouts
+ * and eventless transitions match no event type, so if nothing matches and no type is new, all types are
+ * returned.
  */
 export function typesFor(events: readonly string[]): readonly EventType[] {
   const types = allTypes.filter((type) => events.includes(type) || newTypes.includes(type));
   return types.length === 0 ? allTypes : types;
 }
 
-/** The same graph with samples of these types in every state. */
+/**
+ * Returns a copy of the graph that also offers generated events of these types in every non-transient state.
+ */
 export function withSamples({ name, model, bounds }: ServerGraph, types: readonly EventType[]): ServerGraph {
   const eventsIn = (role: string, state: ServerState) => {
     const events = model.eventsIn(role, state);

@@ -37,7 +37,7 @@ export function serverLockstep(subject: ServerSubject = generatedServer) {
   );
 }
 
-/** A cluster from the view of one server. From four servers on, equivalent servers are treated as one. */
+/** A cluster from the view of one server. With four or more servers, symmetric peers are treated as one. */
 export function serverModel(clusterSize: number): Model<ServerState, BootImage> {
   const isReduced = clusterSize > 3;
   const drafts = finishApplyingFirst((role, state) =>
@@ -63,14 +63,18 @@ export function modelWith(images: readonly BootImage[], drafts: Drafts): Model<S
   return { machine: serverMachine, table: serverTable, images, eventsIn, keyOf };
 }
 
-/** States beyond this limit are reached, but not explored further. Leaders have the most states. */
+/**
+ * States beyond these bounds are reached, but not expanded. Leader roles get a larger quota, because they
+ * have the most states.
+ */
 export function serverBounds(maxTerm: number, maxLog: number, statesPerRole: number): Bounds<ServerState> {
   const isBeyond = ({ currentTerm, log, readRound, pendingReads, followers }: ServerState) =>
     currentTerm > maxTerm ||
     log.length > maxLog ||
     readRound > 1 ||
     pendingReads.length > 1 ||
-    // A follower started a new session; later steps are like those of a new follower.
+    // The leader has started a new replication session with one follower. The steps after that repeat those
+    // for a new follower, so they are not explored.
     new Set([...followers.values()].map(({ session }) => session)).size > 1;
   return { isBeyond, statesIn: (role) => (role.startsWith('leader') ? 6 : 1) * statesPerRole };
 }

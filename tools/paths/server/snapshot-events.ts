@@ -49,7 +49,10 @@ export function snapshotEvents(role: string, state: ServerState): readonly Draft
   ];
 }
 
-/** The server's own snapshot, the leader's, and unknown ones; each may have failed. */
+/**
+ * SnapshotSaved and SnapshotFailed for the snapshot that the server is taking, for the one that it is
+ * receiving from the leader, and for snapshots that it does not know.
+ */
 function writtenSnapshots(state: ServerState): readonly Draft[] {
   const { takingSnapshot, incomingSnapshot } = state;
   const own = takingSnapshot === null ? [] : [metadataAt(takingSnapshot, lastLogTerm(state))];
@@ -98,7 +101,10 @@ function chunk(
   return { type, ...sender, snapshot, offset, done, readRound: 0, session: 3, data };
 }
 
-/** Responses in all terms, then chunk requests and completions from the current session and another one. */
+/**
+ * InstallSnapshot responses: one each in an older, the current and a newer term; then some that ask for
+ * another chunk or report the snapshot as installed, in the current replication session and in another.
+ */
 function chunkResponses(state: ServerState): readonly Draft<InstallSnapshotResponse>[] {
   const index = state.snapshot?.lastIncludedIndex ?? 1;
   const from = n2;

@@ -12,7 +12,9 @@ import { impossibleDecisions, impossibleTransitions } from './impossible.ts';
 import { typesFor, withSamples } from './sampled-events.ts';
 import { serverLockstep, serverTransitions } from './server-model.ts';
 
-/** Only graphs with samples of many events are larger. */
+/**
+ * The exploration of a graph stops after this many edges. Only graphs with many generated events reach it.
+ */
 const maxEdges = 80_000;
 
 export interface Surveyed {

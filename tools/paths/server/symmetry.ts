@@ -6,7 +6,10 @@ import type { NodeId } from '../../../spec/vocabulary.ts';
 import { show } from '../difference.ts';
 import { nonMember } from './vote-events.ts';
 
-/** Equal for equal states. With `isReduced`, also for states that differ only in the names of peers. */
+/**
+ * Returns a key that is equal for equal states. With `isReduced`, it is also equal for states that differ
+ * only in the names of peers.
+ */
 export function keyOfServer(role: string, state: ServerState, isReduced: boolean): string {
   const seen = [...peersOf(state), nonMember].map((peer) => viewOf(state, peer));
   if (isReduced) seen.sort();

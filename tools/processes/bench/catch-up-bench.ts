@@ -46,7 +46,7 @@ export async function benchCatchUp(entries: number) {
     const rates = { away: away.putsPerSecond, after: after.putsPerSecond };
     return {
       entriesBehind: goal - start,
-      // Over gRPC, while the follower was down, while it caught up, and afterwards.
+      // Put throughput over gRPC: while the follower was down, while it caught up, and afterwards.
       putsPerSecond: { ...rates, catchingUp: caughtUp.putsPerSecond },
       seconds: caughtUp.seconds,
       bySnapshot: caughtUp.bySnapshot,
@@ -57,7 +57,8 @@ export async function benchCatchUp(entries: number) {
 }
 
 /**
- * Restarts the follower. `missing` holds the index before the first entry that it lacks, and the last one.
+ * Restarts the follower, and measures how it catches up under load. `missing` is [start, goal]: the follower
+ * lacks the entries after `start`, up to and including `goal`.
  */
 async function catchUp(
   cluster: BenchCluster,
@@ -88,7 +89,8 @@ async function catchUp(
   const seconds = Math.round((performance.now() - beganMs) / 100) / 10;
   isBehind = false;
   await loading;
-  // The log of a follower begins after the snapshot that it has received.
+  // If the follower was sent a snapshot, its log begins after that snapshot and lacks the first missing
+  // entry.
   const bySnapshot = status.firstLogIndex > start + 1;
   return { seconds, putsPerSecond: Math.round((puts * 1000) / Math.max(1, elapsedMs)), bySnapshot };
 }

@@ -69,10 +69,13 @@ export class BenchCluster {
   readonly #isWatchable: boolean;
   readonly #names: readonly string[];
   readonly #checkout: string;
-  /** Also runs if the benchmark is interrupted. */
+  /**
+   * Kills the servers and removes their data. Also runs on process exit, in case the benchmark is
+   * interrupted.
+   */
   readonly #end = () => {
     for (const server of this.processes) void server.kill();
-    // A killed process may still create a file.
+    // Retry, because a process that is still dying may create another file.
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 10 });
   };
 

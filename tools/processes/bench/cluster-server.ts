@@ -54,7 +54,7 @@ function put(node: RaftNode, client: number): Promise<unknown> {
   return node.propose(encodeRequest({ kind: 'put', key, value, ...noOptions }));
 }
 
-/** Created on the first request for it, because monitoring has overhead. */
+/** Created on the first 'longest block' request, because monitoring slows the server down. */
 let monitor: LoopMonitor | null = null;
 
 let opened: Awaited<ReturnType<typeof open>> | null = null;

@@ -134,7 +134,7 @@ export async function withClusters<Result>(
   const clusters = programs.map((program, at) => new ComparedCluster(program, join(folder, String(at))));
   const end = () => {
     for (const cluster of clusters) cluster.kill();
-    // A killed process may still create a file.
+    // Retry, because a process that is still dying may create another file.
     rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
   };
   process.once('exit', end);

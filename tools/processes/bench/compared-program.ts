@@ -1,4 +1,4 @@
-/** The programs that a comparison starts: etcd, this checkout of raftchart, and another one. */
+/** The programs that a comparison starts: etcd, this checkout of raftchart, and another checkout. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -10,7 +10,7 @@ export interface ComparedProgram {
   readonly name: string;
   /** The command that starts a server. It accepts etcd's flags. */
   readonly command: readonly [program: string, ...words: string[]];
-  /** Null for etcd. */
+  /** The directory of the raftchart checkout. Null for etcd. */
   readonly checkout: string | null;
 }
 

@@ -29,7 +29,7 @@ export interface ProgramFigures {
 export interface ComparisonRow {
   readonly operation: Operation | 'propose';
   readonly clients: number;
-  /** The first one is compared with each of the others. */
+  /** The first program is compared with each of the others. */
   readonly programs: readonly ProgramFigures[];
 }
 

@@ -44,7 +44,9 @@ async function idle(forMs: number): Promise<GroupsReport> {
   return { kind: 'idle', cores, memoryBytes, leads: nodes.filter(leads).length, resting };
 }
 
-/** False if the put was not acknowledged. On a busy machine, a leader may change meanwhile. */
+/**
+ * Returns false if the put was not acknowledged, which happens when a busy machine causes a leader change.
+ */
 async function tryPut(node: RaftNode): Promise<boolean> {
   try {
     await node.propose(value);

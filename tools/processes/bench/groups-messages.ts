@@ -26,7 +26,7 @@ export type GroupsReport =
       readonly memoryBytes: number;
       /** The number of groups that this host leads. */
       readonly leads: number;
-      /** The number of quiesced groups at the start or at the end, whichever is smaller. */
+      /** The number of quiesced groups at the start or the end of the measurement, whichever is smaller. */
       readonly resting: number;
     }
   | { readonly kind: 'puts'; readonly perSecond: number }

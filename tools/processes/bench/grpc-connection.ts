@@ -23,7 +23,7 @@ import { RepeatedBlock } from '../../../runtime/server/http2/hpack/repeated-bloc
 import { Output } from '../../../runtime/server/http2/output.ts';
 import { ReceiveWindow } from '../../../runtime/server/http2/receive-window.ts';
 
-/** The responses of all calls in flight must fit. */
+/** The flow-control window must be large enough for the responses to all calls in flight. */
 const RECEIVE_WINDOW_BYTES = 1024 * 1024;
 const ADDED_FIELD = 0x40;
 const INDEXED_FIELD = 0x80;
@@ -61,7 +61,10 @@ export class GrpcConnection {
   readonly #output: Output;
   readonly #reader = new FrameReader();
   readonly #decoder = new HeaderDecoder(DEFAULT_TABLE_BYTES);
-  /** The status in the last header and in the last trailers; null if there was none. */
+  /**
+   * Cache the `grpc-status` (null if absent) of the latest header block and the latest trailer block, so that
+   * a repeated block need not be decoded again.
+   */
   readonly #header = new RepeatedBlock<string | null>(this.#decoder);
   readonly #trailers = new RepeatedBlock<string | null>(this.#decoder);
   readonly #receiveWindow = new ReceiveWindow(RECEIVE_WINDOW_BYTES);
@@ -91,14 +94,14 @@ export class GrpcConnection {
     this.#output.send(
       numberFrame({ type: FrameType.windowUpdate }, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES),
     );
-    // The reader expects the bytes of a client, which begin with the preface.
+    // FrameReader is the server's parser and expects the client preface first, so feed it one.
     this.#reader.add(PREFACE);
     this.#socket.on('data', (chunk) => this.#read(chunk));
     this.#socket.on('error', (cause) => this.#fail(cause));
     this.#socket.on('close', () => this.#fail(new Error(`${host} has closed the connection.`)));
   }
 
-  /** Sends a request of at most 16 KiB, with the prefix that gRPC requires. */
+  /** Sends a request of at most 16 KiB. `message` must already have gRPC's length prefix. */
   send(message: Buffer, onResponse: OnResponse): void {
     // Fail asynchronously. Otherwise clients that retry immediately would block the event loop.
     if (this.#failure !== null) return void setImmediate(onResponse, this.#failure);

@@ -68,7 +68,7 @@ function figuresOf(options: LoadOptions, latencies: readonly number[], failed: n
 export interface MeasuredLoad extends LoadFigures {
   /** CPU time of the leader per request, summed over all its threads. */
   readonly leaderMicroseconds: number;
-  /** The same for one follower, on average. */
+  /** CPU time of a follower per request, averaged over the followers. */
   readonly followerMicroseconds: number;
 }
 
@@ -86,7 +86,8 @@ export async function measureLoad(
   const before = await processorMicroseconds();
   const figures = await run({ clients, warmupMs: 0, durationMs });
   const after = await processorMicroseconds();
-  // The last request of each client ends after the measured time.
+  // Each client's last request completes after the measured interval. The throughput omits it, but the CPU
+  // time includes it.
   const requests = (figures.putsPerSecond * durationMs) / 1000 + clients;
   const [leader = 0, ...followers] = after.map((time, at) => (time - (before[at] ?? 0)) / requests);
   const ofFollowers = followers.reduce((sum, time) => sum + time, 0);

@@ -6,7 +6,9 @@ import { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 export interface LongestBlock {
   /** The time between two turns of the event loop. */
   readonly milliseconds: number;
-  /** The same, minus the time spent waiting for a CPU. Null if the system does not report it. */
+  /**
+   * `milliseconds` minus the time spent waiting for a CPU. Null if the operating system does not report that.
+   */
   readonly ownMs: number | null;
   /**
    * The time that the event loop's thread spent running. For the rest of `ownMs` it was waiting for the disk.
@@ -19,7 +21,9 @@ export interface LongestBlock {
 const TICK_MS = 1;
 const NO_BLOCK = { startMs: 0, milliseconds: 0, ownMs: 0, runningMs: 0 };
 
-/** Excludes the wait for a CPU where it is known, because that depends on other processes. */
+/**
+ * The length of a stall. Excludes the wait for a CPU if it is known, because that depends on other processes.
+ */
 export const blockedMs = ({ milliseconds, ownMs }: LongestBlock): number => ownMs ?? milliseconds;
 
 /** Reads the clocks in every turn of the loop, at most once a millisecond. */

@@ -15,7 +15,7 @@ import { progress } from './progress.ts';
 
 export interface Frames {
   readonly perSecond: number;
-  /** CPU time of the page's main thread. It depends less on the load of the machine. */
+  /** CPU time of the page's main thread. It depends less on machine load than the frame rate does. */
   readonly processorMs: number;
 }
 
@@ -143,7 +143,7 @@ const SCRUB_ACTION = `(fraction) => {
   slider.dispatchEvent(new Event('input', { bubbles: true }));
 }`;
 
-/** Turns the wheel in one direction, and then back. */
+/** Zooms with the mouse wheel in one direction, and then back. */
 const ZOOM_ACTION = `(fraction) => {
   const area = (element) => element.clientWidth * element.clientHeight;
   const [diagram] = [...document.querySelectorAll('.time-view svg')].sort((one, other) => area(other) - area(one));

@@ -14,7 +14,7 @@ import { PatroniServer, type Role } from './patroni-server.ts';
 
 const SERVERS = 3;
 const SAMPLE_MS = 250;
-/** The time within which three servers must run with one primary. Patroni waits 20 s before a failover. */
+/** The timeout for reaching one primary and two replicas. Patroni alone waits 20 s before a failover. */
 const READY_MS = 120_000;
 /** How long the primary must keep its role after the raftchart leader is killed. Exceeds Patroni's TTL. */
 const STABLE_MS = 25_000;
@@ -42,7 +42,10 @@ class Experiment {
     }
   }
 
-  /** The primary must not change, because only Patroni's configuration store has failed over. */
+  /**
+   * Kills the raftchart leader. The PostgreSQL primary must not change, because only Patroni's configuration
+   * store fails over.
+   */
   async #killLeader(): Promise<void> {
     const before = await this.#primary();
     const leader = this.#cluster.servers.find(({ name }) => name === this.#cluster.leader);
@@ -86,7 +89,7 @@ class Experiment {
     return this.#databases[index]?.name ?? null;
   }
 
-  /** Fails if there are two primaries. */
+  /** Returns the role of each database. Rejects if there are two primaries. */
   async #roles(): Promise<readonly Role[]> {
     const roles = await Promise.all(this.#databases.map((database) => database.role()));
     const text = this.#databases.map(({ name }, index) => `${name} ${roles[index] ?? 'down'}`).join(', ');

@@ -131,7 +131,7 @@ export class PatroniServer {
   }
 }
 
-/** PostgreSQL refuses to run as root, so root runs it as the user of Debian's package. */
+/** PostgreSQL refuses to run as root, so under root it runs as Debian's `postgres` user. */
 const owner =
   process.getuid?.() === 0
     ? { uid: Number(outputOf('id', '-u', 'postgres')), gid: Number(outputOf('id', '-g', 'postgres')) }

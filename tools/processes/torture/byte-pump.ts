@@ -37,8 +37,8 @@ export class BytePump {
   }
 
   /**
-   * Holds all bytes, and the end of the connection, or delivers them again. Held bytes are lost if the
-   * connection is closed in the meantime.
+   * Starts or stops holding back all bytes, and the close of the connection. Held bytes are lost if the
+   * receiving socket is closed in the meantime.
    */
   hold(isHeld: boolean): void {
     this.#isHeld = isHeld;

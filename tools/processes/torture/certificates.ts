@@ -11,7 +11,8 @@ export function issueCertificates(directory: string) {
   const notAfter = new Date(Date.now() + VALID_MS);
   const issuer = issueCertificate({ name: 'torture authority', hosts: [], notAfter });
   const server = issueCertificate({ name: 'server', hosts: ['127.0.0.1'], notAfter, issuer });
-  // Named root to check that the gateway does not authenticate a call without a token by this common name.
+  // The client certificate's common name is root, to check that the gateway does not treat a call without an
+  // auth token as coming from that user.
   const { cert, key } = issueCertificate({ name: 'root', hosts: [], notAfter, issuer });
   const files = { 'cert-file': server.cert, 'key-file': server.key, 'trusted-ca-file': issuer.cert };
   const flags: Record<string, string> = { 'client-cert-auth': 'yes', 'peer-client-cert-auth': 'yes' };

@@ -25,13 +25,13 @@ export interface ClientsOptions {
   readonly timeoutMs: number;
   /** The maximum think time between two calls of a client. It limits the growth of the log. */
   readonly maxThinkMs: number;
-  /** An injected bug: the fraction of gets, from 0 to 1, that return an stale value. */
+  /** An injected bug: the fraction of gets, from 0 to 1, that return a stale value. */
   readonly staleShare: number;
 }
 
 /**
- * The number of keys in use at the same time. Every second one is never deleted, so its version counts its
- * puts.
+ * The number of keys in use at the same time. Half of them are never deleted, so their version equals their
+ * number of puts.
  */
 const CONCURRENT_KEYS = 6;
 /**
@@ -52,7 +52,7 @@ export class Clients {
   readonly #options: ClientsOptions;
   /** The keys that are in use. */
   readonly #current: KeyHistory[];
-  /** The first response to a get, for each key. `staleShare` returns it again. */
+  /** The first response to a get, for each key. The injected bug (`staleShare`) replays it. */
   readonly #firstResponses = new Map<string, StoredKey | null>();
   #lastValue = 0;
   #isRunning = false;

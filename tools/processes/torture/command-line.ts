@@ -106,7 +106,10 @@ export function repeatLine(settings: Settings): string {
   return parts.join(' ');
 }
 
-/** Servers of the first releases do not notice that another server has lost its disk. */
+/**
+ * The default faults. With `--from`, disks are not replaced, because early releases cannot detect that a peer
+ * has lost its disk. Without it, there is no other version to switch to.
+ */
 const usualFaults = (from: string | null): readonly FaultClass[] =>
   faultClasses.filter((kind) =>
     from === null ? kind !== 'other-version' : kind !== 'lost-disk' && kind !== 'old-disk',

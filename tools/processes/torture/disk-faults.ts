@@ -8,7 +8,9 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 export type DiskFaults = Readonly<typeof noDiskFaults>;
 
 export const noDiskFaults = {
-  /** Increased with each change. `roomBytes` counts the bytes that are written from then on. */
+  /**
+   * Incremented whenever the faults change. The bytes written are counted against `roomBytes` from then on.
+   */
   generation: 0,
   /** The additional time that every sync takes. */
   syncDelayMs: 0,
@@ -20,7 +22,7 @@ export const noDiskFaults = {
   failsSyncs: false,
   /** When the process is killed, unsynced writes are lost, except for random sectors. */
   losesUnsynced: false,
-  /** An injected bug: a sync returns at once and saves nothing. It needs `losesUnsynced`. */
+  /** An injected bug: a sync returns at once and persists nothing. Has no effect without `losesUnsynced`. */
   lies: false,
 };
 

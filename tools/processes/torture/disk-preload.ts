@@ -105,8 +105,8 @@ function fdatasync(file: number, done: (cause: Error | null) => void): void {
 const realSync = promisify(real.fdatasync);
 
 /**
- * Servers open lock files every second. If that flushed all writes, a power failure would lose almost
- * nothing.
+ * Opening a file normally flushes the held-back writes. Lock files are exempt: servers open them every
+ * second, so a power failure would lose almost nothing.
  */
 const isLock = (path: fs.PathLike) => /lock-\d+$/.test(String(path));
 
@@ -124,7 +124,8 @@ function closeSync(file: number): void {
 }
 
 /**
- * Flushes pending writes before the call, because without a power failure it must see them, synced or not.
+ * Wraps an fs function so that held-back writes are flushed first. As long as the power is on, the function
+ * must see all writes, synced or not.
  */
 function afterSaving<Call extends (...given: never[]) => unknown>(call: Call): Call {
   return ((...given: Parameters<Call>) => {

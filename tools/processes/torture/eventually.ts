@@ -3,11 +3,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Outcome } from './gateway.ts';
 
-/** Far longer than any recovery, because the machine may be busy with other work. */
+/** How long to retry. Far longer than any recovery takes, because the machine may be busy with other work. */
 export const PATIENCE_MS = 120_000;
 const RETRY_MS = 200;
 
-/** A check has failed in a way that makes the later ones pointless. */
+/** Thrown when a check fails in a way that makes the remaining checks pointless. */
 export class Violation extends Error {}
 
 /** Returns the first successful response. Rejects with a Violation that names `what` on timeout. */

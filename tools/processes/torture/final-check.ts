@@ -25,7 +25,10 @@ interface View extends StoreHash {
   readonly stored: readonly StoredKey[];
 }
 
-/** How far a server has applied the log. A compaction does not change the revision. */
+/**
+ * How far a server has applied the log. The revision alone does not show that, because a compaction does not
+ * change it.
+ */
 type Applied = Pick<View, 'revision' | 'compactRevision'>;
 
 const isBehind = (applied: Applied, goal: Applied) =>
@@ -76,7 +79,8 @@ export async function differences(
   }
   const [first] = views;
   if (first === undefined) return found;
-  // A write or compaction whose client gave up may have taken effect between two reads.
+  // A write or compaction whose client gave up may have taken effect between two of the reads. In that case,
+  // read all servers again.
   if (isBehind(first, latest)) return differences(cluster, clients, maxMs, latest);
   found.push(...views.flatMap((view) => disagreement(first, view) ?? []));
   const byKey = new Map(first.stored.map((stored) => [stored.key, stored]));

@@ -24,7 +24,9 @@ export interface StoredKey {
 export interface StoreHash {
   /** Covers all keys, and their earlier versions. */
   readonly hash: number | null;
-  /** Hashes are comparable only if this is equal. 0 if the store was never compacted. */
+  /**
+   * Two hashes are comparable only if their compact revisions are equal. 0 if the store was never compacted.
+   */
   readonly compactRevision: number;
 }
 
@@ -110,8 +112,8 @@ export class Gateway {
   }
 
   /**
-   * Puts the same value into all keys at one revision, or removes them if it is null. With `expected`, only
-   * if the last key has this value.
+   * Puts the same value into all keys at one revision, or removes them if it is null. If `expected` is given,
+   * the change is made only if the last key has that value.
    */
   async changeTogether(
     endpoint: string,
@@ -240,7 +242,8 @@ export class Gateway {
     const { request } = url.protocol === 'https:' ? https : http;
     const call = request(url, { method: 'POST', agent: this.#agent, headers, signal });
     call.setTimeout(this.#timeoutMs, () => call.destroy(new Error(`No response for ${this.#timeoutMs} ms.`)));
-    // After the response has begun, reading it reports the error.
+    // Avoid an unhandled 'error' event. An error is reported by `once` below or, once the response has begun,
+    // by reading the response.
     call.on('error', () => undefined);
     call.end(JSON.stringify(body));
     const [response] = await once(call, 'response');
@@ -258,7 +261,7 @@ async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<string> {
       parts = [other];
     }
   }
-  // An error before the first response has no line feed.
+  // If a stream fails before its first response, the error body does not end in a newline.
   if (parts.join('') !== '') yield parts.join('');
 }
 

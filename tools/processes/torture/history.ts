@@ -58,7 +58,10 @@ export class KeyHistory {
     this.#unknownRemovals += 1;
   }
 
-  /** Records a read that agrees with the history. A put of unknown outcome that it shows must not be lost. */
+  /**
+   * Records a read that agrees with the history. If it shows that a put with an unknown outcome was applied,
+   * that put must not be lost later.
+   */
   observe({ value, modRevision, version }: StoredKey): void {
     this.#last = { revision: modRevision, value };
     this.#observedPuts = version - this.#acknowledgedPuts;

@@ -20,7 +20,10 @@ const EXIT_VIOLATION = 1;
 const EXIT_UNKNOWN = 2;
 const EXIT_INTERRUPTED = 130;
 
-/** The memory check takes a tenth of the time with faults, but at least 10 s, because growth is slow. */
+/**
+ * The memory check runs for a tenth of the fault injection time, within 10 to 60 s. In less time, slow growth
+ * would go unnoticed.
+ */
 const memoryCheckMsFor = (forMs: number) => Math.min(60_000, Math.max(10_000, forMs / 10));
 
 const printProgress = (line: string) => void process.stderr.write(`${line}\n`);
@@ -62,8 +65,8 @@ async function runTables(settings: Settings): Promise<void> {
 }
 
 /**
- * Sets the exit code. Removes the directory and returns false, unless `--keep` or a failure requires keeping
- * it.
+ * Sets the exit code, and removes the directory unless `--keep` was given or the run found a violation or was
+ * undecided. Returns true if the directory was kept.
  */
 function conclude(
   { keep }: Settings,

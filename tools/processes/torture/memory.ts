@@ -52,7 +52,7 @@ export type MemoryCheck = Awaited<ReturnType<typeof checkMemory>>[number];
 const MAX_READ_GROWTH = 4 * 1024 * 1024;
 const MAX_RESTART_SAVING = 8 * 1024 * 1024;
 
-/** The maximum time to wait for a server that reads its log. */
+/** The maximum time to wait for restarted servers to replay their logs. */
 const RESTART_MS = 60_000;
 
 /**

@@ -45,8 +45,8 @@ export class Nemesis {
   }
 
   /**
-   * Resolves when the last fault has ended, or soon after the signal. No fault begins after `forMs`: on a
-   * busy machine, faults take longer than scheduled.
+   * Resolves when the last fault has ended, or soon after the abort signal. Faults that have not begun by
+   * `forMs` are skipped, because a busy machine falls behind the schedule.
    */
   async run(schedule: readonly ScheduledFault[], forMs: number): Promise<void> {
     const runs = faultGroups.map(async (kinds) => {

@@ -16,9 +16,9 @@ export interface RoundsOptions {
   readonly cluster: TortureCluster;
   readonly clients: Clients;
   readonly nemesis: Nemesis;
-  /** For the calls to a paused server, which it can only serve after the fault. */
+  /** A gateway with a long timeout, for calls to a paused server, which can respond only after it resumes. */
   readonly longGateway: Gateway;
-  /** The longest time without progress. */
+  /** How long the cluster may go without acknowledging a put before that counts as a violation. */
   readonly progressMs: number;
   /** Stops all writers, compares the servers with the history, and restarts the writers. */
   readonly compareServers: () => Promise<void>;

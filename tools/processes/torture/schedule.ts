@@ -26,7 +26,10 @@ export const faultClasses = [
 
 export type FaultClass = (typeof faultClasses)[number];
 
-/** The leader is the current one when the fault begins. Other servers are chosen at random. */
+/**
+ * Which servers a fault hits. 'leader' is whichever server leads when the fault begins; others are chosen at
+ * random.
+ */
 export type Targets = 'one' | 'leader' | 'follower' | 'minority' | 'all';
 
 export interface ScheduledFault {
@@ -37,7 +40,7 @@ export interface ScheduledFault {
   readonly atMs: number;
   /** The duration. */
   readonly forMs: number;
-  /** For delays, their milliseconds. For a full disk, the bytes that still fit. */
+  /** For a slow network or disk, the delay in milliseconds. For a full disk, the bytes that still fit. */
   readonly strength: number;
   /** The seed for choosing the servers when the fault begins. */
   readonly draw: number;
@@ -60,7 +63,10 @@ export const faultGroups: readonly (readonly FaultClass[])[] = [
 /** The ranges of the pause between two faults of a group, and of the duration of a fault. */
 const PAUSE_MS = [1000, 8000] as const;
 const FAULT_MS = [300, 6000] as const;
-/** A new member has to catch up before it votes, and a server with another disk has to start. */
+/**
+ * These faults need more time: a new member must catch up before it votes, and a server whose disk was
+ * replaced must restart.
+ */
 const LONG_FAULT_MS = [3000, 12_000] as const;
 const longFaults: readonly FaultClass[] = ['new-member', 'lost-disk', 'old-disk'];
 
@@ -80,7 +86,7 @@ export function drawSchedule({ seed, forMs, faults }: ScheduleOptions): readonly
   const root = new SeededRandom(seed, 'torture');
   const schedule = faultGroups.flatMap((group, i) => {
     const kinds = group.filter((kind) => faults.includes(kind));
-    // The label selects a random stream. Another label would change the schedule of every seed.
+    // Do not rename the label: it selects the random stream, so every seed would get a different schedule.
     return kinds.length === 0 ? [] : drawGroup(root.fork(`lane ${i}`), kinds, forMs);
   });
   return schedule

@@ -29,7 +29,7 @@ export interface ClusterOptions {
   readonly onViolation?: (message: string) => void;
 }
 
-/** Auth tokens outlast the run, so only a change to its user can invalidate one. */
+/** A TTL that outlasts the run, so that an auth token becomes invalid only through a change to its user. */
 const LASTING_TOKENS = { 'auth-token-ttl': `${30 * 86_400}` };
 
 export class TortureCluster {
@@ -43,7 +43,7 @@ export class TortureCluster {
   backups = 0;
   readonly #options: ClusterOptions;
 
-  /** Also runs if the process ends early, because the servers must not outlive it. */
+  /** Kills all servers. Also runs on process exit, because the servers must not outlive this process. */
   readonly #killAll = () => Promise.all([...this.servers, this.extraServer].map((server) => server.kill()));
 
   private constructor(
@@ -98,8 +98,8 @@ export class TortureCluster {
   }
 
   /**
-   * The traces of all servers. The extra server has one for each time that it joined, because its disk was
-   * new.
+   * The traces of all servers. The extra server has one for each time that it joined, because it starts with
+   * an empty disk each time.
    */
   get tracePaths(): readonly string[] {
     return [...this.servers, this.extraServer].flatMap(({ tracePaths }) => tracePaths);

@@ -27,7 +27,7 @@ export interface TortureServerOptions {
   /** The directory of the whole run. */
   readonly directory: string;
   readonly proxyPorts: ProxyPorts;
-  /** For TLS and authentication. */
+  /** The server flags for TLS and authentication. */
   readonly securityFlags: Readonly<Record<string, string>>;
   /** True for the server that is added to the running cluster, and removed later. */
   readonly joinsLater: boolean;
@@ -41,10 +41,13 @@ export interface TortureServerOptions {
   readonly onUnexpectedExit: (message: string) => void;
 }
 
-/** The disk faults of each source stay until the same source changes them. */
+/**
+ * What set a server's disk faults. Faults from different sources add up, and each source can end only its
+ * own.
+ */
 export type DiskFaultSource = 'injectedBug' | 'disk' | 'power';
 
-/** Frequent snapshots, so that a server that was down for long needs one. */
+/** Compacts the log often, so that a server that was down for a while must catch up from a snapshot. */
 const SNAPSHOT_FLAGS = { 'snapshot-count': '1000', 'snapshot-catchup-entries': '100' } as const;
 
 /** The pause before a restart, because a server that cannot start would otherwise spin. */
@@ -60,15 +63,18 @@ export class TortureServer extends LocalServer {
   readonly #faults: Record<DiskFaultSource, Partial<DiskFaults>> = { injectedBug: {}, disk: {}, power: {} };
   #program: string;
   #generation = 0;
-  /** True while an empty directory, or an older copy, replaces the latest one. The others must reject it. */
+  /**
+   * True while the real data directory is replaced by an empty one or an older copy. The other servers must
+   * then reject this server.
+   */
   #hasOtherDisk = false;
   /** True if the disk was full or failing at any time since the process started. */
   #hadDiskFault = false;
   /** How often the server stopped itself because of its disk, with a clear message. */
   stops = 0;
-  /** How often the others rejected an empty or stale disk. */
+  /** How often the other servers rejected this one because its disk was empty or stale. */
   refusals = 0;
-  /** The number of disks that the server has had. */
+  /** Counts the server's disk changes. Each starts a new trace file. */
   #disks = 1;
   readonly #tracePaths = new Set<string>();
   /** Called with the response to `memory`, or with null if the process has exited before. */
@@ -113,7 +119,7 @@ export class TortureServer extends LocalServer {
     this.start();
   }
 
-  /** Kills the process and removes its data. The next start is that of a new server. */
+  /** Kills the process and removes its data, so that it next starts as a new server. */
   async discard(): Promise<void> {
     await this.kill();
     rmSync(this.dataDir, { recursive: true, force: true });
@@ -123,7 +129,8 @@ export class TortureServer extends LocalServer {
   /**
    * Starts the server with an empty directory (`lost-disk`), or with a copy of its directory that was made at
    * the end of the last such fault (`old-disk`). This is done only if every other server can detect that the
-   * directory is stale, because no protocol is safe otherwise. If one cannot, the server merely restarts.
+   * directory is stale, because Raft is not safe if a server loses its persistent state unnoticed. Otherwise
+   * the server merely restarts.
    */
   async replaceDisk(kind: 'lost-disk' | 'old-disk', others: readonly TortureServer[]): Promise<void> {
     await this.kill();
@@ -142,7 +149,9 @@ export class TortureServer extends LocalServer {
     this.start();
   }
 
-  /** Starts the server with its latest directory, and keeps a copy of it for the next such fault. */
+  /**
+   * Restarts the server with its real data directory, and keeps a copy of that for the next `old-disk` fault.
+   */
   async returnDisk(): Promise<void> {
     await this.kill();
     if (this.#hasOtherDisk) {
@@ -236,7 +245,7 @@ export class TortureServer extends LocalServer {
     if (!this.shouldRun) return null;
     this.#checkExit(exit);
     if (this.#hasOtherDisk) return null;
-    // A restart does not free space on a full disk.
+    // Keep a full disk full: the new process would otherwise get `roomBytes` of free space again.
     if (this.#faults.disk.roomBytes !== undefined) this.setDiskFaults('disk', { roomBytes: 0 });
     return RESTART_DELAY_MS;
   }

@@ -34,15 +34,18 @@ export interface TortureOptions {
   readonly clientCount: number;
   readonly schedule: readonly ScheduledFault[];
   /**
-   * The time in which faults begin; 0 for as long as the schedule takes. Clients run until the last has
+   * For how long new faults are started; 0 runs the whole schedule. The clients run until the last fault has
    * ended.
    */
   readonly forMs: number;
-  /** If true, the schedule runs as in rounds.ts. Not with `largeBytesPerSecond` or `usesAuth`. */
+  /**
+   * If true, faults are injected one at a time (see rounds.ts). Cannot be combined with `largeBytesPerSecond`
+   * or `usesAuth`.
+   */
   readonly inRounds?: boolean;
   /**
-   * For machines of unknown speed. Overrides the deadline for recovering from a fault, and the timeout of
-   * expensive calls, which would otherwise be aborted and retried forever.
+   * A longer timeout, for machines that may be slow. Overrides the deadline for recovering from a fault, and
+   * the timeout of expensive calls, which would otherwise be aborted and retried forever.
    */
   readonly patienceMs?: number;
   /** The number of successful calls before the first fault, and again after the last one. */
@@ -56,7 +59,9 @@ export interface TortureOptions {
   readonly usesTls?: boolean;
   /** If true, authentication is enabled, and clients change users and permissions. */
   readonly usesAuth?: boolean;
-  /** As in DataClientsOptions. If it is absent, none of those clients run. */
+  /**
+   * The write rate of large values (see DataClientsOptions). If absent, the clients in workload/ do not run.
+   */
   readonly largeBytesPerSecond?: number;
   /** The `raftchart` binary. Default: the one in dist/. */
   readonly program?: string;
@@ -72,7 +77,7 @@ export interface TortureOptions {
 export type TortureResult = Awaited<ReturnType<typeof torture>>;
 
 const CALL_TIMEOUT_MS = 1500;
-/** For large values and for scans. */
+/** The timeout of calls with large values, and of scans. */
 const LONG_TIMEOUT_MS = 10_000;
 /** Hashing a password takes 80 ms of CPU time, and a server hashes one at a time. */
 const AUTH_TIMEOUT_MS = 4000;
@@ -82,7 +87,7 @@ const POLL_MS = 20;
 const SAMPLE_MS = 500;
 const SAMPLES_PER_PROGRESS_LINE = 10;
 const JUDGE_MS = 120_000;
-/** An election starts after at most two election timeouts. The third allows for the votes. */
+/** An election starts after at most two election timeouts. One more timeout allows for the voting. */
 const LONGEST_ELECTION_MS = 3 * defaultTimers.electionTimeoutMs;
 
 export async function torture(options: TortureOptions) {
@@ -205,7 +210,7 @@ class Run {
     return {
       injected: this.#nemesis.injected,
       counts: this.#clients.counts,
-      /** While faults were injected. */
+      /** The rate of successful calls while faults were injected. */
       callsPerSecond: (1000 * callsWithFaults) / faultMs,
       putBytes: this.#clients.putBytes,
       watches: this.#watches.counts,
@@ -216,7 +221,10 @@ class Run {
       diskStops: this.#cluster.servers.reduce((sum, { stops }) => sum + stops, 0),
       /** How often a server with an empty disk or an older copy was rejected, as expected. */
       refusedDisks: this.#cluster.servers.reduce((sum, { refusals }) => sum + refusals, 0),
-      /** From the last fault until a put through every server. Null if a server took too long. */
+      /**
+       * The time from the end of the faults until a put had succeeded through every server. Null if that
+       * timed out.
+       */
       progressMs: typeof progress === 'string' ? null : progress,
       /** The longest time without a leader while servers were replaced. Null without an upgrade. */
       leaderGapMs,
@@ -270,7 +278,10 @@ class Run {
       this.#onViolation(message);
   }
 
-  /** The memory check ends with a restart, so no other one is needed after it. */
+  /**
+   * Restarts all servers and checks their data again. `wasRestarted` is true if the memory check, which ends
+   * with a restart, has already restarted them.
+   */
   async #checkAfterRestart(wasRestarted: boolean): Promise<void> {
     if (!wasRestarted && this.#data === null) return await this.#auth?.finish();
     if (!wasRestarted) await restart(this.#cluster, this.#clients);
@@ -310,7 +321,7 @@ class Run {
     if (typeof progress === 'string') this.#onViolation(progress);
   }
 
-  /** From here on, all servers reject the older version. */
+  /** Raises the cluster version, after which servers of the older version are rejected. */
   async #raiseVersion(): Promise<void> {
     this.#options.printProgress('Raising the version of the cluster.');
     const [first = ''] = this.#cluster.endpoints;

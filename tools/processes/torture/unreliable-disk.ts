@@ -17,7 +17,7 @@ export class UnreliableDisk {
   #generation = -1;
   #writtenBytes = 0;
 
-  /** Every call reads the current `faults`. */
+  /** `faults` is called on every operation, so that a change takes effect immediately. */
   constructor(faults: () => DiskFaults, unsynced: UnsyncedWrites) {
     this.#faults = faults;
     this.#unsynced = unsynced;
@@ -44,7 +44,10 @@ export class UnreliableDisk {
     this.#unsynced.add(file, bytes, position);
   }
 
-  /** How long a sync that began `elapsedMs` ago still waits before it calls this again. */
+  /**
+   * How long a sync that began `elapsedMs` ago must sleep before it calls this method again. 0 if it may
+   * proceed.
+   */
   pauseMs(elapsedMs: number): number {
     const { isStalled, syncDelayMs } = this.#faults();
     if (isStalled) return POLL_MS;

@@ -1,4 +1,6 @@
-/** Writes that the operating system has accepted, but the disk has not saved. A power failure loses them. */
+/**
+ * Writes that the operating system has accepted, but that are not durable yet. A power failure loses them.
+ */
 
 export const SECTOR_BYTES = 512;
 
@@ -14,7 +16,7 @@ export interface RealFile {
 
 /** Decides at random what a power failure leaves of an unsynced write. */
 export interface PowerFailure {
-  /** True if the disk has already saved this sector. */
+  /** True if this sector reaches the disk before the power fails. */
   readonly savesSector: () => boolean;
   /** True if the disk was writing this block, so that its earlier content is lost, too. */
   readonly losesBlock: () => boolean;
@@ -33,7 +35,7 @@ interface UnsyncedFile {
 
 /**
  * Always keeps the real files in the state that they would have after a power failure. So `kill -9` of the
- * process has the effect of one.
+ * process simulates a power failure.
  */
 export class UnsyncedWrites {
   readonly #real: RealFile;

@@ -21,7 +21,7 @@ import { repository } from '../../build/repository.ts';
 
 /** A gzipped JSON object that maps paths to file contents. */
 const SOURCES = 'raft-sources.json.gz';
-/** Folders that belong to the project. `verify` writes its traces into the last one. */
+/** The folders that are symlinks into the project. `verify` writes its traces into `.cache/verify`. */
 const owned = ['spec', 'generated', 'node_modules', '.cache/verify'];
 
 /** The entry point of each command, as in the repository's npm scripts. */

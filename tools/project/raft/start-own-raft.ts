@@ -3,7 +3,10 @@
 import { build } from 'esbuild';
 import { prepareTools, runProgram } from './raft-tools.ts';
 
-/** The same path as in the repository, because the binary locates the inspector relative to itself. */
+/**
+ * Where the bundle is written. It must be the same path as in the repository, because the binary locates the
+ * inspector relative to itself.
+ */
 const PROGRAM = 'dist/tools/command-line/main.js';
 
 /** Resolves with the exit code when the cluster has stopped. */

@@ -127,7 +127,10 @@ export class Diagram {
     });
   }
 
-  /** Records the messages of a server without a lane, because the other servers receive and send them. */
+  /**
+   * Records the messages of a server without a lane. They are not drawn here, but are needed to match the
+   * messages of the servers that do have one.
+   */
   #countMessages({ sent, server, from, key, number }: NumberedEvent): void {
     if (from !== null) this.#messages.receive(server as string, key);
     for (const message of sent) this.#messages.send(message.to, message.key, number as number);

@@ -15,8 +15,9 @@ export interface DrawOptions extends TraceRange {
 }
 
 /**
- * Reads the files twice, because only their ends show which messages never arrive. Only messages in flight
- * are kept in memory. Waits for each `write` before it continues. Rejects with CommandRefusedError.
+ * Reads the files twice, because whether a message ever arrives is known only after a full pass. Only
+ * messages in flight are kept in memory. Waits for each `write` before it continues. Rejects with
+ * CommandRefusedError.
  */
 export async function drawTrace(
   paths: readonly string[],

@@ -34,7 +34,7 @@ export class MessageSurvey {
   #sentCount = 0;
   #arrived = new Uint8Array(1024);
   readonly #inFlight = new InFlight();
-  /** Messages that arrive before they are sent, because of clock skew. */
+  /** Counts the messages whose arrival precedes their sending in the merged trace, because of clock skew. */
   readonly #early = new Map<string, number>();
 
   add({ server, kind, from, key, sent, isOfCluster }: NumberedEvent): void {

@@ -78,8 +78,8 @@ export interface EventDescription {
 }
 
 /**
- * `byteCountOf` returns the number of snapshot bytes in a message. The trace has the bytes when they arrive,
- * and only their number when they are sent. Throws MalformedTrace.
+ * `byteCountOf` returns the number of snapshot bytes in a message. It is needed because the receiver's trace
+ * has the bytes themselves, but the sender's has only their count. Throws MalformedTrace.
  */
 export function describeEvent(value: unknown, byteCountOf: (data: unknown) => number): EventDescription {
   const { type, text } = read(otherEvent, value, 'event');
@@ -91,7 +91,10 @@ export function describeEvent(value: unknown, byteCountOf: (data: unknown) => nu
   return { type, from, text: text ?? formatEvent(event), key: from === null ? '' : keyOf(event) };
 }
 
-/** The numbers, the names and the lengths of lists identify a message well enough. */
+/**
+ * The key by which a sent message is matched with its arrival. Scalar fields and the lengths of lists
+ * identify a message well enough.
+ */
 function keyOf(message: object): string {
   const fields = Object.entries(message).map(([field, value]) => {
     if (typeof value !== 'object' || value === null) return `${field} ${value}`;

@@ -31,7 +31,7 @@ interface Login {
 }
 
 interface User {
-  /** Also the name of its role, and the key that the role may read and write. */
+  /** The user name. It is also the name of the user's role, and the key that this role may read and write. */
   readonly name: string;
   /** The passwords that may have been set, and the auth tokens that were obtained, newest first. */
   readonly passwords: string[];
@@ -44,9 +44,15 @@ interface User {
 const CLIENTS = 2;
 const PAUSE_MS = 1000;
 const JUDGE_MS = 60_000;
-/** A user with more unknown changes is replaced, because each of them can double the work of the judge. */
+/**
+ * A user is replaced after this many changes with an unknown outcome, because each of them can double the
+ * work of the linearizability checker.
+ */
 const MAX_UNKNOWN_PER_USER = 4;
-/** The changes that allow access are more frequent, because access needs three of them. */
+/**
+ * Changes that grant access are drawn more often than those that revoke it, because access needs all three of
+ * a user, a role and a permission.
+ */
 const CHANGES: readonly AccountChange[] = [
   ...(['addUser', 'changePassword', 'grantRole', 'grantPermission'] as const).flatMap((op) => [op, op, op]),
   'deleteUser',
@@ -75,7 +81,8 @@ export class AuthClients {
   /** Enables authentication, gives all clients root's auth token, and plans the first users. */
   async enable(): Promise<void> {
     const root = { name: 'root', password: 'torture' };
-    // An attempt without a response may have succeeded. The next one then gets this error.
+    // An attempt without a response may have succeeded. The retry then fails with an error that matches
+    // `ifRepeated`, which counts as success.
     const retry = (path: string, body: object, ifRepeated: RegExp) =>
       eventually(path, async () => decided(await this.#callAny(path, body, { token: null }), ifRepeated));
     await retry('auth/user/add', root, REJECTION);
@@ -129,7 +136,7 @@ export class AuthClients {
       else {
         const op = user.planned.shift() ?? random.pick(CHANGES);
         await this.#change(random.pick(servers), user, op);
-        // Directly after the acknowledgement, a follower is most likely to lag.
+        // Probe immediately after the acknowledgement, when a follower is most likely to lag.
         await Promise.all(servers.map((server) => this.#probe(server, user, setsPassword(op))));
       }
       await pause(PAUSE_MS * random.fraction());
@@ -140,7 +147,7 @@ export class AuthClients {
     const name = this.#unique('user');
     const outcome = await this.#callAny('auth/role/add', { name });
     if (outcome.kind !== 'ok') return outcome;
-    // These two must always be denied.
+    // The empty password and the call without a token must always be denied.
     const [passwords, logins] = [[''], [{ password: 'no token', token: null }]];
     this.#users[slot] = {
       name,
@@ -245,7 +252,8 @@ export class AuthClients {
 const setsPassword = (op: AccountChange) => op === 'addUser' || op === 'changePassword';
 
 /**
- * True if the call was accepted, and false if it got this error. Any other error says nothing about the user.
+ * Maps an outcome to true if the call was accepted, and to false if it failed with `error`. Any other failure
+ * says nothing about the user's state, and is returned unchanged.
  */
 function decided(outcome: Outcome<unknown>, error: RegExp): Outcome<boolean> {
   if (outcome.kind === 'ok') return { kind: 'ok', answer: true };

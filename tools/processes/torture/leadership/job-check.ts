@@ -51,7 +51,10 @@ export class FencedResource {
     return this.#done.size;
   }
 
-  /** Returns the last completed job. From now on, lower fencing tokens are rejected. */
+  /**
+   * Registers a new holder, and returns the last completed job. From now on, jobs with a lower fencing token
+   * are rejected.
+   */
   begin(token: number): number {
     if (token <= this.#token)
       this.violations.push(`A run has begun with token ${token}, after one with token ${this.#token}.`);

@@ -30,9 +30,12 @@ export type LeaderJobsResult = Awaited<ReturnType<typeof tortureLeaderJobs>>;
 export type DelaysMs = Readonly<Record<HolderFault, readonly number[]>>;
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
-/** The maximum clock drift that leadership and locks tolerate. */
+/** The workers' clock rates. 5% is the maximum drift that leadership and locks tolerate. */
 const CLOCK_RATES = { n1: 1.05, n2: 0.95, n3: 1 } as const;
-/** Counts only time in which every process was scheduled, because a busy machine slows all of them. */
+/**
+ * The timeout for a takeover. It counts only time in which the workers got CPU time, so that a busy machine
+ * does not fail the run.
+ */
 const TAKE_OVER_MS = 20_000;
 
 export async function tortureLeaderJobs(options: LeaderJobsOptions) {
@@ -121,7 +124,8 @@ class LeaderJobsRun {
   async #measureTakeover(fault: HolderFault, holding: Holding): Promise<number> {
     const check = this.#checks[holding];
     const { worker, token } = check.holder as NonNullable<JobCheck['holder']>;
-    // Only a restarted worker is sure to report its leader again. A deposed one may have done so already.
+    // Forget which leader the worker knows only if it is killed, because it then reports one after its
+    // restart. After other faults, it may have reported the new leader already and would not do so again.
     if (fault === 'kill') this.#leaders.delete(worker.id);
     const beganMs = performance.now();
     this.#victim = worker;
@@ -191,7 +195,7 @@ class LeaderJobsRun {
       this.#onFailure(`the processes could run for ${takeOverMs} ms`);
   }
 
-  /** Rejects if it takes too long. */
+  /** Resolves when `isTrue` returns true. Rejects after the takeover timeout, or if a worker crashes. */
   #until(what: string, isTrue: () => boolean): Promise<void> {
     this.#ranMs.clear();
     return new Promise((resolve, reject) => {

@@ -1,6 +1,6 @@
 /** The messages between the workers that run jobs and the process that checks them. */
 
-/** What a process must hold to do a job. Each has its own jobs. */
+/** What a process must hold to run a job. Leadership and the lock each guard a separate series of jobs. */
 export const holdings = ['leadership', 'lock'] as const;
 export type Holding = (typeof holdings)[number];
 
@@ -30,7 +30,7 @@ export type WorkerReport =
 export const TICK_MS = 100;
 
 export type WorkerRequest =
-  /** The response to `begin`: no earlier job may be done again. */
+  /** The response to `begin`. Jobs up to and including `after` are done, and must not be repeated. */
   | {
       readonly kind: 'continue';
       readonly holding: Holding;

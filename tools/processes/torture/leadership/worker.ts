@@ -55,14 +55,15 @@ const work =
       const job = Math.max(done + 1, Math.ceil(Date.now() / jobMs));
       await pause(job * jobMs - Date.now());
       if (isHeld()) appendFileSync(logPaths[holding], `${id} ${token} ${job}\n`);
-      // Report last, because the next fault may follow this report: a process paused between `isHeld()` and
-      // the write would do the job late. The fenced resource rejects stale tokens, so it needs no such check.
+      // Report only after the write to the file, because the report may trigger the next fault, and a process
+      // paused between `isHeld()` and the write would do the job late. The report itself is not guarded by
+      // `isHeld()`, because the resource that receives it rejects stale fencing tokens.
       report({ kind: 'job', holding, token, job });
       done = job;
     }
   };
 
-/** Short, so that another process soon gets the lock of one that fails. */
+/** The TTL is short, so that another process gets the lock soon after its holder fails. */
 const LOCK_TTL_MS = 1200;
 
 const node = await openNode({ id, dataDir, peers, clusterToken: 'leader jobs' });

@@ -11,9 +11,12 @@ const MIB = 1024 * 1024;
 const HOST_BYTES = 64 * MIB;
 /** The allowance per replica, for old revisions and the log. */
 const REPLICA_BYTES = 128 * MIB;
-/** The store, a snapshot that is being written, and the overhead of both. */
+/** The allowance per byte of live data: it covers the store, a snapshot being written, and their overhead. */
 const BYTES_PER_LIVE_BYTE = 4;
-/** The total size is twice the allowance of a replica. */
+/**
+ * The overwrites add up to twice REPLICA_BYTES, so a replica that retained them all would exceed its
+ * allowance.
+ */
 const OVERWRITES = { count: 256, bytes: MIB } as const;
 
 export async function checkHostMemory(
@@ -35,7 +38,8 @@ export async function checkHostMemory(
     const needs = `${name} needs ${inMiB(afterBytes)} for ${inMiB(dataBytes)} of data in ${replicas} replicas`;
     if (afterBytes > HOST_BYTES + BYTES_PER_LIVE_BYTE * dataBytes + replicas * REPLICA_BYTES)
       onViolation(`${needs}.`);
-    // The bound above is loose with many replicas, but the overwrites go to one of them.
+    // The bound above is loose if the host has many replicas. All overwrites go to a single replica, so the
+    // growth must also fit within one replica's allowance.
     else if (afterBytes > beforeBytes + REPLICA_BYTES)
       onViolation(
         `${needs}, and needed ${inMiB(beforeBytes)} before one value was overwritten ${OVERWRITES.count} times.`,

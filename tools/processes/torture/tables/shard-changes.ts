@@ -15,7 +15,7 @@ const MAX_SHARDS = 12;
 
 export class ShardChanges {
   readonly counts = { split: 0, merge: 0, move: 0 };
-  /** The maximum number of concurrent migrations. */
+  /** The highest number of concurrent migrations seen so far. */
   most = 0;
   /** The duration of each completed migration. */
   readonly tookMs: number[] = [];
@@ -53,8 +53,8 @@ export class ShardChanges {
   }
 
   /**
-   * Picks another migration if the key is already a shard boundary and cannot be split at, or if the host is
-   * down or rejects the request.
+   * Runs one random migration. Picks another if the host is down or rejects the request, or if the migration
+   * is a no-op, such as a split at an existing shard boundary.
    */
   async #changeAny(): Promise<void> {
     const beginMs = performance.now();

@@ -36,7 +36,10 @@ const CLIENTS = 12;
 const PAUSE_MS = 4000;
 const FAULT_MS = 3000;
 const CHECK_MS = 500;
-/** The timeout of a step. It exceeds PATIENCE_MS, so that a failing call reports its own error first. */
+/**
+ * The timeout of one phase of the run (`#step`). It exceeds PATIENCE_MS, so that a failing call reports its
+ * own error first.
+ */
 const STEP_MS = 3 * PATIENCE_MS;
 
 /** The limits that the manual documents for tables. */
@@ -95,7 +98,7 @@ class TablesRun {
     this.#changes = new ShardChanges(this.#workers, () => this.#clients.anyKey(), random.fork('changes'));
   }
 
-  /** Ends after the first violation: with a host that has failed, later checks would only wait. */
+  /** Ends after the first violation: if a host has failed, the later checks would only time out. */
   async run() {
     await this.#step('Starting the hosts', () => this.#onAll((worker) => worker.start()));
     const endMs = performance.now() + this.#options.forMs;
@@ -144,8 +147,8 @@ class TablesRun {
   }
 
   /**
-   * Does nothing after a violation. Table calls have no timeout here, so a step that hangs is itself a
-   * violation.
+   * Runs one phase of the run, unless a violation was already found. Table calls have no timeout here, so a
+   * phase that hangs is reported as a violation.
    */
   async #step(title: string, work: () => Promise<unknown>): Promise<void> {
     if (this.#violations.length > 0) return;

@@ -44,6 +44,6 @@ export interface TableRequest {
 export type TableReport =
   /** The table is open. */
   | { readonly kind: 'opened' }
-  /** Something that must not happen on a healthy disk. */
+  /** The host had an uncaught exception or found corrupt data, which must not happen on a healthy disk. */
   | { readonly kind: 'failed'; readonly reason: string }
   | { readonly kind: 'done'; readonly id: number; readonly outcome: Outcome<unknown> };

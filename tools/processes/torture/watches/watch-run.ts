@@ -12,7 +12,7 @@ export interface WatchRunOptions {
   readonly seed: number;
   readonly endpoints: readonly string[];
   readonly gateway: Gateway;
-  /** The time that a server has to respond, and a watcher to catch up, while there is no fault. */
+  /** How long a server may take to respond, and a watcher to catch up, while there is no fault. */
   readonly progressMs: number;
   /** As in WatchersOptions. */
   readonly lostShare: number;
@@ -38,7 +38,10 @@ export class WatchRun {
     return { revisions: this.#history.comparedCount, calls, compactions };
   }
 
-  /** The cluster must be available. */
+  /**
+   * Starts the watchers and the writer. The cluster must be available, because this reads the current
+   * revision.
+   */
   async start(): Promise<void> {
     this.#watchers.start((await this.#revision()) + 1);
     this.#writer.start();
@@ -73,10 +76,10 @@ export class WatchRun {
 
 const PREFIX = 'together/';
 const KEYS = ['a', 'b', 'c'].map((name) => PREFIX + name);
-/** In milliseconds, between two writes. */
+/** The longest pause between two writes. */
 const MAX_PAUSE_MS = 60;
 const COMPACTION_CHANCE = 0.1;
-/** Only lagging watchers miss revisions because of a compaction. */
+/** A compaction keeps this many recent revisions, so that only lagging watchers miss any. */
 const KEPT_REVISIONS = 3;
 
 interface MultiKeyWriterOptions {

@@ -6,7 +6,10 @@ import { fromBase64, type Gateway } from '../gateway.ts';
 import type { WatchedEvent, WatchedHistory } from './watched-history.ts';
 
 const COUNT = 4;
-/** Shorter than the timeout of the gateway, after which a silent stream ends. */
+/**
+ * The longest pause of a slow reader. It must be shorter than the gateway's timeout, which ends an idle
+ * stream.
+ */
 const MAX_READ_DELAY_MS = 500;
 const MAX_RECONNECT_DELAY_MS = 4000;
 const POLL_MS = 20;
@@ -104,7 +107,10 @@ export class Watchers {
 
 /** A zero byte, in base64: as key and range end it stands for all keys. */
 const ALL_KEYS = 'AA==';
-/** Decode only a prefix. The history keeps a slice of each value, and a slice retains the whole string. */
+/**
+ * Only this many base64 characters of a value are decoded. The history keeps a prefix of each value, and in
+ * V8 a substring keeps the whole string in memory.
+ */
 const DECODED_LENGTH = 64;
 
 /** The fields that are used here. The gateway leaves out empty fields. */

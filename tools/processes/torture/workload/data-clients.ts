@@ -24,7 +24,7 @@ export interface DataClientsOptions {
 
 /** After each round the clients switch to new keys, because a long history takes too long to check. */
 const ROUND_MS = 60_000;
-/** The longest pause between two calls of a client, which leaves time for the servers. */
+/** The longest pause between two calls of a client, which keeps the clients from saturating the servers. */
 const PAUSE_MS = 100;
 /** A register with more bytes is deleted after its round, so that the data does not grow with the run. */
 const SMALL_BYTES = 4096;
@@ -41,7 +41,7 @@ export class DataClients {
   #lastNumber = 0;
   #isRunning = false;
   #work: Promise<void> = Promise.resolve();
-  /** The client with large values waits until then. */
+  /** The earliest time for the next call with large values. This enforces `largeBytesPerSecond`. */
   #nextLargeMs = 0;
 
   constructor(options: DataClientsOptions) {
@@ -177,7 +177,8 @@ export class DataClients {
       case 'any size':
         return write([random.pick(usual)], this.#anySize(accepted));
       case 'near the limit':
-        // Few bytes are left for what the servers add, for example when they copy the value to another shard.
+        // Values this close to the limit leave little room for the overhead that servers add, for example
+        // when they copy a value to another shard.
         return write([random.pick(usual)], refused - this.#anySize(refused - accepted));
       case 'burst': {
         const count = random.between(3, burst.length);
@@ -194,7 +195,10 @@ export class DataClients {
     }
   }
 
-  /** These keys belong to no register, so a scan reports them if such a change takes effect. */
+  /**
+   * Changes that each exceed one limit. Their keys belong to no register, so a scan reports a violation if
+   * such a change takes effect.
+   */
   #pastLimits(): readonly (readonly [Limit, Change])[] {
     const { valueBytes, keysPerChange, keyBytes } = this.#options.guarantees;
     const name = `${this.#round}/past`;
@@ -224,7 +228,7 @@ export class DataClients {
   }
 
   async #change(store: Store, register: Register, label: Label, condition: Pick<Change, 'expected'> = {}) {
-    // A table routes a change by one of its keys, so rotate them to let each come first sometimes.
+    // A table routes a change by one of its keys, so rotate the keys to vary which one comes first.
     const first = this.#random.below(register.length);
     const keys = [...register.slice(first), ...register.slice(0, first)];
     const outcome = await this.#history.change(store, { keys, label, ...condition });
@@ -237,7 +241,7 @@ export class DataClients {
     return `${this.#lastNumber}/${Math.ceil(bytes)}`;
   }
 
-  /** Every order of magnitude is equally likely. */
+  /** A random size below `max`. Every order of magnitude is equally likely. */
   #anySize(max: number): number {
     return Math.floor(max ** this.#random.fraction());
   }

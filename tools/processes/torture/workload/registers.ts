@@ -33,13 +33,17 @@ export function registersOf(round: number, limits: Guarantees, random: SeededRan
   return {
     usual: [...edgeCases, longest, widest],
     /**
-     * These keys are in one shard, and sort before the usual keys, so that scans between those stay small.
+     * The keys for bursts of large values. They are in one shard, and lie outside the range of the `usual`
+     * keys, so that a scan between two usual keys stays small.
      */
     burst: numberedKeys(`${prefix}burst`, BURST_KEYS).map((key): Register => [key]),
   };
 }
 
-/** A split may separate `user1` from `user1:cart`. A table then refuses to change them together. */
+/**
+ * True if the keys are always in one shard. A split may separate `user1` from `user1:cart`, and a table then
+ * refuses to change them together.
+ */
 export const staysTogether = (keys: Register): boolean =>
   keys.length === 1 || keys.every((key) => key.includes(DELIMITER));
 

@@ -51,12 +51,15 @@ export interface Guarantees {
 
 export const sizeOf = (label: Label): number => Number(label?.split('/')[1] ?? 0);
 
-/** The label is repeated, so that bytes of another value, or at another offset, are noticed. */
+/**
+ * The value for a label: the label repeated up to its size, so that bytes from another value or another
+ * offset are detected.
+ */
 export const valueWith = (label: string): string => `${label} `.padEnd(sizeOf(label), `${label} `);
 
-/** A corrupt value gets a label that no client has written. */
+/** Recovers the label of a value. A corrupt value gets a label that no client has written. */
 export function labelOf(value: string): string {
-  // A slice of the value would keep all of it in memory.
+  // Copy the prefix through a Buffer, because in V8 a substring keeps the whole value in memory.
   const [label = ''] = Buffer.from(value.slice(0, 40)).toString().split(' ');
   return /^\d+\/\d{1,8}$/.test(label) && value === valueWith(label) ? label : `damaged: ${label}`;
 }

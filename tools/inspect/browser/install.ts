@@ -19,7 +19,7 @@ const download: Installer = {
   commands: [[process.execPath, join(playwright, 'cli.js'), 'install', '--only-shell', 'chromium']],
 };
 
-/** The browser's dependencies include a font. */
+/** No font package is listed, because the browser's package already depends on one. */
 const debian: Installer = {
   name: 'apt-get',
   commands: [

@@ -14,7 +14,7 @@ export interface LiveTraffic {
 
 export function liveTraffic(cycleMs = 10_000): LiveTraffic {
   let messages: string[] = [];
-  // Real servers send no notes about commands.
+  // Only steps are translated below, because real servers send no notes about commands.
   const servers = new Map<string, RaftMessages>();
   const onMoment = (step: TracedMoment) => {
     if (step.type !== '@raftchart.step') return;

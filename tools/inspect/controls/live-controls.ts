@@ -25,7 +25,7 @@ const processVerbs = { crash: 'kill', restart: 'start', pause: 'pause', resume: 
 export class LiveControls {
   readonly #options: LiveControlsOptions;
   readonly #cuts = new CutLinks();
-  /** Requests to a paused process would hang until it resumes. */
+  /** The paused servers. They are sent no requests, which would hang until they resume. */
   readonly #paused = new Set<string>();
   #sendingCuts: Promise<unknown> = Promise.resolve();
 
@@ -89,7 +89,10 @@ export class LiveControls {
     await this.#sendCutsToAll([this.#serverNamed(name)]);
   }
 
-  /** Both ends get the cut, so that the link stays cut when one of them restarts. */
+  /**
+   * Tells a server which of its links are cut. Both ends of a link enforce a cut, so that it stays in effect
+   * when one of them restarts.
+   */
   async #sendCuts(server: ControlledServer): Promise<void> {
     const { name } = server;
     if (this.#paused.has(name)) return;

@@ -104,11 +104,12 @@ function changesOfStore(
 }
 
 /**
- * How many groups lost their leader between the two samples and did not elect another. Null without groups.
+ * Describes how many groups lost their leader between the two samples and did not elect another. Null unless
+ * the samples are of hosts with many groups.
  */
 function effectOnGroups(samples: readonly HealthSample[], from: number, to: number): string | null {
   if (samples[to]?.groups === undefined) return null;
-  // With many groups, the elections take a few more seconds.
+  // Also looks at the next few samples, because with many groups the elections take a few more seconds.
   const after = Math.min(...samples.slice(to, to + 5).map(({ groups }) => groups?.leaderless ?? 0));
   const lost = after - (samples[from]?.groups?.leaderless ?? after);
   if (samples[from] === undefined) return '';

@@ -6,7 +6,9 @@ import { DOWN_MS, type GroupsSample, type HealthSample } from './sample.ts';
 import { duration } from './time-words.ts';
 import { counted, inWords } from './words.ts';
 
-/** A grace period, because an application opens its groups one at a time. */
+/**
+ * How long a replica may stay closed before it is reported. An application opens its groups one at a time.
+ */
 const NOT_OPEN_MS = 30_000;
 
 export function withLeaderlessGroups(samples: readonly HealthSample[], groups: GroupsSample): Verdict | null {
@@ -26,7 +28,7 @@ export function withLeaderlessGroups(samples: readonly HealthSample[], groups: G
   };
 }
 
-/** The host is running, but its replica of a group is not. */
+/** Reports replicas that are not open although their host is running. */
 export function withClosedReplicas(samples: readonly HealthSample[], groups: GroupsSample): Verdict | null {
   const since = sinceWhen(samples, (sample) => (sample.groups?.notOpen ?? 0) > 0);
   if (since === null || (samples.at(-1) as HealthSample).timeMs - since < NOT_OPEN_MS) return null;

@@ -6,9 +6,7 @@ const POLL_MS = 2000;
 export const POLL_TIMEOUT_MS = 1500;
 
 export interface Poller {
-  /**
-   * Resolves with the new samples, of which there are none until the cluster first responds. Never rejects.
-   */
+  /** Resolves with the new samples. The list is empty until the cluster first responds. Never rejects. */
   poll(): Promise<readonly HealthSample[]>;
 }
 

@@ -97,7 +97,7 @@ export interface ColumnOptions {
   readonly read: (sample: HealthSample) => number;
 }
 
-/** True if the value stayed above its limit for half a minute, which earns it a chart. */
+/** True if `isHigh` held for half a minute in a row during the period. Such a metric gets its own chart. */
 export function wasHigh(
   samples: readonly HealthSample[],
   { fromMs }: Period,

@@ -78,7 +78,10 @@ function sampleFrom(first: HealthSample, views: readonly View[], timeMs: number)
   };
 }
 
-/** A restart erases a server's history. Its peers then show whether it was running. */
+/**
+ * The member's state at a past time. A restart erases a server's own history, so without one the member
+ * counts as down only if all of its peers found it unreachable.
+ */
 function memberFrom(member: MemberSample, views: readonly View[], leaderId: string | null): MemberSample {
   const own = views.find(({ id }) => id === member.id);
   const isDown = own === undefined && views.every(({ role }) => role.unreachable.includes(member.id));

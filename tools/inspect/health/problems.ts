@@ -19,7 +19,7 @@ export type Severity = 'bad' | 'risk' | 'well' | 'unknown';
 export interface Verdict {
   readonly severity: Severity;
   readonly headline: string;
-  /** The rest of the first line. */
+  /** The text that follows the headline on the same line. */
   readonly more: string;
   /** Null if clients are unaffected and no action is needed. */
   readonly help: Help | null;
@@ -30,7 +30,7 @@ export interface Verdict {
 export interface Help {
   readonly clientsSee: string;
   readonly toDo: string;
-  /** To copy into a shell. */
+  /** A command that the operator can copy into a shell. */
   readonly command: string | null;
   readonly began: readonly HealthEvent[];
   /** The affected groups. */
@@ -40,11 +40,11 @@ export interface Help {
 /** Writes are slow at this multiple of the usual p99 latency, but never below `NEVER_SLOW_MS`. */
 const SLOW_TIMES = 5;
 const NEVER_SLOW_MS = 50;
-/** An absolute limit, because a lasting problem would otherwise become the baseline. */
+/** Writes are always slow above this latency. Otherwise a lasting problem would become the usual latency. */
 const ALWAYS_SLOW_MS = 250;
 const SLOW_FOR_MS = 30_000;
 const SLOW_DISK_MS = 100;
-/** A week. Certificates that are renewed automatically do not get this close to their expiry. */
+/** A certificate is reported a week before its expiry. Automatically renewed ones never get this close. */
 const CERTIFICATE_MS = 7 * 24 * 60 * 60_000;
 const NEARLY_USED_UP = 0.9;
 
@@ -63,7 +63,7 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
     leaderless,
     withFullStore(samples, last),
     slowWrites,
-    // Without a leader, that problem's advice already names the members that are down.
+    // If there is no leader, the advice for that problem already names the members that are down.
     leaderless === null ? withoutMember(samples, last) : null,
     groups === undefined ? null : withClosedReplicas(samples, groups),
     withFullDisk(samples, last),
@@ -76,7 +76,10 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
     .sort((one, other) => Number(other.severity === 'bad') - Number(one.severity === 'bad'));
 }
 
-/** The inspector itself may be partitioned from the cluster, so the impact on clients is unknown. */
+/**
+ * Reports that no member responds. The inspector itself may be partitioned from the cluster, so the impact on
+ * clients is unknown.
+ */
 function withoutResponses(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
   const since = sinceWhen(samples, ({ members }) => members.every(({ reason }) => reason !== null));
   const haveEnded = last.members.filter(({ reason }) => reason === REFUSED).length > last.members.length / 2;
@@ -147,7 +150,8 @@ function withSlowWrites(samples: readonly HealthSample[], last: HealthSample): V
   const since = sinceWhen(samples, isSlow);
   if (since === null || last.answerMs === null || last.timeMs - since < SLOW_FOR_MS) return null;
   const leader = last.members.find(({ name }) => name === last.leader);
-  // A write waits for at most two fsyncs. The factor also allows for the coarse buckets of both histograms.
+  // Blames the leader's disk if its fsync latency is at least an eighth of the write latency. A write waits
+  // for at most two fsyncs, and the remaining factor allows for the coarse buckets of both histograms.
   const isDisk = (leader?.diskMs ?? 0) > Math.max(LIMITS.diskMs, last.answerMs / 8);
   const other = last.members.find(
     (member) => member.role === 'follower' && (member.diskMs ?? 0) <= LIMITS.diskMs,
@@ -169,7 +173,10 @@ function withSlowWrites(samples: readonly HealthSample[], last: HealthSample): V
   };
 }
 
-/** Only a slow disk on the leader delays clients, and `withSlowWrites` reports that case. */
+/**
+ * Reports members with slow disks. `isLeaderKnown` is true if `withSlowWrites` has already reported slow
+ * writes. The leader is then left out, because that report covers its disk.
+ */
 function withSlowDisk(
   samples: readonly HealthSample[],
   last: HealthSample,

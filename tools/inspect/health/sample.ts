@@ -24,7 +24,7 @@ export interface HealthSample {
 
 export interface GroupsSample {
   readonly count: number;
-  /** The groups without a leader at this moment, also during an election. */
+  /** The number of groups without a leader, including those that are in a normal election. */
   readonly leaderless: number;
   /** The groups that are missing a replica, and would lose their majority with one more failure. */
   readonly withoutSpare: number;
@@ -32,7 +32,7 @@ export interface GroupsSample {
   readonly notOpen: number;
   /** The pending requests of groups without a leader. */
   readonly waitingRequests: number;
-  /** Only the latest sample keeps them. */
+  /** Null in all but the latest sample, to save memory. */
   readonly details: GroupDetails | null;
 }
 
@@ -59,7 +59,7 @@ export interface GroupRow {
   readonly missing: readonly string[];
   readonly count: number;
   readonly leaderless: number;
-  /** How many more of the hosts may fail. */
+  /** How many more of these hosts may fail before the groups lose their majority. */
   readonly spare: number;
   /** Empty if there are too many groups. */
   readonly names: readonly string[];
@@ -112,7 +112,7 @@ export const LIMITS = { behindMs: 1000, diskMs: 10, networkMs: 10, processor: 0.
 /** How much history the Health view keeps. */
 export const RETENTION_MS = 60 * 60_000;
 
-/** A member that has not responded for this long is down. It allows for one late poll. */
+/** A member that has not responded for this long counts as down. The time allows for one late poll. */
 export const DOWN_MS = 5000;
 
 /** A missing leader is reported after this time. An election takes less than a second. */
@@ -121,7 +121,7 @@ export const LEADERLESS_MS = 2000;
 /** The `reason` of a member whose machine is up but whose process has exited. */
 export const REFUSED = 'connection refused';
 
-/** The `reason` of a member that is only known to be down from its peers. */
+/** The `reason` of a member that was not polled itself, but that its peers report as unreachable. */
 export const NO_CONNECTION = 'no connection';
 
 /** Appends samples, and keeps the last hour. After a reconnect, `added` overlaps the existing ones. */

@@ -141,7 +141,7 @@ export class Sampler {
     this.#logEnds = this.#logEnds.filter((end) => timeMs - end.timeMs < REMEMBERED_MS);
   }
 
-  /** Null for the leader, and if no leader responds. */
+  /** The member's replication lag as a time. Null for the leader itself, and if no leader responds. */
   #behindMs({ lag, name }: MemberStatus, { timeMs, leader }: ClusterStatus): number | null {
     const last = this.#logEnds.at(-1);
     if (lag === null || leader === name || last === undefined) return null;
@@ -161,7 +161,7 @@ function revisionIn(answers: Poll['answers']): Pick<HealthSample, 'revision'> {
   return all.length === 0 ? {} : { revision: Math.max(...all) };
 }
 
-/** A member that has never started has no name yet, but an address. */
+/** The member's name. A member that has never started has no name yet, so its peer address is used. */
 function nameOf({ id, name }: MemberStatus, answers: Poll['answers']): string {
   if (name !== id) return name;
   const listed = [...answers.values()].flatMap(({ members }) => members).find((each) => each.id === id);

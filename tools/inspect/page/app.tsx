@@ -1,6 +1,7 @@
 /**
- * The layout of the inspector. Two views show the same moment: "Now" is the cluster at that moment, with the
- * timeline below it; "Time" is the timeline at full size. Both include the chart and the explanation.
+ * The layout of the inspector. Two views show the same point of the run, the selected moment (see `Moment`):
+ * "Now" is the cluster at that moment, with the timeline below it; "Time" is the timeline at full size. Both
+ * include the chart and the explanation.
  */
 
 import './layout.css';

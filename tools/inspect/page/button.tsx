@@ -6,7 +6,7 @@ import type { JSX } from 'preact';
 /** Does not submit the surrounding form. */
 export const Button = (props: JSX.IntrinsicElements['button']) => <button type="button" {...props} />;
 
-/** For `onClick`. */
+/** Returns an event handler that sets the signal to this value. */
 export const setting =
   <Value,>(state: Signal<Value>, value: Value) =>
   () => {

@@ -96,7 +96,7 @@ function isTaken({ target, key }: KeyboardEvent): boolean {
   return target.matches('button, summary, a, [role=button]') && (key === ' ' || key === 'Enter');
 }
 
-/** The form knows which server gets the put: the selected one, or else the leader. */
+/** Submits the client's form, which decides which server gets the put. */
 function putEntered(): void {
   document.querySelector<HTMLFormElement>('form.put')?.requestSubmit();
 }

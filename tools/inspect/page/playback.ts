@@ -1,4 +1,7 @@
-/** Playback: a recording advances by moments, and a simulation at its end by its virtual time. */
+/**
+ * Playback. Recorded moments are shown at a constant rate. Once a simulation's newest moment is reached, its
+ * virtual clock advances instead.
+ */
 
 import { changeSimulation } from './controls/perform.ts';
 import * as state from './view-state.ts';
@@ -7,13 +10,13 @@ const { isPlaying, shownMoment, source, speed, timeline } = state;
 
 /** The pace of a recording at speed 1. */
 const MOMENTS_PER_SECOND = 8;
-/** The duration of a simulated millisecond at speed 1, so that the user can watch an election. */
+/** Real milliseconds per simulated millisecond at speed 1: slow enough for the user to watch an election. */
 const SLOWDOWN = 20;
 /** For users who prefer reduced motion, the cluster changes in steps instead of in each frame. */
 const STEP_MS = 400;
 /** A simulation pauses after this time without any input. */
 const IDLE_MS = 180_000;
-/** A longer simulation makes the page slow. */
+/** A simulation pauses at this many moments, because a longer one makes the page slow. */
 const MAX_MOMENTS = 30_000;
 
 export function togglePlay(): void {

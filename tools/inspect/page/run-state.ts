@@ -6,7 +6,9 @@ import { openedTimeline, timelineVersion } from './view-state.ts';
 
 const history = computed(() => new RunHistory(openedTimeline.value));
 
-/** Like the timeline, it grows in place. A component that reads `value` renders again with every change. */
+/**
+ * The history grows in place, like the timeline. A component that reads `value` re-renders on every change.
+ */
 export const run = {
   get value(): RunHistory {
     timelineVersion.value;

@@ -55,8 +55,8 @@ export function TopBar() {
 }
 
 /**
- * In the Time view, the servers are beside their lanes. A phone omits them there, so the actions get the
- * focus.
+ * Focuses the first of these that exists: a server in the drawing, a server beside its lane, an actor, or an
+ * action.
  */
 function focusServers(): void {
   const first = '.server[tabindex="0"], .server-state button, .program-actors button, .actions button';

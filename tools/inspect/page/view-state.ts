@@ -5,7 +5,10 @@ import { Timeline } from '../timeline/timeline.ts';
 import type { EditedSpec, Source } from './sources/source.ts';
 
 export const source = signal<Source | null>(null);
-/** It changes only with the source. */
+/**
+ * The timeline of the current source. This signal fires when another source is opened, not when moments are
+ * added.
+ */
 export const openedTimeline = signal(new Timeline());
 /** Increases with every change of the timeline. */
 export const timelineVersion = signal(0);
@@ -17,24 +20,24 @@ export const timeline = {
   },
 };
 
-/** The selected moment; -1: before the first one. */
+/** The number of the selected moment (see `Moment`). -1 selects the state before the first one. */
 export const selectedMoment = signal(-1);
 /** True while the newest moment is selected automatically. */
 export const isFollowing = signal(true);
 export const isPlaying = signal(false);
 /** True while following a live cluster. */
 export const isFollowingLive = computed(() => isFollowing.value && source.value?.kind === 'live');
-/** True: the shown moment changes by itself. */
+/** True while the shown moment advances by itself: during playback, or while following a live cluster. */
 export const isMoving = computed(() => isPlaying.value || isFollowingLive.value);
 /** The factor for the speed of playback. */
 export const speed = signal(1);
 export const speeds: readonly number[] = [0.25, 0.5, 1, 2, 4, 16];
 
-/** Null: none. */
+/** The actor that the user has selected, or null. */
 export const chosenActor = signal<string | null>(null);
 /**
- * The server that the chart and the explanation are about: the last selection decides. Null: a step was
- * selected later, and its server is shown.
+ * The server that the chart and the explanation are about. Selecting a server sets it. Stepping through the
+ * run resets it to null, which means the server that took the shown step.
  */
 export const explainedServer = signal<string | null>(null);
 chosenActor.subscribe((id) => {

@@ -9,13 +9,13 @@ interface Story {
 interface PerformedCommand {
   readonly kind: 'command';
   readonly text: string;
-  /** The lines of its trace, in the format of scenarios. */
+  /** What the command caused, as the lines of a scenario transcript. */
   readonly trace: readonly string[];
   /** The time at its start. */
   readonly atMs: number;
   /** False for events that the playground ran by itself. */
   readonly isManual: boolean;
-  /** True if a server threw after some steps. */
+  /** True if the command failed after servers had already taken steps for it. */
   readonly failed: boolean;
 }
 
@@ -56,8 +56,8 @@ export class History {
   }
 
   /**
-   * Everything up to the command with this number, counted from 1. An `expect` does not count, because it
-   * leaves no moment in the timeline.
+   * The history up to and including the `count`th command. `expect` commands are not counted, because callers
+   * count commands on the timeline, where an `expect` does not appear.
    */
   first(count: number): readonly (Story | PerformedCommand)[] {
     let commands = 0;

@@ -13,14 +13,14 @@ export class PeriodicClient {
   #nextMs: number | null = null;
   #leader: string | null = null;
 
-  /** Its next command. Null while there is no leader. */
+  /** The client's next put. Null while there is no leader. */
   get due(): Due | null {
     if (this.#leader === null || this.#nextMs === null) return null;
     const text = `${keys[this.#puts % keys.length]}=${this.#puts + 1}`;
     return { atMs: this.#nextMs, command: `propose ${this.#leader} ${JSON.stringify(text)}` };
   }
 
-  /** Called after each command. `isOwn` is true if it was the put that was due. */
+  /** Called after each command. `isOwn` is true if the command was this client's put. */
   afterCommand({ servers }: ScenarioCluster, nowMs: number, isOwn: boolean): void {
     if (isOwn) {
       this.#puts += 1;

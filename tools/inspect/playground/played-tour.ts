@@ -7,7 +7,7 @@ import type { Timeline } from '../timeline/timeline.ts';
 import type { Playground } from './playground.ts';
 import type { Tour } from './tours.ts';
 
-/** A step with a caption, after its commands have run. All numbers are moments of the timeline. */
+/** A tour step with a caption, after its commands have run. All numbers are moment numbers: see `Moment`. */
 export interface PlayedStep {
   readonly sentence: string;
   /** The last moment before the step. */
@@ -33,8 +33,8 @@ export function playTour({ steps }: Tour, playground: Playground, timeline: Time
 }
 
 /**
- * The moment that the script selects, or else the election that the step points at. Otherwise the last
- * notable moment, preferably of a server that the step points at.
+ * The moment to show with a tour step's caption. In order of preference: the one at its `point at` line, the
+ * election that it points at, or its last non-routine moment, preferably of a server that it points at.
  */
 export function shownMomentOf(step: PlayedStep, timeline: Timeline, run: RunHistory): number {
   const { begin, shown, end, targets } = step;
@@ -53,7 +53,10 @@ export function shownMomentOf(step: PlayedStep, timeline: Timeline, run: RunHist
   );
 }
 
-/** The server that took the step at this moment, or the last step before it. Null: it was no server. */
+/**
+ * The server that this moment is about. For a caption or a command, it is the server of the last step before.
+ * Null if the moment is not about a server.
+ */
 export function serverAt(timeline: Timeline, moment: number): string | null {
   const { actor = null, note = null } = timeline.moment(lastStepAt(timeline, moment)) ?? {};
   return actor ?? (note !== null && 'server' in note ? note.server : null);
@@ -73,7 +76,7 @@ function electionIn({ begin, end, targets }: PlayedStep, run: RunHistory): numbe
   return found?.since ?? null;
 }
 
-/** True if a server learns of a commit. */
+/** True if a server's commit index advances at this moment. */
 function isCommit(timeline: Timeline, moment: number): boolean {
   const actor = timeline.moment(moment)?.actor ?? null;
   const commitIndexAt = (at: number) =>

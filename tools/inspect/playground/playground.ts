@@ -35,7 +35,7 @@ export interface PlaygroundOptions {
   readonly isPaced?: boolean;
 }
 
-/** The options that a shared link preserves, by the line that stands for them in `inputs`. */
+/** The options that a shared link preserves. Each key is the line that represents the option in `inputs`. */
 const sharedOptions = { 'with a client': 'hasClient', paced: 'isPaced' } as const;
 
 /** The virtual duration of a manual step. */
@@ -89,7 +89,7 @@ export class Playground {
     return this.#cluster === null ? [] : messagesOf(this.#cluster.network, this.#schedule);
   }
 
-  /** Empty: there is no partition. */
+  /** The sides of the network partition. Empty if there is none. */
   get sides(): readonly (readonly string[])[] {
     return this.#cluster?.network.sides ?? [];
   }
@@ -247,7 +247,7 @@ export class Playground {
       this.#note({ kind: 'down', server: command.server, text: cluster.trace.at(-1) ?? '' });
     if (verb === 'pause' || verb === 'resume')
       this.#note({ kind: verb, server: command.server, text: cluster.trace.at(-1) ?? '' });
-    // The note comes before the messages that the partition loses.
+    // Inserts the note about the partition before the notes about the messages that it caused to be lost.
     if (verb === 'partition' || verb === 'cut' || verb === 'mend' || verb === 'heal')
       this.#moments.splice(position, 0, this.#noteOf(partitionNote(this)));
   }

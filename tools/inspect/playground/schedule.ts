@@ -32,7 +32,10 @@ interface Flight {
   arrivesMs: number;
 }
 
-/** The completion time of a write. A different `what` means that a new write has begun. */
+/**
+ * A disk write in progress, and when it completes. `what` identifies the write: if it changes, a new write
+ * has begun.
+ */
 interface Write {
   readonly what: unknown;
   atMs: number;
@@ -95,7 +98,7 @@ export class Schedule {
     this.#keepOrder(network.inFlight);
   }
 
-  /** Moves all scheduled events. */
+  /** Postpones all scheduled events by `ms`. */
   shift(ms: number): void {
     for (const timers of this.#timers.values())
       for (const [timer, atMs] of timers) timers.set(timer, atMs + ms);

@@ -20,7 +20,7 @@ export interface Situation {
   readonly isAnyLinkCut: boolean;
 }
 
-/** All servers must be voters. */
+/** Assumes that all servers are voters. */
 export function situationAt(timeline: Timeline, run: RunHistory, moment: number): Situation {
   const servers: readonly string[] = timeline.actorsAt(moment).map(({ id }) => id);
   const running = servers.filter((id) => timeline.availabilityAt(id, moment) === 'up');

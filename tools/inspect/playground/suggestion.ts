@@ -105,7 +105,10 @@ export function nextSuggestion(
 
 export const readingMs = (text: string) => 1000 + 250 * text.split(' ').length;
 
-/** Only the user stops, starts and disconnects servers. */
+/**
+ * True if the caption must be replaced at once: the user has stopped, started or disconnected a server, which
+ * never happens by itself, or the leader has changed.
+ */
 function isClearChange(before: Situation, now: Situation): boolean {
   if (before.running.join() !== now.running.join() || before.isAnyLinkCut !== now.isAnyLinkCut) return true;
   if (before.leader === null || now.leader === null) return false;

@@ -1,6 +1,6 @@
 /**
- * The titles of the guided tours, in the order of the paper. They repeat the scenario files, which load
- * lazily.
+ * The titles of the guided tours, in the order of the paper. They duplicate the titles in the scenario files,
+ * so that the menu can be shown without loading those.
  */
 export const tourTitles: Readonly<Record<string, string>> = {
   'normal-election': 'Electing a leader',
@@ -18,5 +18,5 @@ export const tourTitles: Readonly<Record<string, string>> = {
   'deposed-read': 'A replaced leader answers no read',
 };
 
-/** Their file names. The menu lists the other scenarios after them, alphabetically. */
+/** The file names of the guided tours. The menu lists the other scenarios after them, alphabetically. */
 export const guidedTours: readonly string[] = Object.keys(tourTitles);

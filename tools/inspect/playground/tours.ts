@@ -10,7 +10,7 @@ export interface Tour {
   readonly name: string;
   readonly title: string;
   readonly steps: readonly TourStep[];
-  /** Null: the scenario has none. */
+  /** Null if the scenario has no task. */
   readonly task: TourTask | null;
 }
 

@@ -15,17 +15,20 @@ import type { TraceView } from '../../../runtime/raft/trace/trace-view.ts';
 /** A line of `raftchart serve --trace`: tools/trace/README.md describes them. */
 export type TraceLine = LifeLine | LogLine | StepLine | GapLine | EndLine;
 
-/** Each of them becomes a moment on the timeline. */
+/** What a trace is converted to. The timeline turns each step and each note into one `Moment`. */
 export type TracedMoment = TracedStep | ClusterNote;
 
-/** A step of a Raft server, or the end of a gap in its trace. */
+/** A step of a Raft server, or its state after a gap (steps that were dropped from its trace). */
 export interface TracedStep {
   readonly type: '@raftchart.step';
   readonly server: string;
   readonly timeMs: number;
-  /** In order: a `life` line and `log` lines come before the step that follows them. */
+  /**
+   * The trace lines in order. The line of the step is last. After a start of the server, a `life` line and
+   * `log` lines precede it.
+   */
   readonly lines: readonly TraceLine[];
-  /** The state after them. */
+  /** The server's state after these lines. */
   readonly view: KnownView;
 }
 
@@ -37,7 +40,10 @@ export type Inspection = ActorInspection | EventInspection | SnapshotInspection 
 
 /** The inspector's server also translates Raft steps into these messages: see `raft-messages.ts`. */
 interface OfRaftServer {
-  /** The step, attached to the server's snapshot message. Null on the other messages, which add nothing. */
+  /**
+   * The Raft step, set on the server's snapshot message. Null on the other messages that are generated for
+   * the same step, which the timeline ignores. Absent on the messages of other programs.
+   */
   readonly raft?: TracedStep | null;
 }
 
@@ -50,24 +56,30 @@ export type SnapshotInspection = StatelySnapshotEvent & OfRaftServer & { readonl
  */
 export interface KnownStep {
   readonly sent: readonly { readonly to: string; readonly event: { readonly type: string } }[];
-  /** The transitions that were taken: 'lent Acquire 1' is the second one of this state for this event. */
+  /**
+   * The transitions that were taken, each as state, event and an index from 0 among the transitions that
+   * share both: 'lent Acquire 1'.
+   */
   readonly taken: readonly string[];
 }
 
-/** The known fields of a server. Traces of the simulator and the explorer may lack the others. */
+/**
+ * The state of a server as far as its trace records it. Traces of the simulator and the explorer may lack the
+ * optional fields.
+ */
 export type KnownView = Partial<Omit<TraceView, 'logStart'>> &
   Pick<TraceView, 'role' | 'currentTerm' | 'votedFor' | 'commitIndex' | 'lastApplied' | 'durableIndex'> &
   Pick<TraceView, 'lastLogIndex'> & { readonly logStart: Pick<TraceView['logStart'], 'index'> };
 
 /** The cut links, as scenarios write them: `partition n1 | n2 n3`, `cut n1->n2`. */
 export interface Partition {
-  /** Empty: only single links are cut. */
+  /** The groups of servers that cannot reach each other. Empty if only single links are cut. */
   readonly sides: readonly (readonly string[])[];
-  /** Further links, in one direction: 'n1->n2'. */
+  /** Additional links that are cut, each in one direction: 'n1->n2'. */
   readonly cuts: readonly string[];
 }
 
-/** An event of the cluster that no chart handles. */
+/** A note: something that happened to the cluster but is not a step of a chart, such as a crash. */
 export interface ClusterNote {
   readonly type: '@raftchart.note';
   /** Milliseconds since 1970, or since the beginning of a simulation. */

@@ -1,7 +1,7 @@
 /** Parses the JSON config of an XState machine into nested states, with their transitions as text. */
 
 export interface StateOutline {
-  /** '' for the machine itself. */
+  /** The dotted path of the state; '' for the machine itself. */
   readonly path: string;
   readonly name: string;
   readonly kind: 'atomic' | 'compound' | 'parallel' | 'final' | 'history';
@@ -9,16 +9,16 @@ export interface StateOutline {
   readonly description: string;
   readonly entry: string;
   readonly exit: string;
-  /** The actors that run while it is active. */
+  /** The actors that run while the state is active. */
   readonly invoked: readonly InvokedActor[];
   readonly transitions: readonly TransitionOutline[];
   readonly children: readonly StateOutline[];
 }
 
 export interface InvokedActor {
-  /** XState derives it from the state if the program gives none: '0.order.paying'. */
+  /** If the program gives no ID, XState derives one from the invoking state: '0.order.paying'. */
   readonly id: string;
-  /** 'sendInvoice' */
+  /** The name of the invoked actor logic: 'sendInvoice'. */
   readonly name: string;
 }
 
@@ -153,7 +153,10 @@ function transitionOf(
   };
 }
 
-/** '.inner' is a child, '#id' any state, and everything else a sibling or a descendant of one. */
+/**
+ * Resolves the target of a transition to a path. '.inner' names a child state, '#id' names any state by its
+ * ID, and everything else names a sibling or a descendant of a sibling.
+ */
 function targetPath(target: string, path: string, ids: Ids): string {
   if (target.startsWith('.')) return joined(path, target.slice(1));
   if (!target.startsWith('#')) return joined(path.split('.').slice(0, -1).join('.'), target);

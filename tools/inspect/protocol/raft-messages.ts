@@ -44,7 +44,10 @@ export class RaftMessages {
     return [...messages, ...this.#changeFollowers(step, view.followers ?? {}, event)];
   }
 
-  /** A note about dropped steps precedes the server's first state, but must follow its registration. */
+  /**
+   * Registers the server first if necessary. A note about dropped steps can arrive before the server's first
+   * state, but consumers must get the registration of an actor before any message about it.
+   */
   #note(note: ClusterNote): readonly Inspection[] {
     const server = 'server' in note.note ? note.note.server : null;
     if (this.#isRegistered || server === null) return [note];
@@ -178,7 +181,7 @@ function mapped(given: unknown, change: (name: string, value: unknown) => unknow
   );
 }
 
-/** `rows` has one branch for each alternative, in the order of the chart. */
+/** `rows` has one branch for each transition in `given`, in the same order. */
 function displayTransitions(given: unknown, rows: readonly Branch[]): unknown {
   const alternatives = Array.isArray(given) ? given : [given];
   return alternatives.map((alternative: unknown, position) => {

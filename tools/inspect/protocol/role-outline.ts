@@ -35,7 +35,7 @@ function leads(branch: Branch, from: string, to: string, all: readonly Branch[])
   return !all.some(({ state, on, guard }) => state === from && on === branch.on && guard === null);
 }
 
-/** A longer reason does not fit beside an arrow. */
+/** The most characters that fit beside an arrow. A longer reason is replaced with the name of the trigger. */
 const MAX_LABEL = 30;
 
 /** The usual reason for the transition, in a few words: 'a majority voted for it', 'election timeout'. */
@@ -63,7 +63,7 @@ export function reasonOf({ why }: Branch): string {
   return text.charAt(0).toLowerCase() + text.slice(1);
 }
 
-/** 'election timeout', 'term is newer'. */
+/** The timer, guard or event of a branch, in words: 'election timeout', 'term is newer'. */
 function triggerWords({ on, guard }: Branch): string {
   if (on.startsWith('after ')) return spacedName(on.slice('after '.length));
   return spacedName((guard ?? on).split(' && ')[0] ?? '');

@@ -5,7 +5,7 @@ import type { TraceView } from '../../../runtime/raft/trace/trace-view.ts';
 import { senderIn } from '../../trace/torn-lines.ts';
 import type { ClusterNote, KnownView, TracedMoment, TracedStep, TraceLine } from './inspection.ts';
 
-/** A step that has all of these fields is from an older format, and carries the whole state. */
+/** A step line that has all of these fields carries the whole state, as in older trace formats. */
 const mainFields = ['role', 'currentTerm', 'commitIndex', 'lastLogIndex', 'logStart'];
 
 export class ServerTrace {
@@ -13,7 +13,10 @@ export class ServerTrace {
   #life: LifeLine | null = null;
   /** The state after the last step. Null before the first step after a start. */
   #view: TraceView | null = null;
-  /** Equal to `#view` if no published step refers to it, so that `follow` may update it in place. */
+  /**
+   * A private copy of the state, which `follow` may update in place because no returned step refers to it. It
+   * is the same object as `#view`, or null if `#view` has been returned.
+   */
   #ownView: TraceView | null = null;
   readonly #log = new LogTerms();
   /** Lines that belong to the next step, or to a log that is still incomplete. */
@@ -21,12 +24,15 @@ export class ServerTrace {
   /** A gap whose log lines have not all arrived yet. */
   #gap: GapLine | null = null;
 
-  /** `server` is the name until a `life` line provides it, since a trace may begin with a gap. */
+  /**
+   * `server` is the name to use until a `life` line provides one. A trace that begins with a gap has no such
+   * line.
+   */
   constructor(server = 'server') {
     this.#server = server;
   }
 
-  /** A line of the trace, as JSON.parse returns it. */
+  /** Takes a parsed trace line, and returns the steps and notes that it completes. */
   take(line: TraceLine): readonly TracedMoment[] {
     if (line.kind === 'log') {
       this.#waiting.push(line);
@@ -60,7 +66,10 @@ export class ServerTrace {
     return true;
   }
 
-  /** Applies a step without publishing it. Returns false, and does nothing, if other lines belong to it. */
+  /**
+   * A fast path that applies a step without returning it. Returns false, and does nothing, if the line needs
+   * `take`: it is not a step, no state is known yet, or earlier lines are waiting to be returned with it.
+   */
   follow(line: TraceLine): boolean {
     if (line.kind !== 'step' || this.#view === null || this.#gap !== null || this.#waiting.length > 0)
       return false;
@@ -106,7 +115,10 @@ export class ServerTrace {
     return this.#gap !== null && this.#log.lastIndex >= this.#gap.lastLogIndex;
   }
 
-  /** Ends the gap with the entries known so far, because the trace may be truncated. */
+  /**
+   * Returns the state after a pending gap. It uses the log entries received so far, because a truncated trace
+   * may lack the rest.
+   */
   #endGap(): readonly TracedMoment[] {
     const line = this.#gap;
     if (line === null) return [];
@@ -149,8 +161,9 @@ type GapState = Omit<TraceView, 'pendingProposals' | 'pendingReads' | 'lastLogIn
 };
 
 /**
- * A gap line has the whole state, and `life` determines which optional fields the server has. If `life` is
- * null, the stream began with the gap: it comes from a running server, which uses leases.
+ * Builds the state from a gap line. That line has every field, so the `life` line determines which optional
+ * fields (priorities, leases) to keep. If `life` is null, the stream began with the gap, and so comes from a
+ * running server, which uses leases.
  */
 function viewAfterGap(line: GapLine, life: LifeLine | null, lastLogTerm: number): TraceView {
   const { pendingProposals, pendingReads, ...state } = line.state as GapState;

@@ -12,7 +12,7 @@ import { partitionNote } from './partition-note.ts';
 import { ServerTrace } from './server-trace.ts';
 
 export interface TraceFormat {
-  /** True: the file holds the trace of one server. False: of a whole cluster. */
+  /** True if the file holds the trace of one server, false if it covers a whole cluster or a program. */
   readonly isOfServer: boolean;
   /** For an old format, whose lines are converted first: a notice about what the trace lacks. */
   readonly formatNotice?: string;
@@ -165,7 +165,7 @@ function noteOf(line: IncidentLine): ClusterNote['note'] | null {
   }
 }
 
-/** A message of a newer version may have other fields. */
+/** Falls back to the message's type if formatting fails, as it may for a message of a newer version. */
 function messageText(message: unknown): string {
   try {
     return formatMessage(message as Parameters<typeof formatMessage>[0], countEntries);

@@ -19,7 +19,10 @@ export class ClientRequests {
     return this.#all;
   }
 
-  /** `appended` are the entries that the server appended in the same step: one for each request, or none. */
+  /**
+   * Records the requests that arrived in one step. `appended` are the entries that the server appended in
+   * that step: one for each request, or none.
+   */
   arrive(
     server: string,
     arrived: readonly ArrivedRequest[],

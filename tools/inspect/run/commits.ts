@@ -1,6 +1,7 @@
 /**
- * When each entry was committed. The leader commits it once a majority has stored it, and the other servers
- * learn that later. The first server to know determines the moment for all replicas.
+ * Records the moment at which each entry was committed. The leader commits an entry once a majority has
+ * stored it, and the other servers learn of that later, so the earliest moment at which any server knows
+ * counts.
  */
 
 interface Position {
@@ -8,11 +9,11 @@ interface Position {
   readonly term: number;
 }
 
-/** Exact, because terms stay far below 2 ** 21. */
+/** Packs term and index into one number. This loses no precision, because terms stay far below 2 ** 21. */
 const keyOf = ({ index, term }: Position) => term * 2 ** 32 + index;
 
 export class Commits {
-  /** In the order of the moments. */
+  /** The moment of each commit, by `keyOf` the entry. The map is in chronological order. */
   readonly #moments = new Map<number, number>();
   #lastForgotten: { readonly index: number; readonly moment: number } | null = null;
 
@@ -26,7 +27,7 @@ export class Commits {
     return fresh;
   }
 
-  /** Null: it is not committed. */
+  /** The moment at which the entry was committed, or null if it is not committed. */
   momentOf(entry: Position): number | null {
     const moment = this.#moments.get(keyOf(entry));
     if (moment !== undefined) return moment;

@@ -20,7 +20,7 @@ export function entryText({ kind, base64, configuration = null, previous = null 
   return kind === 'command' ? commandText(base64) : 'config';
 }
 
-/** The readable text of a command: 'x=1'. Null: the trace does not contain it. */
+/** The readable text of a command: 'x=1'. `base64` is null if the trace does not contain the command. */
 export function commandText(base64: string | null): string {
   if (base64 === null) return '?';
   const known = texts.get(base64);
@@ -112,7 +112,7 @@ const names: Readonly<Record<number, string>> = {
 /** True for commands that the servers issue themselves. */
 const isInternalCommand = (bytes: Uint8Array) => bytes[0] === ANNOUNCE || bytes[0] === TAKE_EXPIRY_TOKEN;
 
-/** Null: it is not a command of the store. */
+/** Describes a command of the key-value store. Null if the bytes are not such a command. */
 function keyValueText(bytes: Uint8Array): string | null {
   const text = textOf(bytes);
   // Commands of another state machine may happen to start with the same bytes.

@@ -17,7 +17,10 @@ export class LeaderChanges {
   /** The leadership with the highest term so far. */
   #newest: Leadership | null = null;
 
-  /** `nowMs` is the time of the newest moment. */
+  /**
+   * All leader changes so far. If the cluster has lost its leader and has no new one, the last change has no
+   * result, and lasts until `nowMs`, the time of the newest moment.
+   */
   upTo(nowMs: number): readonly LeaderChange[] {
     const disruption = this.#disruptions.get(this.#newest?.leader ?? '');
     if (disruption === undefined || disruption.sinceMs === null) return this.#all;
@@ -29,7 +32,7 @@ export class LeaderChanges {
     if (!this.#disruptions.has(leader)) this.#disruptions.set(leader, { event, sinceMs });
   }
 
-  /** The disruption of this server is over. */
+  /** Forgets the server's disruption, because it has resumed or is connected again. */
   recover(server: string): void {
     this.#disruptions.delete(server);
   }

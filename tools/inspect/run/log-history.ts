@@ -19,7 +19,7 @@ type Progress = 'storedIn' | 'committedIn' | 'appliedIn';
 type Indexes = Pick<KnownView, 'durableIndex' | 'commitIndex' | 'lastApplied'>;
 
 const none: readonly never[] = [];
-/** The result of most steps. */
+/** Shared by all steps that do not change the log, which most do not. */
 const nothing: LogChange = { appended: none, removed: none, committed: none };
 
 export class LogHistory {
@@ -126,13 +126,16 @@ export class LogHistory {
       entry.removedIn = moment;
       removed.unshift(entry);
     }
-    // A snapshot covers the gap, so the log starts anew.
+    // The known entries end before `index`, because a snapshot has skipped those in between. Start afresh.
     if ((this.#log.at(-1)?.index ?? index) < index) this.#log = [];
     this.#reached.storedIn = Math.min(this.#reached.storedIn, index);
     return removed;
   }
 
-  /** Records `moment` for all entries up to `index` that have not reached this stage before. */
+  /**
+   * Marks the entries up to `index` as durable, committed or applied at `moment`, according to `progress`.
+   * Returns the entries that were not marked so before.
+   */
   #advance(progress: Progress, index: number, moment: number): readonly LoggedEntry[] {
     const reached = this.#reached[progress];
     if (index <= reached) return none;

@@ -1,6 +1,7 @@
 /**
- * What happened in a run, derived from its timeline. `update` consumes the new moments, and all other methods
- * only read. Lists are chronological and grow in place, so components cannot detect a change by identity.
+ * What happened in a run, derived from its timeline. Points in time are moment numbers: see `Moment`.
+ * `update` consumes the new moments, and all other methods only read. Lists are chronological and grow in
+ * place, so components cannot detect a change by identity.
  */
 
 import type { Flight } from '../timeline/flights.ts';
@@ -28,7 +29,7 @@ type EntryPosition = Pick<LoggedEntry, 'index' | 'term'>;
 export class RunHistory {
   readonly #timeline: Timeline;
   readonly #recorder: RunRecorder;
-  /** One for each moment, from `#first` on. */
+  /** The description of each moment, from the moment `#first` on. */
   #events: RunEvent[] = [];
   #first = 0;
 
@@ -74,7 +75,7 @@ export class RunHistory {
     return this.#recorder.commits.momentOf(entry);
   }
 
-  /** The moments in which heartbeats arrived. */
+  /** The moments at which the server received a heartbeat without entries. */
   heartbeatsOf(server: string): readonly number[] {
     return this.#recorder.servers.get(server)?.heartbeats ?? [];
   }
@@ -103,7 +104,7 @@ export class RunHistory {
     return this.#recorder.cutOffs.all;
   }
 
-  /** Why and how the leader changed. The last one has no result while there is no new leader. */
+  /** Why and how the leader changed. The last change has no `result` until a new leader is elected. */
   get leaderChanges(): readonly LeaderChange[] {
     return this.#recorder.leaderChanges.upTo(this.timeAt(this.#timeline.last));
   }

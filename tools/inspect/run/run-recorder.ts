@@ -63,7 +63,7 @@ export class RunRecorder {
     return step === null ? programWords(moment) : raftWords(step);
   }
 
-  /** Null: it is not the step of a Raft server. */
+  /** Records a step of a Raft server, and returns the facts that describe it. Null for any other moment. */
   #stepOf(moment: Moment): Step | null {
     const { number, actor, snapshot, facts, timeMs } = moment;
     const view = snapshot?.view ?? null;
@@ -160,7 +160,8 @@ export class RunRecorder {
     if (view === null) return;
     const isLeading = isRunning && status.role === 'leader';
     const old = this.leaderships.of(server);
-    // Stepping down for a newer term is not a cause in itself: the election that began that term has one.
+    // Only a leader that steps down within its own term counts as disrupted. If it steps down for a newer
+    // term, the cause of the change is whatever started that term's election.
     if (isRunning && !isLeading && old?.term === status.term) this.#disruption(server, event);
     const leadership = this.leaderships.follow(server, isLeading ? status.term : null, moment);
     if (leadership !== null) this.leaderChanges.lead(leadership, event, record.candidacy, this.clock);

@@ -12,23 +12,26 @@ type OpenPeriod = { -readonly [Name in keyof Period]: Period[Name] };
 export class ServerRecord {
   readonly server: string;
   readonly log: LogHistory;
-  /** The moments in which heartbeats without entries arrived. */
+  /** The moments at which a heartbeat without entries arrived. */
   heartbeats: number[] = [];
   /** The moments at which a message from the leader arrived, with or without entries. */
   contacts: number[] = [];
   /** The state after its last step; null: it has taken none. */
   view: KnownView | null = null;
-  /** When it last heard from a leader or was leader itself. Null if not since it started. */
+  /**
+   * When the server last heard from a leader or was leader itself. Null if neither has happened since it
+   * started.
+   */
   heardMs: number | null = null;
   /** The leader that it follows, or itself; null: it knows none, or is down. */
   leaderId: string | null = null;
-  /** The state that the last period was derived from. */
+  /** The `view` from which the server's status was last computed. */
   statusView: KnownView | null = null;
   /** True from a restart until it follows a leader or becomes one. */
   isBack = false;
   /** The start of its current campaign. Null if it is not campaigning. */
   candidacy: Disruption | null = null;
-  /** Its last event that was not routine. */
+  /** The description of the server's last non-routine event. */
   lastNotableText = '';
   #periods: OpenPeriod[] = [];
 
@@ -60,7 +63,9 @@ export class ServerRecord {
     if (message.type === 'AppendEntriesRequest' && !message.hasEntries) this.heartbeats.push(number);
   }
 
-  /** Marks the server as down since this moment, which may be long past. */
+  /**
+   * Marks the server as down from `moment` on. That may be long ago, if only the restart revealed the crash.
+   */
   markDown(moment: number): void {
     const last = this.#periods.at(-1);
     if (last === undefined) return;

@@ -4,8 +4,9 @@ import type { Timeline } from '../timeline/timeline.ts';
 import type { RunHistory } from './run-history.ts';
 
 /**
- * The moment of the last message from a leader. A server expects none while it is leader or down, so the
- * silence begins no earlier than the end of such a period. Null if it has never heard from a leader.
+ * The moment since which the server has not heard from a leader. A server expects no such messages while it
+ * is leader or down, so the silence begins no earlier than the end of such a period. Null if it has never
+ * heard from a leader.
  */
 export function silentSince(history: RunHistory, server: string, moment: number): number | null {
   const heard = history.contactsOf(server).findLast((contact) => contact < moment) ?? null;
@@ -25,7 +26,10 @@ export interface Silence {
   readonly until: number;
 }
 
-/** The silences after which this follower began an election, from moment `first` to `last`. */
+/**
+ * The periods without a message from the leader that made this follower start an election between the moments
+ * `first` and `last`.
+ */
 export function silencesOf(history: RunHistory, server: string, first: number, last: number): Silence[] {
   return history.periodsOf(server).flatMap(({ role, since: until }, position, all) => {
     const before = all[position - 1];

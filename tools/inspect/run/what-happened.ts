@@ -1,6 +1,7 @@
 /**
  * The types that describe a run for display: roles, entries, messages, requests and events. `RunHistory`
- * derives them from the timeline. All numbers named `…In`, `since` and `until` are moments.
+ * derives them from the timeline. Fields named `…In`, `since` and `until` hold moment numbers (see `Moment`),
+ * not times.
  */
 
 import type { Flight } from '../timeline/flights.ts';
@@ -10,12 +11,12 @@ export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader' | 'halte
 /** A period in which a server's role, term and availability do not change. */
 export interface Period {
   readonly since: number;
-  /** Null: it lasts until the newest moment. */
+  /** Null if the period has not ended. */
   readonly until: number | null;
   readonly role: Role;
   /** The role, or the state value of another program: 'green', 'paying.card'. */
   readonly state: string;
-  /** 0 for other programs. */
+  /** 0 for an actor that is not a Raft server. */
   readonly term: number;
   readonly availability: 'up' | 'down' | 'paused';
 }
@@ -28,13 +29,13 @@ export interface LoggedEntry {
   /** 'x=1', 'no-op', '+n4'. */
   readonly text: string;
   readonly appendedIn: number;
-  /** The moment in which it became durable on this server. */
+  /** The moment at which the entry became durable on this server. */
   readonly storedIn: number | null;
-  /** The moment in which this server learned that it is committed. */
+  /** The moment at which this server learned that the entry is committed. */
   readonly committedIn: number | null;
-  /** The moment in which the state machine of this server had applied it. */
+  /** The moment at which this server's state machine finished applying the entry. */
   readonly appliedIn: number | null;
-  /** The moment in which it was overwritten or truncated. */
+  /** The moment at which the entry was overwritten or truncated. */
   readonly removedIn: number | null;
 }
 
@@ -74,11 +75,11 @@ export interface Leadership {
 
 /** A new leader, and the reason for the change. */
 export interface LeaderChange {
-  /** 'n2 is killed'. */
+  /** The event that led to the change: 'n2 is killed'. */
   readonly cause: RunEvent;
-  /** 'n4 leads term 4'. Null: there is no new leader yet. */
+  /** The election of the new leader: 'n4 leads term 4'. Null if there is no new leader yet. */
   readonly result: RunEvent | null;
-  /** From the cause to the result, or to the newest moment. */
+  /** How long the cluster had no leader. Without a `result`, it counts up to the newest moment. */
   readonly withoutLeaderMs: number;
 }
 
@@ -94,7 +95,7 @@ export interface Columns {
 export interface ServerColumns {
   /** The number of entries that were added to the log. */
   readonly entries: Uint32Array;
-  /** 1: a message of the leader arrived. */
+  /** 1 for each column in which a message from the leader arrived, otherwise 0. */
   readonly isHeard: Uint8Array;
   /** The most significant period of each column: leader before candidate before follower. */
   readonly periods: readonly (Period | null)[];

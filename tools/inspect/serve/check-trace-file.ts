@@ -7,7 +7,10 @@ import { lacksBeginning } from '../../trace/torn-lines.ts';
 import { TracedGroup } from '../../trace/traced-group.ts';
 import { formatOf, type TraceFormat } from '../protocol/trace-format.ts';
 
-/** Far more than the first line of any trace. It avoids reading all of a large file without line breaks. */
+/**
+ * Stops the search for the first line in a large file without line breaks. No trace has a line nearly this
+ * long at its start.
+ */
 const MAX_FIRST_LINE_BYTES = 16 * 1_048_576;
 
 /** Rejects with an error that names the file, the problem and the fix. */

@@ -6,7 +6,9 @@ import type { StartInspector } from '../../../runtime/server/command-line/start/
 import { InspectorServer } from './inspector-server.ts';
 import { builtPage } from './page-files.ts';
 
-/** It streams the servers' traces only while a browser is connected, so it costs nothing otherwise. */
+/**
+ * The inspector streams the servers' traces only while a browser is connected, so it costs nothing otherwise.
+ */
 export const startClusterInspector: StartInspector = (...given) => inspectorWith(builtPage(), ...given);
 
 /** `page` is the folder of the built web app. Resolves with null if the app is not built. */

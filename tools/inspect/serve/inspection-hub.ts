@@ -42,7 +42,10 @@ export class InspectionHub {
     return source;
   }
 
-  /** Its messages are kept for new pages until `MAX_CLOSED_SOURCES` other sources have closed. */
+  /**
+   * Marks a source as disconnected. Its messages are kept for new pages until `MAX_CLOSED_SOURCES` other
+   * sources have closed.
+   */
   close(source: InspectionSource): void {
     this.#gone.push(source);
     if (this.#gone.length <= MAX_CLOSED_SOURCES) return;

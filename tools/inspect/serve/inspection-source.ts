@@ -33,8 +33,9 @@ export class InspectionSource {
   }
 
   /**
-   * Replaces the buffer with the source's whole state. If `isSeamless`, no step was lost before it, so it is
-   * sent only to pages that have missed messages.
+   * Replaces the buffer with messages that hold the source's whole state. `isSeamless` is true if no step was
+   * lost before this state. Pages that are up to date then do not need it, so only those that have missed
+   * messages get it.
    */
   begin(messages: readonly Inspection[], isSeamless: boolean): void {
     this.#isRenewing = false;
@@ -46,7 +47,7 @@ export class InspectionSource {
     }
   }
 
-  /** The requested renewal has failed. */
+  /** Called when the source was asked to resend its state, and has failed to. */
   cannotRenew(): void {
     this.#isRenewing = false;
   }
@@ -66,7 +67,10 @@ export class InspectionSource {
     return text;
   }
 
-  /** Asks the source for a renewal. If that is impossible or takes too long, drops the older half. */
+  /**
+   * Makes room in a full buffer by asking the source to resend its state. If the source cannot, or takes too
+   * long, drops the older half of the buffer.
+   */
   #dropOlder(latest: Inspection): void {
     if (this.#dependencies.renew !== undefined && !this.#isRenewing) return this.#renew();
     if (this.#isRenewing && this.#buffer.all.length < 2 * this.#dependencies.bounds.messages) return;

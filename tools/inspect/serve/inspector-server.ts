@@ -71,7 +71,7 @@ export class InspectorServer {
   readonly #takenIds = new Map<string, ProgramIds>();
   readonly #controls: LiveControls | null;
   readonly #traces: TraceRoutes;
-  /** Null without servers and hosts. */
+  /** Polls the cluster for the Health view. Null if there are neither servers nor hosts to poll. */
   readonly #health: HealthWatch | null;
 
   private constructor(options: InspectorOptions) {

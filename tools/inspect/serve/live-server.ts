@@ -25,7 +25,7 @@ export class LiveServer {
   readonly #options: LiveServerOptions;
   readonly #source: InspectionSource;
   readonly #ending = new AbortController();
-  /** The endpoint until the name is known. */
+  /** The server's name, or its endpoint until the name is known. */
   #name: string;
   #ids: ReadonlyMap<string, string> = new Map();
   #trace = new ServerTrace();
@@ -82,7 +82,10 @@ export class LiveServer {
     }
   }
 
-  /** The server closes the old connection when a new one opens. The rest of the old one is read first. */
+  /**
+   * Opens a second connection, which begins with the server's whole state. The server then closes the old
+   * connection, which is read to its end before the new one takes over.
+   */
   #renew(): void {
     this.#renewal = connectToTrace(this.#options.server, this.#ending.signal).catch(() => {
       this.#source.cannotRenew();

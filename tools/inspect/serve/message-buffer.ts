@@ -65,8 +65,8 @@ export class MessageBuffer {
   }
 
   /**
-   * Drops the older half except the essential messages. If these alone are too many, drops the oldest of
-   * them. Returns the number of dropped messages.
+   * Drops the older half of the buffer, except its `essentials`. If the rest is still too large, drops its
+   * oldest messages too. Returns the number of dropped messages.
    */
   dropOlderHalf(): number {
     const before = this.#messages.length;

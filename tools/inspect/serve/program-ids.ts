@@ -21,7 +21,7 @@ export class ProgramIds {
   /** The names of actors without an explicit ID, by the ID that XState derives. */
   readonly #unnamed = new Map<string, string>();
 
-  /** All connected programs share `taken`. */
+  /** `taken` maps each name in use to its program. All connected programs share it. */
   constructor(taken: Map<string, ProgramIds>) {
     this.#taken = taken;
   }
@@ -43,7 +43,10 @@ export class ProgramIds {
     for (const [name, owner] of this.#taken) if (owner === this) this.#taken.delete(name);
   }
 
-  /** 'sendInvoice' instead of '0.order.paying'. */
+  /**
+   * The name to show for an actor. One without an explicit ID is named after its logic: 'sendInvoice' instead
+   * of '0.order.paying'.
+   */
   #calledBy({ name, definition }: ActorInspection): string | undefined {
     const machine = outlineOf(definition ?? '');
     for (const { id, name: source } of machine === null ? [] : invokedIn(machine))

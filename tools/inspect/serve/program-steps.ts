@@ -15,7 +15,10 @@ interface Step {
   snapshot: Snapshot | null;
 }
 
-/** An event that has no snapshot after this time went to a stopped actor. It allows for a busy program. */
+/**
+ * An event that has no snapshot after this time is assumed to have gone to a stopped actor. The time is
+ * generous, because the program may be busy.
+ */
 export const MAX_WAIT_MS = 500;
 
 export class ProgramSteps {
@@ -50,7 +53,7 @@ export class ProgramSteps {
     );
     for (const { event, snapshot } of this.#steps.splice(0, open === -1 ? this.#steps.length : open)) {
       if (event !== null) this.#publish(event);
-      // Uses the time of the event, or a cause could appear later than its effect.
+      // Dates the snapshot to its event. Otherwise a cause could appear later than its effect.
       const createdAt = event?.createdAt ?? snapshot?.createdAt;
       if (snapshot !== null) this.#publish({ ...snapshot, createdAt } as Snapshot);
     }

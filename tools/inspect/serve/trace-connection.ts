@@ -15,7 +15,7 @@ export interface WatchedServer {
   readonly endpoint: string;
   /** Used until the server sends its own name. */
   readonly name?: string;
-  /** Needs the role root. Default: a client without credentials or certificates. */
+  /** The client's user needs the role root. Default: a client without credentials or certificates. */
   readonly client?: ClusterClient | undefined;
 }
 
@@ -50,8 +50,8 @@ export async function connectToTrace(server: WatchedServer, signal: AbortSignal)
 }
 
 /**
- * Without a leader, a server may be unable to list the members. That is when the trace matters most, so the
- * timeout is short.
+ * Short, because a server without a leader may be unable to list the members, and the trace, which matters
+ * most just then, must not wait for the list.
  */
 const MEMBER_LIST_TIMEOUT_MS = 1000;
 const memberList = z.object({ members: z.array(z.object({ ID: z.string(), name: z.string().default('') })) });
@@ -81,7 +81,8 @@ async function* batchesOf(
   const decoder = new TextDecoder();
   let rest = '';
   for await (const chunk of body) {
-    // A chunk without a quotation mark is entirely inside the long value, and can be skipped.
+    // If the text so far ends inside a truncated value, a chunk without a quotation mark only continues that
+    // value, and can be skipped.
     if (isInLongValue(rest) && !chunk.includes(QUOTE)) continue;
     const text = rest + decoder.decode(chunk, { stream: true });
     const lines = text.replace(longValues, '$1').split('\n');
@@ -91,8 +92,9 @@ async function* batchesOf(
 }
 
 /**
- * Only the beginning of a value is displayed. Large values would keep this process and the browser busy for
- * seconds. The limit is a multiple of 4, so that the base64 decodes to whole bytes.
+ * Base64 values are truncated to this length. Only their beginning is displayed, and large values would keep
+ * this process and the browser busy for seconds. It is a multiple of 4, so that the base64 decodes to whole
+ * bytes.
  */
 const KEPT_CHARACTERS = 2000;
 const VALUE = '"base64":"';

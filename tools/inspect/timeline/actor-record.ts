@@ -14,13 +14,13 @@ export interface Actor {
   /** The chart as JSON text; null: unknown. */
   readonly definition: string | null;
   readonly parent: string | null;
-  /** The first moment at which it is known. */
+  /** The first moment at which the timeline knows of this actor. */
   readonly since: number;
 }
 
 type MomentTime = Pick<Moment, 'number' | 'timeMs'>;
 
-/** A bound, because events for a stopped actor never get a snapshot. */
+/** Bounds the queue of events that wait for a snapshot: an event sent to a stopped actor never gets one. */
 const MAX_ARRIVALS = 100;
 
 export class ActorRecord {
@@ -46,8 +46,9 @@ export class ActorRecord {
   }
 
   /**
-   * `event` is the one that the snapshot names. Other events may have been queued since: an actor runs each
-   * event to completion before it handles the responses to its messages.
+   * Dequeues the event that a snapshot reports as handled, and discards the events queued before it. It need
+   * not be the newest one: responses to the actor's messages may be queued before the actor reports its
+   * snapshot.
    */
   takeArrival(event: { readonly type: string }): EventInspection | undefined {
     const position = this.#arrivals.findIndex((one) => one.event.type === event.type);
@@ -55,8 +56,8 @@ export class ActorRecord {
   }
 
   /**
-   * Applies the trace lines of a moment. `step` summarizes the last of them, or is null if that is not a
-   * step.
+   * Updates the log and the timers from the trace lines of one moment. `step` summarizes the last line, and
+   * is null if that line is not a step.
    */
   follow(lines: readonly TraceLine[], step: BriefStep | null, { number, timeMs }: MomentTime): void {
     for (const line of lines) {

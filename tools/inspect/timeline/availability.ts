@@ -9,7 +9,9 @@ const MAX_CLOCK_DIFFERENCE_MS = 1000;
 
 export class Availability {
   readonly #states = new ValueHistory<AvailabilityState>();
-  /** The time of the last pause or stop. Steps from before it may arrive later. */
+  /**
+   * When the server was last paused or stopped. Steps that it took before then may still arrive afterwards.
+   */
   #changedMs = 0;
   #lastStep = -1;
 
@@ -30,16 +32,16 @@ export class Availability {
   }
 
   /**
-   * A server that was down is up from its first step on, so this only matters if that step arrived before the
-   * note.
+   * Handles the note that the server has started. Normally its next step marks it as up, so this only has an
+   * effect if that step arrived before the note.
    */
   start(number: number): void {
     if (this.#lastStep > this.#states.lastChangeAt(number)) this.#states.add(number, 'up');
   }
 
   /**
-   * `isStart` marks the first step after a boot. Unless a note said otherwise, the server was down since its
-   * previous step.
+   * Records a step of the server. `isStart` is true for its first step after a boot. If no note reported the
+   * crash before that boot, the server counts as down since its previous step.
    */
   step(number: number, timeMs: number, isStart: boolean): void {
     const state = this.at(number);

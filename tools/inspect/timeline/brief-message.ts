@@ -8,7 +8,7 @@ export interface TracedMessage {
 /** The properties of a message that are displayed. Equal summaries share one object. */
 export interface BriefMessage {
   readonly type: string;
-  /** Null: the message has none. */
+  /** Null if the message has no term. */
   readonly term: number | null;
   readonly hasEntries: boolean;
   /** True for a vote that was not granted, and for a rejected AppendEntries. */
@@ -36,9 +36,9 @@ function briefOf({ type, term, entries, voteGranted, success }: TracedMessage): 
 /** What the timeline keeps of a message until it arrives. */
 export interface SentMessage {
   readonly brief: BriefMessage;
-  /** Null: it carries none. */
+  /** Null if the message carries no log entries. */
   readonly entries: EntryRange | null;
-  /** Matches the message in the sender's trace with the one in the receiver's. */
+  /** Identifies the message, so that its send in one trace can be matched with its arrival in another. */
   readonly key: string;
 }
 
@@ -46,13 +46,13 @@ export function sentMessage(message: TracedMessage): SentMessage {
   return { brief: briefOf(message), entries: rangeOf(message), key: keyOf(message) };
 }
 
-/** The log indexes of its entries, which follow prevLogIndex. Null if it has none. */
+/** The log indexes of the entries in a message, which follow prevLogIndex. Null if it has no entries. */
 function rangeOf({ entries, prevLogIndex }: TracedMessage): EntryRange | null {
   if (!Array.isArray(entries) || entries.length === 0 || typeof prevLogIndex !== 'number') return null;
   return { first: prevLogIndex + 1, last: prevLogIndex + countOf(entries) };
 }
 
-/** Excludes the payload, which sender and receiver may trace differently. */
+/** Computes `SentMessage.key`. It excludes the payload, which sender and receiver may trace differently. */
 export function keyOf(message: TracedMessage): string {
   let key = message.type;
   for (const name of Object.keys(message).sort()) {

@@ -12,7 +12,7 @@ import { type LogChange, logChangesIn } from './traced-log.ts';
 export interface BriefStep {
   readonly server: string;
   readonly event: BriefEvent;
-  /** The sender; null: a timer, the disk or a client. */
+  /** The server that sent the event. Null if the event came from a timer, the disk or a client. */
   readonly from: string | null;
   /** The message that arrived; null: none. */
   readonly arrived: SentMessage | null;

@@ -1,4 +1,4 @@
-/** Messages in flight: the moments in which they were sent and in which they arrived. */
+/** Tracks each message from the moment at which it is sent to the moment at which it arrives or is lost. */
 
 import type { BriefMessage, EntryRange, SentMessage } from './brief-message.ts';
 import { firstFrom } from './sorted.ts';
@@ -7,11 +7,11 @@ export interface Flight {
   readonly from: string;
   readonly to: string;
   readonly message: BriefMessage;
-  /** Null: it carries none. */
+  /** Null if the message carries no log entries. */
   readonly entries: EntryRange | null;
-  /** The moment in which it was sent; null: the trace does not contain it. */
+  /** The moment at which the message was sent. Null if the trace does not contain the send. */
   sentIn: number | null;
-  /** The moment in which it arrived or was lost; null: it is still in flight. */
+  /** The moment at which the message arrived or was lost. Null while it is in flight. */
   endedIn: number | null;
   isLost: boolean;
 }
@@ -22,12 +22,12 @@ export const MAX_FLIGHT_MOMENTS = 2_000;
 export class Flights {
   /** In the order in which they first appeared. */
   #flights: Flight[] = [];
-  /** By link: messages without a known start or end. */
+  /** By link: the messages whose send or arrival has not been seen yet. */
   readonly #open = new Map<string, Open[]>();
 
   /**
-   * `isLost`: the receiver is down or cut off. Traces do not always say that a message was lost, and it may
-   * arrive after all.
+   * Records a send. `isLost` is true if the receiver is down or cut off: traces do not always record a loss,
+   * so it is presumed. If the message arrives after all, `arrived` corrects this.
    */
   sent({ from, to, message, moment }: Sending, isLost = false): void {
     const early = this.#take(from, to, ({ flight, key }) => flight.sentIn === null && key === message.key);
@@ -46,7 +46,10 @@ export class Flights {
     return flight.message;
   }
 
-  /** Two actors of one process: the message arrives at once, unless it is known to be in flight. */
+  /**
+   * Records a message between two actors of one process. It counts as sent and received at the same moment,
+   * unless its send was recorded earlier.
+   */
   passed(sending: Sending): BriefMessage {
     const { from, to, message, moment } = sending;
     if (this.#open.get(linkOf(from, to))?.some(({ key }) => key === message.key) === true)
@@ -56,7 +59,7 @@ export class Flights {
     return flight.message;
   }
 
-  /** `type` is the type of the message. */
+  /** Marks the oldest unmatched message of this type on the link as lost. */
   lost(from: string, to: string, type: string, moment: number): void {
     const flight = this.#take(
       from,

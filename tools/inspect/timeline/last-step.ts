@@ -1,8 +1,8 @@
 import type { Timeline } from './timeline.ts';
 
 /**
- * Tour captions and commands are not steps, so for them this returns the last step before. Any other moment
- * is returned unchanged.
+ * If the moment is a tour caption or a command, which are notes, returns the last moment before it that is
+ * not a caption, a command or a lost message. Returns any other moment unchanged.
  */
 export function lastStepAt(timeline: Timeline, moment: number): number {
   const kindAt = (at: number) => timeline.moment(at)?.note?.kind ?? '';

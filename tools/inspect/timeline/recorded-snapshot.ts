@@ -10,7 +10,7 @@ import type { Snapshot } from './moment.ts';
 /** Steps whose trace lines differ only in their number and time share one object. */
 export interface RecordedStep {
   readonly brief: BriefStep;
-  /** The line of the first of them. */
+  /** The trace line of the first step that shares this object. */
   readonly text: string;
 }
 

@@ -5,7 +5,9 @@ import type { Inspection } from '../protocol/inspection.ts';
 export class RepeatedMessages {
   /** The time of the newest message, by server or program. */
   readonly #newestMs = new Map<string, number>();
-  /** The sources that may send duplicates, with the time up to which their messages were received. */
+  /**
+   * For each source that may still resend messages: the time of the newest one received before the reconnect.
+   */
   #known = new Map<string, number>();
 
   /** Called on reconnect: the next messages may be duplicates. */

@@ -3,7 +3,7 @@
 export class Retention {
   readonly #maxMoments: number;
   readonly #maxCharacters: number;
-  /** The size of each stored moment. */
+  /** The size of each stored moment, in characters of the messages that it was built from. */
   #charactersPerMoment: number[] = [];
   #characters = 0;
   #nextCharacters = 0;

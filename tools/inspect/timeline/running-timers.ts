@@ -8,7 +8,7 @@ import { ValueHistory } from './value-history.ts';
 /** Start times by timer: 'electionTimeout' or 'probeRetry/n2'. */
 export type RunningTimers = ReadonlyMap<string, number>;
 
-/** The timer was started, or it was cancelled or expired. */
+/** `isStarted` is true if the timer was started, and false if it was cancelled or expired. */
 export type TimerChange = readonly [timer: string, isStarted: boolean];
 
 /** The start time of a timer that is not running. */
@@ -25,7 +25,7 @@ export class TimerHistory {
     this.#onEnd = onEnd;
   }
 
-  /** Applies a trace line of moment `number` that is not a step. */
+  /** Applies a trace line that is not a step. `number` is the moment that the line belongs to. */
   take(line: TraceLine, timeMs: number, number: number): void {
     if (line.kind === 'life') for (const timer of this.#running.keys()) this.#set(timer, NEVER, number);
     if (line.kind === 'gap') this.#take(line.timers, timeMs, number);
@@ -70,7 +70,7 @@ export class TimerHistory {
 
 const none: readonly never[] = [];
 
-/** In order. Starting a timer cancels its previous run. */
+/** The timers that a step started, cancelled or saw expire. Starting a running timer restarts it. */
 export function timerChangesIn({ event, orders }: StepLine): readonly TimerChange[] {
   const changes = new Map<string, boolean>();
   const expired = timerKeyOf(event as { readonly type: string });

@@ -16,6 +16,6 @@ export function firstFrom<Item>(
   return low;
 }
 
-/** The same for a list of numbers. */
+/** `firstFrom` for a list of numbers. */
 export const firstNumberFrom = (numbers: readonly number[], least: number) =>
   firstFrom(numbers, least, (number) => number);

@@ -14,13 +14,13 @@ export interface StepFacts {
 export interface ArrivedRequest {
   readonly token: number;
   readonly kind: 'put' | 'read' | 'other';
-  /** The command, or the beginning of a long one; otherwise empty. */
+  /** The command of a put, truncated if it is long. Empty for other requests. */
   readonly base64: string;
   /** The description of a request of kind 'other': 'add n4', 'transfer leadership to n2'. */
   readonly text: string;
 }
 
-/** For the tokens from `token` to `token + count - 1`. */
+/** One response to all requests with the tokens from `token` to `token + count - 1`. */
 export interface StepResponse {
   readonly outcome: 'done' | 'readable' | 'refused' | 'unknown';
   readonly token: number;

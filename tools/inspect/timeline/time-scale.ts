@@ -1,7 +1,9 @@
 /**
- * The time scale of the timeline. It is linear where something happens, and idle periods are folded into
- * little space, so an election of 60 ms is as visible as an idle hour. Positions are measured in steps, where
- * 1 is the typical distance between two events. The zoom level sets the pixels per step.
+ * Maps moments to positions on the timeline's axis. The scale is linear where something happens, and idle
+ * periods are compressed ("folded"), so an election of 60 ms is as visible as an idle hour.
+ *
+ * The unit of a position is called a step: the typical time between two non-routine moments. It is unrelated
+ * to the step of a server. The zoom level sets the pixels per step.
  */
 
 export interface ScaledRun {
@@ -13,7 +15,7 @@ export interface ScaledRun {
   isRoutine(moment: number): boolean;
 }
 
-/** A period that takes less space than its duration. */
+/** An idle period that is drawn compressed. `from` and `to` are positions on the scale. */
 export interface Fold {
   readonly from: number;
   readonly to: number;
@@ -25,16 +27,16 @@ const LINEAR_STEPS = 5;
 const STEPS_PER_DOUBLING = 0.6;
 /** Two events at the same time are still this far apart. */
 const MIN_STEPS = 0.4;
-/** A compressed gap is marked as folded if it is this many times longer than a linear one. */
+/** A gap is drawn as a fold if it lasts more than this many times `LINEAR_STEPS`. */
 const MARKED_FACTOR = 2;
 
 export class TimeScale {
   readonly first: number;
   readonly last: number;
   readonly isFolded: boolean;
-  /** In order. */
+  /** Sorted by position. */
   readonly folds: Fold[];
-  /** The duration of a step. */
+  /** The time that one unit of the scale stands for, outside of folds. */
   readonly stepMs: number;
   /** The number of moments from which `stepMs` was derived. */
   readonly sampled: number;
@@ -46,7 +48,8 @@ export class TimeScale {
   #settled = 0;
 
   /**
-   * `earlier` is a scale of the same run with fewer moments. This one takes over its arrays and extends them.
+   * `earlier` is a scale that was computed when the same run had fewer moments. If possible, the new scale
+   * takes over its arrays and lays out only the added moments.
    */
   constructor(run: ScaledRun, isFolded: boolean, earlier: TimeScale | null = null) {
     this.first = run.first;
@@ -78,7 +81,7 @@ export class TimeScale {
     return this.first + Math.max(0, countUpTo(this.#positions, this.#count, position) - 1);
   }
 
-  /** The first moment at or after that position; the one after the last if there is none. */
+  /** The first moment at or after that position, or `last + 1` if there is none. */
   firstFrom(position: number): number {
     return (
       this.first + countUpTo(this.#positions, this.#count, position - Number.EPSILON * Math.max(1, position))
@@ -116,7 +119,7 @@ export class TimeScale {
     }
   }
 
-  /** Places the event at `to`, and the routine moments since the one at `from`. */
+  /** Positions the moment with the index `to`, and the routine moments between `from` and `to`. */
   #placeGap(from: number, to: number): void {
     const start = this.#positions[from] as number;
     const steps = ((this.#times[to] as number) - (this.#times[from] as number)) / this.stepMs;
@@ -131,13 +134,19 @@ export class TimeScale {
   }
 }
 
-/** While a run is short, the duration of a step is recomputed each time the run doubles. */
+/**
+ * True if `scale` can be extended instead of rebuilt. While a run is short, the scale is rebuilt each time
+ * the run doubles, to get a better estimate of `stepMs`.
+ */
 function canGrow(scale: TimeScale, { first, last }: ScaledRun, isFolded: boolean): boolean {
   const isSampled = scale.sampled >= SAMPLED_MOMENTS || last - first + 1 < 2 * scale.sampled;
   return scale.first === first && scale.isFolded === isFolded && scale.last <= last && isSampled;
 }
 
-/** The first and the last step of a fold are linear. */
+/**
+ * The offset of a routine moment from the start of its gap. In a fold, the first and the last step keep the
+ * linear scale, and only the middle is compressed.
+ */
 function offsetInGap(passed: number, steps: number, width: number, isMarked: boolean): number {
   if (steps <= 0) return 0;
   if (!isMarked) return (passed / steps) * width;
@@ -169,7 +178,7 @@ function usualGapMs({ first, last, timeMs, isRoutine }: ScaledRun): number {
   return 2 ** Math.round(Math.log2(median));
 }
 
-/** The same array if it is long enough. */
+/** Returns `values` if it has room for `count` numbers, or else a larger copy. */
 function withCapacity(values: Float64Array | null, count: number): Float64Array {
   if (values !== null && values.length >= count) return values;
   const longer = new Float64Array(Math.ceil(count * 1.5));

@@ -1,6 +1,7 @@
 /**
- * The steps of all servers and programs in arrival order, and the state at any moment. At a limit, the oldest
- * moments are dropped, but the state that they led to is kept.
+ * The record of a run: a sequence of moments (see `Moment`) in arrival order, and the state of each actor at
+ * any of them. When a size limit is reached, the oldest moments are dropped, but the state that they led to
+ * is kept.
  */
 
 import type {
@@ -44,11 +45,12 @@ export class Timeline {
   readonly flights = new Flights();
   readonly #partitions = new ValueHistory<Partition>();
   readonly #longestRunsMs = new Map<string, number>();
-  /** The moments of violated invariants. */
+  /** The moments at which an invariant was violated. */
   readonly violations: number[] = [];
 
   /**
-   * `maxCharacters` limits the total size reported to `countCharacters`, since a few moments may be large.
+   * `capacity` limits the number of moments. Because a single moment may be large, `maxCharacters` also
+   * limits their total size, as reported to `countCharacters`.
    */
   constructor(capacity = 200_000, maxCharacters = Number.POSITIVE_INFINITY) {
     this.#retention = new Retention(capacity, maxCharacters);
@@ -64,7 +66,10 @@ export class Timeline {
     return this.#forgotten + this.#moments.length - 1;
   }
 
-  /** True before the first message of any actor. The timeline may still have notes that explain why. */
+  /**
+   * True until an actor has sent a message. The timeline may already have notes, such as why a server is
+   * down.
+   */
   get isEmpty(): boolean {
     return this.last < this.first || this.#known.size === 0;
   }
@@ -86,15 +91,15 @@ export class Timeline {
   }
 
   /**
-   * For a server that is down, this is its persistent state: the role is 'down', and no chart state is
-   * active.
+   * The state of an actor at the moment `number`. For a server that is down, this is its persistent state:
+   * the role is 'down', and no chart state is active.
    */
   snapshotAt(id: string, number: number): Snapshot | null {
     const snapshot = this.#known.get(id)?.snapshots.at(number) ?? null;
     return snapshot === null || this.isRunningAt(id, number) ? snapshot : stoppedSnapshot(snapshot);
   }
 
-  /** The moment of the last change until `number`; -1: there was none. */
+  /** The moment of the actor's last step at or before the moment `number`, or -1 if there is none. */
   lastChangeAt(id: string, number: number): number {
     return this.#known.get(id)?.snapshots.lastChangeAt(number) ?? -1;
   }
@@ -121,7 +126,7 @@ export class Timeline {
     return this.#known.get(id)?.logs.at(this.last) !== undefined || !this.isRunningAt(id, this.last);
   }
 
-  /** The last entry of its log. */
+  /** The last entry of the server's log at that moment. The earlier entries are linked from it. */
   logAt(id: string, number: number): TracedEntry | null {
     return this.#known.get(id)?.logs.at(number) ?? null;
   }
@@ -212,7 +217,7 @@ export class Timeline {
       this.flights.sent({ from: sessionId, to, message: sentMessage(sent), moment: this.last });
   }
 
-  /** `step` is null after a gap, and for other programs. */
+  /** `step` is null for the state after a gap in the trace, and for actors that are not Raft servers. */
   #addStep(known: ActorRecord, taken: Taken, step: BriefStep | null): void {
     const { timeMs, event, from, snapshot, lines } = taken;
     const { id } = known.actor;
@@ -227,7 +232,10 @@ export class Timeline {
       this.flights.sent({ from: id, to, message, moment: number }, this.#isBroken(id, to));
   }
 
-  /** Most XState programs do not report what they send, because their actors share a process. */
+  /**
+   * Records the arrival of the message that caused a step. Most XState programs do not report their sends,
+   * and their actors share a process, so such a message counts as sent at the moment of its arrival.
+   */
   #arrive({ from, event }: Taken, to: string, step: BriefStep | null): BriefMessage | null {
     if (from === null) return null;
     const moment = this.last + 1;
@@ -292,5 +300,5 @@ function snapshotOf(given: unknown): Snapshot {
   return { value, context, status, view: null, lines: [] };
 }
 
-/** 'RequestVoteRequest term 1, …' */
+/** Extracts the message type from a text such as 'RequestVoteRequest term 1, …'. */
 const typeIn = (text: string) => /\w+(?:Request|Response)/.exec(text)?.[0] ?? '';

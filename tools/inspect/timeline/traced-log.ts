@@ -1,6 +1,6 @@
 /**
- * The log of a server at every moment, as a persistent list linked from the last entry backwards. Appending
- * changes no other entry, so all moments share their entries. Only the most recent entries are kept.
+ * The log of a server over time, as an immutable list linked from the last entry backwards. Appending changes
+ * no other entry, so the logs of all moments share their entries. Only the most recent entries are kept.
  */
 
 import type { Configuration, LogPosition } from '../../../generated/vocabulary.ts';
@@ -15,7 +15,7 @@ export interface TracedEntry {
   readonly base64: string | null;
   /** Null unless the entry changes the membership. */
   readonly configuration: Configuration | null;
-  /** Null: it is the first entry, or the previous one was dropped. */
+  /** The entry before this one. Null if there is none, or if it was dropped to save memory. */
   previous: TracedEntry | null;
 }
 
@@ -71,7 +71,8 @@ export class TracedLog {
   }
 
   /**
-   * A snapshot replaces the whole log. The entries that it covers are kept for display, unless they conflict.
+   * Handles a snapshot that replaces the whole log. The entries that the snapshot covers are kept for
+   * display, unless the log conflicts with its last term.
    */
   #restart({ index, term }: LogPosition): void {
     this.#keepUpTo(index);
@@ -116,7 +117,10 @@ function savedEntry(
 /** A multiple of 4, so that the base64 decodes to whole bytes. */
 const KEPT_CHARACTERS = 400;
 
-/** A substring would keep the whole string in memory, so its characters are copied. */
+/**
+ * Truncates a long command. The characters are copied, because a substring would keep the whole string in
+ * memory.
+ */
 export function beginOf(base64: string | null): string | null {
   if (base64 === null || base64.length <= 2 * KEPT_CHARACTERS) return base64;
   return [...base64.slice(0, KEPT_CHARACTERS)].join('');

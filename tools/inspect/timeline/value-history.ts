@@ -1,4 +1,4 @@
-/** The history of a value: each entry holds from its moment until the next entry. */
+/** The history of a value, indexed by moment number. Each value holds until the next one is added. */
 
 import { firstNumberFrom } from './sorted.ts';
 
@@ -7,8 +7,8 @@ export class ValueHistory<Value> {
   readonly #values: Value[] = [];
 
   /**
-   * `number` must not decrease. The same number again replaces the value. A value that already holds adds no
-   * entry.
+   * Records that `value` holds from the moment `number` on. `number` must not be lower than in the previous
+   * call; if it is equal, the value is replaced. Adding the value that already holds does nothing.
    */
   add(number: number, value: Value): void {
     const last = this.#numbers.length - 1;
@@ -48,7 +48,7 @@ export class ValueHistory<Value> {
     this.#values.splice(0, position);
   }
 
-  /** The position of the last entry whose number is not greater; -1: there is none. */
+  /** The position of the last entry at or before the moment `number`, or -1 if there is none. */
   #indexAt(number: number): number {
     return firstNumberFrom(this.#numbers, number + 1) - 1;
   }

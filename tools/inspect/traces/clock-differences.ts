@@ -64,7 +64,7 @@ function differenceMs(one: string, other: string, fastest: FastestMs): number | 
   return there >= 0 && back >= 0 ? 0 : (there - back) / 2;
 }
 
-/** The clock that agrees with the most others is the reference. */
+/** The offset that is closest to the most other offsets. Its clock becomes the reference for all servers. */
 function mostCommon(all: readonly number[]): number {
   const agreeing = (one: number) => all.filter((other) => Math.abs(one - other) < EQUAL_MS).length;
   return all.reduce((best, one) => (agreeing(one) > agreeing(best) ? one : best), all[0] ?? 0);

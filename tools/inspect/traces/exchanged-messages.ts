@@ -10,11 +10,14 @@ export interface ServerFile {
   readonly bytes: Uint8Array;
 }
 
-/** The first chunk of each file usually contains the messages of an election. */
+/** Large enough that the first chunk of each file usually contains the messages of an election. */
 const CHUNK_BYTES = 262_144;
 const MAX_CHUNKS = 256;
 
-/** Reads from the beginning until the messages connect all servers. */
+/**
+ * Finds the shortest transit time on each link. Reads the files from their beginning, and only until the
+ * matched messages connect all servers.
+ */
 export function fastestMessages(files: readonly ServerFile[]): FastestMs {
   const servers = [...new Set(files.map(({ server }) => server))];
   const exchanges = new Exchanges();
@@ -78,7 +81,10 @@ class Exchanges {
     this.#of(link, key).arrivedMs.push(timeMs);
   }
 
-  /** Heartbeats are often identical, so only unique messages can be matched. */
+  /**
+   * The shortest transit time on each link. Repeated messages, such as most heartbeats, are skipped, because
+   * their sends cannot be paired with their arrivals.
+   */
   fastest(): FastestMs {
     const fastest = new Map<string, number>();
     for (const { link, sentMs, arrivedMs } of this.#all.values()) {

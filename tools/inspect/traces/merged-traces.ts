@@ -155,7 +155,10 @@ function correctClocks(opened: readonly OpenedTrace[]): string | null {
   return clockWarning(clocks);
 }
 
-/** A server with several files gets no warning, because its next file may have the rest. */
+/**
+ * Warns about a file that was copied while its server kept running. A server with several files gets no
+ * warning, because its next file may have the rest.
+ */
 function copyWarning(early: readonly TraceReader[], all: readonly TraceReader[]): string | null {
   const alone = early.find(
     ({ firstServer }) => all.filter((one) => one.firstServer === firstServer).length === 1,

@@ -29,7 +29,7 @@ export class StepLines {
     return line;
   }
 
-  /** `text` is the text of the line. */
+  /** The compact form of a step, which equal steps share. `text` is the line before parsing. */
   recorded(line: StepLine, text: string, server: string): RecordedStep {
     const known = this.#recorded.get(line.orders);
     if (known !== undefined) return known;

@@ -30,8 +30,8 @@ export class TextChunks {
   }
 
   /**
-   * `firstLine` is the number of the chunk's first line. Null at the end of the file. Throws as `decodeText`
-   * does.
+   * Returns the next chunk, or null at the end of the file. `firstLine` is the number of the chunk's first
+   * line, for error messages. Throws as `decodeText` does.
    */
   next(firstLine: number): string | null {
     const [from, bytes] = [this.#position, this.#bytes];

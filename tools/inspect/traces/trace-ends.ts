@@ -59,8 +59,9 @@ export function tracesCopiedEarlier(
 }
 
 /**
- * A killed server writes no `end` line. If other files continue for long, it is taken to have stopped after
- * its last step. `lastMs` is the end of the longest trace. Null if the server may still be running.
+ * A 'down' note for a server whose trace just stops, since a killed server writes no `end` line. If the other
+ * files continue for much longer, the server is taken to have stopped after its last step. `lastMs` is the
+ * end of the longest trace. Null if the trace has an `end` line, or if the server may still be running.
  */
 export function silentEnd(reader: TraceReader, lastMs: number): ClusterNote | null {
   const { server, lastTimeMs: timeMs } = reader;

@@ -70,7 +70,7 @@ export class TraceReader {
     return this.#next === null;
   }
 
-  /** Null at the end. */
+  /** The parsed line that `take` converts next. Null at the end of the file. */
   get nextLine(): unknown {
     return this.#next;
   }
@@ -85,7 +85,7 @@ export class TraceReader {
     return this.#server;
   }
 
-  /** The time of the last line that was taken. */
+  /** The time of the line that was read last: the next line, or at the end of the file the final one. */
   get lastTimeMs(): number {
     return this.#timeMs - this.clockAheadMs;
   }
@@ -147,7 +147,8 @@ export class TraceReader {
     const taken = this.#withLineNumber(() => this.#format.take(line));
     const step = taken.find((one) => one.type === '@raftchart.step');
     this.#server = step?.server ?? this.#server;
-    // The compact form does not fit a step that comes with other lines, or one converted from an old format.
+    // A `RecordedStep` holds the text of a single line in the current format. It cannot represent a step that
+    // comes with other lines, or one that was converted from an old format.
     const isAlone = step?.lines.length === 1 && step.lines[0]?.kind === 'step';
     return isAlone && this.#format.formatNotice === undefined
       ? [this.#recorded(line, step.server)]
@@ -166,7 +167,10 @@ export class TraceReader {
     }
   }
 
-  /** A line without a time has the time of the line before it. */
+  /**
+   * Reads the next line, or returns null at the end. A line without a time inherits that of the previous
+   * line.
+   */
   #read(): Timed | null {
     while (this.#position < this.#text.length || this.#beginChunk()) {
       const found = this.#text.indexOf('\n', this.#position);
@@ -213,7 +217,7 @@ export class TraceReader {
   }
 }
 
-/** Its message names the file. */
+/** An error whose message already names the file. */
 class UnreadableTrace extends Error {}
 
 function unreadable(name: string, cause: unknown): Error {

@@ -95,7 +95,8 @@ async function check(root: string, signal: AbortSignal, report: (progress: Progr
   const result = stdout.trimEnd().split('\n').at(-1) ?? '';
   if (!result.startsWith('{')) return report({ status: 'failed', output: stdout + stderr, build });
   const { verdict, text }: { readonly verdict: string; readonly text: string } = JSON.parse(result);
-  // A missing trace must not hide the verdict, whose text still has the commands that reproduce it.
+  // If the trace cannot be read, the verdict is still reported: its text has the commands that reproduce the
+  // violation.
   const counterexample = await counterexampleOf(root, text, signal).catch(() => null);
   report({ status: verdict, output: text, build, ...(counterexample === null ? {} : { counterexample }) });
 }
@@ -120,8 +121,8 @@ async function buildSpec(root: string): Promise<SpecBuild> {
 }
 
 /**
- * Follows the commands with which the output of `verify` ends, and returns the trace that they would open.
- * Null if the output has no counterexample.
+ * Returns the counterexample trace, which it finds through the commands that `verify` prints at the end of
+ * its output. Null if the output has no counterexample.
  */
 export async function counterexampleOf(
   root: string,

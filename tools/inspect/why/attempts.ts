@@ -12,7 +12,8 @@ export interface Attempt {
   readonly child: string;
   readonly isTaken: boolean;
   /**
-   * True for a rejected branch if the taken one is merely its fallback: 'refuseVote' instead of 'grantVote'.
+   * True for a rejected branch whose rejection explains the step, because the taken branch is only its
+   * fallback. For example, the guard of 'grantVote' explains why 'refuseVote' was taken.
    */
   readonly isDecisive: boolean;
   /** For a rejected branch, only the condition that made its guard false. */
@@ -22,7 +23,7 @@ export interface Attempt {
 export interface Condition {
   /** 'voteIsFree', 'not mayDisruptLeader'. */
   readonly name: string;
-  /** The rules of the specification that it names. */
+  /** The names of the spec's rules that the condition consists of. */
   readonly rules: readonly string[];
   readonly holds: boolean;
   /** The values that it read from the event and from the server's state, formatted for display. */
@@ -30,7 +31,10 @@ export interface Condition {
   readonly server: string;
 }
 
-/** In order. Eventless transitions and those of children are listed only if they were taken. */
+/**
+ * The branches that a step tried, in order. Eventless transitions and those of child charts are listed only
+ * if they were taken.
+ */
 export function attemptsIn({ decisions }: Explanation): readonly Attempt[] {
   const attempts = decisions.flatMap((decision) =>
     decision.candidates
@@ -51,7 +55,10 @@ function isShown({ on, child }: Decision, { outcome, branch }: Candidate): boole
   return on !== 'always' && child === '';
 }
 
-/** True for the branch directly before a taken one that is unguarded or rejects something. */
+/**
+ * True for a rejected branch if the next one was taken and is a fallback: it has no guard, or its action
+ * refuses a request.
+ */
 function isDecisive({ candidates }: Decision, candidate: Candidate): boolean {
   const next = candidates[candidates.indexOf(candidate) + 1];
   if (candidate.outcome !== 'refused' || next?.outcome !== 'taken') return false;
@@ -73,14 +80,15 @@ function isRepeated(attempt: Attempt, position: number, all: readonly Attempt[])
 }
 
 export interface RankedAttempts {
-  /** Those that explain the step. The most important one comes first. */
+  /** The attempts that explain the step, the most important one first. */
   readonly shown: readonly Attempt[];
   /** Branches that did not apply, and that do not help to explain the taken ones. */
   readonly others: readonly Attempt[];
 }
 
 /**
- * A role change matters most, then the eventless transitions that followed, then the handling of the event.
+ * Orders the attempts for display. The main one is a role change if there is one, or else the first eventless
+ * transition, or else the branch that handled the event.
  */
 export function ranked(attempts: readonly Attempt[]): RankedAttempts {
   const own = attempts.filter(({ isTaken, child }) => isTaken && child === '');

@@ -21,7 +21,7 @@ export type Cause =
   | { readonly kind: 'request' }
   /** The disk or the network: a full disk, an unreachable peer. */
   | { readonly kind: 'environment' }
-  /** The trace does not contain it, or it was dropped. */
+  /** The causing step is not in the trace, or is too old to be kept. */
   | { readonly kind: 'unknown' };
 
 interface StoredStep {
@@ -40,7 +40,10 @@ type Fields = Readonly<Record<string, unknown>>;
 type TracedEffect = StepLine['orders'][number];
 
 const environmentEvents = new Set(['DiskFilled', 'DiskFreed', 'PeerUnreachable']);
-/** The last two are the explorer's names. Its traces do not record what was written. */
+/**
+ * The events that report the end of a disk write. The last two occur only in traces of the explorer, which do
+ * not record what was written.
+ */
 const writes = new Set(['EntriesSaved', 'SnapshotSaved', 'SnapshotFailed', 'WriteEnded', 'SnapshotWritten']);
 const sendEffects = new Set(['send', 'sendAhead', 'sendPiece']);
 const unknown: Cause = { kind: 'unknown' };
@@ -94,8 +97,8 @@ export class CauseIndex {
   }
 
   /**
-   * The sender's steps before the receiver's step, latest first. Its later steps follow, because of clock
-   * skew.
+   * The sender's steps in search order: first those before the receiver's step, latest first. Then its later
+   * steps, because with clock skew a send can appear to follow its arrival.
    */
   *#sentBefore(sender: string, { line, order }: StoredStep): Iterable<StoredStep> {
     const steps = this.#histories.get(sender)?.steps ?? [];
@@ -107,7 +110,10 @@ export class CauseIndex {
   }
 }
 
-/** Stops at a restart if `life` is given. A generator, so that a long trace is not copied. */
+/**
+ * Yields the steps from `from` backwards. If `life` is given, it stops at the start of that incarnation of
+ * the server. It is a generator, so that a long trace is not copied.
+ */
 function* backwardsFrom(steps: readonly StoredStep[], from: number, life?: number): Iterable<StoredStep> {
   for (let position = from; position >= 0; position -= 1) {
     const step = steps[position] as StoredStep;
@@ -135,7 +141,10 @@ const startsTimer =
   ([type, ...given]: TracedEffect) =>
     type === 'startTimer' && timerKey(given) === timer;
 
-/** With a slow state machine, this matches the last of several `apply` effects that were still pending. */
+/**
+ * Matches any `apply` effect. If a slow state machine has several pending, the latest one is taken as the
+ * cause.
+ */
 const isApply = ([type]: TracedEffect) => type === 'apply';
 
 /** Matches the effect whose completion this event reports. */
@@ -156,7 +165,10 @@ function requestsWrite(event: { readonly type: string } & Fields): (order: Trace
   };
 }
 
-/** Ignores the payload, which sender and receiver may trace differently. */
+/**
+ * Matches the effect that sent this message. It ignores the payload, which sender and receiver may trace
+ * differently.
+ */
 function sends(to: string, message: TracedMessage): (order: TracedEffect) => boolean {
   const key = keyOf(message);
   return ([type, receiver, sent]) =>

@@ -37,7 +37,7 @@ export function visitDecisions<Judged>(
   return seen === null ? [] : visit(judge, (oracle) => oracle.step(snapshot, seen));
 }
 
-/** The same for the start of a server, which has no event: only eventless transitions run. */
+/** Like `visitDecisions`, for the start of a server, which has no event: only eventless transitions run. */
 export function visitBootDecisions<Judged>(image: BootImage, judge: Judge<Judged>): readonly Judged[] {
   const snapshot = at(initialRole(serverMachine), bootServerState(image));
   return visit(judge, (oracle, observe) => {
@@ -57,7 +57,10 @@ function visit<Judged>(
   run: (oracle: ChartOracle, observe: Observer) => void,
 ): readonly Judged[] {
   const judged: Judged[] = [];
-  /** Children step within a microstep of the server, which XState reports at its end. */
+  /**
+   * The decisions of child charts, held back so that they are listed after the server's decision that caused
+   * them. Children step within a microstep of the server, which XState reports only at its end.
+   */
   const ofChildren: Judged[] = [];
   const observe: Observer = (snapshot, event) => {
     if (event === null) judged.push(...ofChildren.splice(0));

@@ -10,7 +10,7 @@ import { followerTable, serverTable } from '../../trace/server-chart.ts';
 import { type DecisionPoint, visitBootDecisions, visitDecisions } from './decision-points.ts';
 import { evaluateGuard, type GuardResult } from './guard-result.ts';
 
-/** Plain data. */
+/** The decisions that the charts made in one step, as plain data. */
 export interface Explanation {
   /**
    * In order: the event, the eventless transitions that follow, and the same event again if a branch

@@ -20,13 +20,16 @@ import type { Answer, Question } from './questions/question.ts';
 import { ServerReplay } from './replay.ts';
 import { stateAfter } from './traced-server.ts';
 
-/** The cause of a step. `moment` is null if the timeline does not contain it, or has dropped it. */
+/** The cause of a step. `moment` is the causing step, or null if that is not on the timeline. */
 export interface StepCause {
   readonly kind: ReturnType<CauseIndex['causeOf']>['kind'];
   readonly moment: number | null;
 }
 
-/** With clock skew, the step that sent a message can appear later than its arrival. */
+/**
+ * How many moments to index beyond the one that is explained. With clock skew, the send of a message can
+ * appear later than its arrival.
+ */
 const LATER_MOMENTS = 500;
 
 export class Explainer {
@@ -36,7 +39,7 @@ export class Explainer {
   readonly #timeline: Timeline;
   readonly #replays = new Map<string, ServerReplay>();
   readonly #causes = new CauseIndex();
-  /** Moments by the `keyOf` of their step, in the order of the moments. */
+  /** The moment of each step, by `keyOf` the step. The map is in chronological order. */
   readonly #moments = new Map<string, number>();
   readonly #steps = new Map<number, ServerStep>();
   #next = 0;
@@ -47,7 +50,7 @@ export class Explainer {
     this.#timeline = timeline;
   }
 
-  /** Returns a string with the reason if there is no explanation. */
+  /** Explains the step at this moment. If it cannot, returns a string with the reason. */
   explanationOf(moment: number): Explanation | string {
     this.#follow(moment);
     if (this.#answer?.moment !== moment) this.#answer = { moment, explanation: this.#explain(moment) };
@@ -122,7 +125,7 @@ export class Explainer {
     this.#replays.set(actor, replay);
     for (const line of snapshot.lines) {
       replay.take(line);
-      // The clock of the server may have been corrected.
+      // Uses the time of the moment, which unlike that of the line is corrected for clock skew.
       this.#causes.take(actor, line.kind === 'step' ? { ...line, time: timeMs } : line);
       if (line.kind !== 'step') continue;
       const step: ServerStep = { server: actor, life: replay.life, step: line.step };

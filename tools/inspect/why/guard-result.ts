@@ -48,7 +48,10 @@ function evaluateCondition(
   return { kind: 'atom', name, holds, reads: reads.list() };
 }
 
-/** The names are those of the rules' parameters: the rules of a child see its own state and its parent. */
+/**
+ * Wraps a guard's context so that reads are recorded under the names of the rule's parameters: `state`, or
+ * `own` and `parent` for a rule of a child chart.
+ */
 function recorded(context: object, reads: RecordedReads): object {
   if (!('own' in context && 'parent' in context)) return reads.record('state', context);
   return { own: reads.record('own', context.own), parent: reads.record('parent', context.parent) };

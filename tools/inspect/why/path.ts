@@ -3,7 +3,7 @@
 import type { Timeline } from '../timeline/timeline.ts';
 import type { Explainer } from './explainer.ts';
 
-/** Moments, the selected one first. */
+/** A chain of moments: the selected one, then its cause, then the cause of that, and so on. */
 export type Path = readonly number[];
 
 /** A longer chain adds nothing to the explanation. */
@@ -31,7 +31,8 @@ export function pathTo(timeline: Timeline, explainer: Explainer, moment: number)
 }
 
 /**
- * If the trace does not record when a message was sent, the sender's last step is assumed to have sent it.
+ * The causal chain in a program that is not a Raft server. If the trace does not record when a message was
+ * sent, the sender's last step is assumed to have sent it.
  */
 function programPath(timeline: Timeline, moment: number): Path {
   const path = [moment];
@@ -44,7 +45,7 @@ function programPath(timeline: Timeline, moment: number): Path {
   return path;
 }
 
-/** Null: the message arrived at once. */
+/** The moment at which the message that arrived at `moment` was sent. Null if no earlier send is recorded. */
 function sentIn(timeline: Timeline, moment: number): number | null {
   const flights = timeline.flights.seenBetween(moment, moment);
   return flights.find(({ sentIn, endedIn }) => endedIn === moment && sentIn !== moment)?.sentIn ?? null;
@@ -79,7 +80,10 @@ function silences(timeline: Timeline, moment: number, leader: string, follower: 
   );
 }
 
-/** A server forgets its leader when it becomes a candidate. */
+/**
+ * The last leader that the server followed. It searches earlier steps, because a server forgets its leader
+ * when it becomes a candidate.
+ */
 function lastLeaderOf(timeline: Timeline, server: string, moment: number): string | null {
   let at = moment;
   for (let count = 0; count < 200 && at >= timeline.first; count += 1) {

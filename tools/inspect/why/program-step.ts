@@ -103,7 +103,8 @@ function likely(tried: Tried, change: Change): number {
       possible[position] && transition.targets.some((path) => !change.active.has(path)),
   );
   const unguarded = tried.findIndex(({ transition }) => transition.guard === '');
-  // A change of the state proves which one was taken. Without one, the first possible one is the most likely.
+  // A state change shows which transition was taken. If the state did not change, the first transition that
+  // is consistent with that is the most likely.
   return hasMoved === -1 || (unguarded !== -1 && unguarded < hasMoved) ? possible.indexOf(true) : hasMoved;
 }
 

@@ -13,7 +13,9 @@ const MAX_LISTED_NAMES = 12;
 
 export class RecordedReads {
   readonly #reads = new Map<string, unknown>();
-  /** Rules compare objects, so each object always has the same proxy. */
+  /**
+   * The proxy of each object. Rules compare objects by identity, so an object must always get the same proxy.
+   */
   readonly #recorded = new WeakMap<object, unknown>();
 
   /** Returns an object that behaves like `value` and records every read under `path`. */

@@ -1,6 +1,7 @@
 /**
- * Restores the full state of one server before any of its steps, because guards need more than a trace's view
- * has. The lines are stored, and replayed on demand from the nearest keyframe.
+ * Restores the full state of one server before any of its steps, because guards read fields that a step line
+ * does not record. The trace lines are stored, and replayed on demand from the nearest keyframe (a stored
+ * copy of the state).
  */
 
 import type { TraceLine } from '../protocol/inspection.ts';
@@ -33,8 +34,8 @@ export class ServerReplay {
   /** Copies of the state, by the number of the next line. There is always one at `#begin`. */
   readonly #keyframes = new Map<number, TracedServer>([[0, new TracedServer()]]);
   /**
-   * The position of the last lookup, which gets an extra keyframe because the next one is often just after
-   * it.
+   * The position of the last lookup. It gets an extra keyframe, because the next lookup is often for a step
+   * just after it.
    */
   #lastLookup = 0;
   #lives = 0;
@@ -43,7 +44,7 @@ export class ServerReplay {
     this.#limits = { ...defaultLimits, ...limits };
   }
 
-  /** The current life; -1 before the first one. */
+  /** The current incarnation of the server, as in `StepId`; -1 before its first start. */
   get life(): number {
     return this.#lives - 1;
   }
@@ -55,7 +56,7 @@ export class ServerReplay {
     if (this.#lines.length > this.#limits.keptLines * 1.25) this.#forget();
   }
 
-  /** The caller may mutate the result. */
+  /** The state before the given step. It is a copy, which the caller may mutate. */
   before({ life, step }: StepId): Before {
     const from = this.#keyframeBefore((server) => isReached(server, { life, step }));
     if (from === null) return forgotten;
@@ -102,7 +103,8 @@ export class ServerReplay {
     const { keptLines, keyframeEvery } = this.#limits;
     const end = this.#begin + this.#lines.length;
     const begin = Math.floor((end - keptLines) / keyframeEvery) * keyframeEvery;
-    // Regular keyframes have no gaps: if a later one exists, this one exists, too.
+    // Replays from the last keyframe at or before `begin`, which creates the keyframe at `begin` if it is
+    // missing.
     const from = Math.max(...[...this.#keyframes.keys()].filter((position) => position <= begin));
     if (from < begin) this.#play(from, () => this.#keyframes.has(begin));
     for (const position of this.#keyframes.keys()) if (position < begin) this.#keyframes.delete(position);

@@ -28,7 +28,7 @@ export type Before =
 type LineOf<Kind extends TraceLine['kind']> = Extract<TraceLine, { readonly kind: Kind }>;
 type Known = Exclude<Before, { readonly kind: 'step' }> | { readonly kind: 'live'; readonly server: Server };
 
-/** A life or gap line whose log lines have not all arrived. */
+/** A `life` or `gap` line whose `log` lines have not all arrived. */
 interface Loading {
   readonly from: DecodedLife | DecodedGap;
   readonly log: LogEntry[];
@@ -186,7 +186,10 @@ function copyServer(server: Server): Server {
   return { ...copyServerState(server), role: server.role };
 }
 
-/** A few fields are enough to detect a trace from another version of the chart. */
+/**
+ * The first field in which the replayed server differs from the trace. Comparing a few fields is enough to
+ * detect a trace from another version of the chart.
+ */
 function differingField(server: Server, { after }: LineOf<'step'>): string | undefined {
   const { role, currentTerm, votedFor, commitIndex, logStart, log } = server;
   const found = { role, currentTerm, votedFor, commitIndex, lastLogIndex: logStart.index + log.length };

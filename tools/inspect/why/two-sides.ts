@@ -57,7 +57,7 @@ function sideText(values: readonly Value[], guard: string): string {
   return shown
     .map(({ name, text, of }) => {
       const isTruth = text === 'yes' || text === 'no';
-      // A name is clear without a label, but a number is not.
+      // A value such as 'n2' is clear without a label, but a number or a boolean is not.
       const isClear = !isTruth && !/^([\d,]+|none)$/.test(text);
       const [kind = ''] = isTruth ? [name] : spacedName(name).split(' ').slice(-1);
       if (name === '' || (values.length === 1 && (isClear || names(guard, kind)))) return text;
@@ -74,7 +74,7 @@ function names(guard: string, name: string): boolean {
     .every((word) => words.includes(word));
 }
 
-/** 'n1, n2: 2 of 3' */
+/** Merges the granted votes and the list of voters into one value: 'n1, n2: 2 of 3'. */
 function withShareOfVoters(values: readonly Value[]): readonly Value[] {
   const voters = values.find(({ name }) => name === 'voters');
   const granted = values.find(({ name }) => name === 'votesGranted');
@@ -103,7 +103,9 @@ function positionText({ name, text }: Value, term: string): string {
   return name.startsWith('prev') ? 'the start of the log' : 'an empty log';
 }
 
-/** The start of the log matters only if the log has no entries after it. */
+/**
+ * Omits the reads of `logStart` where they add nothing: it matters only if the log has no entries after it.
+ */
 function withoutLogStart(reads: readonly Read[]): readonly Read[] {
   const hasEntry = reads.some(({ path }) => path.startsWith('state.log['));
   const isEmpty = reads.some(({ path, value }) => path === 'state.log' && value === '[]');
@@ -120,7 +122,9 @@ interface Value {
   readonly text: string;
   /** The follower that it belongs to; '' for other values. */
   readonly of: string;
-  /** False if the guard only checked that the value exists. Other values take precedence. */
+  /**
+   * False if the guard only checked that the value exists. Such a value is shown only if there is no other.
+   */
   readonly isRead: boolean;
 }
 

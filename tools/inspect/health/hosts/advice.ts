@@ -3,7 +3,7 @@
 import { counted, inOrder, inWords } from '../words.ts';
 import { type Group, spareOf } from './groups.ts';
 
-/** The search tries every subset of the hosts that are down, so their number is limited. */
+/** `fewestHosts` tries every subset of the hosts that are down, so it gives up if more than this many are. */
 const MAX_SEARCHED_HOSTS = 12;
 
 export function adviceFor(failing: readonly Group[], running: ReadonlySet<string>): string {

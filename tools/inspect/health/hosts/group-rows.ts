@@ -4,7 +4,7 @@ import type { GroupRow } from '../sample.ts';
 import { type Group, spareOf } from './groups.ts';
 import { labelOf } from './keys.ts';
 
-/** Five hosts with three replicas per group give ten combinations. */
+/** Enough for five hosts with three replicas per group, which give ten combinations. */
 const MAX_ROWS = 10;
 /** If any row has more groups than this, all rows show counts instead of names. */
 const MAX_NAMED = 4;

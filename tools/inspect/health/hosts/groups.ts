@@ -36,7 +36,8 @@ export function groupsOf({ fresh, old, running }: Answers): readonly Group[] {
   const [replicas, oldReplicas] = [replicasIn(fresh), replicasIn(old)];
   return inOrder([...replicas.keys(), ...oldReplicas.keys(), ...parts.keys()]).flatMap((name) => {
     const part = parts.get(name) ?? null;
-    // A shard that has migrated all of its keys keeps running for another minute.
+    // Skips a shard that the directory no longer lists. After all of its keys have migrated, its group keeps
+    // running for another minute.
     if (name.startsWith(OWN_GROUPS) && name !== DIRECTORY && part === null) return [];
     const own: Replicas = replicas.get(name) ?? new Map();
     const known = newestOf(own) ?? newestOf(oldReplicas.get(name) ?? new Map());
@@ -70,13 +71,14 @@ function replicasIn(hosts: readonly HostHealth[]): ReadonlyMap<string, Replicas>
   return replicas;
 }
 
-/** The replica with the highest commit index has the newest list of voters. */
+/** The replica with the highest commit index, which has the newest list of voters. */
 function newestOf(replicas: Replicas): GroupHealth | undefined {
   return [...replicas.values()].sort((one, other) => other.commitIndex - one.commitIndex)[0];
 }
 
 /**
- * A host that responds counts as leader only by its own report. For other hosts, their followers are trusted.
+ * The group's leader in the highest term. A host that responded to the poll counts only if it reports itself
+ * as leader. A host that did not respond counts if a follower names it.
  */
 function leaderOf(replicas: Replicas, answering: ReadonlySet<string>): string | null {
   const led = [...replicas].filter(

@@ -8,7 +8,7 @@ import { POLL_TIMEOUT_MS, type Poller } from '../health-watch.ts';
 import type { HealthSample } from '../sample.ts';
 import { HostSampler } from './host-sampler.ts';
 
-/** The first request of a process also has to load the HTTP client. */
+/** Longer than for later polls, because the first request of a process also has to load the HTTP client. */
 const FIRST_POLL_TIMEOUT_MS = 5000;
 const HOW_TO_SERVE = 'Pass the URLs at which your application serves `hostHealth(host)`, one per host.';
 
@@ -36,8 +36,8 @@ export class HostPoller implements Poller {
 }
 
 /**
- * Rejects if a URL is wrong, with the reason and the fix. A host that is down is not an error, as long as one
- * responds: the result has a warning for each such URL.
+ * Checks the URLs at startup, and resolves with a warning for each host that does not respond. Rejects, with
+ * the reason and the fix, if a URL is wrong or if no host responds.
  */
 export async function checkHosts(
   urls: readonly string[],

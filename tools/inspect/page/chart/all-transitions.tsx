@@ -30,7 +30,8 @@ function diagramOf(child: string): string | null {
 }
 
 export function AllTransitions({ server, onClose }: { readonly server: string; onClose(): void }) {
-  // A leader has a chart for each follower. '' is the server's own chart, and -1 no branch.
+  // The selected chart and branch. A leader has a chart for each follower; `follower` is '' for the server's
+  // own chart. `branch` is -1 if none is selected.
   const [{ follower, branch }, choose] = useState({ follower: '', branch: -1 });
   const child = follower === '' ? '' : addressOf('follower', follower);
   const step = timeline.value.lastChangeAt(server, shownMoment.value);
@@ -103,7 +104,10 @@ interface ListProps {
   onChoose(branches: readonly number[]): void;
 }
 
-/** Radio buttons have one tab stop, and the arrow keys move between them. */
+/**
+ * Lists the transitions as radio buttons, so that the list has one tab stop and the arrow keys move within
+ * it.
+ */
 function TransitionList({ branches, taken, chosen, onChoose }: ListProps) {
   useEffect(() => {
     const shown = document.querySelector(chosen === -1 ? 'dialog .is-taken' : '[name=branch]:checked');

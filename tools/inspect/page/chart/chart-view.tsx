@@ -5,13 +5,13 @@ import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { activePaths, type StateValue } from '../../timeline/moment.ts';
 
 interface ChartViewProps {
-  /** Null: it is still loading. */
+  /** Null while the diagram is loading. */
   readonly svg: string | null;
   readonly name: string;
   readonly state: StateValue;
   /** The numbers of the branches that the last step took. */
   readonly taken: readonly number[];
-  /** True: this is the selected step. */
+  /** True if the step that took these branches is the one selected on the timeline. */
   readonly isSelected: boolean;
   readonly chosen?: number;
   /** Called with the branches of the arrow or label that was clicked. */
@@ -51,7 +51,8 @@ export function ChartView({ svg, name, state, taken, isSelected, chosen = -1, on
 const branchesOf = (part: Element | null) => part?.getAttribute('data-branch')?.split(' ').map(Number) ?? [];
 
 /**
- * Scrolls to an element of the diagram, without scrolling the page, or the container of an unselected chart.
+ * Scrolls an element of the diagram into view. The page keeps its scroll position, and so does the chart's
+ * container unless `isSelected`.
  */
 function reveal(view: HTMLElement | null, part: string, isSelected: boolean): void {
   const around = [document.documentElement, ...(isSelected ? [] : [view?.parentElement])];

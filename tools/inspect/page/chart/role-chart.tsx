@@ -8,7 +8,7 @@ import { termStyle } from '../palette.ts';
 import { isPlaying, shownMoment, source, timeline } from '../view-state.ts';
 import { lastTransitions, type TakenTransition } from './taken-transitions.ts';
 
-/** An edited specification has its own transitions. */
+/** The branches of the edited spec if the run uses one, or else those of the built-in spec. */
 const branches = computed(() => source.value?.spec?.Explainer.branchesOf('') ?? ownBranches);
 const outline = computed(() => roleOutline(branches.value));
 
@@ -28,7 +28,7 @@ export function RoleChart({ server }: { readonly server: string }) {
   const isRunning = timeline.value.isRunningAt(server, shownMoment.value);
   const active = isRunning ? roles.find((role) => role === roleOf(path)) : undefined;
   const { change, stay } = active === undefined ? {} : lastTransitions(server, branches.value);
-  // During playback, every heartbeat would draw another arrow for a moment.
+  // Self-transitions are hidden during playback, because one would flash up at every heartbeat.
   const loop = isPlaying.value ? undefined : stay;
   const status = `${server} ${isRunning ? `has ${roleOf(path)}` : 'is down'}`;
   const how = change === undefined ? '' : ` It was a ${change.from} before. ${change.branch.why}`;
@@ -61,7 +61,7 @@ interface ArrowProps {
   readonly edge: RoleEdge;
   /** Present if this arrow is the last change of the role. */
   readonly taken: TakenTransition | undefined;
-  /** True if the selected step is a later one, which gets the emphasis instead. */
+  /** True if the selected step comes after this role change, and is emphasized instead of it. */
   readonly isPast: boolean;
 }
 
@@ -104,7 +104,7 @@ function Arrow({ edge, taken, isPast }: ArrowProps) {
   );
 }
 
-/** The tracks of the grid between two others, or the one that both share. */
+/** The grid tracks between two tracks, or that track itself if both are the same. */
 const between = (one: number, other: number) =>
   one === other ? one : `${Math.min(one, other) + 1} / ${Math.max(one, other)}`;
 

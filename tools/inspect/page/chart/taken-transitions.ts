@@ -10,11 +10,14 @@ export interface TakenTransition {
   readonly from: string;
   readonly to: string;
   readonly branch: Branch;
-  /** True: it is the selected step. */
+  /** True if the selected step took this transition. */
   readonly isSelected: boolean;
 }
 
-/** `change` is the last change of the role. `stay` is the selected step, if it keeps the role. */
+/**
+ * `change` is the server's last role change. `stay` is the transition of the selected step, if that step did
+ * not change the role.
+ */
 export function lastTransitions(server: string, branches: readonly Branch[]) {
   const isChange = ({ from, to }: TakenTransition) => from !== to;
   const own = transitionsAt(server, shownMoment.value, branches);
@@ -22,7 +25,7 @@ export function lastTransitions(server: string, branches: readonly Branch[]) {
   return { change: transitionsAt(server, lastRoleChange(server), branches).find(isChange), stay: own.at(-1) };
 }
 
-/** -1: the role has not changed since the server started. */
+/** The moment of the server's last role change or restart, up to the shown moment. -1 if there is none. */
 function lastRoleChange(server: string): number {
   const periods = run.value.periodsOf(server);
   const change = periods.findLast(({ since, role }, position) => {

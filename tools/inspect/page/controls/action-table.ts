@@ -9,7 +9,7 @@ export interface Action {
   readonly name: string;
   readonly key?: string;
   readonly does: string;
-  /** True: its button is behind "More". */
+  /** True if the action's button is in the "More" menu. */
   readonly isRare?: boolean;
   /** False disables the button. The shortcut still sends the command, so that the user sees why it fails. */
   isPossible?(): boolean;
@@ -57,7 +57,7 @@ export const serverActions: readonly Action[] = [
     key: 'X',
     does: 'its power fails: unsynced writes are lost (only in a simulation)',
     isRare: true,
-    // The operating system keeps the writes of a killed process.
+    // Not possible on a live cluster: the operating system keeps the writes of a killed process.
     isPossible: () => !isDown() && source.value?.kind !== 'live',
     act: () => perform(isDown() ? `restart ${server()}` : `crash ${server()} losing unsynced`),
   },

@@ -13,7 +13,7 @@ const MORE = 'more-actions';
 
 /** Opens the "More" menu and focuses the command field. */
 export function typeCommand(): void {
-  // The popover is anchored to its button only if it is opened by a click on it.
+  // Clicks the button, because the browser anchors a popover to its button only if that button opened it.
   document.querySelector<HTMLElement>(`[popovertarget=${MORE}]:not(:has(+ :popover-open))`)?.click();
   document.getElementById('command')?.focus();
 }
@@ -62,7 +62,10 @@ function buttonOf(action: Action) {
   );
 }
 
-/** Buttons for the links, which are too close to tap on a phone, and absent from the Time view. */
+/**
+ * One button per link of the server. The drawn links are too close together to tap on a phone, and the Time
+ * view does not draw them.
+ */
 const LinksOf = ({ id }: { readonly id: string }) => (
   <fieldset class="links-of row">
     <legend>Cut its link to</legend>
@@ -91,7 +94,10 @@ function CommandForm() {
   );
 }
 
-/** The put goes to the selected server if it leads, or else to the leader, or else to the selected server. */
+/**
+ * The put goes to the current leader. It goes to the selected server instead if that server considers itself
+ * leader, or if there is no leader.
+ */
 function PutForm({ chosen }: { readonly chosen: string }) {
   const { servers, leader } = cluster.value;
   const isLeading = servers.some(({ id, role }) => id === chosen && role === 'leader');

@@ -14,7 +14,7 @@ const directions = () =>
   rootActors.value.flatMap(({ id }) => othersThan([id]).map((to): Direction => [id, to]));
 
 export const isCut = ([from, to]: Direction) => timeline.value.isCutAt(shownMoment.value, from, to);
-/** True if any of its directions is cut. */
+/** True if the link is cut in at least one direction. */
 export const isLinkCut = (one: string, other: string) => isCut([one, other]) || isCut([other, one]);
 const cutCommand = ([from, to]: Direction) => `cut ${from}->${to}`;
 

@@ -51,7 +51,7 @@ export function perform(...commands: readonly string[]): void {
 /** True for a simulation, and for a live cluster that allows faults. */
 export function areActionsPossible(): boolean {
   const { kind, playground = null } = source.value ?? {};
-  // The server adds this tag if it was started with --allow-faults.
+  // The inspector's server adds the <meta> tag if it was started with --allow-faults.
   return playground !== null || (kind === 'live' && document.querySelector('meta[name=commands]') !== null);
 }
 
@@ -79,7 +79,7 @@ async function sendCommands(commands: readonly string[]): Promise<void> {
   }
 }
 
-/** Null: the server has accepted the command. */
+/** Sends a command to the inspector's server. Resolves with the error message, or with null on success. */
 async function refusalOf(command: string): Promise<string | null> {
   return await fetch('commands', { method: 'POST', body: command }).then(
     async (response) => (response.ok ? null : await response.text()),

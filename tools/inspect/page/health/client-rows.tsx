@@ -9,11 +9,11 @@ import { Curve, HEIGHT, heightOfMs, Row } from './chart.tsx';
 import { period, samples } from './health-state.ts';
 
 const MAX_COLUMNS = 75;
-/** The resolution of the members' history, so that no column is empty. */
+/** A column spans at least the interval between samples in the members' history, so that none is empty. */
 const MIN_COLUMN_MS = 5000;
 /** The fraction of a column's width that its bar fills. */
 const FILLED = 0.6;
-/** Keeps a single failure visible. */
+/** The minimum height of a bar, which keeps a single failure visible. */
 const MIN_HEIGHT = 3;
 
 /** The fraction of the quota above which the store is highlighted. */
@@ -66,7 +66,7 @@ export function ClientRows({ last }: { readonly last: HealthSample }) {
   );
 }
 
-/** Hosts do not count failures. */
+/** The note beside the throughput. Hosts do not count failed writes, so theirs is about waiting requests. */
 function aboutFailures({ failedWrites, leader, groups }: HealthSample): string {
   if (groups !== undefined) return `requests waiting for a leader: ${counted(groups.waitingRequests)}`;
   if (failedWrites >= 0.5) return `${counted(failedWrites)} failures/s`;

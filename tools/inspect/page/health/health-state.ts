@@ -14,11 +14,14 @@ export const samples = signal<readonly HealthSample[]>([]);
 export const chosenMs = signal<number | null>(null);
 /** The browser's clock, which advances even if no sample arrives. */
 export const nowMs = signal(Date.now());
-/** All rows share it. It ends now. */
+/** The period that all rows display. It ends now. */
 export const period = computed(() => periodOf(samples.value, nowMs.value, chosenMs.value));
 export const verdict = computed(() => verdictOn(samples.value, nowMs.value));
 
-/** Shown in the view switch and the tab's title, so that they are visible from elsewhere. */
+/**
+ * The symbol for each severity. It appears in the view switch and the tab's title, so that the status is
+ * visible from other views and tabs.
+ */
 const SIGNS: Readonly<Record<Severity, string>> = { bad: '✕', risk: '!', well: '✓', unknown: '?' };
 const TITLE = document.title;
 

@@ -47,7 +47,7 @@ export function MemberRows({ last }: { readonly last: HealthSample }) {
           >
             <Lane {...member} />
           </Row>
-          {/* The groups need the space. */}
+          {/* Hosts get no extra charts, because the table of groups needs the space. */}
           {last.groups === undefined ? <MemberCharts {...member} /> : null}
         </Fragment>
       ))}
@@ -84,7 +84,10 @@ function MemberCharts({ name, id, learned }: MemberSample) {
   );
 }
 
-/** A host's lane is grey, because each group has its own term. Its thickness shows how many it leads. */
+/**
+ * The member's roles over time. A host's lane is grey, because each group has its own term, and its thickness
+ * shows how many groups the host leads.
+ */
 function Lane({ id, name }: MemberSample) {
   const half = (led: number) => ({
     '--half': `${1 + (15 * led) / (samples.value.at(-1)?.groups?.count || 1)}px`,

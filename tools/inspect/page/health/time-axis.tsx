@@ -63,7 +63,7 @@ export function TimeAxis({ sinceMs, lastMs }: TimeAxisProps) {
 }
 
 export function TimeLink({ timeMs }: { readonly timeMs: number }) {
-  // There is no trace of hosts to link to.
+  // Hosts with many groups send no trace, so there is no Time view to link to.
   if (samples.value[0]?.groups !== undefined) return <span class="quiet">{clockTime(timeMs)}</span>;
   return (
     <Button class="text-button quiet" title="Show it in the Time view" onClick={() => showInTime(timeMs)}>

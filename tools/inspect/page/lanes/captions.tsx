@@ -12,7 +12,7 @@ import { shownDrawing } from './shown-drawing.ts';
 
 const MIN_SPACE = 150;
 
-/** Steps that follow from others, and the start of the servers. */
+/** Matches the events that get no caption: consequences of other steps, and the start of a server. */
 const isMinor = /^(config|no-op)|\b(starts|stores|follows|learns)\b/;
 
 /** The most important events. They do not depend on the selected moment, so that scrubbing shifts nothing. */
@@ -48,7 +48,9 @@ export function Captions() {
 }
 
 const REQUEST_SPACE = 56;
-/** Matches a put. The labels of other commands already say what they do. */
+/**
+ * Matches the label of a put, such as 'x=1', which gets the prefix "put". Other labels already have a verb.
+ */
 const isValue = /^[^\s=]+=/;
 
 export function Requests() {

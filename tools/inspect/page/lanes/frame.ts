@@ -46,7 +46,8 @@ export class Frame {
   }
 
   /**
-   * Like `of`, but clamped to the visible range. Null means that the state still holds at the newest moment.
+   * Like `of`, but clamped to the visible range. `moment` is null for the end of a period that is still open,
+   * which extends to the right edge.
    */
   limited(moment: number | null): number {
     const { readTo = Number.POSITIVE_INFINITY } = this.range;
@@ -84,9 +85,12 @@ export interface Layout {
   readonly servers: readonly string[];
   readonly first: number;
   readonly pitch: number;
-  /** The distance of a log from its lane. 0 in the compact timeline, which shows only roles and votes. */
+  /**
+   * How far below its lane a server's log is drawn. 0 in the compact timeline, which shows only roles and
+   * votes.
+   */
   readonly log: number;
-  /** The line of the clients; null: there is none. */
+  /** The position of the clients' lane, or null if there is none. */
   readonly client: number | null;
   /** The minimum height of the drawing. */
   readonly height: number;
@@ -112,7 +116,7 @@ export function laneOf({ servers, first, pitch }: Layout, server: string): numbe
 
 interface Text {
   readonly along: number;
-  /** The lowest rank comes first. */
+  /** If labels would overlap, the one with the lowest rank is kept. */
   readonly rank: number;
 }
 

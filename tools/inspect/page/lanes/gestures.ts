@@ -7,14 +7,14 @@ import { shownDrawing } from './shown-drawing.ts';
 
 /** Shorter movements are clicks. */
 export const CLICK_PIXELS = 4;
-/** A drag that begins this close to the selected line moves it. */
+/** A drag that begins this close to the line of the selected moment moves that line. */
 const GRAB_PIXELS = 10;
-/** So does a drag on the time axis. */
+/** The height of the time axis. A drag that begins on the axis also moves the selected moment. */
 const AXIS_PIXELS = 24;
 /** A click selects a step of the server whose lane is clicked, if one is this close. */
 const NEAR_PIXELS = 14;
 const WHEEL_ZOOM = 0.0016;
-/** Browsers may count the wheel in lines. */
+/** Pixels per line, for browsers that report wheel movement in lines. */
 const LINE_PIXELS = 16;
 
 /** The x position of each pressed pointer. */
@@ -54,7 +54,7 @@ function onPointerMove(event: PointerEvent): void {
   if (mode === 'pan') panBy((before - x) / frame.pixelsPerStep);
   const other = [...pointers].find(([id]) => id !== event.pointerId)?.[1];
   if (other === undefined || before === other || x === other) return;
-  // The positions under both fingers stay under them.
+  // Pinch to zoom: the positions under both fingers stay under them.
   zoom(Math.abs((before - other) / (x - other)), frame.positionAt(other));
 }
 
@@ -90,7 +90,8 @@ function choose(target: HTMLElement): void {
     .filter((moment) => moment >= 0 && distanceTo(moment) < NEAR_PIXELS)
     .sort((one, other) => distanceTo(one) - distanceTo(other));
   const moment = target.closest<HTMLElement>('[data-moment]')?.dataset.moment ?? step;
-  // The selected step decides which server is explained, except on a live cluster, which moves on.
+  // Normally the selected step determines which server is explained. The clicked server is selected
+  // explicitly if no step was hit, or on a live cluster, where the selected step may move on.
   chosenActor.value = moment === undefined || source.value?.kind === 'live' ? server : null;
   goTo(Number(moment ?? closest));
 }

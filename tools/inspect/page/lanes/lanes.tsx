@@ -11,7 +11,7 @@ import { Rows } from './rows.tsx';
 
 interface Props extends MomentProps {
   readonly label: string;
-  /** The server that took the step of the moment; null: none. */
+  /** The server that took the step at the selected moment, or null. */
   readonly server: string | null;
   /** Attributes for the element that spans the time axis. */
   readonly area?: JSX.IntrinsicElements['section'];
@@ -50,7 +50,7 @@ export function Lanes({ drawing, label, moment, server, area, paths, children }:
 
 interface MomentProps {
   readonly drawing: Drawing;
-  /** The selected one. */
+  /** The selected moment. */
   readonly moment: number;
 }
 

@@ -40,7 +40,10 @@ export function Marks({ drawing }: { readonly drawing: Drawing }) {
 }
 
 const MIN_FOLD_PIXELS = 8;
-/** When zoomed out, many narrow folds would form a distracting pattern. */
+/**
+ * The minimum width of a drawn fold when zoomed out, where many narrow folds would form a distracting
+ * pattern.
+ */
 const FAR_FOLD_PIXELS = 30;
 
 function Folds({ frame, isZoomedOut }: Drawing) {
@@ -127,7 +130,7 @@ function addCounts(lines: Lines, drawing: Drawing): void {
   }
 }
 
-/** 'failed': it was rejected, or its outcome is unknown. */
+/** The CSS classes of a request. 'failed' means that it was rejected, or that its outcome is unknown. */
 const classOf = ({ outcome }: ClientRequest) =>
   `client-put ${outcome === null ? 'waiting' : outcome === 'done' ? 'done' : 'failed'}`;
 
@@ -159,12 +162,14 @@ function addRequests(lines: Lines, { frame, layout, history, isZoomedOut }: Draw
   }
 }
 
-/** A lost message ends near its sender, so that the others stay readable. */
+/**
+ * The fraction of its path that a lost message is drawn for. It ends early, to keep other messages readable.
+ */
 const LOST_PART = 0.35;
 
 /**
- * Entries travel from log to log, and other messages from lane to lane. Empty if the trace lacks the send, or
- * if a server has no lane.
+ * The SVG path of a message: from the sender's log to the receiver's if it carries entries, or else from lane
+ * to lane. Empty if the trace lacks the send, or if a server has no lane.
  */
 export function flightPath({ frame, layout }: Drawing, flight: Flight, hasEntries: boolean): string {
   const { from, to, sentIn, endedIn, isLost } = flight;

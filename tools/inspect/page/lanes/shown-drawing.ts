@@ -27,7 +27,10 @@ function compactLayout(servers: readonly string[]): Layout {
   return { servers, first: above, pitch, log: 0, client, height: end + below };
 }
 
-/** On a phone, a server's state is shown above its lane. */
+/**
+ * The distance between lanes, in pixels. A phone needs more, because it shows a server's state above its
+ * lane.
+ */
 const pitches = { least: 66, phone: 80, most: 220 };
 
 /** The times and the requests of clients are above the lanes, and the legend is below them. */

@@ -46,7 +46,7 @@ export function Timeline({ children }: { readonly children: ComponentChildren })
   );
 }
 
-/** From the first cause to the selected step, and the messages that the step has sent. */
+/** Draws the causal chain from its origin to the selected step, and the messages that this step sent. */
 function CausePath({ drawing }: { readonly drawing: Drawing }) {
   const { frame, layout, timeline } = drawing;
   const moment = useSettledMoment();
@@ -72,7 +72,7 @@ function CausePath({ drawing }: { readonly drawing: Drawing }) {
   );
 }
 
-/** From the client to the leader, on to the other logs, and back with the response. */
+/** The SVG path of a request: from the client to the leader, on to the other logs, and back to the client. */
 function requestPath(drawing: Drawing, request: ClientRequest): string {
   const { frame, layout, history, timeline } = drawing;
   const [client, lane] = [layout.client ?? layout.height, laneOf(layout, request.server) ?? 0];

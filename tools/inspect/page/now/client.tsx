@@ -24,7 +24,7 @@ export function Client() {
       </svg>
       <div class="client" style={styleAt(client)}>
         client
-        {/* The link to a lower server would cross the words below the box. */}
+        {/* The text goes above the box if the link to a lower server would cross it below. */}
         <small style={{ [asked.y > client.y + 1 ? 'bottom' : 'top']: '100%' }}>{text}</small>
       </div>
     </>
@@ -65,7 +65,7 @@ function responseText({ server, kind, outcome, text, answeredIn }: ClientRequest
   return values.length === 0 ? 'has read: no values yet' : `has read ${values.reverse().join(' ')}`;
 }
 
-/** Enough to find the last value of each key that still fits. */
+/** How many entries to search: enough to find the last value of as many keys as fit on screen. */
 const READ_ENTRIES = 60;
 
 /** The last values that the server had applied, the newest first: 'x=9', 'y=2'. */

@@ -13,7 +13,7 @@ export interface ServerNow {
   /** The role, or the state of an XState machine that is not a Raft server. */
   readonly state: string;
   readonly isPaused: boolean;
-  /** False before its start. */
+  /** False if the server has not yet started at the shown moment. */
   readonly isKnown: boolean;
   readonly term: number;
   /** Null: it has not sent its state yet, or it is not a Raft server. */
@@ -75,7 +75,10 @@ export function roleWords(server: ServerNow): string {
   return [isLearner ? null : name, membership, isPaused ? 'paused' : null].filter(Boolean).join(', ');
 }
 
-/** Null for a plain voter, which no membership change is adding or removing. */
+/**
+ * The server's membership in words, such as 'learner' or 'joins'. Null for a voter that no membership change
+ * is adding or removing.
+ */
 function membershipOf(server: ServerNow): string | null {
   const configuration = (cluster.value.leader ?? server).view?.configuration;
   if (configuration === undefined) return null;
@@ -99,7 +102,7 @@ export function voteWords({ id, role, view }: ServerNow): string {
 /** Real messages arrive too quickly to be seen, so each is shown for this long. */
 const SHOWN_MS = 600;
 
-/** The first moment whose messages a live cluster still shows. */
+/** The oldest moment whose messages are still drawn for a live cluster. */
 export function firstLiveMoment(): number {
   const timeAt = (moment: number) => timeline.value.moment(moment)?.timeMs ?? 0;
   let first = shownMoment.value;

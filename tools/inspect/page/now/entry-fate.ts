@@ -11,7 +11,10 @@ const hasEntry = (server: ServerNow, { index, term }: TracedEntry) =>
 export const isOnlyOn = (server: ServerNow, entry: TracedEntry) =>
   !cluster.value.servers.some((other) => other !== server && other.role !== 'down' && hasEntry(other, entry));
 
-/** False if a different entry is committed at this index, or may be because the others have compacted it. */
+/**
+ * For an entry at a committed index: true if it is known to be the entry that was committed there. False if a
+ * different one was, or if that cannot be checked because the other servers have compacted the index.
+ */
 export function isKept(server: ServerNow, entry: TracedEntry): boolean {
   if (server.commitIndex >= entry.index) return true;
   const knowing = cluster.value.servers.find(
@@ -20,7 +23,10 @@ export function isKept(server: ServerNow, entry: TracedEntry): boolean {
   return knowing !== undefined && hasEntry(knowing, entry);
 }
 
-/** 'only on n2: n4 can overwrite it'. Empty: the leader has all entries, or there is none. */
+/**
+ * Describes the server's entries that the leader lacks: 'only on n2: n4 can overwrite it'. Empty if there are
+ * none, or if there is no leader.
+ */
 export function noteOnEntries(server: ServerNow): string {
   const { leader } = cluster.value;
   if (leader === null || leader.term < server.term) return '';

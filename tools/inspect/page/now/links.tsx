@@ -10,7 +10,7 @@ import { cluster, firstLiveMoment, type ServerNow } from './cluster-now.ts';
 import { roving, useTabStop } from './roving.ts';
 import { curveBetween, pathOf, pointOn, stage, styleAt } from './stage.ts';
 
-/** More labels would hide the links. They appear when the pointer is on a link. */
+/** If more links than this are cut, their labels would hide the links, so a label appears only on hover. */
 const MAX_LABELS = 4;
 
 export function Links() {

@@ -32,7 +32,7 @@ const firstShown = computed(() => {
   return first === 1 ? 1 : Math.min(lastIndex, Math.ceil((first - 1) / step) * step + 1);
 });
 
-/** The first column has all older entries. */
+/** The grid column of a log index. The first column stands for all entries before `firstShown`. */
 const columnOf = (index: number) => Math.max(1, index - firstShown.value + 2);
 const inColumn = (index: number) => ({ gridColumn: columnOf(index) });
 
@@ -43,7 +43,7 @@ export function Logs() {
   useTabStop('entries');
   const { servers, lastIndex, commitIndex } = cluster.value;
   const first = firstShown.value;
-  // A phone has no space to the right of the line.
+  // A phone has no space for a label to the right of the commit line.
   const notYet = stage.value.isSlim ? '' : 'not yet';
   const indexes = Array.from({ length: lastIndex + 1 - first }, (_, offset) => first + offset);
   return (
@@ -73,7 +73,7 @@ function logOf(server: ServerNow, indexes: readonly number[]) {
   const { commitIndex, leader } = cluster.value;
   const { matchIndex = 0, nextIndex = 0 } = leader?.view?.followers?.[id] ?? {};
   const note = noteOnEntries(server);
-  // The line would cross the note.
+  // The commit line is omitted where it would cross the note.
   const hasLine = cluster.value.lastIndex > 0 && (note === '' || commitIndex <= lastIndex);
   const isNextHidden = matchIndex > 0 && columnOf(nextIndex) === columnOf(matchIndex);
   return (
@@ -105,7 +105,7 @@ function logOf(server: ServerNow, indexes: readonly number[]) {
 const sign = (label: string, about: string) =>
   ({ role: 'img', 'aria-label': label, 'data-about': about, ...roving('entries') }) as const;
 
-/** What the leader knows about the log of a server. */
+/** The marker for the leader's matchIndex or nextIndex in a follower's log. */
 const markOf = (id: string, name: 'match' | 'next', index: number) =>
   index < 1 ? null : (
     <span class={`mark ${name}`} style={inColumn(index)} {...sign(`${id}, ${name}`, name)}>
@@ -113,7 +113,7 @@ const markOf = (id: string, name: 'match' | 'next', index: number) =>
     </span>
   );
 
-/** The entries before the first index, and those that only a snapshot contains. */
+/** One box for the entries before `firstShown`, and for those that were compacted into a snapshot. */
 function olderEntriesOf({ snapshotIndex, lastIndex }: ServerNow) {
   const count = Math.min(firstShown.value - 1, lastIndex) - snapshotIndex;
   if (snapshotIndex === 0 && count <= 0) return null;
@@ -125,7 +125,7 @@ function olderEntriesOf({ snapshotIndex, lastIndex }: ServerNow) {
   );
 }
 
-/** Filled if it is committed, dashed if only a stopped server has it. */
+/** Draws an entry: filled if it is committed, dashed if its server is down and no running server has it. */
 function entryOf(server: ServerNow, index: number) {
   const entry = entryAt(server.last, index);
   const { term = 0, kind = 'unknown' } = entry ?? {};

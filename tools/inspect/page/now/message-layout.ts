@@ -44,7 +44,8 @@ export class MessageLayout {
   ];
 
   /**
-   * `fraction` runs from 0 to 1, and exceeds 1 for a message that has arrived. `text` needs space behind it.
+   * Reserves a position for a message's arrow. `fraction` is its progress along the link, from 0 to 1, or
+   * above 1 if it has arrived. `text` is the label of its entries, for which room is left behind the arrow.
    */
   takeArrow(curve: Curve, fraction: number, text = ''): Arrow {
     const { radius, logLeft, isSlim } = stage.value;
@@ -67,8 +68,8 @@ export class MessageLayout {
   }
 
   /**
-   * False if the label does not fit. When a leader broadcasts an entry, the labels that fit stand for the
-   * rest.
+   * Reserves space for the label of a message's entries. Returns false if it does not fit. Omitting it loses
+   * little, because the messages of a broadcast usually have the same label.
    */
   takeBox(arrow: Arrow, text: string): boolean {
     if (text === '' || stage.value.isSlim) return false;

@@ -72,13 +72,19 @@ const MAX_FLIGHT_MS = 1000;
 
 const msBetween = (first: number, last: number) => run.value.timeAt(last) - run.value.timeAt(first);
 
-/** Traces of live servers do not contain losses. A paused server receives its messages later. */
+/**
+ * True if a live message is presumed lost, since the traces of live servers do not record losses. A message
+ * to a paused server is not lost: it arrives when the server resumes.
+ */
 const isOverdue = (to: string, sentIn: number) =>
   source.value?.kind === 'live' &&
   !timeline.value.isPausedAt(to, shownMoment.value) &&
   msBetween(sentIn, shownMoment.value) > MAX_FLIGHT_MS;
 
-/** A simulation has exact times. In any other run, a message advances by one notch per step. */
+/**
+ * A message's progress along its link, from 0 to 1. A simulation has exact times. In any other run, the
+ * message advances by the same distance at each moment.
+ */
 function progressOf(sentIn: number, endedIn: number): number {
   if (source.value?.kind !== 'simulation') return (shownMoment.value - sentIn + 1) / (endedIn - sentIn + 1);
   const wholeMs = msBetween(sentIn, endedIn);

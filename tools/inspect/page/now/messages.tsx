@@ -43,7 +43,7 @@ export function Messages() {
   );
 }
 
-/** The message whose step is shown. */
+/** Draws the message that the step at the shown moment has received. */
 function arrivalIn(layout: MessageLayout) {
   const { from = null, actor: to = null, event } = timeline.value.moment(cluster.value.moment) ?? {};
   if (from === null || to === null || !hasLink({ from, to })) return null;

@@ -17,7 +17,7 @@ const Messages = lazyComponent(async () => (await import('./messages.tsx')).Mess
 /** The action bar, which both views show. */
 export const ActionBar = lazyComponent(async () => (await import('../controls/actions.tsx')).Actions);
 
-/** During layout, the drawing may briefly be narrower than this. */
+/** Nothing is drawn below this width, which occurs only briefly while the page is being laid out. */
 const MIN_WIDTH = 200;
 
 /** The tab order is servers, then their actions, then the rest of the drawing. */

@@ -16,10 +16,13 @@ export const HEADER = 36;
 /** The distance between two rows. */
 const pitches = { min: 57, slim: 66, max: 168 };
 
-/** In pixels of the screen. */
+/** The measured size of the drawing, in screen pixels. */
 export const stageSize = signal({ width: 0, height: 0 });
 
-/** `zoom` is the pixels of the screen for each unit. All other sizes are in units. */
+/**
+ * The dimensions of the drawing. `zoom` is the number of screen pixels per drawing unit. All other sizes are
+ * in drawing units.
+ */
 export const stage = computed(() => {
   const { width, height } = stageSize.value;
   const count = Math.max(1, cluster.value.servers.length);
@@ -36,7 +39,7 @@ export const stage = computed(() => {
     /** The radius of a server, without its timer. */
     radius: isSlim ? 15 : Math.round(clamp(pitch / 3.2, 20, 27)),
     logLeft: isSlim ? 144 : Math.round(clamp((0.49 * width) / zoom, 330, 560)),
-    /** In one column, it is above the links, which bend to the left. */
+    /** The client's position. In the single-column layout, it is above the links, which bend to the left. */
     client: isSlim ? { x: 38, y: 17 } : { x: 46, y: HEADER + (count / 2) * pitch },
   };
 });
@@ -56,8 +59,9 @@ export function positionOf(server: string): Position {
 export const styleAt = ({ x, y }: Position) => pixels({ left: x, top: y });
 
 /**
- * From 0 (left) to 1 (right). The servers form a ring, so that no link passes through a third server. Rows
- * alternate between its sides. The middle row is on the right, because the client is on the left.
+ * The horizontal position of the server in this row, from 0 (left) to 1 (right). The servers form a ring, so
+ * that no link passes through a third server, and rows alternate between the ring's two sides. The middle row
+ * is on the right, because the client is on the left.
  */
 function outwards(row: number, count: number): number {
   if (count < 3) return 0.4;

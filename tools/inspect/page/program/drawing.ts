@@ -16,7 +16,7 @@ export const transitionsIn = ({ transitions, children }: StateOutline): readonly
   ...children.flatMap(transitionsIn),
 ];
 
-/** The machine itself has no path. */
+/** The ID of a state's box. The root state has an empty path, so it gets a fixed ID. */
 const idOf = (path: string) => path || 'the machine';
 
 const pictures = new WeakMap<StateOutline, () => string | null>();

@@ -43,7 +43,8 @@ export function openRunningCluster(): void {
   openSimulation({ spec }, (onMoment) => {
     const playground = new (spec?.Playground ?? Playground)({ onMoment, hasClient: true });
     playground.perform('cluster n1 n2 n3 n4 n5');
-    // Stops where the leader applies a value and responds to the client, which makes a good explanation.
+    // With reduced motion, runs ahead to a step in which the leader applies a value and responds to the
+    // client, because that step has an instructive explanation.
     const isReady = () => playground.servers.some(({ machine }) => machine.length >= 2);
     for (let count = 0; isStill && count < MAX_EVENTS && !isReady(); count += 1) playground.next();
     const { upcoming, nowMs } = playground;

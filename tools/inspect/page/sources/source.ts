@@ -19,12 +19,12 @@ export interface EditedSpec {
 
 export interface Source {
   readonly kind: 'live' | 'trace' | 'simulation' | 'tour';
-  /** Absent if the kind is enough of a title. */
+  /** Shown in the top bar. Absent if the kind of source says enough. */
   readonly title?: string;
   /** The simulated cluster. Null: the source is a trace or a live cluster. */
   readonly playground: Playground | null;
   readonly tour?: Tour | undefined;
-  /** True: it continues the run that was shown before it, with the same servers. */
+  /** True if this run was forked from the one shown before it, and so has the same servers. */
   readonly isFork?: boolean;
   /** Absent if the run uses the spec with which the inspector was built. */
   readonly spec?: EditedSpec | undefined;
@@ -37,7 +37,7 @@ export interface Source {
 export function showSource(source: Source, timeline: Timeline, from = timeline.last): void {
   state.source.value?.stop?.();
   if (source.kind !== 'live' && state.view.value === 'health') state.view.value = 'now';
-  // The servers of another run may have the same names.
+  // Clears the selection, which would otherwise carry over to an unrelated server of the same name.
   if (source.isFork !== true) {
     state.chosenActor.value = null;
     marked.value = [];

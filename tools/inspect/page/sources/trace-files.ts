@@ -55,7 +55,8 @@ export async function openTraceFiles(files: readonly File[], from?: number): Pro
     timeline,
     from,
   );
-  // Read only now, because stopping a previous trace restores the view.
+  // Read after `showSource`, which stops the previous trace and thereby restores the view from before that
+  // one.
   const viewBefore = state.view.value;
   if (from === undefined && timeline.violations.length === 0) {
     // Without a violation to jump to, the whole run is the best overview.
@@ -79,7 +80,7 @@ export async function openTraceFiles(files: readonly File[], from?: number): Pro
     part.failure === null ? part.warning : `${part.failure} The inspector shows the steps before it.`;
   state.timelineChanged();
   const [violation] = timeline.violations;
-  // Unless the user has already selected another moment.
+  // Jumps to the first violation, unless the user has already selected another moment.
   if (violation === undefined || !state.isFollowing.value) return;
   state.view.value = viewBefore;
   lookAt(violation);
@@ -92,7 +93,10 @@ function drawWhileReading(): void {
   state.timelineChanged();
 }
 
-/** Pauses the run that is still on screen, because its playback would slow down the reading. */
+/**
+ * Reads the first batch into the timeline. Meanwhile it pauses the run that is still on screen, whose
+ * playback would slow down the reading.
+ */
 async function firstPart(reading: TraceReading, timeline: Timeline): Promise<TracePart> {
   const wasPlaying = state.isPlaying.value;
   state.isPlaying.value = false;

@@ -3,7 +3,7 @@
 import { MergedTraces } from '../../traces/merged-traces.ts';
 import type { TracePart } from '../../traces/trace-part.ts';
 
-/** First the files, and then the size of each requested batch. */
+/** The first request has the files. Each later one asks for a batch of that many steps. */
 export type TraceRequest = readonly File[] | number;
 export type TraceReply = TracePart | { readonly refusal: string };
 

@@ -37,7 +37,9 @@ function presentText(): string {
   return present === null ? 'no server leads' : `${present.leader} leads term ${present.term}`;
 }
 
-/** The style sheet positions it for each size of the timeline. */
+/**
+ * The time and description of the shown moment. The style sheet positions them for each size of the timeline.
+ */
 export function ShownMoment() {
   const moment = shownMoment.value;
   const { first, last } = timeline.value;
@@ -73,7 +75,8 @@ export function ShownMoment() {
 }
 
 /**
- * Scrolls, because on a phone the explanation is below the fold. Pauses, because playback explains nothing.
+ * Scrolls to the explanation, which on a phone is off screen, and pauses, because steps are not explained
+ * during playback.
  */
 function showExplanation(): void {
   isPlaying.value = false;

@@ -6,7 +6,7 @@ import type { Timeline } from '../../timeline/timeline.ts';
 import { run } from '../run-state.ts';
 import { isFollowing, isPlaying, selectStep, shownMoment, source, timeline, view } from '../view-state.ts';
 
-/** In steps of the scale. */
+/** A range of positions on the time scale. Here and below, "steps" are the unit of `TimeScale`. */
 export interface Range {
   readonly from: number;
   readonly to: number;
@@ -31,12 +31,12 @@ export const scale = computed(() => {
 });
 
 /**
- * An XState program may spawn any number of actors. Finished ones only get the lanes left over from this
- * many.
+ * An XState program may spawn any number of actors. Finished actors keep their lanes only as long as the
+ * total does not exceed this.
  */
 const USUAL_LANES = 8;
 
-/** The servers that have a lane. It covers the whole run, so that lanes do not move. */
+/** The actors that have a lane. The list does not depend on the shown moment, so that lanes do not move. */
 export const laneIds = computed(() => {
   const shown = timeline.value;
   const ids = shown.actorsAt(shown.last).map(({ id }) => id);
@@ -47,12 +47,15 @@ export const laneIds = computed(() => {
   return ids.filter((id) => !hidden.has(id));
 });
 
-/** False for other XState programs. */
+/** True if the run has a Raft server. Other XState programs have no clients. */
 export const hasClients = computed(() => laneIds.value.some((id) => timeline.value.isServer(id)));
 
-/** Measured, in pixels. */
+/** The measured size of the lanes, in pixels. */
 export const lanesSize = signal({ width: 1120, height: 0 });
-/** The labels of an election need space. Compact lanes have no labels for single steps. */
+/**
+ * The default zoom for each size of the timeline. The full size needs room for the labels of an election; the
+ * compact one does not label single steps.
+ */
 const pixelsPerStep = { full: 14, low: 8 };
 /** The number of steps that have enough space for their labels. */
 const readableSteps = computed(() =>
@@ -66,12 +69,15 @@ const begin = signal(0);
 const MARGIN = 0.03;
 /** Space after the last moment, for the text of an entry. */
 const END_MARGIN = 0.07;
-/** When zoomed out, entries have no label. */
+/** Replaces `END_MARGIN` when zoomed out, where entries have no label. */
 const FAR_END_MARGIN = 0.01;
-/** With this many more steps than are readable, single entries and messages cannot be distinguished. */
+/**
+ * A range of this many times `readableSteps` counts as zoomed out: single entries and messages cannot be
+ * distinguished.
+ */
 const FAR_FACTOR = 5;
 const MAX_MOMENTS = 20_000;
-/** Playback moves the range before the moment reaches its edge. */
+/** The range scrolls when the selected moment comes within this fraction of its edge. */
 const EDGE = 0.12;
 const MIN_STEPS = 4;
 const MIN_PAN = 0.01;
@@ -114,7 +120,7 @@ export function showRange(from: number, to: number): void {
   if (position < range.value.from || position > range.value.to) stopFollowing();
 }
 
-/** True only if the user chose it, since a run that happens to fit may still grow. */
+/** True if the range is set to cover the whole run as it grows. False if the run merely happens to fit. */
 export const isWholeRunShown = computed(() => chosenSteps.value === Number.POSITIVE_INFINITY);
 
 /** Toggles between the whole run and the range around the selected moment. */
@@ -137,7 +143,7 @@ export function lookAt(moment: number): void {
 /** The whole run stays visible until the user zooms in. */
 export const showWholeRun = () => showRange(0, Number.POSITIVE_INFINITY);
 
-/** As many steps as have enough space for their labels. */
+/** Resets the zoom to as many steps as have enough space for their labels. */
 export function showReadableSteps(): void {
   chosenSteps.value = null;
 }

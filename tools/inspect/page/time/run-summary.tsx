@@ -9,7 +9,7 @@ import { timeTextOf } from './moment-output.tsx';
 import { hasClients, isWholeRunShown, isZoomedOut, lookAt, range, scale } from './range.ts';
 import { durationText, lengthText } from './time-text.ts';
 
-/** It replaces the explanation, because single steps are not visible. */
+/** The summary replaces the explanation, because single steps are not visible at this zoom level. */
 export function RunSummary() {
   // Another program has no leader.
   if (!isZoomedOut.value || !hasClients.value) return null;

@@ -49,7 +49,7 @@ export function SearchField() {
 function takeKey(event: KeyboardEvent): void {
   if (event.key === 'Enter') {
     toResult(event.shiftKey ? -1 : 1);
-    // The list would cover the state at the result.
+    // Closes the list, which would cover the servers' state at the selected result.
     isListOpen.value = false;
   }
   if (event.key !== 'Escape') return;

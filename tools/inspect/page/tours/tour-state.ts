@@ -18,7 +18,10 @@ export const isTaskSolved = signal(false);
 /** The step that is being animated, and the `selectionCount` after its last frame. */
 const animation = signal<{ readonly step: number; readonly selection: number } | null>(null);
 
-/** Null: nothing is played. Any other selection of a moment ends the animation. */
+/**
+ * The tour step that is being animated, or null. The animation ends as soon as anything else selects a
+ * moment.
+ */
 export const playedStep = computed(() =>
   animation.value?.selection === selectionCount.value ? animation.value.step : null,
 );
@@ -46,7 +49,9 @@ export function nextStep(): void {
 
 export const previousStep = () => goTo(enterStep(Math.max(0, currentStep.value - 1)).end);
 
-/** Selects the server of a step, and returns the moments from its beginning to the one that it shows. */
+/**
+ * Selects the server of a tour step. Returns the moment at which the step begins, and the one that it shows.
+ */
 function enterStep(number: number) {
   const step = tourSteps.value[number] as PlayedStep;
   const end = shownMomentOf(step, timeline.value, run.value);
@@ -84,13 +89,14 @@ function beginTask(): void {
   isPlaying.value = true;
 }
 
-/** Undefined: the run has no task. */
+/** True if the conditions of the tour's task hold now. Undefined if the run has no task. */
 function isTaskDone(): boolean | undefined {
   const { tour, playground } = source.value ?? {};
   return tour?.task ? playground?.holds(tour.task.conditions) : undefined;
 }
 
-// An action in the past of a tour has started a new run. After the last step, the user has the task.
+// Notices when a user's action has forked a tour into a simulation. A fork at the last step begins the task,
+// if that is unsolved. Any other fork is the user's own run.
 source.subscribe((opened) => {
   if (opened?.kind !== 'simulation' || opened.tour === undefined || tourPhase.value !== 'steps') return;
   const isOver = currentStep.value === tourSteps.value.length - 1;
@@ -99,7 +105,7 @@ source.subscribe((opened) => {
 
 const KEY = 'raftchart.solved-tours';
 
-/** Without local storage, they are forgotten on reload. */
+/** The tours whose task the user has solved. Without local storage, they are forgotten on reload. */
 export const solvedTours = signal(withStorage(() => localStorage.getItem(KEY)?.split(' ')) ?? []);
 
 function withStorage<Result>(use: () => Result): Result | undefined {

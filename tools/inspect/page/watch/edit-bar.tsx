@@ -71,7 +71,8 @@ async function show(edit: SpecEdit): Promise<void> {
   latest.value = edit;
   if (edit.build !== undefined && previous?.build === undefined) {
     editedSpec.value = await load(edit.build);
-    // The cluster waits for commands, so an endless loop in a rule that handles events does not run yet.
+    // Opens a cluster that waits for commands. A self-running one would freeze the page if the edit put an
+    // endless loop into a rule.
     simulate(['cluster n1 n2 n3']);
   }
   if (edit.counterexample !== undefined)

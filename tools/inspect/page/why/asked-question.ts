@@ -11,5 +11,5 @@ export function ask(question: Question | null): void {
   lastChoice.value = { question };
 }
 
-// A question ends with its run.
+// Opening another run discards the question.
 openedTimeline.subscribe(() => (lastChoice.value = null));

@@ -20,7 +20,10 @@ export const explainedActor = computed(() => {
   return [state.explainedServer.value, acting].find(isKnown) ?? state.actorInView.value;
 });
 
-/** If the moment belongs to another server, this is the last notable one of the explained server. */
+/**
+ * The moment to explain. If the given one is a step of another server than the explained one, this is the
+ * explained server's last non-routine step instead.
+ */
 export function explainedMoment(moment: number): number {
   const at = lastStepAt(timeline.value, moment);
   const actor = timeline.value.moment(at)?.actor ?? null;
@@ -40,7 +43,9 @@ export function notableStep(server: string, moment: number): number {
 }
 
 const DEBOUNCE_MS = 90;
-/** Longer than a heartbeat interval, because the steps of a live cluster never pause for longer than that. */
+/**
+ * Longer than a heartbeat interval, so that a live cluster does not count as settled between two heartbeats.
+ */
 const LIVE_DEBOUNCE_MS = 600;
 
 /** The selected moment, debounced. Null while the selection advances by itself. */

@@ -22,7 +22,7 @@ export const ruleSource = (name: string) => (source.value?.spec?.rules ?? ownRul
 const READ_AT_ONCE = 2_000;
 const MOMENTS_IN_SLICE = 50;
 const SLICE_MS = 10;
-/** While the selection moves, rendering has priority. */
+/** While the selection is moving, indexing pauses for this long, so that rendering has priority. */
 const DEBOUNCE_MS = 100;
 
 const finishedCount = signal(0);

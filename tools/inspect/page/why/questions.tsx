@@ -34,7 +34,7 @@ export function OpenQuestions({ moment }: { readonly moment: number | null }) {
   );
 }
 
-/** The answer is about the moment at which the question was asked. */
+/** Stops playback, so that the answer is about the moment at which the question was asked. */
 function stopAndAsk(question: Question): void {
   isPlaying.value = false;
   isFollowing.value = false;
@@ -59,7 +59,7 @@ function useLastingQuestions(isMoving: boolean): readonly Question[] {
   return lasting;
 }
 
-/** Updates with the shown moment. */
+/** The answer to a question, recomputed when the shown moment changes. */
 function Answer({ question, moment }: { readonly question: Question; readonly moment: number }) {
   const element = useRef<HTMLDivElement>(null);
   useEffect(() => void element.current?.scrollIntoView({ block: 'nearest' }), [question]);
@@ -113,7 +113,7 @@ export function StepQuestions({ path }: { readonly path: Path }) {
 function aboutLeader(path: Path) {
   const latest = run.value.leaderAt(shownMoment.value);
   if (latest === null || path.includes(latest.since)) return [];
-  // The run may not have the steps of the leader.
+  // Without the leader's own trace, there is no step to link to.
   if (timeline.value.moment(latest.since)?.actor !== latest.leader) return [];
   return [{ text: `Why does ${latest.leader} lead term ${latest.term}?`, moment: latest.since }];
 }

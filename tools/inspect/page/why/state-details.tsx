@@ -38,7 +38,7 @@ export function Fields({ of, before = of }: { readonly of: unknown; readonly bef
   );
 }
 
-/** Nested values are JSON. */
+/** The name and the text of each field. Nested values are formatted as JSON. */
 function fieldsOf(value: unknown): readonly (readonly [string, string])[] {
   if (typeof value !== 'object' || value === null) return value == null ? [] : [['value', String(value)]];
   return Object.entries(value).flatMap(([name, each]) => {

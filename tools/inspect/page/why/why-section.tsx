@@ -72,7 +72,7 @@ function Explained({ selected }: { readonly selected: number }) {
   );
 }
 
-/** One of them is open, and shows its guards. */
+/** Lists the steps of a causal chain. At most one is expanded, and shows its guards. */
 function Causes({ path }: { readonly path: Path }) {
   const [open, setOpen] = useState(path[0]);
   return (

@@ -15,7 +15,7 @@ const weights: Readonly<Record<Note['kind'], Weight>> = {
   resume: 'headline',
   story: 'step',
   dropped: 'step',
-  // The server's first step after it is the headline.
+  // Routine, because the server's first step after this note already gets the headline.
   up: 'routine',
   lost: 'routine',
   command: 'routine',

@@ -35,7 +35,7 @@ function resultText(type: string, from: string | null): string | null {
   return `${from ?? id} ${result === 'done' ? 'is done' : 'has failed'}`;
 }
 
-/** The fields of an event without its type and sender: 'item: lamp, count: 3'. Also those of a context. */
+/** Formats the fields of an event or a context, omitting the type and the sender: 'item: lamp, count: 3'. */
 export function payloadText(event: unknown, from: string | null = null): string {
   if (typeof event !== 'object' || event === null) return '';
   return Object.entries(event)

@@ -10,7 +10,7 @@ export type Words = readonly [text: string, weight: Weight];
 export interface Step {
   readonly id: string;
   readonly moment: Moment;
-  /** Null: it is the first step of the server. */
+  /** The state before the step. Null for the first step of the server. */
   readonly before: KnownView | null;
   readonly after: KnownView;
   readonly log: LogChange;
@@ -18,7 +18,10 @@ export interface Step {
   readonly newlyCommitted: readonly LoggedEntry[];
   readonly asked: readonly ClientRequest[];
   readonly answered: readonly ClientRequest[];
-  /** Milliseconds since it last heard from a leader. Null if it never has. */
+  /**
+   * Milliseconds since the server last heard from a leader or was one. Null if neither has happened since it
+   * started.
+   */
   readonly silenceMs: number | null;
   /** True from a restart until it follows a leader or becomes one. */
   readonly isBack: boolean;
@@ -33,7 +36,7 @@ export function listOf(names: readonly string[]): string {
   return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
 }
 
-/** Each term has a no-op, so several are counted: 'x=1 and 2 no-ops'. */
+/** Lists the labels. Several no-ops would all read the same, so they are counted: 'x=1 and 2 no-ops'. */
 export function textsOf(items: readonly { readonly text: string }[]): string {
   const texts = items.map(({ text }) => text);
   const others = texts.filter((text) => text !== 'no-op');

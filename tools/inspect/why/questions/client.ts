@@ -60,7 +60,10 @@ function whyNoRead(cluster: AskedCluster, server: string): Answer {
   };
 }
 
-/** A state in which only the leadership confirmation can be missing. */
+/**
+ * The state with all pending read indexes applied, so that only the confirmation of leadership can make the
+ * guard false.
+ */
 function asIfApplied(state: Server): Server {
   const last = state.pendingReads.at(-1)?.readIndex ?? state.lastApplied;
   return { ...state, lastApplied: last };

@@ -1,5 +1,7 @@
 /**
- * Explains why an entry is not committed, by evaluating the leader's guard for it alone. @paper §5.3, §5.4.2
+ * Explains why an entry is not committed, by evaluating the leader's commit guard for that entry alone.
+ *
+ * @paper §5.3, §5.4.2
  */
 
 import type { Server } from '../../../../generated/server/role.ts';
@@ -23,7 +25,10 @@ export function whyNotCommitted(cluster: AskedCluster, entry: AskedEntry): Answe
   return answerOf(cluster, entry, state);
 }
 
-/** `committer` has committed another entry at the index. */
+/**
+ * Answers if no leader has the entry. `committer` is a server that has committed another entry at that index,
+ * or null.
+ */
 function withoutLeader(cluster: AskedCluster, { index }: AskedEntry, committer: string | null): Answer {
   if (committer !== null)
     return plainAnswer(

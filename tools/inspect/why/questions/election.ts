@@ -127,7 +127,9 @@ function requestTo({ asked }: AskedCluster, { id, currentTerm }: Server, voter: 
 
 const MOMENTS_BACK = 2_000;
 
-/** 'refuses its vote: n4's log is older', as in the timeline. */
+/**
+ * How the voter responded at this moment, worded as on the timeline: "refuses its vote: n4's log is older".
+ */
 function answerIn(
   { asked: { run, timeline } }: AskedCluster,
   moment: number,

@@ -1,4 +1,4 @@
-/** The questions that a moment raises: what is expected, but has not happened. */
+/** Finds the questions to offer at a moment of the run: what is expected there, but has not happened yet. */
 
 import { entryText } from '../../run/entry-text.ts';
 import type { RunHistory } from '../../run/run-history.ts';
@@ -64,7 +64,7 @@ function entriesAfter(last: TracedEntry | null, index: number): readonly TracedE
   return entries;
 }
 
-/** Each term has a no-op, so its name alone would not say which one is meant. */
+/** Names an entry for a question. A no-op is named with its term, because every term has one. */
 export function askedEntry(entry: TracedEntry): AskedEntry {
   const { index, term, kind } = entry;
   const text = entryText(entry);

@@ -11,7 +11,7 @@ export type Question =
   | ({ readonly kind: 'entry' } & AskedEntry)
   | { readonly kind: 'noLeader' }
   | { readonly kind: 'candidate'; readonly server: string }
-  /** `askedIn` is the moment in which the request arrived at the server. */
+  /** `askedIn` is the moment at which the request arrived at the server. */
   | { readonly kind: 'client'; readonly server: string; readonly askedIn: number };
 
 export interface Answer {
@@ -26,11 +26,11 @@ export interface Answer {
 
 export interface ServerAnswer {
   readonly server: string;
-  /** True: it counts towards the majority. */
+  /** True if this server counts towards the majority. */
   readonly counts: boolean;
   /** 'has it', 'refuses its vote: n4's log is older'. */
   readonly text: string;
-  /** The step that shows it; null: there is none. */
+  /** The moment of the step that `text` describes, or null if there is none. */
   readonly moment: number | null;
 }
 

@@ -29,4 +29,11 @@ describe('the set of visited configurations', () => {
     expect(results.at(-1)).toBe('full');
     expect(visited.add(placed(), 0, [])).toBe('known');
   });
+
+  it('grows with a maximum size of 4 GiB, which does not fit into 32 bits', () => {
+    const visited = new Visited(2 ** 32);
+    const results = Array.from({ length: 2000 }, (_, state) => visited.add(placed(), state, []));
+
+    expect(results).not.toContain('full');
+  });
 });

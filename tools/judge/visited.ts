@@ -100,7 +100,7 @@ export class Visited {
 
   #makeRoom(length: number): boolean {
     if (this.#end + length <= this.#records.length) return true;
-    const maxLength = Math.min(MAX_INTEGERS, (this.#bytes >>> 2) - 2 * this.#chains.length);
+    const maxLength = Math.min(MAX_INTEGERS, Math.floor(this.#bytes / 4) - 2 * this.#chains.length);
     const newLength = Math.min(2 * this.#records.length + length, maxLength);
     if (newLength < this.#end + length) return false;
     const records = new Int32Array(newLength);

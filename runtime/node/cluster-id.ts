@@ -26,7 +26,7 @@ export function clusterIdOf(token: string): string {
   }
   if (isWellFormedText(token)) return token;
   throw new InvalidOptionsError(
-    `Cannot use ${JSON.stringify(token)} as the token of a cluster: it has half of a surrogate pair, ` +
+    `Cannot use ${JSON.stringify(token)} as the token of a cluster: it has a lone surrogate, ` +
       'which has no UTF-8. Choose another one.',
   );
 }

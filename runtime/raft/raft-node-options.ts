@@ -261,7 +261,7 @@ export function validateName(name: unknown, what = 'server'): void {
 
 function nameProblem(name: unknown): string | null {
   if (typeof name !== 'string') return 'is not a string';
-  if (!isWellFormedText(name)) return 'contains half of a surrogate pair, which UTF-8 cannot encode';
+  if (!isWellFormedText(name)) return 'contains a lone surrogate, which UTF-8 cannot encode';
   const bytes = utf8Length(name);
   return bytes >= 1 && bytes <= MAX_NAME_BYTES ? null : `has ${bytes}`;
 }

@@ -40,7 +40,7 @@ export class KeyValueRestoration implements SnapshotSink {
       this.#end(missing);
       throw missing;
     }
-    this.#end(this.#damage(this.#sections.expected, 'another use of a snapshot that was restored'));
+    this.#end(this.#damage(this.#sections.expected, 'a call after the restore had finished'));
     this.#onRestored(state);
   }
 

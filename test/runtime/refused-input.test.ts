@@ -143,7 +143,7 @@ describe('a server cannot be created', () => {
     ['a voter that is named twice', ['n1', 'n2', 'n1'], 'Cannot list the voter "n1" twice'],
     ['a voter without a name', ['n1', ''], 'Cannot use "" as the name of a server'],
     ['a voter that is a number', ['n1', 2], 'Cannot use 2 as the name of a server'],
-    ['a voter whose name has no UTF-8', ['n1', 'n\ud800'], 'this one contains half of a surrogate pair'],
+    ['a voter whose name has no UTF-8', ['n1', 'n\ud800'], 'this one contains a lone surrogate'],
     ['a name of 65 bytes', ['n1', 'n'.repeat(65)], 'this one has 65. Choose another name.'],
   ])('with %s', (_what, voters, said) => {
     expect(() => checkedOptions(optionsWith({ voters }))).toThrow(InvalidOptionsError);

@@ -371,6 +371,6 @@ function refuseId(id: string): void {
   if (id.length >= 1 && id.length <= 64 && isWellFormedText(id)) return;
   const reason = isWellFormedText(id)
     ? `it has ${id.length} characters. Choose 1 to 64`
-    : 'it has half of a surrogate pair, which UTF-8 cannot encode. Choose another id';
+    : 'it has a lone surrogate, which UTF-8 cannot encode. Choose another id';
   throw new InvalidOptionsError(`Cannot write "${id}" into the header of a file: ${reason}.`);
 }

@@ -25,7 +25,7 @@ export function verdictOn(samples: readonly HealthSample[], nowMs: number): Verd
         `At ${clockTime(last.timeMs)}: ${then} What has happened since is unknown.`,
       ),
       help: {
-        clientsSee: 'Nothing of this: the cluster does not depend on the inspector.',
+        clientsSee: 'No impact: the cluster does not depend on the inspector.',
         toDo: `The inspector sends no data. Check that its process is still running.${last.groups === undefined ? ' Meanwhile, query the cluster directly:' : ''}`,
         command: last.groups === undefined ? etcdctl(last, 'endpoint status --cluster -w table') : null,
         began: [],
@@ -116,7 +116,7 @@ function aboutLearner(
       clientsSee: `Nothing. ${name} is a learner: a new member that receives the log but does not vote yet.`,
       toDo:
         role === 'down'
-          ? `Start ${name}, for the first time with --initial-cluster-state existing.`
+          ? `Start ${name}. On its first start, pass --initial-cluster-state existing.`
           : `Promote ${name}${hasAll ? ':' : ' when it has caught up. Until then, the command is rejected:'}`,
       command: role === 'down' ? null : etcdctl(last, `member promote ${id}`),
       began: eventsIn(samples).filter(({ text }) => text.startsWith(`${name} was added`)),

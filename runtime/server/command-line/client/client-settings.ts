@@ -46,23 +46,23 @@ const DEFAULT_ENDPOINTS = '127.0.0.1:2379,127.0.0.1:2381,127.0.0.1:2383';
 /** @param who Describes the user that the command needs. */
 export function withUserFlags(command: Command, who: string): Command {
   return command
-    .option('--user <name[:password]>', `${who} (variable: ETCDCTL_USER)`)
-    .option('--password <password>', 'the password of --user (variable: ETCDCTL_PASSWORD)');
+    .option('--user <name[:password]>', `${who} (env: ETCDCTL_USER)`)
+    .option('--password <password>', 'the password of --user (env: ETCDCTL_PASSWORD)');
 }
 
 /** @param who Describes the user that the command needs. */
 export function withClientFlags(command: Command, who: string): Command {
   const text =
     'client URLs of servers, separated by commas ' +
-    `(variable: ETCDCTL_ENDPOINTS; default: "${DEFAULT_ENDPOINTS}")`;
+    `(env: ETCDCTL_ENDPOINTS; default: "${DEFAULT_ENDPOINTS}")`;
   const skip = new Option(
     '--insecure-skip-tls-verify [true|false]',
-    'accept any certificate of a server (variable: ETCDCTL_INSECURE_SKIP_TLS_VERIFY)',
+    'accept any certificate of a server (env: ETCDCTL_INSECURE_SKIP_TLS_VERIFY)',
   );
   return withUserFlags(command.option('--endpoints <urls>', text, checkedEndpoints), who)
-    .option('--cacert <file>', 'the CA of the servers, in PEM (variable: ETCDCTL_CACERT)')
-    .option('--cert <file>', 'the client certificate, in PEM (variable: ETCDCTL_CERT)')
-    .option('--key <file>', 'the private key of --cert (variable: ETCDCTL_KEY)')
+    .option('--cacert <file>', 'the CA of the servers, in PEM (env: ETCDCTL_CACERT)')
+    .option('--cert <file>', 'the client certificate, in PEM (env: ETCDCTL_CERT)')
+    .option('--key <file>', 'the private key of --cert (env: ETCDCTL_KEY)')
     .addOption(skip.preset('true'));
 }
 

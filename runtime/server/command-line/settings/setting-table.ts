@@ -130,7 +130,7 @@ export const settingTable = {
   'election-timeout': {
     type: wholeNumber('ms', 1, DAY_MS),
     initial: '400',
-    text: 'an election starts after 1 to 2 times this without a heartbeat; if unset, at least 8 heartbeats',
+    text: 'time without a heartbeat before an election, randomized up to 2x; if unset, 8 heartbeats or more',
   },
   'heartbeat-interval': {
     type: wholeNumber('ms', 1, DAY_MS),
@@ -209,7 +209,7 @@ export const settingTable = {
   'quota-backend-bytes': {
     type: quota,
     initial: '0',
-    text: 'store size at which puts fail, always capped by memory; 0: 2 GiB; negative: only that cap',
+    text: 'space quota, capped by memory; 0 means 2 GiB; a negative value means limited by memory only',
   },
   'auto-compaction-mode': {
     type: oneOf('mode', ['periodic', 'revision']),
@@ -219,7 +219,7 @@ export const settingTable = {
   'auto-compaction-retention': {
     type: text('amount'),
     initial: '0',
-    text: 'how much history is kept: 30m or 1h (hours without a unit), or revisions; 0: everything',
+    text: 'history to keep: a duration such as 30m (a bare number is hours), or revisions; 0 keeps all',
   },
   trace: {
     type: path('file'),

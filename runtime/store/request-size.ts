@@ -1,4 +1,4 @@
-/** Decides which requests are small enough to run synchronously, without the overhead of slicing. */
+/** Decides which requests are small enough to run synchronously, without the overhead of time slicing. */
 import { atLeast, type TypesOf } from '../raft/option-checks.ts';
 import type { KvAnswer } from './answers.ts';
 import { onlyKey } from './build-requests.ts';
@@ -15,7 +15,7 @@ import type {
   TxnRequest,
 } from './requests.ts';
 
-/** The limits on work that is done synchronously, and in each slice. */
+/** Limits on the work that a request may do synchronously, and on the work per time slice. */
 export interface WorkLimits {
   /** A request that reads more keys runs in slices. */
   readonly keysAtOnce: number;

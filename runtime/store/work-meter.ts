@@ -1,11 +1,12 @@
 /**
- * Meters the work of a slice in units of about a microsecond. It reads no clock, so slicing is deterministic.
+ * The work budget of one time slice of a long request, in units of about a microsecond. It reads no clock, so
+ * requests yield at deterministic points.
  */
 
 /** Copying or comparing this many bytes takes about as long as reading one key. */
 const BYTES_PER_UNIT = 512;
 
-/** A generator that yields whenever its meter is spent. */
+/** A generator that yields whenever its work budget is used up. */
 export type Steps<Result = void> = Generator<void, Result, void>;
 
 export class WorkMeter {

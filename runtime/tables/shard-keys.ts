@@ -33,9 +33,9 @@ export function keyAt({ splitBy }: Sharding, shardKey: ByteString): string {
 }
 
 /**
- * Rounds a shard key down to a valid split key, which never separates keys with the same prefix and
- * delimiter. In a range-sharded table it may separate 'user1' from 'user1:cart': otherwise a table of
- * numbered users could never be split.
+ * Rounds a shard key down to a valid split key, which never separates keys that start with the same prefix
+ * plus delimiter. In a range-sharded table it may separate 'user1' from 'user1:cart', because 'user10' to
+ * 'user19' sort between them: keeping such keys together would prevent most splits.
  */
 export function splitKeyFor(table: Sharding, shardKey: ByteString): ByteString {
   if (table.splitBy === 'hash') return shardKey.slice(0, SLOT_BYTES) as ByteString;

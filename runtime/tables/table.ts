@@ -205,7 +205,7 @@ export class Table<Value> {
   /**
    * Applies all changes atomically if all `expected` values match, and resolves with whether they did.
    *
-   * Rejects with DifferentPartsError if the keys differ before the first `keepTogether` delimiter, even if
+   * Rejects with DifferentPartsError if key prefixes differ up to the first `keepTogether` delimiter, even if
    * they currently share a shard: a later split could separate them. In a range-sharded table, it also
    * rejects with that error if a split has separated a key without the delimiter from the others. Rejects
    * with RequestTooLargeError above 127 changes or 4 MiB, and with InvalidOptionsError if a key occurs twice.
@@ -264,9 +264,10 @@ export class Table<Value> {
   }
 
   /**
-   * Splits the shard that contains `key`, so that a new shard starts at the key; with `keepTogether`, at its
-   * prefix, and in a hash-sharded table, at its hash slot. Resolves with true when the split is complete, or
-   * with false if a shard already starts there. Clients can read and write meanwhile.
+   * Splits the shard that contains `key`, so that a new shard starts at the key. With `keepTogether` it
+   * starts at the key's prefix instead, and in a hash-sharded table at the key's hash slot. Resolves with
+   * true when the split is complete, or with false if a shard already starts there. Clients can read and
+   * write meanwhile.
    */
   async split(key: string): Promise<boolean> {
     const shardKey = splitKeyFor(this.#record, this.#shardKeyOf(key));
@@ -309,7 +310,7 @@ export class Table<Value> {
     return this.#tables.record(this.name) as TableRecord;
   }
 
-  /** Starts a migration as soon as both of its shards are free, and waits until it is complete. */
+  /** Starts a migration once no other one involves its source or target shard, and waits for it to end. */
   async #migrate(planFor: (record: TableRecord) => MigrationPlan | null): Promise<boolean> {
     for (;;) {
       let plan = null as MigrationPlan | null;
@@ -348,7 +349,7 @@ export class Table<Value> {
         const response = await send(shard);
         if (response !== undefined) return response;
       }
-      // The deadline starts at the first miss, so time spent queued in the write window does not count.
+      // The deadline starts at the first miss, so time spent queued by flow control does not count.
       deadlineMs ??= this.#tables.nowMs() + requestTimeoutMs;
       if (this.#tables.nowMs() > deadlineMs) throw noOwner(this.name, requestTimeoutMs);
       await this.#tables.changed(RETRY_MS);

@@ -7,7 +7,7 @@ import { type Move, type SearchModel, Successors, type Visitor } from './success
 export interface Counterexample<Step, Violation> {
   readonly violation: Violation;
   readonly moves: readonly Move<Step>[];
-  /** The number of steps of the last action up to the violation. */
+  /** How many steps of the last move were taken, up to and including the violating one. */
   readonly stepCount: number;
 }
 
@@ -15,8 +15,8 @@ export interface Counterexample<Step, Violation> {
 export type IsNext = (state: Int32Array, length: number) => boolean;
 
 /**
- * Follows `path`, in which each function recognizes the next state, and then takes the first step that
- * violates a property. Returns null if there is no such run.
+ * Follows `path`, which has one predicate per state of the run, and then takes the first step that violates a
+ * property. Returns null if there is no such run.
  */
 export function retrace<Step, Violation>(
   knowledge: SearchModel<Step, Violation>,

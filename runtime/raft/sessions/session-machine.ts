@@ -55,9 +55,9 @@ type MachineCommand = Extract<SessionCommand, { kind: 'plain' | 'call' }>;
 
 /**
  * Wraps a state machine. `openSession` encodes the commands; to propose one without a session, encode it with
- * `encodeSessionCommand` and the kind 'plain'. Queries pass through unchanged. Snapshots and slices are
- * supported if the wrapped machine supports them. The wrapper changes the format of commands and snapshots,
- * so it cannot be added to or removed from a cluster that has data.
+ * `encodeSessionCommand` and the kind 'plain'. Queries pass through unchanged. Snapshots and time slicing are
+ * supported if the wrapped machine has them. The wrapper changes the format of commands and snapshots, so it
+ * cannot be added to or removed from a cluster that has data.
  */
 export class SessionMachine implements StateMachine {
   readonly sharesBuffers: boolean;
@@ -142,9 +142,9 @@ export class SessionMachine implements StateMachine {
   }
 
   /**
-   * Caches the result. The session is updated only after the command has been applied, so an abandoned sliced
-   * command leaves no record. If the wrapped machine returned something other than bytes, that value is
-   * passed on for the node to report, and a retry gets an empty result.
+   * Caches the result. The session is updated only after the command has been applied, so a time-sliced
+   * command that is aborted midway leaves no record. If the wrapped machine returned something other than
+   * bytes, that value is passed on for the node to report, and a retry gets an empty result.
    */
   private record(command: MachineCommand, returned: Uint8Array): Uint8Array {
     const payload = answerOf(returned, this.machine);

@@ -70,8 +70,8 @@ export class MapUpdates {
     this.#waiting.set(key, waiting);
     let updates: readonly Update[] = [];
     while (updates.length + waiting.length > 0) {
-      // An update must see every change acknowledged before its call, so it never shares a read that started
-      // before it.
+      // An update must see every change acknowledged before its call, so it never reuses a read that started
+      // before that call.
       updates = [...updates, ...waiting.splice(0)];
       const outcomes = new Map<Update, JobOutcome>();
       try {

@@ -9,7 +9,7 @@ export interface Copied {
   readonly uses: ReadonlySet<string>;
 }
 
-/** The code that replaces a name. */
+/** Maps each name to the code that replaces it. */
 export type Replacements = ReadonlyMap<string, string>;
 
 export class Copier {

@@ -46,7 +46,7 @@ export function readRecordedHistory(events: readonly RecordedEvent[], initial: V
   );
 }
 
-/** A store without `:append` is judged as one register per key, so its values do not have to be strings. */
+/** A store without `:append` is checked as one register per key, so its values need not be strings. */
 function kindOf(invocations: readonly RecordedEvent[]): 'register' | 'store' | 'appended strings' {
   const stored = invocations.find(({ action }) => storeActions.has(action));
   for (const { action, line } of invocations) {

@@ -43,7 +43,7 @@ const indented = [
   '    {:process 0, :type :ok, :f :read, :value nil} ]',
 ];
 
-/** A limit in steps gives the same result on every machine. If it is reached, the verdict is `undecided`. */
+/** Unlike a timeout, a step limit is deterministic. If it is reached, the verdict is `undecided`. */
 const limits = { steps: 2000, shrinkMilliseconds: 0 };
 
 function check(input: Uint8Array): Verdict {

@@ -23,7 +23,7 @@ export class StoreLeaseCheck {
     this.#world = world;
   }
 
-  /** The number of leases that have not ended. */
+  /** The number of granted leases that have neither expired nor been revoked. */
   get openCount(): number {
     let count = 0;
     for (const { isGranted, endedTick } of this.#leases.values())

@@ -32,7 +32,7 @@ export const boxBehind = (text: string, angle: number) => ({
   y: -Math.sin(angle) * (2 * RADIUS + 2),
 });
 
-/** The layout for one moment. Positions are assigned first come, first served. */
+/** The layout for one step of the trace. Positions are assigned first come, first served. */
 export class MessageLayout {
   readonly #taken: Spot[] = [
     ...cluster.value.servers.map(({ id }) => ({

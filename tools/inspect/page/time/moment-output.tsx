@@ -22,11 +22,11 @@ export const textOf = (moment: number): string =>
   run.value.eventAt(moment)?.text ?? (moment < 0 ? 'Nothing has happened yet.' : 'an older step');
 
 /**
- * True for a routine moment of a live cluster that is being followed. The current leader is then shown
- * instead of each heartbeat.
+ * True if the view is tailing a live cluster and the shown step is routine, such as a heartbeat. The caption
+ * then names the current leader instead of describing that step.
  */
 export function isPassing(): boolean {
-  // Another program has no leader.
+  // An XState program other than Raft has no leader.
   const isRaft = timeline.value.moment(shownMoment.value)?.snapshot?.view !== null;
   return isFollowingLive.value && isRaft && run.value.eventAt(shownMoment.value)?.weight === 'routine';
 }

@@ -1,4 +1,4 @@
-/** The process of one host with a table. It executes the calls of the checking process. */
+/** A worker process that runs one host with a table, and executes calls sent by the parent test process. */
 
 import { InvalidOptionsError, RaftError } from '../../../../runtime/index.ts';
 import { openHost } from '../../../../runtime/node/hosts/open-host.ts';

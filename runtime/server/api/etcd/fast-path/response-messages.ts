@@ -21,7 +21,7 @@ const PairTag = {
   value: 0x2a,
 } as const;
 
-/** Writes the header of the responses of one server in one term. */
+/** Writes ResponseHeaders. All fields except the revision are encoded once per server and term. */
 export class HeaderWriter {
   readonly #beforeRevision: Uint8Array;
   readonly #afterRevision: Uint8Array;

@@ -2,7 +2,7 @@
 
 import type { TlsFailure } from '../../../../node/tls/tls-failure.ts';
 
-/** At most one warning per cause and hour, because clients keep retrying. */
+/** At most one warning per hour for each cause, because clients keep retrying. */
 const WARN_AGAIN_MS = 3_600_000;
 /** Limits the distinct causes, so that a client cannot flood the log by varying them. */
 const MAX_CAUSES = 50;
@@ -25,7 +25,7 @@ interface Warned {
   others: number;
 }
 
-/** Returns a handler for failed handshakes that calls `warn` at most once per cause and hour. */
+/** Returns a handler for failed handshakes that calls `warn` at most once an hour for each cause. */
 export function warnOfRefusals(
   warn: (warning: string) => void,
 ): (failure: TlsFailure, address: string | undefined) => void {

@@ -1,6 +1,6 @@
 /**
- * The last hour of role changes and 5-second samples, so that a dashboard can show what happened before it
- * was opened. Served at `/metrics?history`.
+ * Keeps the last hour of role changes and of metrics sampled every 5 seconds, so that a dashboard can show
+ * what happened before it was opened. Served at `/metrics?history`.
  */
 
 import { estimateP99Ms, Histogram, type HistogramBuckets } from '../../../../node/histogram.ts';

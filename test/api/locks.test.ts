@@ -1,7 +1,7 @@
 /** etcd's Lock service over gRPC and JSON. */
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { NoLeaderError } from '../../runtime/raft/errors.ts';
 import { Lease } from '../../runtime/server/api/protocol/lease_pb.ts';
 import { Lock } from '../../runtime/server/api/protocol/lock_pb.ts';
@@ -95,23 +95,26 @@ describe('a call that waits for a lock', () => {
     expect(await keys.events(1)).toEqual(['delete job/8 @4']);
   });
 
-  /** Only the server enforces this deadline. A client-side timer could end the call before it arrives. */
-  const deadline = { headers: { 'grpc-timeout': '100m' } };
+  /** Fires the server's timer once the key exists. A real deadline could pass before the key is created. */
+  async function lockUntilDeadline(request: Parameters<typeof lock.lock>[0]): Promise<string[]> {
+    const timers = vi.spyOn(globalThis, 'setTimeout');
+    onTestFinished(() => timers.mockRestore());
+    const waiting = lock.lock(request, { headers: { 'grpc-timeout': '7H' } });
+    const created = await keys.events(1);
 
-  it('leaves no key if its deadline is exceeded', async () => {
-    const waiting = lock.lock({ name, lease: 8n }, deadline);
+    for (const [expire, delayMs] of timers.mock.calls) if (delayMs === 7 * 3_600_000) expire();
 
     await expect(waiting).rejects.toMatchObject({ code: 4 });
+    return [...created, ...(await keys.events(1))];
+  }
 
-    expect(await keys.events(2)).toEqual(['put job/8= @3', 'delete job/8 @4']);
+  it('leaves no key if its deadline is exceeded', async () => {
+    expect(await lockUntilDeadline({ name, lease: 8n })).toEqual(['put job/8= @3', 'delete job/8 @4']);
   });
 
   it('leaves no lease behind either, if the server granted one for it', async () => {
-    const waiting = lock.lock({ name }, deadline);
+    await lockUntilDeadline({ name });
 
-    await expect(waiting).rejects.toMatchObject({ code: 4 });
-
-    await keys.events(2);
     expect((await lease.leaseLeases({})).leases.map(({ ID }) => ID)).toEqual([7n, 8n, 9n]);
   });
 

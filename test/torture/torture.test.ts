@@ -70,7 +70,7 @@ describe('three servers', () => {
   // Each round has its own deadline to detect a hang. On a busy machine, together they exceed a test's
   // timeout.
   it('lose or duplicate no acknowledged write in 30 kills under load', {
-    timeout: 30 * HUNG_MS,
+    timeout: 8 * HUNG_MS,
   }, async () => {
     const seed = printedSeed('30 kills');
     const choose = seededRandom(seed);

@@ -63,12 +63,12 @@ export function estimateP99Ms(buckets: HistogramBuckets): number | null {
   const sorted = [...buckets].sort(([one], [other]) => one - other);
   const total = sorted.at(-1)?.[1] ?? 0;
   if (total === 0) return null;
-  const wanted = 0.99 * total;
+  const rank = 0.99 * total;
   let [lower, countBelow] = [0, 0];
   for (const [bound, count] of sorted) {
-    if (count >= wanted) {
+    if (count >= rank) {
       if (bound === Number.POSITIVE_INFINITY) return lower * 1000;
-      return (lower + ((bound - lower) * (wanted - countBelow)) / (count - countBelow)) * 1000;
+      return (lower + ((bound - lower) * (rank - countBelow)) / (count - countBelow)) * 1000;
     }
     [lower, countBelow] = [bound, count];
   }

@@ -40,7 +40,7 @@ export class MachineFile {
   /**
    * Throws InvalidOptionsError if the directory has commands or a snapshot of another kind of state machine.
    */
-  refuseOtherKind({ snapshot, log }: DiskImage): void {
+  checkMachineKind({ snapshot, log }: DiskImage): void {
     const recorded = this.#read();
     this.#isInDoubt = [NONE, PLAIN].includes(this.#kind) && isLogOfSessions({ snapshot, log });
     if (recorded === undefined || recorded === this.#kind) return;

@@ -127,8 +127,8 @@ class LineSplitter {
   }
 
   #numbered(text: string): readonly TextLine[] {
-    const texts = text.split('\n');
-    if (texts.at(-1) === '') texts.pop();
-    return texts.map((one) => ({ number: this.#number++, text: one, problem: null }));
+    const lines = text.split('\n');
+    if (lines.at(-1) === '') lines.pop();
+    return lines.map((one) => ({ number: this.#number++, text: one, problem: null }));
   }
 }

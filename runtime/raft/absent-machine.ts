@@ -26,9 +26,9 @@ function snapshot(): SnapshotSource {
   let rest: Uint8Array | null = SNAPSHOT;
   return {
     next() {
-      const piece = rest;
+      const chunk = rest;
       rest = null;
-      return piece;
+      return chunk;
     },
     close() {},
   };
@@ -38,9 +38,9 @@ function restore(): SnapshotSink {
   let byteCount = 0;
   let isForeign = false;
   return {
-    write(piece) {
-      byteCount += piece.byteLength;
-      isForeign ||= piece.some((byte) => byte !== SNAPSHOT[0]);
+    write(chunk) {
+      byteCount += chunk.byteLength;
+      isForeign ||= chunk.some((byte) => byte !== SNAPSHOT[0]);
     },
     finish() {
       if (isForeign || byteCount !== SNAPSHOT.byteLength) throw noMachine('restore the snapshot');

@@ -48,7 +48,7 @@ export class ReconfigurationRefusedError extends RaftError {
   readonly reason: Refusal;
 
   constructor(reason: Refusal) {
-    super(`Cannot change the members: ${refusalMessages[reason]}`, { outcome: 'refused' });
+    super(`Cannot change the members: ${rejectionMessages[reason]}`, { outcome: 'refused' });
     this.reason = reason;
   }
 }
@@ -59,13 +59,13 @@ export class TransferRefusedError extends RaftError {
   readonly reason: Refusal;
 
   constructor(reason: Refusal) {
-    super(`Cannot transfer leadership: ${refusalMessages[reason]}`, { outcome: 'refused' });
+    super(`Cannot transfer leadership: ${rejectionMessages[reason]}`, { outcome: 'refused' });
     this.reason = reason;
   }
 }
 
 /** Simulator traces record these messages, so changing one changes the trace that a seed produces. */
-const refusalMessages: Readonly<Record<Refusal, string>> = {
+const rejectionMessages: Readonly<Record<Refusal, string>> = {
   notLeader: 'this server no longer leads. Ask the leader.',
   diskFull: 'the disk of this server is full. Make room, then try again.',
   changeUnderWay: 'another change is not committed yet. Wait until it is, then try again.',

@@ -1,6 +1,6 @@
 /** Non-fatal problems that a server reports about user code or its disk. */
 
-import { ignoreRejection } from './effects/machine-answer.ts';
+import { ignoreRejection } from './effects/machine-result.ts';
 import { formatThrown } from './format-value.ts';
 
 export interface NodeProblem {

@@ -171,7 +171,7 @@ export interface SnapshotSink {
    * @throws DamagedSnapshotError if the bytes are not from a snapshot of this kind of state machine, at the
    *   latest when the corrupt section is complete. The old state is kept.
    */
-  write(piece: Uint8Array): void;
+  write(chunk: Uint8Array): void;
 
   /**
    * Replaces the state, after the last chunk was written. The state machine then behaves exactly like the one

@@ -20,8 +20,8 @@ const MIN_SHARE = 0.1;
  * Limits on the size of a response. They protect all servers, because each computes a transaction's response,
  * even if the client is connected to another.
  */
-const MAX_ANSWER_BYTES = 1024 ** 3;
-const SHARE_OF_ANSWER = 1 / 8;
+const MAX_RESPONSE_BYTES = 1024 ** 3;
+const RESPONSE_MEMORY_SHARE = 1 / 8;
 
 export interface ProcessMemory {
   /** The memory that the machine or the container allows. */
@@ -43,7 +43,7 @@ export function spaceLimits(quotaBytes: number | null = 0, memory = processMemor
   return {
     bytes: Math.min(quota, maxStoreBytes(memory.bytes)),
     indexBytes: Math.floor(memory.heapBytes * SHARE_OF_HEAP),
-    answerBytes: Math.min(MAX_ANSWER_BYTES, Math.floor(memory.bytes * SHARE_OF_ANSWER)),
+    answerBytes: Math.min(MAX_RESPONSE_BYTES, Math.floor(memory.bytes * RESPONSE_MEMORY_SHARE)),
   };
 }
 

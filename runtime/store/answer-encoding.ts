@@ -5,7 +5,7 @@ import {
   type KeyValue,
   type KvAnswer,
   type OperationAnswer,
-  REFUSALS,
+  REJECTIONS,
   type TxnAnswer,
   type VersionFields,
 } from './answers.ts';
@@ -13,10 +13,10 @@ import {
 import { ByteReader, readItems } from './byte-reader.ts';
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
-import { LEASE_ANSWER, readLeaseAnswer, writeLeaseAnswer } from './lease-encoding.ts';
+import { LEASE_RESULT_TAG, readLeaseResult, writeLeaseResult } from './lease-encoding.ts';
 
 /** The first byte of a response. */
-export const ANSWER = {
+export const RESULT_TAG = {
   refused: 0,
   put: 1,
   deleteRange: 2,
@@ -27,7 +27,7 @@ export const ANSWER = {
   hash: 7,
   size: 8,
   alarms: 9,
-  ...LEASE_ANSWER,
+  ...LEASE_RESULT_TAG,
 } as const;
 
 /** No response to a valid request is nested more deeply. */
@@ -35,16 +35,16 @@ const MAX_DEPTH = 200;
 
 const reused = new ByteWriter();
 
-export function encodeAnswer(answer: KvAnswer): Uint8Array {
-  writeAnswer(reused, answer);
+export function encodeAnswer(result: KvAnswer): Uint8Array {
+  writeResult(reused, result);
   return reused.finish();
 }
 
 /** Decodes a response, or returns undefined if it is malformed. Its values are views of `bytes`. */
 export function decodeAnswer(bytes: Uint8Array): KvAnswer | undefined {
   const reader = new ByteReader(bytes);
-  const answer = readAnswer(reader, 0);
-  return reader.isFinished ? answer : undefined;
+  const result = readResult(reader, 0);
+  return reader.isFinished ? result : undefined;
 }
 
 /** The length of the response to a put without `prevKv`. */
@@ -52,36 +52,36 @@ const SHORT_PUT_BYTES = 10;
 const scratch = new DataView(new ArrayBuffer(8));
 
 /** A fast path of {@link encodeAnswer} for a put without `prevKv`. */
-export function encodePutAnswer(revision: number): Uint8Array {
-  const answer = new Uint8Array(SHORT_PUT_BYTES);
-  answer[0] = ANSWER.put;
+export function encodePutResult(revision: number): Uint8Array {
+  const result = new Uint8Array(SHORT_PUT_BYTES);
+  result[0] = RESULT_TAG.put;
   scratch.setFloat64(0, revision, true);
-  for (let at = 0; at < 8; at += 1) answer[at + 1] = scratch.getUint8(at);
-  return answer;
+  for (let at = 0; at < 8; at += 1) result[at + 1] = scratch.getUint8(at);
+  return result;
 }
 
 /** Reads the revision from the response to a put without `prevKv`. Undefined for any other response. */
-export function revisionOfPut(answer: Uint8Array): number | undefined {
-  if (answer.length !== SHORT_PUT_BYTES || answer[0] !== ANSWER.put) return undefined;
-  for (let at = 0; at < 8; at += 1) scratch.setUint8(at, answer[at + 1] as number);
+export function revisionOfPut(result: Uint8Array): number | undefined {
+  if (result.length !== SHORT_PUT_BYTES || result[0] !== RESULT_TAG.put) return undefined;
+  for (let at = 0; at < 8; at += 1) scratch.setUint8(at, result[at + 1] as number);
   return scratch.getFloat64(0, true);
 }
 
-export function writeAnswer(writer: ByteWriter, answer: KvAnswer): void {
-  switch (answer.kind) {
+export function writeResult(writer: ByteWriter, result: KvAnswer): void {
+  switch (result.kind) {
     case 'put':
     case 'deleteRange':
     case 'range':
     case 'txn':
-      return writeOperationAnswer(writer, answer);
+      return writeOperationResult(writer, result);
     case 'done':
-      writer.byte(ANSWER.done);
-      return writer.integer(answer.revision);
+      writer.byte(RESULT_TAG.done);
+      return writer.integer(result.revision);
     case 'members':
-      writer.byte(ANSWER.members);
-      writer.integer(answer.revision);
-      writer.count(answer.members.length);
-      for (const { member, name, clientUrls } of answer.members) {
+      writer.byte(RESULT_TAG.members);
+      writer.integer(result.revision);
+      writer.count(result.members.length);
+      for (const { member, name, clientUrls } of result.members) {
         writer.key(member);
         writer.key(name);
         writer.count(clientUrls.length);
@@ -89,80 +89,80 @@ export function writeAnswer(writer: ByteWriter, answer: KvAnswer): void {
       }
       return;
     case 'hash':
-      writer.byte(ANSWER.hash);
-      writer.integer(answer.revision);
-      writer.integer(answer.hashRevision);
-      writer.integer(answer.compactRevision);
-      writer.integer(answer.hash);
-      return writer.key(answer.next);
+      writer.byte(RESULT_TAG.hash);
+      writer.integer(result.revision);
+      writer.integer(result.hashRevision);
+      writer.integer(result.compactRevision);
+      writer.integer(result.hash);
+      return writer.key(result.next);
     case 'size':
-      writer.byte(ANSWER.size);
-      writer.integer(answer.revision);
-      writer.integer(answer.compactRevision);
-      writer.integer(answer.bytes);
-      writer.integer(answer.bytesInUse);
-      return writer.byte(answer.isSwept ? 1 : 0);
+      writer.byte(RESULT_TAG.size);
+      writer.integer(result.revision);
+      writer.integer(result.compactRevision);
+      writer.integer(result.bytes);
+      writer.integer(result.bytesInUse);
+      return writer.byte(result.isSwept ? 1 : 0);
     case 'alarms':
-      writer.byte(ANSWER.alarms);
-      writer.integer(answer.revision);
-      writer.count(answer.members.length);
-      for (const member of answer.members) writer.int64(BigInt.asIntN(64, member));
+      writer.byte(RESULT_TAG.alarms);
+      writer.integer(result.revision);
+      writer.count(result.members.length);
+      for (const member of result.members) writer.int64(BigInt.asIntN(64, member));
       return;
     case 'expiryToken':
     case 'lease':
     case 'leases':
-      return writeLeaseAnswer(writer, answer);
+      return writeLeaseResult(writer, result);
     case 'refused':
-      writer.byte(ANSWER.refused);
-      return writer.byte(REFUSALS.indexOf(answer.refusal));
+      writer.byte(RESULT_TAG.refused);
+      return writer.byte(REJECTIONS.indexOf(result.refusal));
   }
 }
 
-export function writeOperationAnswer(writer: ByteWriter, answer: OperationAnswer): void {
-  switch (answer.kind) {
+export function writeOperationResult(writer: ByteWriter, result: OperationAnswer): void {
+  switch (result.kind) {
     case 'put':
-      writer.byte(ANSWER.put);
-      writer.integer(answer.revision);
-      writer.byte(answer.prevKv === undefined ? 0 : 1);
-      if (answer.prevKv !== undefined) writeKeyValue(writer, answer.prevKv);
+      writer.byte(RESULT_TAG.put);
+      writer.integer(result.revision);
+      writer.byte(result.prevKv === undefined ? 0 : 1);
+      if (result.prevKv !== undefined) writeKeyValue(writer, result.prevKv);
       return;
     case 'deleteRange':
-      writer.byte(ANSWER.deleteRange);
-      writer.integer(answer.revision);
-      writer.integer(answer.deleted);
-      return writeKeyValues(writer, answer.prevKvs);
+      writer.byte(RESULT_TAG.deleteRange);
+      writer.integer(result.revision);
+      writer.integer(result.deleted);
+      return writeKeyValues(writer, result.prevKvs);
     case 'range':
-      writer.byte(ANSWER.range);
-      writer.integer(answer.revision);
-      writer.integer(answer.count);
-      writer.byte(answer.more ? 1 : 0);
-      return writeKeyValues(writer, answer.kvs);
+      writer.byte(RESULT_TAG.range);
+      writer.integer(result.revision);
+      writer.integer(result.count);
+      writer.byte(result.more ? 1 : 0);
+      return writeKeyValues(writer, result.kvs);
     case 'txn':
-      writer.byte(ANSWER.txn);
-      writer.integer(answer.revision);
-      writer.byte(answer.succeeded ? 1 : 0);
-      writer.count(answer.answers.length);
-      for (const inner of answer.answers) writeOperationAnswer(writer, inner);
+      writer.byte(RESULT_TAG.txn);
+      writer.integer(result.revision);
+      writer.byte(result.succeeded ? 1 : 0);
+      writer.count(result.answers.length);
+      for (const inner of result.answers) writeOperationResult(writer, inner);
   }
 }
 
-function readAnswer(reader: ByteReader, depth: number): KvAnswer | undefined {
+function readResult(reader: ByteReader, depth: number): KvAnswer | undefined {
   const kind = reader.byte();
-  if (kind === ANSWER.refused) {
-    const refusal = REFUSALS[reader.byte()];
+  if (kind === RESULT_TAG.refused) {
+    const refusal = REJECTIONS[reader.byte()];
     return refusal === undefined ? undefined : { kind: 'refused', refusal };
   }
   const revision = reader.integer();
   switch (kind) {
-    case ANSWER.put:
+    case RESULT_TAG.put:
       return {
         kind: 'put',
         revision,
         prevKv: reader.boolean() ? readKeyValue(reader) : undefined,
       };
-    case ANSWER.deleteRange:
+    case RESULT_TAG.deleteRange:
       return { kind: 'deleteRange', revision, deleted: reader.integer(), prevKvs: readKeyValues(reader) };
-    case ANSWER.range:
+    case RESULT_TAG.range:
       return {
         kind: 'range',
         revision,
@@ -170,35 +170,35 @@ function readAnswer(reader: ByteReader, depth: number): KvAnswer | undefined {
         more: reader.boolean(),
         kvs: readKeyValues(reader),
       };
-    case ANSWER.txn:
-      return depth < MAX_DEPTH ? readTxnAnswer(reader, revision, depth) : undefined;
-    case ANSWER.done:
+    case RESULT_TAG.txn:
+      return depth < MAX_DEPTH ? readTxnResult(reader, revision, depth) : undefined;
+    case RESULT_TAG.done:
       return { kind: 'done', revision };
-    case ANSWER.members:
+    case RESULT_TAG.members:
       return { kind: 'members', revision, members: readItems(reader, () => readMember(reader)) };
-    case ANSWER.alarms:
+    case RESULT_TAG.alarms:
       return {
         kind: 'alarms',
         revision,
         members: readItems(reader, () => BigInt.asUintN(64, reader.int64())),
       };
     default:
-      return readLeaseAnswer(reader, kind, revision) ?? readHashOrSize(reader, kind, revision);
+      return readLeaseResult(reader, kind, revision) ?? readHashOrSize(reader, kind, revision);
   }
 }
 
-function readTxnAnswer(reader: ByteReader, revision: number, depth: number): TxnAnswer | undefined {
+function readTxnResult(reader: ByteReader, revision: number, depth: number): TxnAnswer | undefined {
   const succeeded = reader.boolean();
-  const answers = readItems(reader, () => readAnswer(reader, depth + 1));
-  return answers.every(isOperationAnswer) ? { kind: 'txn', revision, succeeded, answers } : undefined;
+  const answers = readItems(reader, () => readResult(reader, depth + 1));
+  return answers.every(isOperationResult) ? { kind: 'txn', revision, succeeded, answers } : undefined;
 }
 
-function isOperationAnswer(answer: KvAnswer | undefined): answer is OperationAnswer {
-  return answer !== undefined && ['put', 'deleteRange', 'range', 'txn'].includes(answer.kind);
+function isOperationResult(result: KvAnswer | undefined): result is OperationAnswer {
+  return result !== undefined && ['put', 'deleteRange', 'range', 'txn'].includes(result.kind);
 }
 
 function readHashOrSize(reader: ByteReader, kind: number, revision: number): KvAnswer | undefined {
-  if (kind === ANSWER.hash) {
+  if (kind === RESULT_TAG.hash) {
     return {
       kind: 'hash',
       revision,
@@ -208,7 +208,7 @@ function readHashOrSize(reader: ByteReader, kind: number, revision: number): KvA
       next: reader.key(),
     };
   }
-  if (kind !== ANSWER.size) return undefined;
+  if (kind !== RESULT_TAG.size) return undefined;
   return {
     kind: 'size',
     revision,

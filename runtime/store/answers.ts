@@ -29,7 +29,7 @@ export interface RangeAnswer {
   readonly count: number;
 }
 
-export interface PutAnswer {
+export interface PutResult {
   readonly kind: 'put';
   /** The revision of the store after the request. */
   readonly revision: number;
@@ -37,7 +37,7 @@ export interface PutAnswer {
   readonly prevKv: KeyValue | undefined;
 }
 
-export interface DeleteRangeAnswer {
+export interface DeleteRangeResult {
   readonly kind: 'deleteRange';
   /** The revision of the store after the request: unchanged if no key was deleted. */
   readonly revision: number;
@@ -55,15 +55,15 @@ export interface TxnAnswer {
   readonly answers: readonly OperationAnswer[];
 }
 
-export type OperationAnswer = RangeAnswer | PutAnswer | DeleteRangeAnswer | TxnAnswer;
+export type OperationAnswer = RangeAnswer | PutResult | DeleteRangeResult | TxnAnswer;
 
 /** The response to compactions, announcements, auth changes, and lease grants and revocations. */
-export interface DoneAnswer {
+export interface DoneResult {
   readonly kind: 'done';
   readonly revision: number;
 }
 
-export interface MembersAnswer {
+export interface MembersResult {
   readonly kind: 'members';
   readonly revision: number;
   /** Sorted by id. */
@@ -82,14 +82,14 @@ export interface Announcement {
 }
 
 /** The active alarms. The only kind of alarm is NOSPACE. */
-export interface AlarmsAnswer {
+export interface AlarmsResult {
   readonly kind: 'alarms';
   readonly revision: number;
   /** The ids of the servers that have raised an alarm, as unsigned 64-bit integers in ascending order. */
   readonly members: readonly bigint[];
 }
 
-export interface HashAnswer {
+export interface HashResult {
   readonly kind: 'hash';
   /** The current revision of the store. */
   readonly revision: number;
@@ -103,7 +103,7 @@ export interface HashAnswer {
   readonly next: ByteString;
 }
 
-export interface SizeAnswer {
+export interface SizeResult {
   readonly kind: 'size';
   readonly revision: number;
   /** -1 if the store was never compacted. */
@@ -117,13 +117,13 @@ export interface SizeAnswer {
 }
 
 /** A new fencing token for revoking expired leases. */
-export interface ExpiryTokenAnswer {
+export interface ExpiryTokenResult {
   readonly kind: 'expiryToken';
   readonly revision: number;
   readonly token: number;
 }
 
-export interface LeaseAnswer {
+export interface LeaseResult {
   readonly kind: 'lease';
   readonly revision: number;
   /** The granted TTL in seconds; 0 if there is no such lease. */
@@ -134,7 +134,7 @@ export interface LeaseAnswer {
   readonly next: ByteString;
 }
 
-export interface LeasesAnswer {
+export interface LeasesResult {
   readonly kind: 'leases';
   readonly revision: number;
   /** Sorted as unsigned integers. */
@@ -147,7 +147,7 @@ export interface LeasesAnswer {
  * The reasons for rejecting a request. A rejected request has no effect, except that after `answerTooLarge` a
  * command may have been applied. A reason is encoded as its index, so only append to this list.
  */
-export const REFUSALS = [
+export const REJECTIONS = [
   'malformed',
   'emptyKey',
   'valueProvided',
@@ -177,21 +177,21 @@ export const REFUSALS = [
   'permissionNotGranted',
 ] as const;
 
-export type Refusal = (typeof REFUSALS)[number];
+export type Refusal = (typeof REJECTIONS)[number];
 
-export interface RefusedAnswer {
+export interface RejectedResult {
   readonly kind: 'refused';
   readonly refusal: Refusal;
 }
 
 export type KvAnswer =
   | OperationAnswer
-  | DoneAnswer
-  | MembersAnswer
-  | AlarmsAnswer
-  | HashAnswer
-  | SizeAnswer
-  | ExpiryTokenAnswer
-  | LeaseAnswer
-  | LeasesAnswer
-  | RefusedAnswer;
+  | DoneResult
+  | MembersResult
+  | AlarmsResult
+  | HashResult
+  | SizeResult
+  | ExpiryTokenResult
+  | LeaseResult
+  | LeasesResult
+  | RejectedResult;

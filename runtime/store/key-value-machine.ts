@@ -3,7 +3,7 @@ import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { crc32 } from '../raft/checksum.ts';
 import { atLeast, type TypesOf, validateOptions, withDefaults } from '../raft/option-checks.ts';
 import type { SlicedWork, SnapshotSink, SnapshotSource, StateMachine } from '../raft/state-machine.ts';
-import { encodeAnswer, encodePutAnswer } from './answer-encoding.ts';
+import { encodeAnswer, encodePutResult } from './answer-encoding.ts';
 import type { Refusal } from './answers.ts';
 import { admittedCommand, admittedQuery, withoutCaller } from './auth/admission.ts';
 import type { Access, ReadableAuth } from './auth/auth-state.ts';
@@ -20,7 +20,7 @@ import { splitPage, withinBytes } from './page-query.ts';
 import { KEY_START, keyEndOfPlainPut, LENGTH_BYTES } from './plain-put.ts';
 import { refusalOf } from './request-checks.ts';
 import { decodeCommand } from './request-encoding.ts';
-import { execute, refusalForSpace } from './request-execution.ts';
+import { checkSpace, execute } from './request-execution.ts';
 import {
   DEFAULT_LIMITS,
   isSmall,
@@ -130,8 +130,8 @@ export class KeyValueMachine implements StateMachine {
     const { later, checksum = crc32, limits, space, files } = options;
     this.#later = later;
     this.#checksum = checksum;
-    const { answerBytes: maxAnswerBytes = DEFAULT_LIMITS.maxAnswerBytes } = space ?? {};
-    this.#limits = withDefaults({ ...DEFAULT_LIMITS, maxAnswerBytes }, limits);
+    const { answerBytes: maxResultBytes = DEFAULT_LIMITS.maxResultBytes } = space ?? {};
+    this.#limits = withDefaults({ ...DEFAULT_LIMITS, maxResultBytes }, limits);
     this.#space = space;
     this.#files = files;
     this.#useStore();
@@ -145,7 +145,7 @@ export class KeyValueMachine implements StateMachine {
   apply(command: Uint8Array): Uint8Array {
     this.#beginCommand(command);
     const revision = this.#putPlain(command);
-    if (revision > 0) return encodePutAnswer(revision);
+    if (revision > 0) return encodePutResult(revision);
     const request = this.#admit(command);
     return typeof request === 'string' ? refused(request) : this.#applyNow(request);
   }
@@ -153,13 +153,13 @@ export class KeyValueMachine implements StateMachine {
   applyInSlices(command: Uint8Array): Uint8Array | SlicedWork {
     this.#beginCommand(command);
     const revision = this.#putPlain(command);
-    if (revision > 0) return encodePutAnswer(revision);
+    if (revision > 0) return encodePutResult(revision);
     const request = this.#admit(command);
     if (typeof request === 'string') return refused(request);
     if (!isLarge(request) || isSmall(this.#state.store, request, this.#limits))
       return this.#applyNow(request);
-    const refusal = refusalOf(request) ?? refusalForSpace(request, this.#state.alarms);
-    if (refusal !== undefined) return refused(refusal);
+    const rejection = refusalOf(request) ?? checkSpace(request, this.#state.alarms);
+    if (rejection !== undefined) return refused(rejection);
     // The command's buffer is valid only during this call, but later slices need its values, so decode a
     // copy.
     const own = decodeCommand(withoutCaller(command).slice()) as LargeRequest;
@@ -185,11 +185,11 @@ export class KeyValueMachine implements StateMachine {
     if (typeof query === 'string') return refused(query);
     if (query.kind === 'hash') return this.#read(query);
     if (!isLarge(query)) return this.#queryNow(query);
-    const refusal = refusalOf(query);
-    if (refusal !== undefined) return refused(refusal);
+    const rejection = refusalOf(query);
+    if (rejection !== undefined) return refused(rejection);
     if (this.#unfinished === undefined && isSmallQuery(this.#state.store, query, this.#limits)) {
-      const answer = execute(this.#state, query);
-      if (valueBytes(answer) <= this.#limits.bytesAtOnce) return encodeAnswer(answer);
+      const result = execute(this.#state, query);
+      if (valueBytes(result) <= this.#limits.bytesAtOnce) return encodeAnswer(result);
     }
     return this.#read(query);
   }
@@ -330,16 +330,16 @@ export class KeyValueMachine implements StateMachine {
   }
 
   #applyNow(request: KvCommand): Uint8Array {
-    const answer = encodeAnswer(execute(this.#state, request));
+    const result = encodeAnswer(execute(this.#state, request));
     this.#endCommand(request.kind);
     if (request.kind === 'compact') this.#sweep();
-    return answer;
+    return result;
   }
 
   #queryNow(query: Exclude<KvQuery, HashRequest>): Uint8Array {
-    const answer = encodeAnswer(execute(this.#state, query));
+    const result = encodeAnswer(execute(this.#state, query));
     if (query.kind === 'defragment') this.#sweep();
-    return answer;
+    return result;
   }
 
   /** Starts a query against the store as of the last completed command. */

@@ -2,7 +2,7 @@
  * The MVCC key-value store, with etcd's data model: it keeps all versions of each key since the last
  * compaction.
  */
-import type { DeleteRangeAnswer, KeyValue, PutAnswer, SizeAnswer } from './answers.ts';
+import type { DeleteRangeResult, KeyValue, PutResult, SizeResult } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor, ChangeHistory } from './change-history.ts';
 import { type KeyRecord, type KeyVersion, newRecord } from './key-record.ts';
@@ -14,7 +14,7 @@ import { mergeKeys, type OrderedKeys } from './ordered-keys.ts';
 import { endOf } from './range-arrangement.ts';
 import type { DeleteRangeRequest, KeyRange, PutRequest } from './requests.ts';
 import { emptyContents } from './store-contents.ts';
-import { type Hold, type Moment, StoreHolds } from './store-holds.ts';
+import { type Hold, type ReadView, StoreHolds } from './store-holds.ts';
 import type { ValueArena } from './value-arena.ts';
 import { putAt, VisibleVersions, versionAt } from './version-reading.ts';
 
@@ -73,7 +73,7 @@ export class KeyValueStore {
   }
 
   /** The bounds of the readable history: the last complete revision and the compacted revision. */
-  get moment(): Moment {
+  get readView(): ReadView {
     return { revision: this.#completeRevision ?? this.#revision, compactRevision: this.#compactRevision };
   }
 
@@ -105,7 +105,7 @@ export class KeyValueStore {
   }
 
   /** The key must exist if the request keeps its value or its lease. The lease must exist. */
-  put(request: PutRequest): PutAnswer {
+  put(request: PutRequest): PutResult {
     const { key, ignoreValue, ignoreLease } = request;
     const before = this.latest(key);
     const prevKv = request.prevKv && before !== undefined ? this.pair(key, before) : undefined;
@@ -125,7 +125,7 @@ export class KeyValueStore {
     return record.modRevision;
   }
 
-  deleteRange(request: DeleteRangeRequest): DeleteRangeAnswer {
+  deleteRange(request: DeleteRangeRequest): DeleteRangeResult {
     const keys = this.liveKeys(request);
     const prevKvs = request.prevKv ? this.pairs(request) : [];
     if (keys.length > 0) this.deleteKeys(keys);
@@ -204,7 +204,7 @@ export class KeyValueStore {
    */
   mayStartAt(revision: number): boolean {
     if (revision !== this.#compactRevision) return false;
-    return revision === this.moment.revision || this.#changes.from(revision).revision === revision;
+    return revision === this.readView.revision || this.#changes.from(revision).revision === revision;
   }
 
   /**
@@ -220,7 +220,7 @@ export class KeyValueStore {
     const { last: live } = this.#live;
     const { last: deleted } = this.#deleted;
     const lastKey = live < deleted ? deleted : live;
-    const hold = { ...this.moment, lastKey };
+    const hold = { ...this.readView, lastKey };
     this.#holds.take(hold);
     return hold;
   }
@@ -270,10 +270,10 @@ export class KeyValueStore {
     this.#arena.defragment();
   }
 
-  size(): SizeAnswer {
+  size(): SizeResult {
     const { isSwept, bytes } = this;
     const bytesInUse = this.indexBytes + this.#arena.liveBytes;
-    return { kind: 'size', ...this.moment, bytes, bytesInUse, isSwept };
+    return { kind: 'size', ...this.readView, bytes, bytesInUse, isSwept };
   }
 
   /** The first `most` keys of `[start, end)` in order, including deleted keys that still have versions. */
@@ -297,9 +297,9 @@ export class KeyValueStore {
     return putAt(this.#older, record, revision);
   }
 
-  /** The versions of a key that are readable between the compacted and the latest revision of `moment`. */
-  versionsOf(record: KeyRecord, moment: Moment): VisibleVersions {
-    return new VisibleVersions(this.#older, record, moment);
+  /** The versions of a key that are readable between the compacted and the latest revision of `readView`. */
+  versionsOf(record: KeyRecord, readView: ReadView): VisibleVersions {
+    return new VisibleVersions(this.#older, record, readView);
   }
 
   /** The internals that an {@link OlderValueMover} needs to spill old values to disk. */
@@ -308,7 +308,7 @@ export class KeyValueStore {
       older: this.#older,
       arena: this.#arena,
       changesAfter: (revision) => this.#changes.from(Math.max(revision, this.#compactRevision) + 1),
-      lastRevision: () => this.moment.revision,
+      lastRevision: () => this.readView.revision,
     };
   }
 

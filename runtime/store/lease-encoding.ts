@@ -2,7 +2,7 @@
  * Encodes lease requests and their responses. The kinds of commands are stored in the log, so never change
  * them; only add new ones.
  */
-import type { ExpiryTokenAnswer, LeaseAnswer, LeasesAnswer } from './answers.ts';
+import type { ExpiryTokenResult, LeaseResult, LeasesResult } from './answers.ts';
 import { type ByteReader, readItems } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import type { LeaseCommand, LeaseQuery } from './requests.ts';
@@ -55,37 +55,38 @@ export function readLeaseQuery(reader: ByteReader, kind: number): LeaseQuery | u
 }
 
 /** The first byte of each lease response. */
-export const LEASE_ANSWER = { expiryToken: 10, lease: 11, leases: 12 } as const;
+export const LEASE_RESULT_TAG = { expiryToken: 10, lease: 11, leases: 12 } as const;
 
-export function writeLeaseAnswer(
+export function writeLeaseResult(
   writer: ByteWriter,
-  answer: ExpiryTokenAnswer | LeaseAnswer | LeasesAnswer,
+  result: ExpiryTokenResult | LeaseResult | LeasesResult,
 ): void {
-  writer.byte(LEASE_ANSWER[answer.kind]);
-  writer.integer(answer.revision);
-  if (answer.kind === 'expiryToken') return writer.integer(answer.token);
-  if (answer.kind === 'lease') {
-    writer.integer(answer.ttl);
-    writer.count(answer.keys.length);
-    for (const key of answer.keys) writer.key(key);
+  writer.byte(LEASE_RESULT_TAG[result.kind]);
+  writer.integer(result.revision);
+  if (result.kind === 'expiryToken') return writer.integer(result.token);
+  if (result.kind === 'lease') {
+    writer.integer(result.ttl);
+    writer.count(result.keys.length);
+    for (const key of result.keys) writer.key(key);
   } else {
-    writer.count(answer.ids.length);
-    for (const id of answer.ids) writer.int64(id);
+    writer.count(result.ids.length);
+    for (const id of result.ids) writer.int64(id);
   }
-  writer.key(answer.next);
+  writer.key(result.next);
 }
 
 /** Returns undefined if `kind` is not a lease response. */
-export function readLeaseAnswer(
+export function readLeaseResult(
   reader: ByteReader,
   kind: number,
   revision: number,
-): ExpiryTokenAnswer | LeaseAnswer | LeasesAnswer | undefined {
-  if (kind === LEASE_ANSWER.expiryToken) return { kind: 'expiryToken', revision, token: reader.integer() };
-  if (kind === LEASE_ANSWER.lease) {
+): ExpiryTokenResult | LeaseResult | LeasesResult | undefined {
+  if (kind === LEASE_RESULT_TAG.expiryToken)
+    return { kind: 'expiryToken', revision, token: reader.integer() };
+  if (kind === LEASE_RESULT_TAG.lease) {
     const [ttl, keys] = [reader.integer(), readItems(reader, () => reader.key())];
     return { kind: 'lease', revision, ttl, keys, next: reader.key() };
   }
-  if (kind !== LEASE_ANSWER.leases) return undefined;
+  if (kind !== LEASE_RESULT_TAG.leases) return undefined;
   return { kind: 'leases', revision, ids: readItems(reader, () => reader.int64()), next: reader.key() };
 }

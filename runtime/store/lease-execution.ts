@@ -1,5 +1,5 @@
 /** Executes lease requests. */
-import { writeAnswer } from './answer-encoding.ts';
+import { writeResult } from './answer-encoding.ts';
 import type { KvAnswer, Refusal } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';
@@ -40,7 +40,7 @@ export function executeLeaseRequest(store: KeyValueStore, request: LeaseCommand 
   }
 }
 
-function refusalOfRevocation(
+function checkRevocation(
   { leases }: KeyValueStore,
   { id, expiryToken }: RevokeLeaseRequest,
 ): Refusal | undefined {
@@ -52,7 +52,7 @@ function refusalOfRevocation(
 }
 
 function revoke(store: KeyValueStore, request: RevokeLeaseRequest): KvAnswer {
-  const refusal = refusalOfRevocation(store, request);
+  const refusal = checkRevocation(store, request);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   store.begin();
   const lease = store.leases.get(request.id) as Lease;
@@ -66,8 +66,8 @@ export function* writeRevocation(
   { store, meter, output }: SlicedExecution,
   request: RevokeLeaseRequest,
 ): Steps<Refusal | undefined> {
-  const refusal = refusalOfRevocation(store, request);
-  if (refusal !== undefined) return refusal;
+  const rejection = checkRevocation(store, request);
+  if (rejection !== undefined) return rejection;
   const lease = store.leases.get(request.id) as Lease;
   for (;;) {
     const keys = lease.keys?.slice(nothing, undefined, KEYS_AT_A_TIME) ?? [];
@@ -77,20 +77,20 @@ export function* writeRevocation(
     for (const key of keys) store.deleteKeys([key]);
   }
   store.leases.remove(lease);
-  writeAnswer(output.writer, { kind: 'done', revision: store.revision });
+  writeResult(output.writer, { kind: 'done', revision: store.revision });
   return undefined;
 }
 
-function readLease({ leases, moment }: KeyValueStore, { id, withKeys, from }: LeaseRequest): KvAnswer {
+function readLease({ leases, readView }: KeyValueStore, { id, withKeys, from }: LeaseRequest): KvAnswer {
   const lease = leases.get(id);
   const keys = withKeys ? (lease?.keys?.slice(from, undefined, ITEMS_PER_PAGE + 1) ?? []) : [];
   const next = keys.length > ITEMS_PER_PAGE ? (keys.pop() as ByteString) : nothing;
-  return { kind: 'lease', revision: moment.revision, ttl: lease?.ttl ?? 0, keys, next };
+  return { kind: 'lease', revision: readView.revision, ttl: lease?.ttl ?? 0, keys, next };
 }
 
-function readLeases({ leases, moment }: KeyValueStore, { from }: LeasesRequest): KvAnswer {
+function readLeases({ leases, readView }: KeyValueStore, { from }: LeasesRequest): KvAnswer {
   const names = leases.namesFrom(from, ITEMS_PER_PAGE + 1);
   const next = names.length > ITEMS_PER_PAGE ? (names.pop() as ByteString) : nothing;
   const ids = names.map((name) => (leases.named(name) as Lease).id);
-  return { kind: 'leases', revision: moment.revision, ids, next };
+  return { kind: 'leases', revision: readView.revision, ids, next };
 }

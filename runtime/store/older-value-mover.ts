@@ -73,7 +73,7 @@ export class OlderValueMover {
 
   async #move(): Promise<void> {
     const { keys, rows, through } = await this.#inSlices(this.#collect());
-    const order = await this.#inSlices(orderOf(keys, this.#meter));
+    const order = await this.#inSlices(sortedIndexes(keys, this.#meter));
     const writer = new OlderValueWriter(this.#values, this.#disk);
     let isWritten = true;
     for (const at of order) {
@@ -143,7 +143,7 @@ export class OlderValueMover {
 }
 
 /** The indexes of `keys`, sorted by key. */
-function orderOf(keys: readonly ByteString[], meter: WorkMeter): Steps<Uint32Array> {
+function sortedIndexes(keys: readonly ByteString[], meter: WorkMeter): Steps<Uint32Array> {
   const keyAt = (position: number) => keys[position] as ByteString;
   const order = {
     compare: (left: number, right: number) => (keyAt(left) <= keyAt(right) ? -1 : 1),

@@ -49,7 +49,7 @@ export function withinBytes<Query extends KvQuery | Operation>(
  * so that `more` is set, but no later ones, because counting them would visit every key.
  */
 function pageOf(store: KeyValueStore, request: RangeRequest, maxBytes: number): Partial<RangeRequest> {
-  const revision = request.revision > 0 ? request.revision : store.moment.revision;
+  const revision = request.revision > 0 ? request.revision : store.readView.revision;
   let limit = 0;
   let bytes = 0;
   for (const key of keysOf(store, request)) {

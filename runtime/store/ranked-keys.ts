@@ -3,7 +3,7 @@ import { type ByteString, compareBytes } from './byte-string.ts';
 import type { KeyVersion } from './key-record.ts';
 import type { ReadableStore } from './key-value-store.ts';
 import type { RangeRequest, SortTarget } from './requests.ts';
-import { type Order, sortInSlices } from './sort-in-slices.ts';
+import { type Comparator, sortInSlices } from './sort-in-slices.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
 /** The number of items per block of a LongList; a power of two. */
@@ -58,7 +58,7 @@ export class RankedKeys {
     return (position) => keys.at(positions[position] as number);
   }
 
-  #byNumber(): Order {
+  #byNumber(): Comparator {
     const numbers = this.#numbers;
     return {
       compare: (left, right) => numbers.at(left) - numbers.at(right),
@@ -66,7 +66,7 @@ export class RankedKeys {
     };
   }
 
-  #byValue(): Order {
+  #byValue(): Comparator {
     const lengths = this.#lengths;
     return {
       compare: (left, right) => compareBytes(this.#valueAt(left), this.#valueAt(right)),
@@ -85,7 +85,7 @@ function numberOf(target: SortTarget, version: KeyVersion): number {
   return target === 'create' ? version.createRevision : version.modRevision;
 }
 
-function reversed({ compare, bytesToCompare }: Order): Order {
+function reversed({ compare, bytesToCompare }: Comparator): Comparator {
   return { compare: (left, right) => compare(right, left), bytesToCompare };
 }
 

@@ -20,11 +20,11 @@ const MAX_TOTAL_OPERATIONS = 4096;
 export function refusalOf(request: KvRequest): Refusal | undefined {
   switch (request.kind) {
     case 'txn':
-      return refusalOfTxn(request, MAX_OPERATIONS) ?? refusalOfWholeTxn(request);
+      return checkTxn(request, MAX_OPERATIONS) ?? checkWholeTxn(request);
     case 'put':
     case 'range':
     case 'deleteRange':
-      return refusalOfOperation(request, 0);
+      return checkOperation(request, 0);
     default:
       return undefined;
   }
@@ -63,23 +63,23 @@ export function longestList({ comparisons, success, failure }: TxnOutline): numb
 }
 
 /** Validates a transaction's shape and comparisons, but not its operations. */
-export function refusalOfOutline(outline: TxnOutline, most: number): Refusal | undefined {
-  if (longestList(outline) > most) return 'tooManyOperations';
+export function checkOutline(outline: TxnOutline, maxOperations: number): Refusal | undefined {
+  if (longestList(outline) > maxOperations) return 'tooManyOperations';
   return outline.comparisons.some(({ key }) => key.length === 0) ? 'emptyKey' : undefined;
 }
 
-function refusalOfTxn(request: TxnRequest, most: number): Refusal | undefined {
-  const refusal = refusalOfOutline(request, most);
-  if (refusal !== undefined) return refusal;
-  const left = most - longestList(request);
+function checkTxn(request: TxnRequest, maxOperations: number): Refusal | undefined {
+  const rejection = checkOutline(request, maxOperations);
+  if (rejection !== undefined) return rejection;
+  const left = maxOperations - longestList(request);
   for (const operation of [...request.success, ...request.failure]) {
-    const operationRefusal = refusalOfOperation(operation, left);
-    if (operationRefusal !== undefined) return operationRefusal;
+    const operationRejection = checkOperation(operation, left);
+    if (operationRejection !== undefined) return operationRejection;
   }
   return undefined;
 }
 
-function refusalOfWholeTxn(request: TxnRequest): Refusal | undefined {
+function checkWholeTxn(request: TxnRequest): Refusal | undefined {
   if (countOperations(request) > MAX_TOTAL_OPERATIONS) return 'tooManyOperations';
   return hasDuplicateKeys(request) ? 'duplicateKey' : undefined;
 }
@@ -92,8 +92,8 @@ function countOperations({ success, failure }: TxnRequest): number {
   return count;
 }
 
-function refusalOfOperation(operation: Operation, most: number): Refusal | undefined {
-  if (operation.kind === 'txn') return refusalOfTxn(operation, most);
+function checkOperation(operation: Operation, maxOperations: number): Refusal | undefined {
+  if (operation.kind === 'txn') return checkTxn(operation, maxOperations);
   if (operation.key.length === 0) return 'emptyKey';
   if (operation.kind !== 'put') return undefined;
   if (operation.ignoreValue && operation.value.length > 0) return 'valueProvided';

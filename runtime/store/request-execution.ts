@@ -8,14 +8,14 @@ import type { Announced, MachineState } from './machine-state.ts';
 import { readRange } from './range-reading.ts';
 import { refusalOf, takesSpace } from './request-checks.ts';
 import type { AlarmRequest, CompactRequest, HashRequest, KvRequest, PutRequest } from './requests.ts';
-import { executeTxn, refusalOfPut } from './txn-execution.ts';
+import { checkPutRequest, executeTxn } from './txn-execution.ts';
 
 /** Executes one request atomically. Hash requests are handled by `store-hash.ts`. */
 export function execute(
   { store, announced, alarms, auth }: MachineState,
   request: Exclude<KvRequest, HashRequest>,
 ): KvAnswer {
-  const refusal = refusalOf(request) ?? refusalForSpace(request, alarms);
+  const refusal = refusalOf(request) ?? checkSpace(request, alarms);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   switch (request.kind) {
     case 'put':
@@ -39,21 +39,21 @@ export function execute(
     case 'alarm':
       return changeAlarm(store, alarms, request);
     case 'alarms':
-      return { kind: 'alarms', revision: store.moment.revision, members: sorted(alarms) };
+      return { kind: 'alarms', revision: store.readView.revision, members: sorted(alarms) };
     case 'announce':
       announced.set(request.member, { name: request.name, clientUrls: request.clientUrls });
       return { kind: 'done', revision: store.revision };
     case 'auth':
       return changeAuth(store, auth, request);
     case 'members':
-      return { kind: 'members', revision: store.moment.revision, members: membersOf(announced) };
+      return { kind: 'members', revision: store.readView.revision, members: membersOf(announced) };
     default:
       return executeLeaseRequest(store, request);
   }
 }
 
 function executePut(store: KeyValueStore, request: PutRequest): KvAnswer {
-  const refusal = refusalOfPut(store, request);
+  const refusal = checkPutRequest(store, request);
   return refusal === undefined ? store.put(request) : { kind: 'refused', refusal };
 }
 
@@ -74,7 +74,7 @@ function compact(store: KeyValueStore, { revision }: CompactRequest): KvAnswer {
  * While an alarm is active, every server rejects puts. Deletions and compactions are allowed, because they
  * free space.
  */
-export function refusalForSpace(request: KvRequest, alarms: MachineState['alarms']): Refusal | undefined {
+export function checkSpace(request: KvRequest, alarms: MachineState['alarms']): Refusal | undefined {
   return alarms.size > 0 && takesSpace(request) ? 'noSpace' : undefined;
 }
 

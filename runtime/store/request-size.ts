@@ -24,21 +24,21 @@ export interface WorkLimits {
   /** The work per slice, in units of `WorkMeter`: about one microsecond each. */
   readonly unitsPerSlice: number;
   /** A larger response is replaced by `answerTooLarge`, even if the command took effect. */
-  readonly maxAnswerBytes: number;
+  readonly maxResultBytes: number;
 }
 
 export const workLimits: TypesOf<WorkLimits> = {
   keysAtOnce: atLeast(0),
   bytesAtOnce: atLeast(0),
   unitsPerSlice: atLeast(0),
-  maxAnswerBytes: atLeast(0),
+  maxResultBytes: atLeast(0),
 };
 
 export const DEFAULT_LIMITS: WorkLimits = {
   keysAtOnce: 500,
   bytesAtOnce: 512 * 1024,
   unitsPerSlice: 1000,
-  maxAnswerBytes: 1024 * 1024 * 1024,
+  maxResultBytes: 1024 * 1024 * 1024,
 };
 
 /** The requests whose work grows with the store. */
@@ -54,9 +54,9 @@ export function isSmallQuery(store: KeyValueStore, query: LargeRequest, limits: 
 }
 
 /** The total size of the values in a range response, in bytes; 0 for other responses. */
-export function valueBytes(answer: KvAnswer): number {
+export function valueBytes(result: KvAnswer): number {
   let bytes = 0;
-  if (answer.kind === 'range') for (const { value } of answer.kvs) bytes += value.length;
+  if (result.kind === 'range') for (const { value } of result.kvs) bytes += value.length;
   return bytes;
 }
 

@@ -26,9 +26,9 @@ export class SectionReader {
   #start = 0;
   #previous = FIRST_PREVIOUS;
   #format = 1;
-  #part: 'preface' | 'head' | 'section' | 'end' = 'preface';
+  #field: 'preface' | 'head' | 'section' | 'end' = 'preface';
   /** The total length of the current part, including what is already in `#bytes`. */
-  #partLength = PREFACE.length;
+  #fieldLength = PREFACE.length;
 
   /**
    * @param onContent Called with the content of each complete section, as a view that is valid during the
@@ -51,24 +51,24 @@ export class SectionReader {
 
   /** Describes the expected next bytes. */
   get expected(): string {
-    if (this.#part === 'end') return 'nothing after its end';
-    return `${this.#partLength - this.#length} bytes more of a ${this.#part}`;
+    if (this.#field === 'end') return 'nothing after its end';
+    return `${this.#fieldLength - this.#length} bytes more of a ${this.#field}`;
   }
 
-  write(piece: Uint8Array): void {
-    for (let at = 0; at < piece.length; ) {
-      if (this.#part === 'end') throw this.#damage(0, this.expected, `${piece.length - at} bytes more`);
-      const count = Math.min(piece.length - at, this.#partLength - this.#length);
-      this.#bytes.set(piece.subarray(at, at + count), this.#length);
+  write(chunk: Uint8Array): void {
+    for (let at = 0; at < chunk.length; ) {
+      if (this.#field === 'end') throw this.#damage(0, this.expected, `${chunk.length - at} bytes more`);
+      const count = Math.min(chunk.length - at, this.#fieldLength - this.#length);
+      this.#bytes.set(chunk.subarray(at, at + count), this.#length);
       this.#length += count;
       at += count;
-      if (this.#length === this.#partLength) this.#complete();
+      if (this.#length === this.#fieldLength) this.#complete();
     }
   }
 
   #complete(): void {
-    if (this.#part === 'preface') this.#readPreface();
-    else if (this.#part === 'head') this.#readHead();
+    if (this.#field === 'preface') this.#readPreface();
+    else if (this.#field === 'head') this.#readHead();
     else this.#readSection();
   }
 
@@ -97,9 +97,9 @@ export class SectionReader {
         `one after ${previous}`,
       );
     }
-    this.#part = 'section';
-    this.#partLength = SECTION_HEAD_BYTES + contentBytes + CHECKSUM_BYTES;
-    if (this.#partLength > this.#bytes.length) this.#grow();
+    this.#field = 'section';
+    this.#fieldLength = SECTION_HEAD_BYTES + contentBytes + CHECKSUM_BYTES;
+    if (this.#fieldLength > this.#bytes.length) this.#grow();
   }
 
   /** Grows the buffer to its final size, for this and all later sections. */
@@ -120,14 +120,14 @@ export class SectionReader {
     this.#previous = checksum;
     const isLast = this.#onContent(this.#bytes.subarray(SECTION_HEAD_BYTES, end));
     this.#next();
-    if (isLast) this.#part = 'end';
+    if (isLast) this.#field = 'end';
   }
 
   #next(): void {
     this.#start += this.#length;
     this.#length = 0;
-    this.#part = 'head';
-    this.#partLength = SECTION_HEAD_BYTES;
+    this.#field = 'head';
+    this.#fieldLength = SECTION_HEAD_BYTES;
   }
 
   #damage(at: number, expected: string, actual: string): DamagedSnapshotError {

@@ -42,15 +42,15 @@ export class SectionWriter extends ByteWriter {
     const start = this.#isFirst ? this.#preface.length : 0;
     const contentStart = start + SECTION_HEAD_BYTES;
     const end = contentStart + contentBytes;
-    const piece = new Uint8Array(end + CHECKSUM_BYTES);
-    const view = new DataView(piece.buffer);
-    if (this.#isFirst) piece.set(this.#preface);
+    const chunk = new Uint8Array(end + CHECKSUM_BYTES);
+    const view = new DataView(chunk.buffer);
+    if (this.#isFirst) chunk.set(this.#preface);
     view.setUint32(start, contentBytes, true);
     view.setUint32(start + 4, this.#previous, true);
-    this.moveTo(piece, contentStart, contentBytes);
-    this.#previous = this.#checksum(piece, start, end);
+    this.moveTo(chunk, contentStart, contentBytes);
+    this.#previous = this.#checksum(chunk, start, end);
     view.setUint32(end, this.#previous, true);
     this.#isFirst = false;
-    return piece;
+    return chunk;
   }
 }

@@ -1,6 +1,5 @@
 /** Reads ranges of any size in time slices. The responses are byte-identical to those of `readRange`. */
-import { ANSWER } from './answer-encoding.ts';
-import type { AnswerWriter } from './answer-writer.ts';
+import { RESULT_TAG } from './answer-encoding.ts';
 import type { Refusal } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
 import type { KeyVersion } from './key-record.ts';
@@ -8,7 +7,8 @@ import type { KeyValueStore } from './key-value-store.ts';
 import { endOf, fetchLimit, isWithinBounds } from './range-arrangement.ts';
 import { RankedKeys } from './ranked-keys.ts';
 import type { KeyRange, RangeRequest } from './requests.ts';
-import type { Moment } from './store-holds.ts';
+import type { ResultWriter } from './result-writer.ts';
+import type { ReadView } from './store-holds.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
 const KEYS_AT_A_TIME = 256;
@@ -17,7 +17,7 @@ const EMPTY = new Uint8Array(0);
 /** The context of a sliced request. */
 export interface SlicedExecution {
   readonly store: KeyValueStore;
-  readonly output: AnswerWriter;
+  readonly output: ResultWriter;
   readonly meter: WorkMeter;
 }
 
@@ -25,7 +25,7 @@ export interface SlicedExecution {
 type Visit = (key: ByteString, version: KeyVersion) => boolean;
 
 /** Rejects a range whose revision is in the future or compacted. */
-export function refusalOfRange({ revision }: RangeRequest, now: Moment): Refusal | undefined {
+export function checkRangeRevision({ revision }: RangeRequest, now: ReadView): Refusal | undefined {
   if (revision > now.revision) return 'futureRevision';
   return revision > 0 && revision < now.compactRevision ? 'compacted' : undefined;
 }
@@ -54,16 +54,16 @@ export function* visitPairs(
   }
 }
 
-/** @param now The visible revisions. The caller has checked the request with {@link refusalOfRange}. */
-export function* writeRange(execution: SlicedExecution, request: RangeRequest, now: Moment): Steps {
+/** @param now The visible revisions. The caller has checked the request with {@link checkRangeRevision}. */
+export function* writeRange(execution: SlicedExecution, request: RangeRequest, now: ReadView): Steps {
   const { store, output } = execution;
   const at = request.revision <= 0 ? now.revision : request.revision;
-  output.writer.byte(ANSWER.range);
+  output.writer.byte(RESULT_TAG.range);
   output.writer.integer(now.revision);
   const [count, more, written] = [output.reserveInteger(), output.reserveBoolean(), output.reserveInteger()];
   const range: RangeAt = { request, at, count: at === store.revision ? store.count(request) : undefined };
-  const needsOrder = request.sortTarget !== 'key' || request.sortOrder === 'descend';
-  const found = yield* needsOrder && !request.countOnly
+  const needsSorting = request.sortTarget !== 'key' || request.sortOrder === 'descend';
+  const found = yield* needsSorting && !request.countOnly
     ? writeSorted(execution, range)
     : writeAsFound(execution, range);
   output.set(count, found.count);

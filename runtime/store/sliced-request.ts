@@ -2,13 +2,13 @@
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import type { SlicedWork } from '../raft/state-machine.ts';
 import { encodeAnswer } from './answer-encoding.ts';
-import { AnswerWriter } from './answer-writer.ts';
 import type { Refusal } from './answers.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import { writeRevocation } from './lease-execution.ts';
 import type { LargeRequest, WorkLimits } from './request-size.ts';
 import type { HashRequest } from './requests.ts';
-import { refusalOfRange, type SlicedExecution, writeRange } from './sliced-range.ts';
+import { ResultWriter } from './result-writer.ts';
+import { checkRangeRevision, type SlicedExecution, writeRange } from './sliced-range.ts';
 import { type Now, writeDeletion, writeTxn } from './sliced-txn.ts';
 import { type HashedStore, hashPage } from './store-hash.ts';
 import { type Steps, WorkMeter } from './work-meter.ts';
@@ -23,7 +23,7 @@ interface SlicedRequestOptions {
 
 export class SlicedRequest implements SlicedWork {
   readonly #options: SlicedRequestOptions;
-  #answer: Uint8Array | undefined;
+  #result: Uint8Array | undefined;
   #isAbandoned = false;
 
   constructor(options: SlicedRequestOptions) {
@@ -36,18 +36,18 @@ export class SlicedRequest implements SlicedWork {
   }
 
   next(): Uint8Array | null {
-    if (this.#answer !== undefined) return this.#answer;
+    if (this.#result !== undefined) return this.#result;
     const { meter, steps, onEnd } = this.#options;
     meter.refill();
     const { done, value } = steps.next();
     if (done !== true) return null;
-    this.#answer = value;
+    this.#result = value;
     onEnd();
     return value;
   }
 
   abandon(): void {
-    if (this.#answer !== undefined || this.#isAbandoned) return;
+    if (this.#result !== undefined || this.#isAbandoned) return;
     this.#isAbandoned = true;
     if (!this.#options.isCommand) this.#options.onEnd();
   }
@@ -55,8 +55,8 @@ export class SlicedRequest implements SlicedWork {
   /** Does the remaining work synchronously. */
   finish(): Uint8Array {
     for (;;) {
-      const answer = this.next();
-      if (answer !== null) return answer;
+      const result = this.next();
+      if (result !== null) return result;
     }
   }
 }
@@ -65,11 +65,11 @@ export class SlicedRequest implements SlicedWork {
 export function commandInSlices(
   store: KeyValueStore,
   request: LargeRequest,
-  { unitsPerSlice, maxAnswerBytes }: WorkLimits,
+  { unitsPerSlice, maxResultBytes }: WorkLimits,
   onEnd: () => void,
 ): SlicedRequest {
   const meter = new WorkMeter(unitsPerSlice);
-  const execution = { store, meter, output: new AnswerWriter(meter, maxAnswerBytes) };
+  const execution = { store, meter, output: new ResultWriter(meter, maxResultBytes) };
   store.beginSlices();
   const end = () => {
     store.endSlices();
@@ -77,7 +77,7 @@ export function commandInSlices(
   };
   return new SlicedRequest({
     meter,
-    steps: answerInSlices(execution, request, () => store),
+    steps: executeInSlices(execution, request, () => store),
     onEnd: end,
     isCommand: true,
   });
@@ -93,16 +93,16 @@ export interface QueryOptions extends WorkLimits {
 export function queryInSlices(
   store: KeyValueStore,
   request: LargeRequest | HashRequest,
-  { unitsPerSlice, maxAnswerBytes, checksum, onEnd }: QueryOptions,
+  { unitsPerSlice, maxResultBytes, checksum, onEnd }: QueryOptions,
 ): SlicedRequest {
   const meter = new WorkMeter(unitsPerSlice);
   // Pin the revision, or a compaction between two slices could free versions that are still to be read.
   const hold = store.hold();
-  const execution = { store, meter, output: new AnswerWriter(meter, maxAnswerBytes) };
+  const execution = { store, meter, output: new ResultWriter(meter, maxResultBytes) };
   const steps =
     request.kind === 'hash'
       ? hashInSlices({ store, meter, checksum, now: hold }, request)
-      : answerInSlices(execution, request, () => hold);
+      : executeInSlices(execution, request, () => hold);
   const end = () => {
     store.release(hold);
     onEnd();
@@ -114,11 +114,11 @@ function* hashInSlices(hashed: HashedStore, request: HashRequest): Steps<Uint8Ar
   return encodeAnswer(yield* hashPage(hashed, request));
 }
 
-function* answerInSlices(execution: SlicedExecution, request: LargeRequest, now: Now): Steps<Uint8Array> {
+function* executeInSlices(execution: SlicedExecution, request: LargeRequest, now: Now): Steps<Uint8Array> {
   const refusal = yield* write(execution, request, now);
   if (refusal !== undefined) return encodeAnswer({ kind: 'refused', refusal });
-  const answer = yield* execution.output.join();
-  return answer ?? encodeAnswer({ kind: 'refused', refusal: 'answerTooLarge' });
+  const result = yield* execution.output.join();
+  return result ?? encodeAnswer({ kind: 'refused', refusal: 'answerTooLarge' });
 }
 
 function* write(execution: SlicedExecution, request: LargeRequest, now: Now): Steps<Refusal | undefined> {
@@ -128,7 +128,7 @@ function* write(execution: SlicedExecution, request: LargeRequest, now: Now): St
     yield* writeDeletion(execution, request);
     return undefined;
   }
-  const refusal = refusalOfRange(request, now());
-  if (refusal === undefined) yield* writeRange(execution, request, now());
-  return refusal;
+  const rejection = checkRangeRevision(request, now());
+  if (rejection === undefined) yield* writeRange(execution, request, now());
+  return rejection;
 }

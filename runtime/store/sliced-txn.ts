@@ -2,13 +2,13 @@
  * Executes transactions and deletions of any size in slices, with the same results as `executeTxn` and
  * `deleteRange`.
  */
-import { ANSWER, writeOperationAnswer } from './answer-encoding.ts';
+import { RESULT_TAG, writeOperationResult } from './answer-encoding.ts';
 import type { Refusal } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
 import type { Comparison, DeleteRangeRequest, TxnRequest } from './requests.ts';
 import { type SlicedExecution, visitPairs, writeRange } from './sliced-range.ts';
-import type { Moment } from './store-holds.ts';
-import { agrees, type DecidedTxn, holdsForMissingKey, refusalOfSteps, type Step } from './txn-execution.ts';
+import type { ReadView } from './store-holds.ts';
+import { agrees, checkSteps, type DecidedTxn, holdsForMissingKey, type Step } from './txn-execution.ts';
 import type { Steps } from './work-meter.ts';
 
 const KEYS_AT_A_TIME = 128;
@@ -18,7 +18,7 @@ const UNITS_PER_DELETION = 2;
  * Returns the latest and the compacted revision that a request sees. For a query they never change; a command
  * sees the changes of its earlier operations.
  */
-export type Now = () => Moment;
+export type Now = () => ReadView;
 
 /** Executes a transaction and writes its response. If it returns a refusal, nothing has changed. */
 export function* writeTxn(
@@ -27,14 +27,14 @@ export function* writeTxn(
   now: Now,
 ): Steps<Refusal | undefined> {
   const decided = yield* decide(execution, request, now());
-  const refusal = refusalOfSteps(execution.store, decided, now());
-  if (refusal === undefined) yield* executeDecided(execution, decided, now);
-  return refusal;
+  const rejection = checkSteps(execution.store, decided, now());
+  if (rejection === undefined) yield* executeDecided(execution, decided, now);
+  return rejection;
 }
 
 export function* writeDeletion(execution: SlicedExecution, request: DeleteRangeRequest): Steps {
   const { store, output, meter } = execution;
-  output.writer.byte(ANSWER.deleteRange);
+  output.writer.byte(RESULT_TAG.deleteRange);
   const [revision, deleted, written] = [
     output.reserveInteger(),
     output.reserveInteger(),
@@ -67,7 +67,7 @@ function* writePrevious({ store, output, meter }: SlicedExecution, keys: readonl
 function* decide(
   execution: SlicedExecution,
   { comparisons, success, failure }: TxnRequest,
-  now: Moment,
+  now: ReadView,
 ): Steps<DecidedTxn> {
   let succeeded = true;
   for (const comparison of comparisons) {
@@ -81,7 +81,7 @@ function* decide(
   return { kind: 'decided', succeeded, steps };
 }
 
-function* holds(execution: SlicedExecution, comparison: Comparison, now: Moment): Steps<boolean> {
+function* holds(execution: SlicedExecution, comparison: Comparison, now: ReadView): Steps<boolean> {
   const { store, meter } = execution;
   const comparedBytes = comparison.target === 'value' ? comparison.value.length : 0;
   let [isEmpty, holdsForAll] = [true, true];
@@ -96,7 +96,7 @@ function* holds(execution: SlicedExecution, comparison: Comparison, now: Moment)
 
 function* executeDecided(execution: SlicedExecution, { succeeded, steps }: DecidedTxn, now: Now): Steps {
   const { output } = execution;
-  output.writer.byte(ANSWER.txn);
+  output.writer.byte(RESULT_TAG.txn);
   const revision = output.reserveInteger();
   output.writer.byte(succeeded ? 1 : 0);
   output.writer.count(steps.length);
@@ -112,6 +112,6 @@ function* executeStep(execution: SlicedExecution, step: Step, now: Now): Steps {
   if (step.kind === 'deleteRange') return yield* writeDeletion(execution, step);
   if (step.kind === 'range') return output.isTooLarge ? undefined : yield* writeRange(execution, step, now());
   meter.countBytes(step.value.length);
-  writeOperationAnswer(output.writer, store.put(step));
+  writeOperationResult(output.writer, store.put(step));
   output.cut();
 }

@@ -22,10 +22,10 @@ export class KeyValueRestoration implements SnapshotSink {
     this.#sections = new SectionReader(checksum, (content) => this.#add(content));
   }
 
-  write(piece: Uint8Array): void {
+  write(chunk: Uint8Array): void {
     if (this.#error !== undefined) throw this.#error;
     try {
-      this.#sections.write(piece);
+      this.#sections.write(chunk);
     } catch (thrown) {
       if (thrown instanceof DamagedSnapshotError) this.#end(thrown);
       throw thrown;

@@ -18,7 +18,7 @@ const RECORDS_AT_A_TIME = 128;
  * The maximum number of keys or leases to visit per chunk. Many may be newer than the snapshot and add no
  * bytes.
  */
-const RECORDS_PER_PIECE = 2048;
+const RECORDS_PER_CHUNK = 2048;
 const LEASES_AT_A_TIME = 512;
 const NOTHING = new Uint8Array(0);
 
@@ -116,7 +116,7 @@ function* write(state: SnapshotState): Generator<void, void> {
     written.versions += versions;
     if (versions > 0) written.keys += 1;
     state.visited += 1;
-    if (state.visited >= RECORDS_PER_PIECE) yield;
+    if (state.visited >= RECORDS_PER_CHUNK) yield;
   }
   sections.byte(ITEM.end);
   sections.integer(written.keys);
@@ -156,7 +156,7 @@ function* writeLeases(state: SnapshotState): Generator<void, void> {
       sections.integer(ttl);
     }
     state.visited += LEASES_AT_A_TIME;
-    if (state.visited >= RECORDS_PER_PIECE) yield;
+    if (state.visited >= RECORDS_PER_CHUNK) yield;
     while (sections.isFull) yield;
   }
 }

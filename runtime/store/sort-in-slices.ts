@@ -1,7 +1,7 @@
 import type { Steps, WorkMeter } from './work-meter.ts';
 
 /** An ordering of list items, which are identified by their positions. */
-export interface Order {
+export interface Comparator {
   readonly compare: (left: number, right: number) => number;
   /** The maximum number of bytes that the comparison reads. */
   readonly bytesToCompare: (left: number, right: number) => number;
@@ -14,7 +14,7 @@ const UNITS_PER_MOVE = 1 / 16;
  * Returns the positions 0 to `count - 1` in the given order. A stable merge sort that can pause anywhere, and
  * allocates no objects per item.
  */
-export function* sortInSlices(count: number, order: Order, meter: WorkMeter): Steps<Uint32Array> {
+export function* sortInSlices(count: number, comparator: Comparator, meter: WorkMeter): Steps<Uint32Array> {
   let from = new Uint32Array(count);
   let to = new Uint32Array(count);
   for (let at = 0; at < count; at++) {
@@ -24,7 +24,7 @@ export function* sortInSlices(count: number, order: Order, meter: WorkMeter): St
   }
   for (let width = 1; width < count; width *= 2) {
     for (let start = 0; start < count; start += 2 * width) {
-      yield* mergeRuns({ from, to, start, width }, order, meter);
+      yield* mergeRuns({ from, to, start, width }, comparator, meter);
     }
     [from, to] = [to, from];
   }
@@ -39,7 +39,7 @@ interface Runs {
   readonly width: number;
 }
 
-function* mergeRuns({ from, to, start, width }: Runs, order: Order, meter: WorkMeter): Steps {
+function* mergeRuns({ from, to, start, width }: Runs, comparator: Comparator, meter: WorkMeter): Steps {
   const middle = Math.min(start + width, from.length);
   const end = Math.min(middle + width, from.length);
   let [left, right] = [start, middle];
@@ -48,12 +48,12 @@ function* mergeRuns({ from, to, start, width }: Runs, order: Order, meter: WorkM
     meter.countItems(UNITS_PER_MOVE);
     const takesLeft =
       right === end ||
-      (left < middle && isInOrder(from[left] as number, from[right] as number, order, meter));
+      (left < middle && isInOrder(from[left] as number, from[right] as number, comparator, meter));
     to[at] = from[takesLeft ? left++ : right++] as number;
   }
 }
 
-function isInOrder(left: number, right: number, order: Order, meter: WorkMeter): boolean {
-  meter.countBytes(order.bytesToCompare(left, right));
-  return order.compare(left, right) <= 0;
+function isInOrder(left: number, right: number, comparator: Comparator, meter: WorkMeter): boolean {
+  meter.countBytes(comparator.bytesToCompare(left, right));
+  return comparator.compare(left, right) <= 0;
 }

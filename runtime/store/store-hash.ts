@@ -1,12 +1,12 @@
 /** A hash over the versions of all keys. It is the same on all servers with the same history. */
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
-import type { HashAnswer, RefusedAnswer } from './answers.ts';
+import type { HashResult, RejectedResult } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import type { HashRequest } from './requests.ts';
-import type { Moment } from './store-holds.ts';
+import type { ReadView } from './store-holds.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
 /** A page ends after this many keys, versions or bytes, which takes a few milliseconds. */
@@ -19,7 +19,7 @@ const writer = new ByteWriter();
 /** The inputs for hashing one page. */
 export interface HashedStore {
   readonly store: KeyValueStore;
-  readonly now: Moment;
+  readonly now: ReadView;
   readonly checksum: Checksum;
   readonly meter: WorkMeter;
 }
@@ -29,7 +29,7 @@ export interface HashedStore {
  * even if they are not freed yet, because each server frees them at its own pace. Keys are hashed in order,
  * each with its versions, oldest first.
  */
-export function* hashPage(hashed: HashedStore, request: HashRequest): Steps<HashAnswer | RefusedAnswer> {
+export function* hashPage(hashed: HashedStore, request: HashRequest): Steps<HashResult | RejectedResult> {
   const { store, now, meter } = hashed;
   const { revision, compactRevision } = now;
   if (request.revision > revision) return { kind: 'refused', refusal: 'futureRevision' };

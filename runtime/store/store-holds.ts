@@ -2,13 +2,13 @@
 import type { ByteString } from './byte-string.ts';
 
 /** The bounds of the readable history: the latest revision and the compacted revision. */
-export interface Moment {
+export interface ReadView {
   readonly revision: number;
   readonly compactRevision: number;
 }
 
 /** A pinned view of the store between two commands. */
-export interface Hold extends Moment {
+export interface Hold extends ReadView {
   /** The greatest key in the store when the hold was taken, including deleted keys. */
   readonly lastKey: ByteString;
 }

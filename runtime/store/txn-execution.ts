@@ -14,7 +14,7 @@ import type {
   RangeRequest,
   TxnRequest,
 } from './requests.ts';
-import type { Moment } from './store-holds.ts';
+import type { ReadView } from './store-holds.ts';
 
 /** A transaction whose comparisons, including nested ones, have been evaluated. */
 export interface DecidedTxn {
@@ -27,7 +27,7 @@ export type Step = RangeRequest | PutRequest | DeleteRangeRequest | DecidedTxn;
 
 export function executeTxn(store: KeyValueStore, request: TxnRequest): KvAnswer {
   const decided = decide(store, request);
-  const refusal = refusalOfSteps(store, decided);
+  const refusal = checkSteps(store, decided);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   return executeDecided(store, decided);
 }
@@ -36,15 +36,15 @@ export function executeTxn(store: KeyValueStore, request: TxnRequest): KvAnswer 
  * Validates a single put against the current store. As in etcd, a missing lease takes precedence here,
  * whereas in a transaction a missing key does.
  */
-export function refusalOfPut(store: KeyValueStore, put: PutRequest): Refusal | undefined {
-  return refusalForLease(store, put) ?? refusalForKey(store, put);
+export function checkPutRequest(store: KeyValueStore, put: PutRequest): Refusal | undefined {
+  return checkPutLease(store, put) ?? checkPutKey(store, put);
 }
 
-function refusalForKey(store: KeyValueStore, { key, ignoreValue, ignoreLease }: PutRequest) {
+function checkPutKey(store: KeyValueStore, { key, ignoreValue, ignoreLease }: PutRequest) {
   return (ignoreValue || ignoreLease) && !store.exists(key) ? 'keyNotFound' : undefined;
 }
 
-function refusalForLease({ leases }: KeyValueStore, { lease }: PutRequest) {
+function checkPutLease({ leases }: KeyValueStore, { lease }: PutRequest) {
   return lease === 0n || leases.get(lease) !== undefined ? undefined : 'leaseNotFound';
 }
 
@@ -70,11 +70,11 @@ export function holdsForMissingKey(comparison: Comparison): boolean {
 
 /** Whether the comparison holds for this version. */
 export function agrees(comparison: Comparison, version: VersionFields, value: Uint8Array): boolean {
-  return matchesResult(comparison, orderOf(comparison, version, value));
+  return matchesResult(comparison, compareTarget(comparison, version, value));
 }
 
 /** Compares the property of the version with the value: negative, zero or positive. */
-function orderOf(comparison: Comparison, pair: VersionFields, value: Uint8Array): number {
+function compareTarget(comparison: Comparison, pair: VersionFields, value: Uint8Array): number {
   switch (comparison.target) {
     case 'value':
       return compareBytes(value, comparison.value);
@@ -99,29 +99,29 @@ function matchesResult({ result }: Comparison, order: number): boolean {
  * Returns the reason to reject the transaction, if any. As in etcd, all puts are checked before all ranges.
  * `now` gives the readable revisions.
  */
-export function refusalOfSteps(
+export function checkSteps(
   store: KeyValueStore,
   decided: DecidedTxn,
-  now: Moment = store,
+  now: ReadView = store,
 ): Refusal | undefined {
   const checkPut = (step: Step) =>
-    step.kind === 'put' ? (refusalForKey(store, step) ?? refusalForLease(store, step)) : undefined;
-  const checkRange = (step: Step) => (step.kind === 'range' ? refusalOfRange(step, now) : undefined);
-  return firstRefusal(decided, checkPut) ?? firstRefusal(decided, checkRange);
+    step.kind === 'put' ? (checkPutKey(store, step) ?? checkPutLease(store, step)) : undefined;
+  const checkRange = (step: Step) => (step.kind === 'range' ? checkRangeRevision(step, now) : undefined);
+  return firstRejection(decided, checkPut) ?? firstRejection(decided, checkRange);
 }
 
-function firstRefusal(
+function firstRejection(
   { steps }: DecidedTxn,
-  refusalOf: (step: Step) => Refusal | undefined,
+  check: (step: Step) => Refusal | undefined,
 ): Refusal | undefined {
   for (const step of steps) {
-    const refusal = step.kind === 'decided' ? firstRefusal(step, refusalOf) : refusalOf(step);
-    if (refusal !== undefined) return refusal;
+    const rejection = step.kind === 'decided' ? firstRejection(step, check) : check(step);
+    if (rejection !== undefined) return rejection;
   }
   return undefined;
 }
 
-function refusalOfRange({ revision }: RangeRequest, now: Moment): Refusal | undefined {
+function checkRangeRevision({ revision }: RangeRequest, now: ReadView): Refusal | undefined {
   if (revision === 0) return undefined;
   if (revision > now.revision) return 'futureRevision';
   return revision < now.compactRevision ? 'compacted' : undefined;

@@ -1,7 +1,7 @@
 /** Looks up the versions of a key by revision. */
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { OlderVersions } from './older-versions.ts';
-import type { Moment } from './store-holds.ts';
+import type { ReadView } from './store-holds.ts';
 
 /** The version at a revision; undefined if the key did not exist then. */
 export function versionAt(older: OlderVersions, record: KeyRecord, revision: number): KeyVersion | undefined {
@@ -22,22 +22,22 @@ export function putAt(older: OlderVersions, record: KeyRecord, revision: number)
 
 /**
  * Iterates over the readable versions of a key, oldest first: the version at the compacted revision, unless
- * it is a tombstone, and all later ones. The store may change meanwhile, provided that `moment` is pinned.
+ * it is a tombstone, and all later ones. The store may change meanwhile, provided that `readView` is pinned.
  */
 export class VisibleVersions {
   readonly #older: OlderVersions;
   readonly #record: KeyRecord;
-  readonly #moment: Moment;
+  readonly #readView: ReadView;
   /** The row of the last version that was read; undefined before the first one. */
   #row: number | undefined;
   /** A stack of later rows, newest first. The search for the next version starts at the top. */
   readonly #path: number[] = [];
   #isAtEnd = false;
 
-  constructor(older: OlderVersions, record: KeyRecord, moment: Moment) {
+  constructor(older: OlderVersions, record: KeyRecord, readView: ReadView) {
     this.#older = older;
     this.#record = record;
-    this.#moment = moment;
+    this.#readView = readView;
   }
 
   /**
@@ -47,11 +47,11 @@ export class VisibleVersions {
   next(): KeyVersion | undefined {
     if (this.#isAtEnd) return undefined;
     const version = this.#row === undefined ? this.#first() : this.#after(this.#row);
-    return version === undefined || version.modRevision > this.#moment.revision ? undefined : version;
+    return version === undefined || version.modRevision > this.#readView.revision ? undefined : version;
   }
 
   #first(): KeyVersion | undefined {
-    const { compactRevision } = this.#moment;
+    const { compactRevision } = this.#readView;
     const record = this.#record;
     if (record.modRevision <= compactRevision) {
       this.#isAtEnd = true;

@@ -4,9 +4,9 @@ import { create } from '@bufbuild/protobuf';
 import { keyValueMessage } from '../../runtime/server/api/etcd/watch/watch-translation.ts';
 import * as rpc from '../../runtime/server/api/protocol/rpc_pb.ts';
 import type {
-  DeleteRangeAnswer,
+  DeleteRangeResult,
   OperationAnswer,
-  PutAnswer,
+  PutResult,
   RangeAnswer,
   TxnAnswer,
 } from '../../runtime/store/answers.ts';
@@ -21,13 +21,13 @@ export function rangeResponse(answer: RangeAnswer, header: rpc.ResponseHeader): 
   });
 }
 
-export function putResponse({ prevKv }: PutAnswer, header: rpc.ResponseHeader): rpc.PutResponse {
+export function putResponse({ prevKv }: PutResult, header: rpc.ResponseHeader): rpc.PutResponse {
   const fields = prevKv === undefined ? { header } : { header, prevKv: keyValueMessage(prevKv) };
   return create(rpc.PutResponseSchema, fields);
 }
 
 export function deleteRangeResponse(
-  { deleted, prevKvs }: DeleteRangeAnswer,
+  { deleted, prevKvs }: DeleteRangeResult,
   header: rpc.ResponseHeader,
 ): rpc.DeleteRangeResponse {
   return create(rpc.DeleteRangeResponseSchema, {

@@ -3,7 +3,7 @@
 import { toJson } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { watchAnswer } from '../../runtime/server/api/etcd/watch/watch-answer.ts';
+import { watchResult } from '../../runtime/server/api/etcd/watch/watch-result.ts';
 import { watchResponse } from '../../runtime/server/api/etcd/watch/watch-translation.ts';
 import { watchResponseJson } from '../../runtime/server/api/http/gateway/watch-json.ts';
 import { WatchResponseSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
@@ -43,7 +43,7 @@ const answer = fc
     cancelReason: fc.constantFrom('', 'etcdserver: "x"'),
     events: fc.array(event, { maxLength: 4 }),
   })
-  .map(({ watchId, ...more }) => watchAnswer(watchId, 1, more));
+  .map(({ watchId, ...more }) => watchResult(watchId, 1, more));
 
 it('a directly written watch response has the same bytes as that of protobuf-es', async () => {
   await fc.assert(

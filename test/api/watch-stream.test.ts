@@ -5,7 +5,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { NO_WATCHER, type WatchAnswer } from '../../runtime/server/api/etcd/watch/watch-answer.ts';
+import { NO_WATCHER, type WatchResult } from '../../runtime/server/api/etcd/watch/watch-result.ts';
 import { WatchStream } from '../../runtime/server/api/etcd/watch/watch-stream.ts';
 import { WorkTurns } from '../../runtime/server/api/etcd/watch/work-turns.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
@@ -32,8 +32,8 @@ class Client {
   readonly #keys = ['', ''];
   readonly #watches = new Map<bigint, KnownWatch>();
   #isTaking = false;
-  readonly #arrived: WatchAnswer[] = [];
-  readonly answers: WatchAnswer[] = [];
+  readonly #arrived: WatchResult[] = [];
+  readonly answers: WatchResult[] = [];
 
   put(name: string): void {
     answerTo(this.#machine, put(name, 'new'));
@@ -63,7 +63,7 @@ class Client {
     for (const watch of this.#watches.values()) expect(this.#missing(watch, this.#keys.length)).toEqual([]);
   }
 
-  #check(answer: WatchAnswer): void {
+  #check(answer: WatchResult): void {
     const { watchId, revision, isCreated, events } = answer;
     this.answers.push(answer);
     for (const [id, watch] of this.#watches) {

@@ -8,7 +8,7 @@ import {
 } from '@connectrpc/connect-node';
 import { describe, expect, it } from 'vitest';
 import { Client } from '../../runtime/server/api/etcd/auth/client.ts';
-import { DEFAULT_TOKEN_LIFE, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
+import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { Auth, KV, Watch } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { clientSettings } from '../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
@@ -74,13 +74,13 @@ describe('an auth token', () => {
     const at = { ms: Date.now() };
     const identities = {
       auth: node.auth(),
-      tokens: new Tokens(DEFAULT_TOKEN_LIFE, () => at.ms),
+      tokens: new Tokens(DEFAULT_TOKEN_EXPIRY, () => at.ms),
       trustsCommonNames: false,
     };
     const stream = new Client(identities, by(tokens.ann));
     const { caller } = stream;
 
-    at.ms += 2 * DEFAULT_TOKEN_LIFE.lifeMs;
+    at.ms += 2 * DEFAULT_TOKEN_EXPIRY.lifeMs;
 
     expect(stream.caller).toEqual(caller);
     expect(() => new Client(identities, by(tokens.ann)).caller).toThrow('invalid auth token');

@@ -4,7 +4,7 @@ import { createGrpcTransport } from '@connectrpc/connect-node';
 import { onTestFinished } from 'vitest';
 import { NoLeaderError } from '../../runtime/raft/errors.ts';
 import { ApiServer, type ApiServerOptions } from '../../runtime/server/api/api-server.ts';
-import { DEFAULT_TOKEN_LIFE, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
+import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { corruptionCheck } from '../../runtime/server/api/etcd/corruption/corrupt-members.ts';
 import type { EtcdBackend } from '../../runtime/server/api/etcd/etcd-backend.ts';
 import type { AuthChange } from '../../runtime/store/auth/auth-requests.ts';
@@ -71,7 +71,7 @@ export class LaggingFollower {
   tokenOf(name: string): string {
     const { users, secret } = this.leader.auth;
     const caller = { name: key(name), since: users.get(key(name))?.since ?? 1 };
-    return new Tokens(DEFAULT_TOKEN_LIFE).issue(caller, secret);
+    return new Tokens(DEFAULT_TOKEN_EXPIRY).issue(caller, secret);
   }
 
   async serve(options: Partial<ApiServerOptions> = {}) {

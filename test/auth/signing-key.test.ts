@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
 import { newSecret, replacementOf } from '../../runtime/server/api/etcd/auth/signing-key.ts';
-import { DEFAULT_TOKEN_LIFE, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
+import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { snapshotBlobs } from '../../runtime/server/api/etcd/services/snapshot-blobs.ts';
 import { restoreDirectory } from '../../runtime/server/snapshot-files/restored-directory.ts';
 import { decodeAnswer } from '../../runtime/store/answer-encoding.ts';
@@ -25,7 +25,7 @@ const timers = { electionTimeoutMs: 1500, heartbeatIntervalMs: 100 };
 /** A token for root's current password, as anyone who holds `secret` could forge it. */
 function forged({ machine }: DurableServer, secret: Uint8Array): string {
   const since = machine.auth.users.get(ROOT)?.since ?? 0;
-  return new Tokens(DEFAULT_TOKEN_LIFE).issue({ name: ROOT, since }, secret);
+  return new Tokens(DEFAULT_TOKEN_EXPIRY).issue({ name: ROOT, since }, secret);
 }
 
 async function production(options = {}) {

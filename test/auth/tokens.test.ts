@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { TokenUses } from '../../runtime/server/api/etcd/auth/token-uses.ts';
-import { DEFAULT_TOKEN_LIFE, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
+import { DEFAULT_TOKEN_EXPIRY, Tokens } from '../../runtime/server/api/etcd/auth/tokens.ts';
 import { byteString } from '../../runtime/store/byte-string.ts';
 
 const secret = Buffer.from('the secret of the cluster');
@@ -13,7 +13,7 @@ const FIVE_MINUTES = 300_000;
 
 /** A server whose wall clock reads `at.ms`. */
 function tokensAt(at: { ms: number }, isRenewedByUse = true): Tokens {
-  return new Tokens({ ...DEFAULT_TOKEN_LIFE, isRenewedByUse }, () => at.ms);
+  return new Tokens({ ...DEFAULT_TOKEN_EXPIRY, isRenewedByUse }, () => at.ms);
 }
 
 describe('an auth token', () => {
@@ -93,7 +93,7 @@ describe('with a data directory', () => {
   function start(dataDir: string, at: { ms: number }) {
     const uses = new TokenUses(dataDir, FIVE_MINUTES, at.ms);
     const saves = vi.spyOn(uses, 'save');
-    const tokens = new Tokens(DEFAULT_TOKEN_LIFE, () => at.ms, uses);
+    const tokens = new Tokens(DEFAULT_TOKEN_EXPIRY, () => at.ms, uses);
     return { tokens, saved: () => Promise.all(saves.mock.results.map(({ value }) => value)) };
   }
 

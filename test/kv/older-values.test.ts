@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SnapshotSource } from '../../runtime/raft/state-machine.ts';
-import type { SizeAnswer } from '../../runtime/store/answers.ts';
+import type { SizeResult } from '../../runtime/store/answers.ts';
 import type { ValueFile, ValueFiles } from '../../runtime/store/disk-values.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { ask, compact, key, put, range } from './kv-driver.ts';
@@ -141,7 +141,7 @@ describe('a machine with values of earlier versions on the disk', () => {
     putVersions(machine, 1500);
     await settle();
 
-    const { bytes, bytesInUse, isSwept } = ask(machine, { kind: 'size' }) as SizeAnswer;
+    const { bytes, bytesInUse, isSwept } = ask(machine, { kind: 'size' }) as SizeResult;
     expect(isSwept).toBe(true);
     expect(bytes - bytesInUse).toBeLessThan(MIB / 8);
   });

@@ -3,7 +3,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { KeyRecord, KeyVersion } from '../../runtime/store/key-record.ts';
 import { KeyValueStore } from '../../runtime/store/key-value-store.ts';
 import { OlderVersions } from '../../runtime/store/older-versions.ts';
-import type { Hold, Moment } from '../../runtime/store/store-holds.ts';
+import type { Hold, ReadView } from '../../runtime/store/store-holds.ts';
 import { del, key, put } from './kv-driver.ts';
 
 const KEYS = ['a', 'b', 'c', 'd'];
@@ -53,8 +53,8 @@ class ComparedStore {
 
   /** Compares all versions that can be read now, or by a reader that began earlier. */
   check(): void {
-    for (const moment of [this.#store.moment, ...this.#holds]) {
-      for (const name of KEYS) this.#checkKey(name, moment);
+    for (const readView of [this.#store.readView, ...this.#holds]) {
+      for (const name of KEYS) this.#checkKey(name, readView);
     }
   }
 
@@ -63,9 +63,9 @@ class ComparedStore {
     for (const hold of this.#holds.splice(0)) this.#store.release(hold);
     while (!this.#store.sweep(1000));
     const fresh = new KeyValueStore();
-    const { moment } = this.#store;
+    const { readView } = this.#store;
     for (const [name, versions] of this.#versions) {
-      for (const [, value] of visible(versions, moment)) apply(fresh, name, value);
+      for (const [, value] of visible(versions, readView)) apply(fresh, name, value);
     }
     expect(this.#store.size().bytesInUse).toBe(fresh.size().bytesInUse);
   }
@@ -91,13 +91,17 @@ class ComparedStore {
     if (to > compactRevision) this.#store.compact(to);
   }
 
-  #checkKey(name: string, moment: Moment): void {
-    const expected = visible(this.#versions.get(name) as Version[], moment);
+  #checkKey(name: string, readView: ReadView): void {
+    const expected = visible(this.#versions.get(name) as Version[], readView);
     const [record] = this.#store.recordsFrom(key(name), 1);
-    const found = record?.key === name ? this.#read(record, moment) : [];
+    const found = record?.key === name ? this.#read(record, readView) : [];
     // Comparing texts is much faster.
     expect(found.join()).toBe(expected.join());
-    const revisions = [moment.compactRevision, ...expected.map(([revision]) => revision), moment.revision];
+    const revisions = [
+      readView.compactRevision,
+      ...expected.map(([revision]) => revision),
+      readView.revision,
+    ];
     for (const revision of revisions.filter((each, at) => each > 0 && at % 97 < 3)) {
       const version = this.#store.versionAt(key(name), revision);
       const last = expected.findLast(([each]) => each <= revision);
@@ -105,8 +109,8 @@ class ComparedStore {
     }
   }
 
-  #read(record: KeyRecord, moment: Moment): Version[] {
-    const versions = this.#store.versionsOf(record, moment);
+  #read(record: KeyRecord, readView: ReadView): Version[] {
+    const versions = this.#store.versionsOf(record, readView);
     const found: Version[] = [];
     for (let next = versions.next(); next !== undefined; next = versions.next())
       found.push(this.#shown(next));
@@ -126,7 +130,7 @@ function apply(store: KeyValueStore, name: string, value: string | undefined): v
 }
 
 /** The version at the compaction, unless it is a deletion, and all later ones. */
-function visible(versions: readonly Version[], { revision, compactRevision }: Moment): Version[] {
+function visible(versions: readonly Version[], { revision, compactRevision }: ReadView): Version[] {
   const compacted = versions.findLastIndex(([each]) => each <= compactRevision);
   const isDeleted = versions[compacted]?.[1] === undefined;
   return versions

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeAnswer, encodeAnswer, encodePutAnswer } from '../../runtime/store/answer-encoding.ts';
+import { decodeAnswer, encodeAnswer, encodePutResult } from '../../runtime/store/answer-encoding.ts';
 import type { KvAnswer } from '../../runtime/store/answers.ts';
 import { byteString, bytesOf } from '../../runtime/store/byte-string.ts';
 import { KEY_START, keyEndOfPlainPut, LENGTH_BYTES, PutEncoder } from '../../runtime/store/plain-put.ts';
@@ -136,7 +136,7 @@ it('an answer survives its encoding', () => {
   ] as const satisfies readonly KvAnswer[];
 
   for (const answer of answers) expect(decodeAnswer(encodeAnswer(answer))).toEqual(answer);
-  expect(encodePutAnswer(2 ** 40 + 1)).toEqual(
+  expect(encodePutResult(2 ** 40 + 1)).toEqual(
     encodeAnswer({ kind: 'put', revision: 2 ** 40 + 1, prevKv: undefined }),
   );
 });

@@ -123,7 +123,7 @@ describe('a slice reads no more keys than its limit', () => {
 });
 
 it('an answer above the limit is dropped, and the command still takes effect', () => {
-  const machine = filled(5000, { maxAnswerBytes: 100_000 });
+  const machine = filled(5000, { maxResultBytes: 100_000 });
   const remove = txn([], [everything, put('a'), del('k', { rangeEnd: key('l') })]);
 
   const [read, removed, after] = [everything, remove, everything].map((request) =>

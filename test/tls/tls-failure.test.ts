@@ -4,7 +4,7 @@ import type { TLSSocket } from 'node:tls';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { issueCertificate } from '../../runtime/node/tls/certificate.ts';
 import { explainTlsFailure } from '../../runtime/node/tls/tls-failure.ts';
-import { warnOfRefusals } from '../../runtime/server/api/http/connections/refused-clients.ts';
+import { logRejectedClients } from '../../runtime/server/api/http/connections/rejected-clients.ts';
 import { certificateFrom, inDays, makeAuthority } from './test-certificates.ts';
 
 const authority = makeAuthority();
@@ -55,7 +55,7 @@ describe('warnings about rejected clients', () => {
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['performance'] });
     warnings = [];
-    const take = warnOfRefusals((warning) => warnings.push(warning));
+    const take = logRejectedClients((warning) => warnings.push(warning));
     refuse = (code, address) => take(explainTlsFailure(failure(code)), address);
     return () => void vi.useRealTimers();
   });

@@ -11,7 +11,7 @@ import { crc32 } from '../../runtime/raft/checksum.ts';
 import {
   FrameBuilder,
   FrameReader,
-  type FrameRefusal,
+  type InvalidFrame,
   MessageEncoder,
 } from '../../runtime/raft/transport/message-frame.ts';
 import type { PeerMessage } from '../../spec/messages.ts';
@@ -33,12 +33,12 @@ function framesOf(messages: readonly PeerMessage[], maxFrameBytes = 1 << 20): Ui
 function readAll(
   pieces: readonly Uint8Array[],
   maxFrameBytes = 1 << 20,
-): { messages: PeerMessage[]; frames: number; refusal: FrameRefusal | null; tooLarge: number | null } {
+): { messages: PeerMessage[]; frames: number; refusal: InvalidFrame | null; tooLarge: number | null } {
   const assembler = new FrameAssembler(maxFrameBytes);
   const reader = new FrameReader(codec, zlibChecksum, n1);
   const messages: PeerMessage[] = [];
   let frames = 0;
-  let refusal: FrameRefusal | null = null;
+  let refusal: InvalidFrame | null = null;
   let tooLarge: number | null = null;
   for (const piece of pieces) {
     tooLarge = assembler.push(piece, (bytes, start, end) => {

@@ -8,7 +8,7 @@ import type { DiskDescription, DiskLoss } from '../../../generated/disk-vocabula
 import type { LogIndex, NodeId, Term } from '../../../generated/vocabulary.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import { DiskMemory } from '../../raft/storage/disk-memory.ts';
-import { lossDescriptions } from '../../raft/storage/loss-texts.ts';
+import { lossDescriptions } from '../../raft/storage/loss-descriptions.ts';
 import { LostDataError } from '../../raft/storage/storage-errors.ts';
 import { nodeFileSystem } from '../storage/file-system.ts';
 import type { PeerScreening, SendPeerQuery } from '../transport/tcp-transport-options.ts';

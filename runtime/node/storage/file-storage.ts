@@ -95,7 +95,7 @@ export class FileStorage implements Storage {
   constructor(options: FileStorageOptions) {
     validateOptions('FileStorage', options, fileStorageOptions);
     const { clusterId, nodeId, files = nodeFileSystem, segmentBytes = DEFAULT_SEGMENT_BYTES } = options;
-    for (const id of [clusterId, nodeId]) refuseId(id);
+    for (const id of [clusterId, nodeId]) checkId(id);
     this.#options = options;
     this.#files = files;
     const bytes = Math.max(SMALLEST_SEGMENT_BYTES, roundUpToDiskBlock(segmentBytes));
@@ -137,7 +137,7 @@ export class FileStorage implements Storage {
     try {
       assertCoveredBySnapshot(batch.logStart, this.#snapshots.metadata);
       const { termAndVote, logStart } = batch;
-      if (typeof termAndVote?.votedFor === 'string') refuseId(termAndVote.votedFor);
+      if (typeof termAndVote?.votedFor === 'string') checkId(termAndVote.votedFor);
       // Persist the term first. Otherwise a crash between the two writes could leave an entry whose term
       // exceeds the persisted `currentTerm`, which recovery reports as a lost vote.
       if (termAndVote !== null) opened.votes.save(termAndVote);
@@ -367,7 +367,7 @@ export class FileStorage implements Storage {
 }
 
 /** An invalid id would be truncated or altered in a file header, and the next start would reject the file. */
-function refuseId(id: string): void {
+function checkId(id: string): void {
   if (id.length >= 1 && id.length <= 64 && isWellFormedText(id)) return;
   const reason = isWellFormedText(id)
     ? `it has ${id.length} characters. Choose 1 to 64`

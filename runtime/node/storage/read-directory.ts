@@ -7,7 +7,7 @@ import { continuesSnapshot } from '../../raft/storage/snapshot-continuity.ts';
 import type { DiskImage, Storage } from '../../raft/storage/storage.ts';
 import { StorageFailedError, StorageLockedError } from '../../raft/storage/storage-errors.ts';
 import { readingFileSystem as files } from './file-system.ts';
-import { refuseIfInUse } from './lock/directory-lock.ts';
+import { throwIfInUse } from './lock/directory-lock.ts';
 import { readLog } from './log/log-recovery.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { VoteFile } from './vote-file.ts';
@@ -28,12 +28,12 @@ export async function readDirectory<Result>(
   codec: EntryCodec,
   use: (data: StoredData) => Promise<Result>,
 ): Promise<Result> {
-  refuseIfInUse(files, directory);
+  throwIfInUse(files, directory);
   const before = fingerprintOf(directory);
   // Without a lock, a server may have written concurrently. Both a result and an error are then meaningless.
   return await readUnlocked(directory, codec, use).finally(() => {
     if (fingerprintOf(directory) === before) return;
-    refuseIfInUse(files, directory);
+    throwIfInUse(files, directory);
     const error = new StorageLockedError(directory, 0);
     error.message = `Cannot read ${directory}: it changed while it was read. Stop the server that uses it.`;
     throw error;

@@ -192,7 +192,7 @@ function readCopies(files: FileSystem, file: number, path: string): Copies {
   const [first = null, second = null] = slots.map(decodeSlot);
   const newest = newerOf(first, second);
   if (newest !== null) return { first, second, newest };
-  for (const slot of slots) refuseOtherVersion(path, slot);
+  for (const slot of slots) checkFormatVersion(path, slot);
   if (failures.length > 0) throw failures[0];
   const byteLength = slots.reduce((sum, bytes) => sum + bytes.length, 0);
   throw new DamagedStorageError({
@@ -204,7 +204,7 @@ function readCopies(files: FileSystem, file: number, path: string): Copies {
 }
 
 /** A slot with a valid checksum and an unknown format is not corrupt: another release has written it. */
-function refuseOtherVersion(path: string, slot: Buffer): void {
+function checkFormatVersion(path: string, slot: Buffer): void {
   if (slot.length < SLOT_BYTES || slot.toString('latin1', 0, LETTERS.length) !== LETTERS) return;
   if (slot.readUInt32LE(CHECKSUM_AT) !== crc32(slot.subarray(0, CHECKSUM_AT))) return;
   const found = slot[LETTERS.length] ?? 0;

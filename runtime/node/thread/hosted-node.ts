@@ -17,11 +17,11 @@ import {
 } from '../../raft/raft-node-options.ts';
 import { type RequestLimits, refusalOf } from '../../raft/requests/request-limits.ts';
 import type { RequestedChange } from '../../raft/requests/requested-changes.ts';
+import type { ApplicationCallbacks } from './application-callbacks.ts';
 import { HostedJobs, resultOf } from './hosted-jobs.ts';
 import { HostedLocks } from './hosted-locks.ts';
 import { HostedStore } from './hosted-store.ts';
 import type { OpenedNode } from './opened-node.ts';
-import type { ProgramCallbacks } from './program-callbacks.ts';
 import { canBeSent, receivedError } from './sent-errors.ts';
 import type { ApplicationThread, NodeThread, ThreadStart } from './thread-calls.ts';
 import { type Argument, type ResultOf, ThreadChannel, type ThreadPort } from './thread-channel.ts';
@@ -39,7 +39,7 @@ export class HostedNode implements OpenedNode {
   );
   readonly #id: string;
   readonly #limits: RequestLimits;
-  readonly #callbacks: ProgramCallbacks;
+  readonly #callbacks: ApplicationCallbacks;
   readonly #worker: Worker;
   readonly #thread: ThreadChannel<NodeThread>;
   readonly #jobs = new HostedJobs();
@@ -53,7 +53,7 @@ export class HostedNode implements OpenedNode {
   #stopping: Promise<void> | null = null;
 
   /** Use `openNodeInThread`. */
-  constructor({ options }: ThreadStart, callbacks: ProgramCallbacks, worker: Worker) {
+  constructor({ options }: ThreadStart, callbacks: ApplicationCallbacks, worker: Worker) {
     this.#id = options.id;
     this.#limits = withDefaults(defaultRequestLimits, options.requestLimits);
     this.#callbacks = callbacks;
@@ -192,8 +192,8 @@ export class HostedNode implements OpenedNode {
     if (this.#stopReason !== null) throw this.#stopped();
     const kind = callsWithEffect.includes(name) ? 'command' : 'query';
     const open = { requestCount: this.#requestCount, byteCount: this.#byteCount };
-    const refusal = refusalOf({ kind, payload }, this.#limits, open);
-    if (refusal !== null) throw refusal;
+    const rejection = refusalOf({ kind, payload }, this.#limits, open);
+    if (rejection !== null) throw rejection;
     const { byteLength } = payload;
     this.#requestCount += 1;
     this.#byteCount += byteLength;

@@ -21,11 +21,11 @@ function node(): RaftNode {
   return openedNode;
 }
 
-async function open({ options, stateMachine, answersPeerQueries }: ThreadStart): Promise<void> {
+async function open({ options, stateMachine, handlesPeerQueries }: ThreadStart): Promise<void> {
   openedNode = await openNode({
     ...options,
     ...(stateMachine === null ? {} : { stateMachine: await loadStateMachine(stateMachine) }),
-    ...(answersPeerQueries ? { onPeerQuery: (query) => application.call('onPeerQuery', query) } : {}),
+    ...(handlesPeerQueries ? { onPeerQuery: (query) => application.call('onPeerQuery', query) } : {}),
     onLeader: (leaderId) => application.notify('onLeader', leaderId),
     onReachable: (peer, reachable) => application.notify('onReachable', [peer, reachable]),
     onProblem: (problem) => application.notify('onProblem', problem),

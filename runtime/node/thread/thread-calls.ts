@@ -30,7 +30,7 @@ export interface ThreadStart {
   readonly options: SentOptions;
   /** The URL of the state machine's module; null without a state machine. */
   readonly stateMachine: string | null;
-  readonly answersPeerQueries: boolean;
+  readonly handlesPeerQueries: boolean;
 }
 
 /** One call of `whileLeading`. */

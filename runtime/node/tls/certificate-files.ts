@@ -21,7 +21,7 @@ export function readCertificates({ certFile, keyFile, trustedCaFile }: TlsFiles)
   const certificate = certificateIn(cert, cert.text);
   const privateKey = keyIn(key);
   if (!certificate.checkPrivateKey(privateKey)) throw mismatch(cert, key, privateKey);
-  refuseOutdated(cert, certificate);
+  checkValidityPeriod(cert, certificate);
   const own = { cert: cert.text, key: key.text };
   return trustedCaFile === undefined ? own : { ...own, ca: readTrustedAuthority(trustedCaFile) };
 }
@@ -79,7 +79,7 @@ function mismatch(cert: PemFile, { path }: PemFile, key: KeyObject): InvalidOpti
   );
 }
 
-function refuseOutdated(file: PemFile, { validFrom, validTo }: X509Certificate): void {
+function checkValidityPeriod(file: PemFile, { validFrom, validTo }: X509Certificate): void {
   const isEarly = Date.parse(validFrom) > Date.now();
   if (!isEarly && Date.parse(validTo) >= Date.now()) return;
   const reason = isEarly ? `it is valid only from ${validFrom}` : `it has expired on ${validTo}`;
@@ -168,7 +168,7 @@ function damageIn(text: string): Explanation | undefined {
 /** Describes what the file contains instead of the expected certificate or key. */
 function contentIn({ role, text, path }: PemFile): Explanation {
   const isKey = role === 'private key';
-  const wanted = isKey ? 'private key' : 'certificate';
+  const expected = isKey ? 'private key' : 'certificate';
   const labels = Array.from(text.matchAll(/-----BEGIN ([^-\n]+)-----/g), ([, label = '']) => label);
   const has = (end: string) => labels.some((label) => label.endsWith(end));
   if (isKey && (has('ENCRYPTED PRIVATE KEY') || /^Proc-Type: 4,ENCRYPTED/m.test(text)))
@@ -178,14 +178,15 @@ function contentIn({ role, text, path }: PemFile): Explanation {
     ];
   if (has('OPENSSH PRIVATE KEY'))
     return ['it is in the format of OpenSSH', `Convert a copy with \`ssh-keygen -p -m PEM -f ${path}\``];
-  if (has(isKey ? 'PRIVATE KEY' : 'CERTIFICATE')) return [`its ${wanted} is damaged`, 'Copy the file again'];
+  if (has(isKey ? 'PRIVATE KEY' : 'CERTIFICATE'))
+    return [`its ${expected} is damaged`, 'Copy the file again'];
   if (has('CERTIFICATE REQUEST'))
     return ['it is a certificate signing request', 'Have a CA sign it, and use the result'];
   if (has('PKCS7')) return ['it is in PKCS #7', `Convert it with \`openssl pkcs7 -print_certs -in ${path}\``];
   if (labels.length > 0)
-    return [`it has no ${wanted}, but ${aOrAn(labels[0] as string)}`, `Name the file with the ${wanted}`];
+    return [`it has no ${expected}, but ${aOrAn(labels[0] as string)}`, `Name the file with the ${expected}`];
   return [
-    `it has no ${wanted} in PEM, which begins with -----BEGIN ${wanted.toUpperCase()}-----`,
+    `it has no ${expected} in PEM, which begins with -----BEGIN ${expected.toUpperCase()}-----`,
     'Name another file',
   ];
 }

@@ -74,13 +74,13 @@ export function isTlsFailure(error: Error): boolean {
  */
 export function explainTlsFailure(error: Error | null, socket?: TLSSocket, certificate?: string): TlsFailure {
   // Node's types declare `authorizationError` as an Error, but its value is the error code.
-  const refusal = socket?.authorizationError as unknown;
-  const code = typeof refusal === 'string' ? refusal : codeOf(error);
+  const rejection = socket?.authorizationError as unknown;
+  const code = typeof rejection === 'string' ? rejection : codeOf(error);
   if (certificate !== undefined && vagueAlerts.includes(code)) {
     const fault = diagnoseOwnCertificate(new X509Certificate(certificate), socket);
     if (fault !== null) return fault;
   }
-  const other = typeof refusal === 'string' ? `its certificate is refused (${refusal})` : error?.message;
+  const other = typeof rejection === 'string' ? `its certificate is refused (${rejection})` : error?.message;
   const [reason, next] = causes[code] ?? [null, 'Check the certificates and the authorities of both sides'];
   return { cause: code, reason: reason ?? other ?? noCertificate[0], next };
 }

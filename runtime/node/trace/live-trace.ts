@@ -4,7 +4,7 @@ import type { Server, StepEffects, Timeout } from '../../../generated/server/rol
 import type { LogEntry, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
 import { atLeast, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { generatedCore, type ServerCore } from '../../raft/server-core.ts';
-import { type JoinedLife, TracingCore, type TracingOptions } from '../../raft/trace/tracing-core.ts';
+import { type JoinedIncarnation, TracingCore, type TracingOptions } from '../../raft/trace/tracing-core.ts';
 import { tracingDependencies } from './open-trace.ts';
 import { type StreamSink, TraceStream } from './trace-stream.ts';
 
@@ -105,7 +105,7 @@ export class WatchedCore implements ServerCore {
    * Starts tracing, replacing any earlier watcher. Call this between two steps of a running server. Returns a
    * function that stops the trace.
    */
-  watch(output: TracingOptions['output'], joined: Omit<JoinedLife, 'steps'>): () => void {
+  watch(output: TracingOptions['output'], joined: Omit<JoinedIncarnation, 'steps'>): () => void {
     const tracing = new TracingCore({ ...this.#options, core: this.#core, output });
     if (this.#group !== null) tracing.setGroup(this.#group);
     tracing.join(this.#server as Server, { ...joined, steps: this.#steps });

@@ -5,7 +5,7 @@ import { QueuedTrace } from './trace-queue.ts';
 /** The subset of an HTTP response that the stream needs. */
 export interface StreamSink {
   /** Returns false if the caller should wait for 'drain'. */
-  write(piece: Uint8Array): boolean;
+  write(chunk: Uint8Array): boolean;
   once(event: 'drain' | 'close', listener: () => void): unknown;
   end(): unknown;
 }

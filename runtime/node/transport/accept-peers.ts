@@ -4,10 +4,10 @@ import type { Server, Socket } from 'node:net';
 import { TransportFailedError } from '../../raft/transport/transport.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { TlsAcceptor } from '../tls/tls-acceptor.ts';
-import type { EarlyRefusal } from './incoming-connection.ts';
+import type { EarlyRejection } from './incoming-connection.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 
-const WITHOUT_TLS: EarlyRefusal = {
+const WITHOUT_TLS: EarlyRejection = {
   refusal: 'tlsRequired',
   cause: 'withoutTls',
   reason: 'it does not use TLS',
@@ -18,7 +18,7 @@ export interface PeerTlsOptions {
   readonly credentials: TlsCredentials;
   readonly handshakeMs: number;
   /** If `early` is set, the peer must be rejected in the raftchart protocol, so that it learns the reason. */
-  readonly onPeer: (socket: Socket, early: EarlyRefusal | null) => void;
+  readonly onPeer: (socket: Socket, early: EarlyRejection | null) => void;
   readonly onFailure?: (detail: string, cause: string) => void;
 }
 

@@ -65,13 +65,13 @@ export class HostLookup {
   /** Returns a function for the option `lookup` of `net.connect`. */
   forConnection({ timeoutMs, failures }: LookupAttempt): LookupFunction {
     return (host, { all }, callback) => {
-      const answer = (found: Addresses) => {
+      const response = (found: Addresses) => {
         const first = failures % found.length;
         const rotated = [...found.slice(first), ...found.slice(0, first)];
         if (all === true) callback(null, rotated);
         else callback(null, rotated[0]?.address ?? '', rotated[0]?.family);
       };
-      this.#find(host, timeoutMs).then(answer, (error: LookupFailedError) => callback(error, ''));
+      this.#find(host, timeoutMs).then(response, (error: LookupFailedError) => callback(error, ''));
     };
   }
 

@@ -4,8 +4,8 @@ import { createServer, type Socket } from 'node:net';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { acceptPeersWithTls, listenForPeers } from './accept-peers.ts';
 import { FrameAssembler } from './frame-assembler.ts';
-import type { EarlyRefusal } from './incoming-connection.ts';
-import { answerPeerQuery, isPeerQuery, MAX_QUERY_BYTES, refusePeerQuery } from './peer-query.ts';
+import type { EarlyRejection } from './incoming-connection.ts';
+import { isPeerQuery, MAX_QUERY_BYTES, rejectPeerQuery, servePeerQuery } from './peer-query.ts';
 import { DEFAULT_LIMITS, type PeerAddress } from './tcp-transport-options.ts';
 
 export interface PeerQueryPortOptions {
@@ -27,17 +27,17 @@ export async function openPeerQueryPort({
   tls = null,
 }: PeerQueryPortOptions): Promise<() => Promise<void>> {
   const sockets = new Set<Socket>();
-  const serve = (socket: Socket, early: EarlyRefusal | null) => {
+  const serve = (socket: Socket, early: EarlyRejection | null) => {
     socket.on('error', () => undefined);
     const assembler = new FrameAssembler(MAX_QUERY_BYTES);
     socket.on('data', (chunk) => {
       const tooLarge = assembler.push(chunk, (...frame) => {
         // Any other frame is the hello of a running server, which will redial later.
         if (!isPeerQuery(...frame)) socket.destroy();
-        else if (early !== null) socket.end(refusePeerQuery(early.refusal));
+        else if (early !== null) socket.end(rejectPeerQuery(early.refusal));
         else
-          void answerPeerQuery(frame, clusterId, { program: onPeerQuery, transport: null }).then((answer) =>
-            socket.end(answer),
+          void servePeerQuery(frame, clusterId, { program: onPeerQuery, transport: null }).then((response) =>
+            socket.end(response),
           );
         return false;
       });

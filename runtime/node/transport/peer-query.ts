@@ -35,9 +35,9 @@ const RESULTS = [
   'untrustedCertificate',
 ] as const;
 
-type Refusal = Exclude<(typeof RESULTS)[number], 'answered'>;
+type Rejection = Exclude<(typeof RESULTS)[number], 'answered'>;
 
-const REFUSAL_TEXTS: Readonly<Record<Refusal, string>> = {
+const REJECTION_MESSAGES: Readonly<Record<Rejection, string>> = {
   wrongVersion: 'it uses another version of the protocol. Run the same version on all servers',
   wrongCluster: 'it belongs to another cluster. Correct the token of the cluster, or the address',
   noHandler: 'it does not handle queries. Try another server',
@@ -51,11 +51,11 @@ const NOT_RAFTCHART = 'the process there is not a raftchart server';
 /** The cause of a TransportFailedError if the other server has refused the query. */
 export class QueryRefusedError extends Error {
   override readonly name = 'QueryRefusedError';
-  readonly refusal: Refusal;
+  readonly refusal: Rejection;
 
-  constructor(refusal: Refusal) {
-    super(REFUSAL_TEXTS[refusal]);
-    this.refusal = refusal;
+  constructor(rejection: Rejection) {
+    super(REJECTION_MESSAGES[rejection]);
+    this.refusal = rejection;
   }
 }
 
@@ -69,7 +69,7 @@ export function isPeerQuery(bytes: Uint8Array, start: number, end: number): bool
 export type QueryHandler = (query: Uint8Array) => Promise<Uint8Array>;
 
 /** Returns the response frame for the query in `frame`. Never rejects. */
-export async function answerPeerQuery(
+export async function servePeerQuery(
   frame: readonly [bytes: Uint8Array, start: number, end: number],
   clusterId: string,
   handlers: Readonly<Record<QueryKind, QueryHandler | null>>,
@@ -88,8 +88,8 @@ export async function answerPeerQuery(
 }
 
 /** Returns the response frame that rejects a query for a TLS-level reason. */
-export const refusePeerQuery = (refusal: 'tlsRequired' | 'untrustedCertificate') =>
-  encodeResponse(refusal, nothing);
+export const rejectPeerQuery = (rejection: 'tlsRequired' | 'untrustedCertificate') =>
+  encodeResponse(rejection, nothing);
 
 export interface PeerQueryOptions {
   readonly address: PeerAddress;
@@ -170,7 +170,7 @@ export function encodeQueryFrame(
 function decodeQueryFrame(
   [bytes, start, end]: readonly [Uint8Array, number, number],
   clusterId: string,
-): { readonly kind: QueryKind; readonly query: Uint8Array } | Refusal {
+): { readonly kind: QueryKind; readonly query: Uint8Array } | Rejection {
   const reader = new ByteReader();
   reader.open(bytes, start, end);
   reader.u32('magic');

@@ -2,13 +2,13 @@
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { NodeProblem } from '../../raft/node-problem.ts';
-import type { FrameRefusal } from '../../raft/transport/message-frame.ts';
-import type { HandshakeRefusal } from './handshake.ts';
+import type { InvalidFrame } from '../../raft/transport/message-frame.ts';
+import type { HandshakeRejection } from './handshake.ts';
 
 export interface TransportProblem {
   readonly kind:
-    | HandshakeRefusal
-    | FrameRefusal['kind']
+    | HandshakeRejection
+    | InvalidFrame['kind']
     /** A frame announces more bytes than maxFrameBytes. */
     | 'frameTooLarge'
     /** An outgoing message was dropped because it exceeds the maximum frame size. */

@@ -47,8 +47,8 @@ export class VoterLists {
   reportDifference(peer: NodeId, address: PeerAddress | undefined): void {
     const own = this.#own;
     const describe = async () => {
-      const isAsked = this.#options.own !== null && !own.isForced && address !== undefined;
-      const theirs = isAsked ? await this.#query(address) : unknown;
+      const shouldQuery = this.#options.own !== null && !own.isForced && address !== undefined;
+      const theirs = shouldQuery ? await this.#query(address) : unknown;
       const name = address === undefined ? peer : `${peer} at ${hostAndPort(address)}`;
       if (own.isForced) return forcedText('This server', name);
       return theirs.isForced ? forcedText(name, 'this server') : differenceText(name, own, theirs);
@@ -65,8 +65,10 @@ export class VoterLists {
   async #query(address: PeerAddress): Promise<Bootstrap> {
     const { clusterId, timeoutMs, tls } = this.#options;
     try {
-      const answer = await sendPeerQuery(QUERY, { address, clusterId, timeoutMs, tls, kind: 'transport' });
-      const { initialVoters, isForced } = JSON.parse(new TextDecoder().decode(answer)) as Partial<Bootstrap>;
+      const response = await sendPeerQuery(QUERY, { address, clusterId, timeoutMs, tls, kind: 'transport' });
+      const { initialVoters, isForced } = JSON.parse(
+        new TextDecoder().decode(response),
+      ) as Partial<Bootstrap>;
       return {
         initialVoters: Array.isArray(initialVoters) ? initialVoters.map(String) : [],
         isForced: isForced === true,

@@ -5,7 +5,7 @@ import type { Clock, RunningTimer } from './clock.ts';
 interface Due extends RunningTimer {
   readonly atMs: number;
   /** Timers that are due at the same time fire in the order in which they were started. */
-  readonly order: number;
+  readonly sequence: number;
   readonly fire: () => void;
   cancelled: boolean;
 }
@@ -24,7 +24,7 @@ export class VirtualClock implements Clock {
     this.started += 1;
     const due: Due = {
       atMs: this.time + Math.max(0, delayMs),
-      order: this.started,
+      sequence: this.started,
       fire,
       cancelled: false,
       cancel() {
@@ -66,7 +66,7 @@ export class VirtualClock implements Clock {
     for (const timer of this.timers) {
       if (timer.atMs > until) continue;
       if (first === null || timer.atMs < first.atMs) first = timer;
-      else if (timer.atMs === first.atMs && timer.order < first.order) first = timer;
+      else if (timer.atMs === first.atMs && timer.sequence < first.sequence) first = timer;
     }
     if (first !== null) this.timers.splice(this.timers.indexOf(first), 1);
     return first;

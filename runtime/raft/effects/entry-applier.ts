@@ -9,7 +9,7 @@ import { raisesVersion, type VersionedMachine } from '../machine-version.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
 import { kindOf } from '../value-kinds.ts';
 import { quietly } from './guarded-snapshots.ts';
-import { answerOf, type MachineAnswer, unawaited } from './machine-answer.ts';
+import { type MachineResult, toResult, unawaited } from './machine-result.ts';
 import type { MachineWatch } from './machine-watch.ts';
 import { shouldReadClock, TurnBudget } from './turn-budget.ts';
 
@@ -47,7 +47,7 @@ export class EntryApplier {
   #hasRunCommand = false;
   #isScheduled = false;
   /** The results of the last slice. The core responds to the clients when it receives EntriesApplied. */
-  #results: MachineAnswer[] = [];
+  #results: MachineResult[] = [];
   #lastIndex = 0 as LogIndex;
   readonly #next = () => {
     this.#isScheduled = false;
@@ -95,8 +95,8 @@ export class EntryApplier {
   }
 
   /** The result of the command at this index, which must belong to the last slice. */
-  resultAt(index: number): MachineAnswer {
-    return this.#results[this.#results.length - 1 - (this.#lastIndex - index)] as MachineAnswer;
+  resultAt(index: number): MachineResult {
+    return this.#results[this.#results.length - 1 - (this.#lastIndex - index)] as MachineResult;
   }
 
   #schedule(): void {
@@ -149,7 +149,7 @@ export class EntryApplier {
   }
 
   /** Applies an entry without a command. Such an entry may raise the machine version. */
-  #applyNonCommand(entry: LogEntry): MachineAnswer {
+  #applyNonCommand(entry: LogEntry): MachineResult {
     if (!raisesVersion(entry)) return noResult;
     const { index, command } = entry;
     try {
@@ -161,7 +161,7 @@ export class EntryApplier {
   }
 
   /** Returns null if the command has not finished. */
-  #resultOf({ index, command }: LogEntry): MachineAnswer | null {
+  #resultOf({ index, command }: LogEntry): MachineResult | null {
     this.#hasRunCommand = true;
     let returned: unknown;
     try {
@@ -171,10 +171,10 @@ export class EntryApplier {
     }
     if (returned === null && this.#work !== null) return null;
     const { isAwaited, stateMachine, watch } = this.#dependencies;
-    const answer = answerOf(returned, isAwaited() ? stateMachine : unawaited);
-    if (answer === null) return new UnusableAnswerError(kindOf(returned));
-    watch.noteAnswer(index, command, answer);
-    return answer;
+    const result = toResult(returned, isAwaited() ? stateMachine : unawaited);
+    if (result === null) return new UnusableAnswerError(kindOf(returned));
+    watch.recordResult(index, command, result);
+    return result;
   }
 
   /**

@@ -7,12 +7,12 @@ import { formatThrown } from '../format-value.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../state-machine.ts';
 import type { Storage } from '../storage/storage.ts';
 import { isBytes, kindOf } from '../value-kinds.ts';
-import { ignoreRejection } from './machine-answer.ts';
+import { ignoreRejection } from './machine-result.ts';
 import type { Stopwatch } from './machine-watch.ts';
 import { TurnBudget } from './turn-budget.ts';
 
 /** Larger snapshot chunks are split to this size, to keep each write short. */
-const MAX_PIECE_BYTES = 256 * 1024;
+const MAX_CHUNK_BYTES = 256 * 1024;
 
 /** Begins a snapshot. This function and `next` throw only SnapshotRefusedError; `close` never throws. */
 export function takeSnapshot(machine: StateMachine, watch: Stopwatch): SnapshotSource {
@@ -30,17 +30,17 @@ export function takeSnapshot(machine: StateMachine, watch: Stopwatch): SnapshotS
   const source: unknown = attempt('snapshot()', () => machine.snapshot?.());
   if (!hasMethod(source, 'next')) return refuse('snapshot() has returned no source with next()', source);
   const readChunk = (): Uint8Array | null => {
-    const piece: unknown = attempt('next() of a snapshot', () => source.next());
-    if (piece === null || isBytes(piece)) return piece;
-    return refuse('next() of a snapshot has returned neither a Uint8Array nor null', piece);
+    const chunk: unknown = attempt('next() of a snapshot', () => source.next());
+    if (chunk === null || isBytes(chunk)) return chunk;
+    return refuse('next() of a snapshot has returned neither a Uint8Array nor null', chunk);
   };
   let rest: Uint8Array = new Uint8Array(0);
   return {
     next: () => {
       const chunk = rest.length > 0 ? rest : readChunk();
       if (chunk === null) return null;
-      rest = chunk.subarray(MAX_PIECE_BYTES);
-      return chunk.subarray(0, MAX_PIECE_BYTES);
+      rest = chunk.subarray(MAX_CHUNK_BYTES);
+      return chunk.subarray(0, MAX_CHUNK_BYTES);
     },
     close: () => quietly(() => (source as Partial<SnapshotSource>).close?.()),
   };
@@ -73,7 +73,7 @@ export function beginRestore(
     throw restoreFailed(`restore() has returned no sink with write() and finish(), but ${kindOf(sink)}`);
   }
   return {
-    write: (piece) => void attempt('write() of a snapshot', () => sink.write(piece)),
+    write: (chunk) => void attempt('write() of a snapshot', () => sink.write(chunk)),
     finish: () => void attempt('finish() of a snapshot', () => sink.finish()),
     abandon: () => quietly(() => (sink as Partial<SnapshotSink>).abandon?.()),
   };
@@ -103,7 +103,7 @@ function hasMethod<Name extends string>(
 }
 
 /** The same chunk size as a leader sends. It keeps each call to the state machine short. */
-const PIECE_BYTES = 256 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 
 export interface RestoreDependencies {
   readonly id: NodeId;
@@ -131,7 +131,7 @@ export async function restoreStateMachine(
   const late: unknown[] = [];
   const sink = beginRestore(stateMachine, watch, (cause) => late.push(cause));
   try {
-    await writePieces(sink, dependencies, metadata);
+    await writeChunks(sink, dependencies, metadata);
     sink.finish();
     // If the sink's methods are async by mistake, their rejections arrive in the next microtask.
     await Promise.resolve();
@@ -142,16 +142,16 @@ export async function restoreStateMachine(
   }
 }
 
-async function writePieces(
+async function writeChunks(
   sink: SnapshotSink,
   { storage, clock }: RestoreDependencies,
   { bytes }: SnapshotMetadata,
 ) {
   const budget = new TurnBudget(clock);
   for (let offset = 0; offset < bytes; ) {
-    const piece = storage.readSnapshot(offset, PIECE_BYTES);
-    sink.write(piece);
-    offset += piece.byteLength;
+    const chunk = storage.readSnapshot(offset, CHUNK_BYTES);
+    sink.write(chunk);
+    offset += chunk.byteLength;
     if (!budget.isSpent()) continue;
     await new Promise<void>((resolve) => clock.defer(resolve));
     budget.begin();

@@ -4,7 +4,7 @@
 
 import type { LogEntry, LogIndex } from '../../../generated/vocabulary.ts';
 import { EntryApplier, type EntryApplierDependencies } from './entry-applier.ts';
-import type { MachineAnswer } from './machine-answer.ts';
+import type { MachineResult } from './machine-result.ts';
 import type { MachineWatch } from './machine-watch.ts';
 import { type QueryRequest, QueryRunner } from './query-runner.ts';
 
@@ -30,12 +30,12 @@ export class MachineScheduler {
   }
 
   /** The result of the command at this index, which the last EntriesApplied must cover. */
-  resultAt(index: number): MachineAnswer {
+  resultAt(index: number): MachineResult {
     return this.#applier.resultAt(index);
   }
 
   /** Queues a query. The log has been applied up to its read index, `index`. */
-  answerQuery(query: QueryRequest, index: LogIndex): void {
+  runQuery(query: QueryRequest, index: LogIndex): void {
     this.#queries.add(query, index);
   }
 

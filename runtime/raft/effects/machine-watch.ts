@@ -30,7 +30,7 @@ export interface WatchedMachine {
    * Returns the reason if the result shows that the state machine could not decode the command, otherwise
    * null. Throws if the whole log was written for another state machine.
    */
-  misreadingOf?(command: Uint8Array, answer: Uint8Array): string | null;
+  misreadingOf?(command: Uint8Array, result: Uint8Array): string | null;
 }
 
 export interface Stopwatch {
@@ -84,9 +84,9 @@ export class MachineWatch implements Stopwatch {
    * Reports a skipped command. The server keeps running; otherwise one invalid command could stop the whole
    * cluster.
    */
-  noteAnswer(index: number, command: Uint8Array, answer: Uint8Array): void {
+  recordResult(index: number, command: Uint8Array, result: Uint8Array): void {
     const { clock, onProblem, stateMachine } = this.#dependencies;
-    const reason = stateMachine?.misreadingOf?.(command, answer) ?? null;
+    const reason = stateMachine?.misreadingOf?.(command, result) ?? null;
     if (reason === null) return;
     this.#skippedCount += 1;
     if (clock.nowMs() - this.#skipReportedMs < REPORT_INTERVAL_MS) return;

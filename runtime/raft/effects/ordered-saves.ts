@@ -142,14 +142,14 @@ export class OrderedSaves {
 }
 
 /** The last write wins. */
-function latest<Order>(orders: readonly (Order | null)[]): Order | null {
-  return orders.findLast((order) => order !== null) ?? null;
+function latest<Request>(requests: readonly (Request | null)[]): Request | null {
+  return requests.findLast((request) => request !== null) ?? null;
 }
 
 /** The highest index up to which no pending write changes the log on disk. */
 function settledIndex(waiting: readonly OrderedBatch[]): number {
   if (waiting.some(({ batch }) => batch.logStart?.keepsRest === false)) return 0;
-  const firsts = waiting.flatMap(({ batch }) => batch.entries.map((order) => order[0] as LogEntry));
+  const firsts = waiting.flatMap(({ batch }) => batch.entries.map((request) => request[0] as LogEntry));
   return firsts.reduce((settled, { index }) => Math.min(settled, index - 1), Number.POSITIVE_INFINITY);
 }
 

@@ -10,7 +10,7 @@ import { formatThrown } from '../format-value.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
 import { kindOf } from '../value-kinds.ts';
 import { quietly } from './guarded-snapshots.ts';
-import { answerOf } from './machine-answer.ts';
+import { toResult } from './machine-result.ts';
 import type { MachineWatch } from './machine-watch.ts';
 import { shouldReadClock, TurnBudget } from './turn-budget.ts';
 
@@ -25,10 +25,10 @@ export interface QueryRunnerDependencies {
 /** The members of a client request that the query runner uses. */
 export interface QueryRequest {
   readonly payload: Uint8Array;
-  readonly isAnswered: boolean;
+  readonly isSettled: boolean;
   startQuery(): void;
   dropIfCancelled?(): void;
-  succeed(answer: Uint8Array, index: LogIndex): void;
+  succeed(result: Uint8Array, index: LogIndex): void;
   fail(error: QueryFailedError): void;
 }
 
@@ -125,21 +125,21 @@ export class QueryRunner {
       this.#nextWaiting = 0;
     }
     query.request.dropIfCancelled?.();
-    if (query.request.isAnswered) return;
+    if (query.request.isSettled) return;
     const { stateMachine } = this.#dependencies;
     const { payload } = query.request;
     try {
-      if (stateMachine.queryInSlices === undefined) return this.#answer(query, stateMachine.query(payload));
+      if (stateMachine.queryInSlices === undefined) return this.#respond(query, stateMachine.query(payload));
       const begun = stateMachine.queryInSlices(payload);
       if (isSlicedWork(begun)) this.#running.push({ ...query, work: begun });
-      else this.#answer(query, begun);
+      else this.#respond(query, begun);
     } catch (cause) {
       failQuery(query, cause);
     }
   }
 
-  #answer({ request, index }: Query, returned: unknown): void {
-    const bytes = answerOf(returned, this.#dependencies.stateMachine);
+  #respond({ request, index }: Query, returned: unknown): void {
+    const bytes = toResult(returned, this.#dependencies.stateMachine);
     if (bytes !== null) request.succeed(bytes, index);
     else request.fail(new QueryFailedError(`returned ${kindOf(returned)}, not a Uint8Array`));
   }
@@ -151,15 +151,15 @@ export class QueryRunner {
     const { request, work } = query;
     request.dropIfCancelled?.();
     // The request may have failed meanwhile: at its deadline, or because the node has stopped.
-    if (!request.isAnswered) {
+    if (!request.isSettled) {
       try {
         const answered = work.next();
-        if (answered !== null) return this.#answer(query, answered);
+        if (answered !== null) return this.#respond(query, answered);
       } catch (cause) {
         failQuery(query, cause);
       }
     }
-    if (request.isAnswered) quietly(() => work.abandon());
+    if (request.isSettled) quietly(() => work.abandon());
     else this.#running.push(query);
   }
 }

@@ -80,7 +80,7 @@ export class SnapshotCoordinator {
   }
 
   save(): void {
-    (this.#waiting ?? this.#job)?.endPieces();
+    (this.#waiting ?? this.#job)?.endChunks();
     this.#hasWork = true;
   }
 

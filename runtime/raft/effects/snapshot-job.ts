@@ -33,7 +33,7 @@ export class SnapshotJob {
   #writer: SnapshotWriter | null = null;
   #sink: SnapshotSink | null = null;
   /** Received from the leader, and not written yet. */
-  readonly #pieces: Uint8Array[] = [];
+  readonly #chunks: Uint8Array[] = [];
   #hasEnded = false;
   #isDiscarded = false;
 
@@ -48,11 +48,11 @@ export class SnapshotJob {
   }
 
   /** Queues a chunk from the leader. */
-  give(piece: Uint8Array): void {
-    this.#pieces.push(piece);
+  give(chunk: Uint8Array): void {
+    this.#chunks.push(chunk);
   }
 
-  endPieces(): void {
+  endChunks(): void {
     this.#hasEnded = true;
   }
 
@@ -64,8 +64,8 @@ export class SnapshotJob {
   /** Writes the next chunk, or commits the snapshot. Throws storage and state machine errors. */
   advance(storage: Storage, calls: JobCalls): void {
     this.#writer ??= storage.createSnapshot(this.metadata);
-    const piece = this.#nextPiece();
-    if (piece !== null) return this.#append(this.#writer, piece, calls);
+    const chunk = this.#nextChunk();
+    if (chunk !== null) return this.#append(this.#writer, chunk, calls);
     if (this.#hasEnded) this.#commit(this.#writer, calls);
   }
 
@@ -79,22 +79,22 @@ export class SnapshotJob {
   }
 
   /** Returns null if no chunk is available yet. */
-  #nextPiece(): Uint8Array | null {
+  #nextChunk(): Uint8Array | null {
     if ('source' in this.#kind) {
-      const piece = this.#kind.source.next();
-      if (piece === null) this.#hasEnded = true;
-      return piece;
+      const chunk = this.#kind.source.next();
+      if (chunk === null) this.#hasEnded = true;
+      return chunk;
     }
-    const piece = this.#pieces.shift();
-    if (piece === undefined) return null;
+    const chunk = this.#chunks.shift();
+    if (chunk === undefined) return null;
     this.#sink ??= this.#kind.openSink();
-    this.#sink.write(piece);
-    return piece;
+    this.#sink.write(chunk);
+    return chunk;
   }
 
-  #append(writer: SnapshotWriter, piece: Uint8Array, calls: JobCalls): void {
-    const isBurst = this.#isBurst(piece.length);
-    const appended = writer.append(piece) ?? undefined;
+  #append(writer: SnapshotWriter, chunk: Uint8Array, calls: JobCalls): void {
+    const isBurst = this.#isBurst(chunk.length);
+    const appended = writer.append(chunk) ?? undefined;
     if (appended === undefined) return calls.appended(isBurst);
     this.isBusy = true;
     appended.then(

@@ -1,7 +1,7 @@
 /** A client request: a command for the log, or a query. Only this class changes its state. */
 
 import type { LogIndex } from '../../../generated/vocabulary.ts';
-import type { MachineAnswer } from '../effects/machine-answer.ts';
+import type { MachineResult } from '../effects/machine-result.ts';
 import { type RaftError, RequestTimeoutError, UnusableAnswerError } from '../errors.ts';
 
 /** `readIndex`: a follower has a query, and asks for the index that it must apply before running it. */
@@ -97,7 +97,7 @@ export class ClientRequest {
   }
 
   /** Whether the client has received a result or an error. */
-  get isAnswered(): boolean {
+  get isSettled(): boolean {
     return this.#state === 'answered' || this.#state === 'timedOut';
   }
 
@@ -129,19 +129,19 @@ export class ClientRequest {
   }
 
   /** Completes the request with a result. The client is not called if it already has a response. */
-  succeed(result: MachineAnswer, index: LogIndex): void {
-    const isAnswered = this.isAnswered;
+  succeed(result: MachineResult, index: LogIndex): void {
+    const isSettled = this.isSettled;
     this.close();
-    if (isAnswered) return;
+    if (isSettled) return;
     if (result instanceof UnusableAnswerError) this.#callbacks.failed(result, index);
     else this.#callbacks.done(result, index);
   }
 
   /** Fails the request. The client is not called if it already has a response. */
   fail(error: RaftError): void {
-    const isAnswered = this.isAnswered;
+    const isSettled = this.isSettled;
     this.close();
-    if (!isAnswered) this.#callbacks.failed(error);
+    if (!isSettled) this.#callbacks.failed(error);
   }
 
   /**

@@ -33,7 +33,7 @@ export interface ForwardHandlerDependencies {
 const MAX_INCARNATIONS = 256;
 
 /** The size limit of a response. A larger one would delay heartbeats on the same connection. */
-const MAX_ANSWER_BYTES = 8 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 8 * 1024 * 1024;
 
 const noPayload = new Uint8Array(0);
 const noIndex = 0 as LogIndex;
@@ -64,7 +64,8 @@ export class ForwardHandler {
     const failed = (error: RaftError, index = noIndex) =>
       this.#respond(request, { outcome: outcomeOf(error), index, payload: noPayload });
     const done = (payload: Uint8Array, index: LogIndex) => {
-      if (payload.byteLength <= MAX_ANSWER_BYTES) this.#respond(request, { outcome: 'done', index, payload });
+      if (payload.byteLength <= MAX_RESPONSE_BYTES)
+        this.#respond(request, { outcome: 'done', index, payload });
       else this.#respond(request, { outcome: 'answerTooLarge', index, payload: noPayload });
     };
     const admitted = requests.admit(request.kind, request.payload, false, { done, failed });

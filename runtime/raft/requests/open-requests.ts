@@ -50,8 +50,8 @@ export class OpenRequests {
     callbacks: AnswerCallbacks,
   ): ClientRequest | RaftError {
     const open = { requestCount: this.#open.count, byteCount: this.#openBytes };
-    const refusal = refusalOf({ kind, payload }, this.#limits, open);
-    if (refusal !== null) return refusal;
+    const rejection = refusalOf({ kind, payload }, this.#limits, open);
+    if (rejection !== null) return rejection;
     const deadlineMs = this.#runningMs() + this.#limits.requestTimeoutMs;
     const ownPayload = kind === 'query' ? new Uint8Array(payload) : payload;
     const request = new ClientRequest(
@@ -95,7 +95,7 @@ export class OpenRequests {
     const nowMs = this.#runningMs();
     for (const request of this.#open) {
       if (request.deadlineMs > nowMs) return;
-      if (!request.isAnswered) request.timeOut(timeoutOf(request));
+      if (!request.isSettled) request.timeOut(timeoutOf(request));
     }
   }
 }

@@ -10,7 +10,7 @@ import type { RequestForwarder } from './request-forwarder.ts';
 const noEvents: readonly never[] = [];
 const noResult = new Uint8Array(0);
 
-type MachineAnswers = Pick<MachineScheduler, 'resultAt' | 'answerQuery'>;
+type MachineResults = Pick<MachineScheduler, 'resultAt' | 'runQuery'>;
 
 /**
  * The requests of one event. The core identifies each request by a number, its token. It may respond to the
@@ -25,14 +25,14 @@ interface Batch {
 
 export class RequestBatcher {
   readonly #forwarder: RequestForwarder;
-  readonly #machine: MachineAnswers;
+  readonly #machine: MachineResults;
   /** Null if lease reads are off. */
   readonly #leaseClock: (() => number) | null;
   /** The batches that the core holds, keyed by their first token. */
   readonly #proposed = new Map<number, Batch>();
   #nextToken = 1;
 
-  constructor(settings: LeaseSettings, forwarder: RequestForwarder, machine: MachineAnswers) {
+  constructor(settings: LeaseSettings, forwarder: RequestForwarder, machine: MachineResults) {
     this.#forwarder = forwarder;
     this.#machine = machine;
     this.#leaseClock = leaseClockOf(settings);
@@ -50,7 +50,7 @@ export class RequestBatcher {
     const queries: ClientRequest[] = [];
     for (const request of requests) {
       request.dropIfCancelled();
-      if (request.isAnswered) continue;
+      if (request.isSettled) continue;
       if (request.kind === 'command') commands.push(request);
       else queries.push(request);
     }
@@ -83,8 +83,8 @@ export class RequestBatcher {
     const start = answer.token - batch.token;
     for (let offset = 0; offset < answer.count; offset += 1) {
       const request = batch.requests[start + offset] as ClientRequest;
-      if (request.kind === 'command') this.#answerCommand(request, answer, offset);
-      else this.#answerQuery(request, answer);
+      if (request.kind === 'command') this.#completeCommand(request, answer, offset);
+      else this.#completeQuery(request, answer);
     }
   }
 
@@ -111,7 +111,7 @@ export class RequestBatcher {
     return token;
   }
 
-  #answerCommand(request: ClientRequest, answer: Answer, offset: number): void {
+  #completeCommand(request: ClientRequest, answer: Answer, offset: number): void {
     if (answer.outcome === 'done') {
       const index = (answer.index + offset) as LogIndex;
       request.succeed(this.#machine.resultAt(index), index);
@@ -128,17 +128,17 @@ export class RequestBatcher {
     }
   }
 
-  #answerQuery(query: ClientRequest, answer: Answer): void {
+  #completeQuery(query: ClientRequest, answer: Answer): void {
     if (answer.outcome !== 'readable')
       this.#forwardToLeader(query, answer.outcome === 'refused' ? answer.leaderId : null);
-    else if (query.isAnswered) query.close();
-    else if (query.kind === 'query') this.#machine.answerQuery(query, answer.index);
+    else if (query.isSettled) query.close();
+    else if (query.kind === 'query') this.#machine.runQuery(query, answer.index);
     else query.succeed(noResult, answer.index);
   }
 
   /** Forwards a request to the leader. One that was already forwarded is rejected, and its sender retries. */
   #forwardToLeader(request: ClientRequest, leaderId: NodeId | null): void {
-    if (request.isAnswered) request.close();
+    if (request.isSettled) request.close();
     else if (!request.mayForward) request.fail(notLeading);
     else {
       request.waitForLeader();

@@ -24,7 +24,7 @@ export interface RequestForwarderDependencies {
   /** Requeues requests for the core. */
   readonly enqueue: (requests: readonly ClientRequest[]) => void;
   /** Runs the query on the local state machine, which has applied the log up to `index`. */
-  readonly answerQuery: (query: ClientRequest, index: LogIndex) => void;
+  readonly runQuery: (query: ClientRequest, index: LogIndex) => void;
 }
 
 /**
@@ -113,20 +113,20 @@ export class RequestForwarder {
     if (incarnation !== this.#incarnation || forwarded?.leaderId !== from) return;
     this.#forwarded.delete(requestId);
     const { request } = forwarded;
-    if (outcome === 'done' || outcome === 'answerTooLarge') this.#answerWhenApplied(request, response);
-    else if (outcome === 'unknown' && index > 0) this.#answerWhenApplied(request, response);
+    if (outcome === 'done' || outcome === 'answerTooLarge') this.#respondWhenApplied(request, response);
+    else if (outcome === 'unknown' && index > 0) this.#respondWhenApplied(request, response);
     else if (outcome === 'notLeader') this.#waitAgain(request);
     else if (outcome === 'unknown') this.#handleLostResponse(forwarded);
     else if (outcome === 'queueFull') request.fail(new QueueFullError(queueFull(from)));
     else request.fail(new RequestTooLargeError(tooLarge(from)));
   }
 
-  #answerWhenApplied(request: ClientRequest, { from, outcome, index, payload }: ForwardResponse): void {
+  #respondWhenApplied(request: ClientRequest, { from, outcome, index, payload }: ForwardResponse): void {
     this.#applyWaiters.add(request, index, () => {
-      if (request.kind === 'query') this.#dependencies.answerQuery(request, index);
+      if (request.kind === 'query') this.#dependencies.runQuery(request, index);
       else if (outcome === 'done') request.succeed(payload, index);
       else if (outcome === 'unknown') request.fail(new UnusableAnswerError());
-      else request.fail(new AnswerTooLargeError(answerTooLarge(from)));
+      else request.fail(new AnswerTooLargeError(responseTooLarge(from)));
     });
   }
 
@@ -140,7 +140,7 @@ export class RequestForwarder {
     const ping = this.#ping;
     if (ping?.leaderId !== from || incarnation !== this.#incarnation) return;
     this.#ping = null;
-    for (const command of ping.commands) if (!command.isAnswered) this.#forward(command, from);
+    for (const command of ping.commands) if (!command.isSettled) this.#forward(command, from);
     this.#dependencies.scheduleTurn();
   }
 
@@ -173,7 +173,7 @@ export class RequestForwarder {
   retry(): void {
     this.#retryTimer?.cancel();
     this.#retryTimer = null;
-    const requests = this.#waiting.filter((request) => !request.isAnswered);
+    const requests = this.#waiting.filter((request) => !request.isSettled);
     this.#waiting = [];
     if (requests.length === 0) return;
     for (const request of requests) request.queue();
@@ -227,7 +227,7 @@ function tooLarge(leaderId: NodeId): string {
   return `The command is larger than ${leaderId}, the leader, accepts. Split it, or raise the limit there.`;
 }
 
-function answerTooLarge(leaderId: NodeId): string {
+function responseTooLarge(leaderId: NodeId): string {
   return (
     `The command took effect, but its result is larger than ${leaderId}, the leader, sends to another server. ` +
     'Do not retry it: read the state instead, or send such commands to the leader.'

@@ -51,7 +51,7 @@ const MAX_ATTEMPTS = 100;
  */
 const MAX_KEPT_BYTES = 64 * 1024 * 1024;
 /** The approximate memory overhead of one cached result. */
-const ANSWER_OVERHEAD_BYTES = 256;
+const RESPONSE_OVERHEAD_BYTES = 256;
 
 /** A command that takes effect at most once, no matter how often it is sent. */
 export interface SessionCall {
@@ -76,7 +76,7 @@ interface Call {
  * unused session eventually expires.
  */
 export async function openSession(node: ProposingNode): Promise<ClientSession> {
-  const { payload } = readAnswer(await node.propose(encodeCommand({ kind: 'open' })));
+  const { payload } = readResponse(await node.propose(encodeCommand({ kind: 'open' })));
   if (payload.length !== Float64Array.BYTES_PER_ELEMENT) throw new NoSessionsError();
   return new ClientSession(node, decodeNumber(payload));
 }
@@ -187,9 +187,9 @@ export class ClientSession {
   private async sendWithRetries(call: Call): Promise<Uint8Array> {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
       try {
-        const { status, payload } = readAnswer(await this.node.propose(this.envelope(call)));
+        const { status, payload } = readResponse(await this.node.propose(this.envelope(call)));
         if (status !== 'done') throw new SessionExpiredError(call.unknown === null ? 'refused' : 'unknown');
-        this.end(call, ANSWER_OVERHEAD_BYTES + payload.length);
+        this.end(call, RESPONSE_OVERHEAD_BYTES + payload.length);
         return payload;
       } catch (cause) {
         if (isFinal(cause)) {
@@ -231,8 +231,8 @@ const abandonedError = () =>
     'Cannot send a call that was abandoned. Check whether it took effect, then prepare another one.',
   );
 
-function readAnswer(bytes: Uint8Array): SessionAnswer {
-  const answer = isAnswer(bytes) ? decodeAnswer(bytes) : null;
-  if (answer === null || answer.status === 'malformed') throw new NoSessionsError();
-  return answer;
+function readResponse(bytes: Uint8Array): SessionAnswer {
+  const response = isAnswer(bytes) ? decodeAnswer(bytes) : null;
+  if (response === null || response.status === 'malformed') throw new NoSessionsError();
+  return response;
 }

@@ -3,7 +3,7 @@
  * result. @thesis §6.3
  */
 
-import { answerOf } from '../effects/machine-answer.ts';
+import { toResult } from '../effects/machine-result.ts';
 import { InvalidOptionsError, type RaftError } from '../errors.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../option-checks.ts';
 import {
@@ -111,9 +111,9 @@ export class SessionMachine implements StateMachine {
   }
 
   apply(command: Uint8Array): Uint8Array {
-    const asked = decodeCommand(command);
-    if (!this.concernsMachine(asked)) return encodeAnswer(this.execute(asked));
-    return this.record(asked, this.machine.apply(asked.payload));
+    const request = decodeCommand(command);
+    if (!this.concernsMachine(request)) return encodeAnswer(this.execute(request));
+    return this.record(request, this.machine.apply(request.payload));
   }
 
   onVersion(version: number): void {
@@ -125,13 +125,13 @@ export class SessionMachine implements StateMachine {
   }
 
   private beginCommand(command: Uint8Array): Uint8Array | SlicedWork {
-    const asked = decodeCommand(command);
-    if (!this.concernsMachine(asked)) return encodeAnswer(this.execute(asked));
-    const begun = (this.machine as Required<StateMachine>).applyInSlices(asked.payload);
-    if (!isSlicedWork(begun)) return this.record(asked, begun);
+    const request = decodeCommand(command);
+    if (!this.concernsMachine(request)) return encodeAnswer(this.execute(request));
+    const begun = (this.machine as Required<StateMachine>).applyInSlices(request.payload);
+    if (!isSlicedWork(begun)) return this.record(request, begun);
     const next = () => {
-      const answer = begun.next();
-      return answer === null ? null : this.record(asked, answer);
+      const response = begun.next();
+      return response === null ? null : this.record(request, response);
     };
     return { next, abandon: () => begun.abandon() };
   }
@@ -147,7 +147,7 @@ export class SessionMachine implements StateMachine {
    * bytes, that value is passed on for the node to report, and a retry gets an empty result.
    */
   private record(command: MachineCommand, returned: Uint8Array): Uint8Array {
-    const payload = answerOf(returned, this.machine);
+    const payload = toResult(returned, this.machine);
     if (command.kind === 'call') this.table.record(command, payload ?? nothing);
     return payload === null ? returned : encodeAnswer({ status: 'done', payload });
   }

@@ -12,7 +12,7 @@ import { SessionTable } from './session-table.ts';
 
 const HEADER_BYTES = 16;
 /** The maximum chunk size that SnapshotSource allows. */
-const PIECE_BYTES = 256 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 
 export class SessionSource implements SnapshotSource {
   readonly #prefix: Uint8Array;
@@ -30,9 +30,9 @@ export class SessionSource implements SnapshotSource {
 
   next(): Uint8Array | null {
     if (this.#offset >= this.#prefix.length) return this.#source.next();
-    const piece = this.#prefix.slice(this.#offset, this.#offset + PIECE_BYTES);
-    this.#offset += piece.length;
-    return piece;
+    const chunk = this.#prefix.slice(this.#offset, this.#offset + CHUNK_BYTES);
+    this.#offset += chunk.length;
+    return chunk;
   }
 
   close(): void {
@@ -56,10 +56,10 @@ export class SessionSink implements SnapshotSink {
     this.#install = install;
   }
 
-  write(piece: Uint8Array): void {
+  write(chunk: Uint8Array): void {
     if (this.#damage !== null) throw this.#damage;
     try {
-      this.#consume(piece);
+      this.#consume(chunk);
     } catch (cause) {
       if (cause instanceof DamagedSnapshotError) this.#damage = cause;
       throw cause;
@@ -83,9 +83,9 @@ export class SessionSink implements SnapshotSink {
     this.#sink.abandon();
   }
 
-  #consume(piece: Uint8Array): void {
-    if (this.#table !== null) return this.#sink.write(piece);
-    const bytes = joinBytes([this.#prefix, piece]);
+  #consume(chunk: Uint8Array): void {
+    if (this.#table !== null) return this.#sink.write(chunk);
+    const bytes = joinBytes([this.#prefix, chunk]);
     this.#prefix = bytes;
     const end = this.#prefixEnd();
     if (end === null || bytes.length < end) return;
@@ -103,12 +103,12 @@ export class SessionSink implements SnapshotSink {
   }
 
   #decode(sessions: Uint8Array): SessionTable {
-    const wanted = new DataView(this.#prefix.buffer).getFloat64(8, true);
+    const expected = new DataView(this.#prefix.buffer).getFloat64(8, true);
     const checksum = crc32(sessions, 0, sessions.length);
-    if (checksum !== wanted)
+    if (checksum !== expected)
       throw noSessions(
         HEADER_BYTES,
-        `sessions with the checksum ${wanted}`,
+        `sessions with the checksum ${expected}`,
         `sessions with the checksum ${checksum}`,
       );
     return SessionTable.decode(sessions, this.#maxSessions);

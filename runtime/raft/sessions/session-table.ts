@@ -59,8 +59,8 @@ export class SessionTable {
   }
 
   /** Caches the result of a call that was just applied. */
-  record(call: Call, answer: Uint8Array): void {
-    this.#touch(call)?.answers.set(call.sequence, answer);
+  record(call: Call, response: Uint8Array): void {
+    this.#touch(call)?.answers.set(call.sequence, response);
   }
 
   /** Returns the cached result of a call that was applied earlier. */
@@ -86,7 +86,7 @@ export class SessionTable {
     const parts = [numbers(this.#openedCount, this.#sessions.size)];
     for (const [number, { acknowledged, answers }] of this.#sessions) {
       parts.push(numbers(number, acknowledged, answers.size));
-      for (const [sequence, answer] of answers) parts.push(numbers(sequence, answer.length), answer);
+      for (const [sequence, response] of answers) parts.push(numbers(sequence, response.length), response);
     }
     return joinBytes(parts);
   }
@@ -105,7 +105,7 @@ export class SessionTable {
       const session: Session = { acknowledged: 0, answers: new Map() };
       table.#sessions.set(next(), session);
       session.acknowledged = next();
-      for (let answers = next(); answers > 0; answers -= 1) {
+      for (let responses = next(); responses > 0; responses -= 1) {
         const sequence = next();
         const length = next();
         session.answers.set(sequence, bytes.slice(offset, offset + length));

@@ -12,7 +12,7 @@ export interface OpenedEntry {
 }
 
 /** The bytes are not a valid entry; `refusal` says why. */
-export interface EntryRefusal {
+export interface InvalidEntry {
   readonly refusal: string;
 }
 
@@ -36,7 +36,7 @@ export interface EntryCodec {
    * Decodes the entry that starts at `offset` and must end at or before `end`. The command may be a view of
    * `bytes`, so do not modify them afterwards. Never throws.
    */
-  open(bytes: Uint8Array, offset: number, end: number): OpenedEntry | EntryRefusal;
+  open(bytes: Uint8Array, offset: number, end: number): OpenedEntry | InvalidEntry;
 }
 
 /** Uses the encoding of peer messages, so that each entry is encoded only once for disk and network. */

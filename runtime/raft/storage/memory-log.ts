@@ -40,7 +40,7 @@ export class MemoryLog {
 
   /** Truncates the log at the entry's index and appends the entry. */
   put(entry: LogEntry): void {
-    this.refuseGap(entry.index);
+    this.assertNoGap(entry.index);
     this.entries.length = entry.index - this.before - 1;
     this.entries.push(entry);
   }
@@ -62,7 +62,7 @@ export class MemoryLog {
    * Throws BrokenInvariantError if an entry at `index` would leave a gap. `start` is the new start of the
    * log, or null if that is unchanged.
    */
-  refuseGap(index: number, start: LogStart | null = null): void {
+  assertNoGap(index: number, start: LogStart | null = null): void {
     const before = Math.max(start?.index ?? 0, start?.keepsRest === false ? 0 : this.before);
     const lastIndex = start?.keepsRest === false ? start.index : this.lastIndex;
     if (index > before && index <= lastIndex + 1) return;

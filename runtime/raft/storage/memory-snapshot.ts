@@ -23,7 +23,7 @@ export interface SnapshotDisk {
 export class MemorySnapshotWriter implements SnapshotWriter {
   readonly #disk: SnapshotDisk;
   readonly #metadata: Omit<SnapshotMetadata, 'bytes'>;
-  #pieces: Uint8Array[] = [];
+  #chunks: Uint8Array[] = [];
   #hasEnded = false;
 
   constructor(disk: SnapshotDisk, metadata: Omit<SnapshotMetadata, 'bytes'>) {
@@ -31,17 +31,17 @@ export class MemorySnapshotWriter implements SnapshotWriter {
     this.#metadata = metadata;
   }
 
-  append(piece: Uint8Array): void {
+  append(chunk: Uint8Array): void {
     this.#assertWritable();
-    this.#pieces.push(piece.slice());
+    this.#chunks.push(chunk.slice());
   }
 
   async commit(): Promise<SnapshotMetadata> {
     this.#assertWritable();
-    const data = joinBytes(this.#pieces);
+    const data = joinBytes(this.#chunks);
     const metadata = { ...this.#metadata, bytes: data.length };
     this.#hasEnded = true;
-    this.#pieces = [];
+    this.#chunks = [];
     try {
       await this.#disk.commit({ metadata, data });
     } finally {
@@ -53,7 +53,7 @@ export class MemorySnapshotWriter implements SnapshotWriter {
   discard(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.#pieces = [];
+    this.#chunks = [];
     this.#disk.onEnd();
   }
 

@@ -166,7 +166,7 @@ export class MemoryStorage implements Storage {
     assertCoveredBySnapshot(logStart, snapshot?.metadata ?? null);
     if (logStart !== null) log.assertValidStart(logStart);
     const [first] = netEntries(entries);
-    if (first !== undefined) log.refuseGap(first.index, logStart);
+    if (first !== undefined) log.assertNoGap(first.index, logStart);
   }
 
   #assertSnapshotWritable(): void {

@@ -3,7 +3,7 @@
 import type { DiskLoss } from '../../../generated/disk-vocabulary.ts';
 import { RaftError } from '../errors.ts';
 import { codeOf, messageOf } from '../value-kinds.ts';
-import { lossDescriptions } from './loss-texts.ts';
+import { lossDescriptions } from './loss-descriptions.ts';
 
 const replacementAdvice =
   'Its vote and log can no longer be trusted: leave the directory as it is, and do not start this server with an ' +

@@ -101,7 +101,7 @@ export interface SnapshotWriter {
    * - StorageFailedError: as for `write`.
    * - BrokenInvariantError: after discard, commit or a failure.
    */
-  append(piece: Uint8Array): Promise<void> | void;
+  append(chunk: Uint8Array): Promise<void> | void;
   /**
    * Resolves with the complete metadata once the snapshot is durable. From then on, readSnapshot and `open`
    * use it. The previous snapshot is deleted only after that, so a crash always leaves one of the two.

@@ -46,8 +46,8 @@ export class StepSerializer {
   }
 
   /** `log` is the log after the step. */
-  orders(orders: readonly TracedEffect[], log: OwnLog): readonly SerializedEffect[] {
-    return orders.map(({ type, given }): SerializedEffect => {
+  orders(effects: readonly TracedEffect[], log: OwnLog): readonly SerializedEffect[] {
+    return effects.map(({ type, given }): SerializedEffect => {
       // Saved entries are written in full: they define the log, and later effects may refer to them.
       const known = type === 'saveEntries' ? null : log;
       return [type, ...given.map((value) => plain(value, (bytes) => this.#bytesOf(bytes, false), known))];

@@ -39,7 +39,7 @@ const tracingOptions: TypesOf<TracingOptions> = {
 };
 
 /** Describes a server that is already running when its trace starts. */
-export interface JoinedLife {
+export interface JoinedIncarnation {
   /** Number of steps that the server has taken. */
   readonly steps: number;
   /** The running timers: 'electionTimeout', 'probeRetry/n2'. */
@@ -48,7 +48,11 @@ export interface JoinedLife {
   readonly entries: number;
 }
 
-const joinedLife: TypesOf<JoinedLife> = { steps: atLeast(0), timers: 'list', entries: atLeast(0) };
+const joinedIncarnation: TypesOf<JoinedIncarnation> = {
+  steps: atLeast(0),
+  timers: 'list',
+  entries: atLeast(0),
+};
 
 /** Consecutive steps that were dropped from the trace because the output's buffer was full. */
 interface Gap {
@@ -94,7 +98,7 @@ export class TracingCore implements ServerCore {
     this.steps = 0;
     this.gap = null;
     this.timers.clear();
-    this.writeLife(state, state.log.length);
+    this.writeIncarnation(state, state.log.length);
     const server = this.core.start(state, this.recorder.effects);
     this.recordStep(server, { type: 'Booted' });
     return server;
@@ -104,14 +108,14 @@ export class TracingCore implements ServerCore {
    * Starts tracing a running server, between two steps. The trace looks as if the server had started with its
    * current state, followed by a gap of `steps` steps.
    */
-  join(server: Server, joined: JoinedLife): void {
-    validateOptions('join', joined, joinedLife);
+  join(server: Server, joined: JoinedIncarnation): void {
+    validateOptions('join', joined, joinedIncarnation);
     const { steps, timers, entries } = joined;
     this.isOpen = true;
     this.steps = steps;
     for (const timer of timers) this.timers.add(timer);
     this.view = viewOf(server.role, server);
-    this.writeLife(server, entries);
+    this.writeIncarnation(server, entries);
     this.writeGap(server, { dropped: steps, keptTo: lastIndexOf(server) });
   }
 
@@ -141,7 +145,7 @@ export class TracingCore implements ServerCore {
    * Serializes the line immediately, because later steps mutate the state. `entries` is how many entries to
    * include, from the end of the log.
    */
-  private writeLife(state: ServerState, entries: number): void {
+  private writeIncarnation(state: ServerState, entries: number): void {
     const { nowMs, version, namesServer = false, output } = this.options;
     const { currentTerm, votedFor, snapshot, configurations } = state;
     const omitted = Math.max(0, state.log.length - entries);
@@ -186,8 +190,8 @@ export class TracingCore implements ServerCore {
     const { base64 } = this.options;
     // A snapshot chunk may contain secrets anywhere. The protocol reads only the chunk's length, so the trace
     // records zeros instead.
-    const isPiece = event.type === 'InstallSnapshotRequest';
-    const text = new StepSerializer(isPiece ? (bytes) => base64(new Uint8Array(bytes.length)) : base64);
+    const isChunk = event.type === 'InstallSnapshotRequest';
+    const text = new StepSerializer(isChunk ? (bytes) => base64(new Uint8Array(bytes.length)) : base64);
     const line: lines.StepLine = {
       kind: 'step',
       ...this.named,
@@ -208,7 +212,7 @@ export class TracingCore implements ServerCore {
   private drop(server: Server, orders: readonly TracedEffect[]): void {
     const gap = this.gap as Gap;
     gap.dropped += 1;
-    for (const order of orders) gap.keptTo = Math.min(gap.keptTo, keptBy(order));
+    for (const effect of orders) gap.keptTo = Math.min(gap.keptTo, keptBy(effect));
     if (!this.options.output.hasRoom) return;
     this.gap = null;
     this.view = viewOf(server.role, server);

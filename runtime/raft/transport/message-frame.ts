@@ -152,7 +152,7 @@ export class FrameBuilder {
   }
 }
 
-export interface FrameRefusal {
+export interface InvalidFrame {
   /** No message of a damaged frame is delivered. */
   readonly kind: 'frameDamaged' | 'malformedFrame' | 'wrongSender';
   readonly detail: string;
@@ -177,7 +177,7 @@ export class FrameReader {
     start: number,
     end: number,
     deliver: (message: PeerMessage) => void,
-  ): FrameRefusal | null {
+  ): InvalidFrame | null {
     const damage = this.#damageOf(bytes, start, end);
     if (damage !== null) return { kind: 'frameDamaged', detail: damage };
     let at = start + CHECKSUM_BYTES;

@@ -7,7 +7,7 @@ import { type TlsOptions, tlsOptions } from '../../node/tls/tls-options.ts';
 import { atLeast, type TypesOf, validateOptions, withDefaults } from '../../raft/option-checks.ts';
 import { type Rule, root } from './etcd/auth/gate.ts';
 import { ADMINISTRATION } from './etcd/auth/method-rules.ts';
-import type { TokenLife } from './etcd/auth/tokens.ts';
+import type { TokenExpiry } from './etcd/auth/tokens.ts';
 import type { EtcdBackend } from './etcd/etcd-backend.ts';
 import { type Services, servicesOn } from './etcd/services/services.ts';
 import type { CallRequest, CallResponse } from './http/call.ts';
@@ -15,19 +15,25 @@ import { certificateOf } from './http/certificate-user.ts';
 import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAliveOptions } from './http/connections/keep-alive.ts';
 import { SharedPort } from './http/connections/shared-port.ts';
 import { ANY_ORIGIN, allowOrigin } from './http/cross-origin.ts';
-import { errorBody, JsonGateway, refuseMethod, sendError, sendJson } from './http/gateway/json-gateway.ts';
+import {
+  errorBody,
+  JsonGateway,
+  respondMethodNotAllowed,
+  sendError,
+  sendJson,
+} from './http/gateway/json-gateway.ts';
 import { abortedOnLoss } from './http/rpc/connect-adapter.ts';
 import { DirectCalls } from './http/rpc/direct-calls.ts';
 import { type RpcHandler, rpcHandlers } from './http/rpc/rpc-handler.ts';
-import { answerUnimplemented, isGrpc } from './http/unimplemented.ts';
-import { answerFaults } from './pages/fault-page.ts';
+import { isGrpc, respondUnimplemented } from './http/unimplemented.ts';
+import { serveFaults } from './pages/fault-page.ts';
 import { gatedTrace, ruleOfTrace } from './pages/gated-trace.ts';
 import { countersOf, type ServerCounters } from './pages/metrics/server-counters.ts';
-import { answerMetrics } from './pages/metrics-page.ts';
-import { answerProbe, probeAt } from './pages/probe-pages.ts';
-import { answerHealth, answerVersion } from './pages/status-pages.ts';
-import { answerTrace, type ServedTrace } from './pages/trace-page.ts';
-import { answerUpgrade } from './pages/upgrade-page.ts';
+import { serveMetrics } from './pages/metrics-page.ts';
+import { probeAt, serveProbe } from './pages/probe-pages.ts';
+import { serveHealth, serveVersion } from './pages/status-pages.ts';
+import { type ServedTrace, serveTrace } from './pages/trace-page.ts';
+import { serveUpgrade } from './pages/upgrade-page.ts';
 
 /** As in etcd. */
 const DEFAULT_MAX_REQUEST_BYTES = 1.5 * 1024 * 1024;
@@ -63,7 +69,7 @@ export interface ApiServerOptions {
    */
   readonly electionTimeoutMs?: number;
   /** Lifetime of auth tokens. Default: 5 minutes since the last use, as in etcd. */
-  readonly tokenLife?: TokenLife;
+  readonly tokenLife?: TokenExpiry;
   /** Authenticate clients without a token by their certificate's common name. Default: false. */
   readonly trustsCommonNames?: boolean;
   /** Allowed CORS origins. Default: `*`, as in etcd. */
@@ -90,7 +96,7 @@ const apiServerOptions: TypesOf<ApiServerOptions> = {
   maxLearners: atLeast(0),
   watchProgressMs: atLeast(0),
   electionTimeoutMs: atLeast(0),
-  tokenLife: { options: { lifeMs: atLeast(0), isRenewedByUse: 'flag' } satisfies TypesOf<TokenLife> },
+  tokenLife: { options: { lifeMs: atLeast(0), isRenewedByUse: 'flag' } satisfies TypesOf<TokenExpiry> },
   trustsCommonNames: 'flag',
   corsOrigins: 'list',
   tls: { options: tlsOptions },
@@ -193,17 +199,17 @@ export class ApiServer {
       return rpc(request, response);
     }
     const isGateway = this.#gateway.serves(path);
-    if (!isGateway && isGrpc(request)) return answerUnimplemented(path, request, response);
-    if (ROOT_PAGES.has(path)) return this.#answerRootPage(path, request, response);
+    if (!isGateway && isGrpc(request)) return respondUnimplemented(path, request, response);
+    if (ROOT_PAGES.has(path)) return this.#serveRootPage(path, request, response);
     allowOrigin(this.#corsOrigins, request, response);
     if (isGateway && request.method !== 'OPTIONS') return this.#gateway.answer(path, request, response);
     request.resume();
     if (request.method === 'OPTIONS') return void response.writeHead(200).end();
-    if (path === '/metrics') return answerMetrics(this.#node, url, response);
-    return this.#answerPage(path, request, response);
+    if (path === '/metrics') return serveMetrics(this.#node, url, response);
+    return this.#servePage(path, request, response);
   }
 
-  async #answerRootPage(path: string, request: CallRequest, response: CallResponse): Promise<void> {
+  async #serveRootPage(path: string, request: CallRequest, response: CallResponse): Promise<void> {
     const { gate, clientOf } = this.#services;
     const client = clientOf({ headers: request.headers, ...certificateOf(request) });
     const call = { client, signal: abortedOnLoss(response) };
@@ -214,10 +220,10 @@ export class ApiServer {
       request.resume();
       return sendError(response, thrown);
     }
-    if (path === '/upgrade') return answerUpgrade(this.#node, request, response);
-    if (path === '/faults') return answerFaults(this.#faults, request, response);
+    if (path === '/upgrade') return serveUpgrade(this.#node, request, response);
+    if (path === '/faults') return serveFaults(this.#faults, request, response);
     request.resume();
-    answerTrace(this.#trace && gatedTrace(this.#trace, this.#services, call), request.url ?? '', response);
+    serveTrace(this.#trace && gatedTrace(this.#trace, this.#services, call), request.url ?? '', response);
   }
 
   /**
@@ -233,12 +239,12 @@ export class ApiServer {
     return hasRecovered ? { needs: root, freshness: 'diagnostic' } : ADMINISTRATION;
   }
 
-  async #answerPage(path: string, { method, url = '' }: CallRequest, response: CallResponse): Promise<void> {
+  async #servePage(path: string, { method, url = '' }: CallRequest, response: CallResponse): Promise<void> {
     const checks = probeAt(path);
     if (checks === undefined && path !== '/health' && path !== '/version')
       return sendJson(response, 404, errorBody(Code.NotFound, 'Not Found'));
-    if (method !== 'GET') return refuseMethod(response, 'GET');
-    if (checks !== undefined) return answerProbe(this.#node, { url, checks }, response);
-    return path === '/health' ? answerHealth(this.#node, url, response) : answerVersion(response);
+    if (method !== 'GET') return respondMethodNotAllowed(response, 'GET');
+    if (checks !== undefined) return serveProbe(this.#node, { url, checks }, response);
+    return path === '/health' ? serveHealth(this.#node, url, response) : serveVersion(response);
   }
 }

@@ -68,7 +68,7 @@ export class FrameHandler implements StreamOwner {
   readonly #resets: RateLimit;
   readonly #otherFrames: RateLimit;
   /** Streams whose response was complete before their request. */
-  readonly #answeredEarly = new Set<number>();
+  readonly #respondedEarly = new Set<number>();
   #initialSendWindow = DEFAULT_WINDOW_BYTES;
   #hasSettings = false;
   /** An incomplete header block. Only CONTINUATION frames may follow. */
@@ -134,9 +134,9 @@ export class FrameHandler implements StreamOwner {
    */
   #stopRequest(streamId: number): void {
     this.streams.cutOff(streamId);
-    this.#answeredEarly.add(streamId);
+    this.#respondedEarly.add(streamId);
     setImmediate(() => {
-      if (this.#answeredEarly.delete(streamId)) this.#reset(streamId, ErrorCode.noError);
+      if (this.#respondedEarly.delete(streamId)) this.#reset(streamId, ErrorCode.noError);
     });
   }
 
@@ -203,7 +203,7 @@ export class FrameHandler implements StreamOwner {
   /** Handles a frame for a closed stream. The client may not know yet that the server has closed it. */
   #ignoreLate(streamId: number, endsStream: boolean): void {
     if (!this.streams.isCutOff(streamId)) throw this.streams.closedError(streamId);
-    if (endsStream) this.#answeredEarly.delete(streamId);
+    if (endsStream) this.#respondedEarly.delete(streamId);
   }
 
   #beginRequest(streamId: number, endsStream: boolean, block: Buffer): void {
@@ -211,11 +211,11 @@ export class FrameHandler implements StreamOwner {
     this.streams.begin(streamId);
     this.#otherFrames.give(FRAMES_PER_REQUEST);
     if (this.isClosing || this.streams.openCount >= this.#options.limits.openStreams)
-      return this.#refuse(streamId, ErrorCode.refusedStream);
-    if (typeof head === 'number') return this.#refuse(streamId, head);
+      return this.#reject(streamId, ErrorCode.refusedStream);
+    if (typeof head === 'number') return this.#reject(streamId, head);
     const stream = new ServerStream(streamId, head, this, this.#initialSendWindow);
     const error = endsStream ? stream.completeRequest() : undefined;
-    if (error !== undefined) return this.#refuse(streamId, error);
+    if (error !== undefined) return this.#reject(streamId, error);
     this.streams.add(stream);
     this.#options.onRequest(stream);
     if (endsStream) stream.announceEnd();
@@ -240,7 +240,7 @@ export class FrameHandler implements StreamOwner {
   #handleReset({ streamId, payload }: Frame): void {
     if (payload.length !== 4) throw wrongLength('RST_STREAM');
     this.#delay(this.#resets.count());
-    this.#answeredEarly.delete(streamId);
+    this.#respondedEarly.delete(streamId);
     this.streams.find(streamId)?.receiveReset();
   }
 
@@ -289,7 +289,7 @@ export class FrameHandler implements StreamOwner {
     stream.close(code);
   }
 
-  #refuse(streamId: number, code: number): void {
+  #reject(streamId: number, code: number): void {
     this.#delay(this.#resets.count());
     this.#reset(streamId, code);
   }

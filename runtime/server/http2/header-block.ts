@@ -5,13 +5,13 @@ import { ErrorCode } from './frames.ts';
 export class HeaderBlock {
   readonly streamId: number;
   readonly endsStream: boolean;
-  readonly #parts: Buffer[];
+  readonly #fragments: Buffer[];
   #bytes: number;
 
   constructor(streamId: number, endsStream: boolean, first: Buffer) {
     this.streamId = streamId;
     this.endsStream = endsStream;
-    this.#parts = [first];
+    this.#fragments = [first];
     this.#bytes = first.length;
   }
 
@@ -20,13 +20,13 @@ export class HeaderBlock {
    * every block must be decoded to keep the dynamic table in sync.
    */
   add(part: Buffer, limits: { readonly continuations: number; readonly headerListBytes: number }): void {
-    this.#parts.push(part);
+    this.#fragments.push(part);
     this.#bytes += part.length;
-    if (this.#parts.length - 1 > limits.continuations || this.#bytes > limits.headerListBytes)
+    if (this.#fragments.length - 1 > limits.continuations || this.#bytes > limits.headerListBytes)
       throw new ConnectionError(ErrorCode.enhanceYourCalm, 'the header of a request is too large');
   }
 
   get bytes(): Buffer {
-    return this.#parts.length === 1 ? (this.#parts[0] as Buffer) : Buffer.concat(this.#parts);
+    return this.#fragments.length === 1 ? (this.#fragments[0] as Buffer) : Buffer.concat(this.#fragments);
   }
 }

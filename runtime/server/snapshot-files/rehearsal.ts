@@ -9,7 +9,7 @@ import { Passwords } from '../api/etcd/auth/passwords.ts';
 import type { User } from '../command-line/client/client-settings.ts';
 import { ClusterClient, reasonOf, ServerRefusalError } from '../command-line/client/cluster-client.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
-import { dataDirRefusal } from '../command-line/serve/start-failure.ts';
+import { dataDirError } from '../command-line/serve/start-failure.ts';
 import { freePortRun } from '../command-line/start/cluster-ports.ts';
 import {
   type Member,
@@ -93,7 +93,7 @@ function temporaryIn(directory: string): string {
   try {
     return mkdtempSync(join(directory, 'raftchart-rehearsal-'));
   } catch (thrown) {
-    throw dataDirRefusal(thrown as Error, directory);
+    throw dataDirError(thrown as Error, directory);
   }
 }
 
@@ -115,11 +115,11 @@ async function compare(
   started: StartedServer,
   { hash, revision }: { readonly hash: number; readonly revision: number },
 ): Promise<void> {
-  const answer = await ask(started, 'maintenance/hashkv', { revision });
-  if (answer.hash === hash) return;
+  const response = await ask(started, 'maintenance/hashkv', { revision });
+  if (response.hash === hash) return;
   throw new CommandRefusedError(
     `The rehearsal has failed: at revision ${revision}, ${started.member.name} has the hash ` +
-      `${answer.hash}, and the file has ${hash}. Do not rely on this file. Please report it as a bug of ` +
+      `${response.hash}, and the file has ${hash}. Do not rely on this file. Please report it as a bug of ` +
       'raftchart.',
   );
 }

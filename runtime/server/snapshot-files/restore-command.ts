@@ -62,7 +62,7 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
   readSetting(nameOf('token'), token, '--initial-cluster-token');
   readSetting(url, ownUrl, '--initial-advertise-peer-urls');
   const cluster = readSetting(clusterList, list, '--initial-cluster');
-  refuseUnlistedServer(name, cluster, ownUrl);
+  checkServerIsListed(name, cluster, ownUrl);
   const dataDir = flags.dataDir ?? `${name}.raftchart`;
   const members = new Map([...cluster].map(([each, endpoint]) => [each, hostAndPort(endpoint)]));
   const skipsHashCheck = flags.skipHashCheck === true;
@@ -115,7 +115,7 @@ function skippedRevisionsOf({ bumpRevision, markCompacted = false }: RestoreFlag
 }
 
 /** If --initial-advertise-peer-urls is given, it must match the address in the list. */
-function refuseUnlistedServer(name: string, cluster: ClusterList, ownUrl: string): void {
+function checkServerIsListed(name: string, cluster: ClusterList, ownUrl: string): void {
   const listed = cluster.get(name);
   if (listed === undefined) {
     throw new CommandRefusedError(

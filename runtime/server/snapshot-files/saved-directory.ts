@@ -26,7 +26,7 @@ import { KeyValueMachine } from '../../store/key-value-machine.ts';
 import { newSecret } from '../api/etcd/auth/signing-key.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
-import { dataDirRefusal } from '../command-line/serve/start-failure.ts';
+import { dataDirError } from '../command-line/serve/start-failure.ts';
 
 const MALFORMED = Buffer.from(encodeAnswer({ kind: 'refused', refusal: 'malformed' }));
 
@@ -52,7 +52,7 @@ export async function saveDirectory(dataDir: string, path: string) {
     await writeSnapshot(machine, path);
     return { server, revision: machine.readable?.revision ?? 0, last };
   } catch (thrown) {
-    throw refusalFor(thrown, dataDir);
+    throw explainFailure(thrown, dataDir);
   }
 }
 
@@ -129,7 +129,7 @@ function foreignCommand({ index }: LogEntry): CommandRefusedError {
   );
 }
 
-function refusalFor(thrown: unknown, dataDir: string): unknown {
+function explainFailure(thrown: unknown, dataDir: string): unknown {
   if (thrown instanceof StorageLockedError) {
     const holder = thrown.pid === 0 ? 'another process' : `process ${thrown.pid}`;
     return new CommandRefusedError(
@@ -153,5 +153,5 @@ function refusalFor(thrown: unknown, dataDir: string): unknown {
     );
   }
   const isSystemError = thrown instanceof StorageFailedError || codeOf(thrown) !== '';
-  return isSystemError ? dataDirRefusal(thrown as Error, dataDir) : thrown;
+  return isSystemError ? dataDirError(thrown as Error, dataDir) : thrown;
 }

@@ -39,7 +39,7 @@ export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile, sink: S
     const fileBytes = fstatSync(file).size;
     const hasDigest = fileBytes % SECTOR_BYTES === DIGEST_BYTES;
     const reader = new FileReader(file, fileBytes - (hasDigest ? DIGEST_BYTES : 0));
-    refuseOthers(path, reader.peek(0, BOLT_MAGIC_AT + 4));
+    checkFileType(path, reader.peek(0, BOLT_MAGIC_AT + 4));
     if (!hasDigest && !skipsHashCheck) throw incomplete(path, fileBytes);
     readSections(reader, sink);
     /** The SHA-256 of the snapshot in hexadecimal digits. */
@@ -120,7 +120,7 @@ function openedFile(path: string): number {
   }
 }
 
-function refuseOthers(path: string, start: Buffer): void {
+function checkFileType(path: string, start: Buffer): void {
   if (start.toString('latin1', 0, PREFACE.length) === PREFACE) return;
   if (start.length >= BOLT_MAGIC_AT + 4 && start.readUInt32LE(BOLT_MAGIC_AT) === BOLT_MAGIC) {
     throw new CommandRefusedError(

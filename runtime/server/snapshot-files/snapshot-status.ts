@@ -38,18 +38,18 @@ export function snapshotStatus(path: string): SnapshotStatus {
 
 function hashOf(machine: KeyValueMachine): number {
   const first = { kind: 'hash', revision: 0, from: '' as ByteString, seed: 0 } as const;
-  let answer = ask(machine, 'hash', first);
-  while (answer.next !== '') {
-    const part = { ...first, revision: answer.hashRevision, from: answer.next, seed: answer.hash };
-    answer = ask(machine, 'hash', part);
+  let result = ask(machine, 'hash', first);
+  while (result.next !== '') {
+    const page = { ...first, revision: result.hashRevision, from: result.next, seed: result.hash };
+    result = ask(machine, 'hash', page);
   }
-  return answer.hash;
+  return result.hash;
 }
 
 function ask<Kind extends KvAnswer['kind']>(machine: KeyValueMachine, kind: Kind, request: KvRequest) {
-  const answer = decodeAnswer(machine.query(encodeRequest(request)));
-  if (answer?.kind !== kind) throw new Error(`The store returned ${answer?.kind} for ${request.kind}.`);
-  return answer as Extract<KvAnswer, { kind: Kind }>;
+  const result = decodeAnswer(machine.query(encodeRequest(request)));
+  if (result?.kind !== kind) throw new Error(`The store returned ${result?.kind} for ${request.kind}.`);
+  return result as Extract<KvAnswer, { kind: Kind }>;
 }
 
 export function statusText(status: SnapshotStatus, form: StatusForm): string {

@@ -30,7 +30,7 @@ export async function stageDirectory<Result>(
 ): Promise<Result> {
   const exists = existsSync(path);
   const dataDir = exists ? realpathSync(path) : resolve(path);
-  refuseData(dataDir);
+  throwIfNotEmpty(dataDir);
   const staging = exists ? join(dataDir, STAGING) : `${dataDir}.unfinished`;
   const removeStaging = () => {
     // Without this check, newer versions of Node report an overlong path as an unknown error.
@@ -45,8 +45,8 @@ export async function stageDirectory<Result>(
   for (const signal of SIGNALS) process.on(signal, interrupt);
   try {
     const result = await fill(staging);
-    refuseData(dataDir);
-    // `refuseData` ran again above, to catch a server that was started on the directory during the restore.
+    throwIfNotEmpty(dataDir);
+    // `throwIfNotEmpty` ran again above, in case a server was started on the directory during the restore.
     if (exists) moveFiles(staging, dataDir);
     else renameSync(staging, dataDir);
     files.flushDirectorySync(exists ? dataDir : dirname(dataDir));
@@ -69,7 +69,7 @@ function moveFiles(staging: string, dataDir: string): void {
   }
 }
 
-function refuseData(dataDir: string): void {
+function throwIfNotEmpty(dataDir: string): void {
   if (!existsSync(dataDir)) return;
   const found = statSync(dataDir).isDirectory()
     ? readdirSync(dataDir).find((name) => name !== STAGING && !volumeEntry.test(name))

@@ -5,7 +5,7 @@ import { decodeCommand, decodeQuery } from '../request-encoding.ts';
 import type { KvCommand, KvQuery, KvRequest } from '../requests.ts';
 import { AUTH } from './auth-requests.ts';
 import { splitCaller, WITH_CALLER } from './caller.ts';
-import { type AuthContext, refusalForCaller, refusalWithoutCaller } from './request-permissions.ts';
+import { type AuthContext, authorizeAnonymous, refusalForCaller } from './request-permissions.ts';
 
 /** Strips the caller prefix from a request. Returns a view. */
 export function withoutCaller(bytes: Uint8Array): Uint8Array {
@@ -49,9 +49,9 @@ function admitted<Request extends KvRequest>(
   const called = splitCaller(bytes);
   const request = decode(called?.request ?? bytes);
   if (request === undefined) return 'malformed';
-  const refusal =
+  const rejection =
     called === undefined
-      ? refusalWithoutCaller(context.auth, request)
+      ? authorizeAnonymous(context.auth, request)
       : refusalForCaller(context, called.caller, request);
-  return refusal ?? request;
+  return rejection ?? request;
 }

@@ -38,9 +38,9 @@ export interface AuthContents {
  */
 export interface ReadableAuth extends AuthContents {
   /** Requires any authenticated user. */
-  refusalOfUser(caller: Caller): Refusal | undefined;
+  checkUser(caller: Caller): Refusal | undefined;
   /** Requires the `root` role. */
-  refusalOfRoot(caller: Caller): Refusal | undefined;
+  checkRoot(caller: Caller): Refusal | undefined;
   refusalOfAccess(caller: Caller, access: Access, range: KeyRange): Refusal | undefined;
 }
 
@@ -119,7 +119,7 @@ export class AuthState implements ReadableAuth {
     return new AuthState({ ...this.contents(), secret });
   }
 
-  refusalOfUser({ name, since }: Caller): Refusal | undefined {
+  checkUser({ name, since }: Caller): Refusal | undefined {
     if (!this.#isEnabled) return undefined;
     if (since < 0) return 'userEmpty';
     const user = this.#users.get(name);
@@ -127,15 +127,15 @@ export class AuthState implements ReadableAuth {
     return user?.since === since ? undefined : 'invalidToken';
   }
 
-  refusalOfRoot(caller: Caller): Refusal | undefined {
-    const refusal = this.refusalOfUser(caller);
-    if (refusal !== undefined || !this.#isEnabled || this.#isRoot(caller)) return refusal;
+  checkRoot(caller: Caller): Refusal | undefined {
+    const rejection = this.checkUser(caller);
+    if (rejection !== undefined || !this.#isEnabled || this.#isRoot(caller)) return rejection;
     return 'permissionDenied';
   }
 
   refusalOfAccess(caller: Caller, access: Access, range: KeyRange): Refusal | undefined {
-    const refusal = this.refusalOfUser(caller);
-    if (refusal !== undefined || !this.#isEnabled || this.#isRoot(caller)) return refusal;
+    const rejection = this.checkUser(caller);
+    if (rejection !== undefined || !this.#isEnabled || this.#isRoot(caller)) return rejection;
     return this.#intervalsOf(caller.name, access).contains(range) ? undefined : 'permissionDenied';
   }
 
@@ -158,10 +158,10 @@ export class AuthState implements ReadableAuth {
   /** Applies a change, or returns the reason to reject it. */
   change(change: AuthChange): Refusal | undefined {
     const before = this.#revision;
-    const refusal = this.#apply(change);
+    const rejection = this.#apply(change);
     if (this.#revision !== before)
       for (const known of [this.#writers, ...Object.values(this.#intervals)]) known.clear();
-    return refusal;
+    return rejection;
   }
 
   #apply(change: AuthChange): Refusal | undefined {

@@ -19,27 +19,27 @@ export function refusalForCaller(
   request: KvRequest,
 ): Refusal | undefined {
   const { auth } = context;
-  const refusal = auth.refusalOfUser(caller);
-  if (refusal !== undefined || !auth.isEnabled) return refusal;
+  const rejection = auth.checkUser(caller);
+  if (rejection !== undefined || !auth.isEnabled) return rejection;
   switch (request.kind) {
     case 'range':
     case 'put':
     case 'deleteRange':
     case 'txn':
-      return refusalOfOperation(context, caller, request);
+      return authorizeOperation(context, caller, request);
     case 'revokeLease':
       return refusalOfLease(context, caller, 'write', request.id);
     case 'lease':
       return request.withKeys ? refusalOfLease(context, caller, 'read', request.id) : undefined;
     case 'leases':
-      return refusalOfLeases(context, caller, request);
+      return authorizeLeaseList(context, caller, request);
     case 'grantLease':
     case 'size':
     case 'members':
     case 'alarms':
       return undefined;
     default:
-      return auth.refusalOfRoot(caller);
+      return auth.checkRoot(caller);
   }
 }
 
@@ -48,7 +48,7 @@ export function refusalForCaller(
  * server that had not yet applied the command that enabled authentication. The other kinds of request are
  * internal to the servers.
  */
-export function refusalWithoutCaller(auth: AuthState, request: KvRequest): Refusal | undefined {
+export function authorizeAnonymous(auth: AuthState, request: KvRequest): Refusal | undefined {
   const isFromClient =
     request.kind === 'put' ||
     request.kind === 'deleteRange' ||
@@ -66,44 +66,48 @@ export function refusalOfLease(
   access: Access,
   lease: bigint,
 ): Refusal | undefined {
-  const refusal = auth.refusalOfUser(caller);
-  if (refusal !== undefined) return refusal;
+  const rejection = auth.checkUser(caller);
+  if (rejection !== undefined) return rejection;
   const keys = store.leases.get(lease)?.keys;
   const gaps = keys === undefined ? [] : (auth.keysFor(caller, access)?.gaps() ?? []);
   const isOutside = gaps.some(({ start, end }) => (keys?.slice(start, end, 1).length ?? 0) > 0);
   return isOutside ? 'permissionDenied' : undefined;
 }
 
-function refusalOfLeases(context: AuthContext, caller: Caller, { from }: LeasesRequest): Refusal | undefined {
+function authorizeLeaseList(
+  context: AuthContext,
+  caller: Caller,
+  { from }: LeasesRequest,
+): Refusal | undefined {
   const { leases } = context.store;
   for (const name of leases.namesFrom(from, ITEMS_PER_PAGE)) {
-    const refusal = refusalOfLease(context, caller, 'read', leases.named(name)?.id ?? 0n);
-    if (refusal !== undefined) return refusal;
+    const rejection = refusalOfLease(context, caller, 'read', leases.named(name)?.id ?? 0n);
+    if (rejection !== undefined) return rejection;
   }
   return undefined;
 }
 
-function refusalOfOperation(context: AuthContext, caller: Caller, operation: Operation): Refusal | undefined {
+function authorizeOperation(context: AuthContext, caller: Caller, operation: Operation): Refusal | undefined {
   const { auth } = context;
-  if (operation.kind === 'txn') return refusalOfTxn(context, caller, operation);
+  if (operation.kind === 'txn') return authorizeTxn(context, caller, operation);
   if (operation.kind === 'range') return auth.refusalOfAccess(caller, 'read', operation);
   const range = { key: operation.key, rangeEnd: operation.kind === 'put' ? nothing : operation.rangeEnd };
-  const refusal =
+  const rejection =
     auth.refusalOfAccess(caller, 'write', range) ??
     (operation.prevKv ? auth.refusalOfAccess(caller, 'read', range) : undefined);
-  if (refusal !== undefined || operation.kind !== 'put' || operation.lease === 0n) return refusal;
+  if (rejection !== undefined || operation.kind !== 'put' || operation.lease === 0n) return rejection;
   return refusalOfLease(context, caller, 'write', operation.lease);
 }
 
 /** Checks both branches, including the one that will not run. */
-function refusalOfTxn(context: AuthContext, caller: Caller, request: TxnRequest): Refusal | undefined {
+function authorizeTxn(context: AuthContext, caller: Caller, request: TxnRequest): Refusal | undefined {
   for (const comparison of request.comparisons) {
-    const refusal = context.auth.refusalOfAccess(caller, 'read', comparison);
-    if (refusal !== undefined) return refusal;
+    const rejection = context.auth.refusalOfAccess(caller, 'read', comparison);
+    if (rejection !== undefined) return rejection;
   }
   for (const operation of [...request.success, ...request.failure]) {
-    const refusal = refusalOfOperation(context, caller, operation);
-    if (refusal !== undefined) return refusal;
+    const rejection = authorizeOperation(context, caller, operation);
+    if (rejection !== undefined) return rejection;
   }
   return undefined;
 }

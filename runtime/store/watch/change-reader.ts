@@ -66,7 +66,7 @@ export function* readEvents(
   { range, from, until, isStart }: NextEvents,
   meter: WorkMeter,
 ): Steps<EventBatch | undefined> {
-  const { revision: latest, compactRevision } = store.moment;
+  const { revision: latest, compactRevision } = store.readView;
   const now = Math.min(latest, until);
   if (from > now) return { events: [], through: from - 1 };
   const isAllowed = isStart && range.mayMissDeletions === true && store.mayStartAt(from);
@@ -173,7 +173,7 @@ class BatchBuilder {
   }
 
   #pairBefore(key: ByteString, revision: number, meter: WorkMeter): KeyValue | undefined {
-    if (!this.#range.prevKv || revision - 1 < this.#store.moment.compactRevision) return undefined;
+    if (!this.#range.prevKv || revision - 1 < this.#store.readView.compactRevision) return undefined;
     const version = this.#store.versionAt(key, revision - 1);
     return version === undefined ? undefined : this.#pair(key, version, meter);
   }

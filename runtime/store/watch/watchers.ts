@@ -30,7 +30,7 @@ export class Watchers {
 
   constructor(options: WatchersOptions) {
     this.#options = options;
-    this.#through = options.store().moment.revision;
+    this.#through = options.store().readView.revision;
   }
 
   /** The number of open watchers. */
@@ -40,13 +40,13 @@ export class Watchers {
 
   /** Every waiting watcher has read all its events up to this revision. */
   get through(): number {
-    if (this.#index.size === 0) this.#through = this.#options.store().moment.revision;
+    if (this.#index.size === 0) this.#through = this.#options.store().readView.revision;
     return this.#through;
   }
 
   /** The latest revision of the store. {@link through} lags behind it while changes are being dispatched. */
   get latest(): number {
-    return this.#options.store().moment.revision;
+    return this.#options.store().readView.revision;
   }
 
   /** The first revision whose changes are all available. Earlier ones are compacted. */
@@ -80,13 +80,13 @@ export class Watchers {
   restart(): void {
     const next = this.#through + 1;
     this.#changes = undefined;
-    this.#through = this.#options.store().moment.revision;
+    this.#through = this.#options.store().readView.revision;
     this.#index.takeAll((watcher) => watcher.wake(next));
   }
 
   #dispatch(): void {
     const store = this.#options.store();
-    const { revision: now } = store.moment;
+    const { revision: now } = store.readView;
     if (now === this.#through) return;
     this.#changes ??= store.changesFrom(this.#through + 1);
     const changes = this.#changes;
@@ -157,7 +157,7 @@ export class Watcher {
     this.#next = batch.through + 1;
     // A command or a restore may have run between two slices. Wait only if the batch reaches the latest
     // revision of the current store, or the wakeup for that change would be lost.
-    this.#isWaiting = store === this.#options.store() && batch.through >= store.moment.revision;
+    this.#isWaiting = store === this.#options.store() && batch.through >= store.readView.revision;
     if (this.#isWaiting) this.#group.waiting.add(this);
     return batch;
   }

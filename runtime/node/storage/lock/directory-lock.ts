@@ -101,7 +101,7 @@ export class DirectoryLock {
  * For read-only commands. Throws StorageLockedError if a process is known to hold the directory. It writes
  * nothing, so it cannot probe (see lock-probe.ts), and misses a holder that only a probe would detect.
  */
-export function refuseIfInUse(files: FileSystem, directory: string): void {
+export function throwIfInUse(files: FileSystem, directory: string): void {
   freeGeneration(files, directory, isHeldWithoutProbe);
 }
 

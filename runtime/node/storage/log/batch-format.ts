@@ -154,7 +154,7 @@ export class BatchBuffer {
   }
 
   #putEntries(entries: readonly LogEntry[]): number {
-    refuseGaps(entries);
+    assertContiguous(entries);
     for (const entry of entries)
       if (entry.configuration !== null || LogRecord.sizeOf(entry) > VERIFIED_COMMAND_BYTES)
         this.#verify(entry);
@@ -202,7 +202,7 @@ function tooLargeBatch({ length }: readonly LogEntry[]): BrokenInvariantError {
   );
 }
 
-function refuseGaps(entries: readonly LogEntry[]): void {
+function assertContiguous(entries: readonly LogEntry[]): void {
   let index: number = entries[0]?.index ?? 0;
   for (const entry of entries) {
     if (entry.index !== index) {

@@ -56,7 +56,7 @@ export function readLog(location: LogLocation, settings: ReadSettings) {
     const segment = reader.read(ordinal);
     return reader.withoutFailures(() => replay.replay(segment));
   });
-  reader.withoutFailures(() => replay.refuseDamagedTail());
+  reader.withoutFailures(() => replay.throwIfTailDamaged());
   reader.end();
   if (!replay.hasBegun) throw missingBeginning(location.directory, settings.firstSegment);
   return { replay, replayed, ordinals, used };
@@ -99,8 +99,8 @@ function presentSegments(location: LogLocation, { firstSegment, isNew }: ReadSet
   const { directory } = location;
   const ordinals = ordinalsIn(location).filter((ordinal) => ordinal >= firstSegment);
   ordinals.forEach((ordinal, position) => {
-    const wanted = firstSegment + position;
-    if (ordinal !== wanted) throw missingSegment(directory, wanted);
+    const expected = firstSegment + position;
+    if (ordinal !== expected) throw missingSegment(directory, expected);
   });
   if (ordinals.length === 0 && !isNew) throw missingSegment(directory, firstSegment);
   return ordinals;

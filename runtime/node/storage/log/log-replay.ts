@@ -164,7 +164,7 @@ export class LogReplay {
    * Call this after the last segment. A torn write may have left a segment without a batch, so the last
    * acknowledged batch may be in an earlier one.
    */
-  refuseDamagedTail(): void {
+  throwIfTailDamaged(): void {
     if (this.#damagedTail !== null) throw this.#damagedTail;
   }
 
@@ -339,14 +339,14 @@ export class LogReplay {
     const batch = new StoredBatch({ path, offset, sequence }, this.batches);
     let lastTerm: number = this.log.at(-1)?.term ?? this.#before.term;
     let outOfTerm: LogEntry | null = null;
-    const refusal = readEntries(codec, bytes, found, (entry, start) => {
+    const rejection = readEntries(codec, bytes, found, (entry, start) => {
       // The term is saved before its entries, so an entry of a later term means that the vote file is stale.
       if (entry.term < lastTerm || entry.term > currentTerm) outOfTerm ??= entry;
       lastTerm = entry.term;
       this.log.push(storedEntry(entry, batch, start));
     });
-    if (refusal !== null)
-      return { expected: `the ${header.entryCount} entries of batch ${sequence}`, actual: refusal };
+    if (rejection !== null)
+      return { expected: `the ${header.entryCount} entries of batch ${sequence}`, actual: rejection };
     return outOfTerm === null ? null : termDamage(outOfTerm, currentTerm);
   }
 }

@@ -181,7 +181,7 @@ export class LogWriter {
   }
 
   #append(batch: Batch): Promise<void> | void {
-    this.#refuseGap(batch);
+    this.#assertNoGap(batch);
     const extentBytes = this.#buffer.fill(batch, batch);
     const open = this.#open;
     if (open !== null && open.end + extentBytes <= open.segmentBytes)
@@ -201,7 +201,7 @@ export class LogWriter {
     return { file, bytes: this.#buffer.bytes, from: 0, to: extentBytes, position: end };
   }
 
-  #refuseGap({ entries, resetsAfter }: BatchContent): void {
+  #assertNoGap({ entries, resetsAfter }: BatchContent): void {
     const [start, last] =
       resetsAfter === null ? [this.#startIndex, this.#lastIndex] : [resetsAfter.index, resetsAfter.index];
     const firstIndex = entries[0]?.index ?? last + 1;

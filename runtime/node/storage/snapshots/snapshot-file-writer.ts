@@ -88,7 +88,7 @@ export class SnapshotFileWriter implements SnapshotWriter {
   }
 
   append(chunk: Uint8Array): Promise<void> | void {
-    this.#refuseUnlessIdle();
+    this.#assertIdle();
     for (let from = 0; from < chunk.length; ) {
       const part = chunk.subarray(from, from + BLOCK_BYTES - this.#blockUsed);
       this.#block.set(part, this.#blockUsed);
@@ -101,7 +101,7 @@ export class SnapshotFileWriter implements SnapshotWriter {
   }
 
   async commit(): Promise<SnapshotMetadata> {
-    this.#refuseUnlessIdle();
+    this.#assertIdle();
     const bytes = this.#blockCount * BLOCK_BYTES + this.#blockUsed;
     const metadata = { ...this.#metadata, bytes };
     await this.#run('committing', async () => {
@@ -162,7 +162,7 @@ export class SnapshotFileWriter implements SnapshotWriter {
     });
   }
 
-  #refuseUnlessIdle(): void {
+  #assertIdle(): void {
     this.#owner.refuseIfUnusable();
     if (this.#state === 'idle' && !this.#discarded) return;
     const why = this.#state === 'ended' || this.#discarded ? 'it has ended' : 'another call is in progress';

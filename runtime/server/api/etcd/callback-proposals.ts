@@ -4,7 +4,7 @@ import type { EtcdBackend } from './etcd-backend.ts';
 
 /** Exactly one of the methods is called, once. */
 export interface ProposalCallbacks {
-  done(answer: Uint8Array): void;
+  done(result: Uint8Array): void;
   failed(error: unknown): void;
   /** If this aborts while the command is waiting for a leader, the command is dropped. */
   readonly signal?: Cancellation | undefined;
@@ -30,7 +30,7 @@ export function proposeFor(backend: EtcdBackend, command: Uint8Array, callbacks:
   try {
     if (callbackForms.get(backend.propose)?.(command, callbacks) === true) return;
     backend.propose(command).then(
-      (answer) => callbacks.done(answer),
+      (result) => callbacks.done(result),
       (thrown: unknown) => callbacks.failed(thrown),
     );
   } catch (thrown) {

@@ -59,7 +59,7 @@ export interface EtcdBackend {
   trafficWith?(memberId: bigint): ServedTraffic | undefined;
   status(): ServedNodeStatus;
   /** Optional: the status fields for a response header. Cheaper than `status`. */
-  identity?(): AnsweringMember;
+  identity?(): MemberIdentity;
   /** Optional: the applied state, for fast single-key reads. Undefined while a command is partly applied. */
   store?(): ReadableStore | undefined;
   /** Optional: the users and roles that this server has applied. Default: clients need no user. */
@@ -142,7 +142,7 @@ export interface ServedMemberChange {
 }
 
 /** The server that sends a response. */
-export interface AnsweringMember {
+export interface MemberIdentity {
   /** The same on every server of a cluster; 64 bits, unsigned. */
   readonly clusterId: bigint;
   /** Different on every server of a cluster; 64 bits, unsigned. */
@@ -150,7 +150,7 @@ export interface AnsweringMember {
   readonly term: number;
 }
 
-export interface ServedNodeStatus extends AnsweringMember {
+export interface ServedNodeStatus extends MemberIdentity {
   /** Like `memberId`; null if this server knows no leader. */
   readonly leaderId: bigint | null;
   /** The active state of the chart: 'leader.supported.heartbeat', 'follower.hearing', … */

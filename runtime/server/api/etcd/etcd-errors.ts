@@ -145,8 +145,8 @@ export function isTemporary(thrown: unknown): boolean {
 }
 
 /** Each refusal of the store has an etcd error with the same name. */
-export function errorOfRefusal(refusal: Refusal): ConnectError {
-  return etcdError(refusal);
+export function toGrpcError(rejection: Refusal): ConnectError {
+  return etcdError(rejection);
 }
 
 /** The etcd error for each error class in `runtime/raft/errors.ts`, by the name of the class. */

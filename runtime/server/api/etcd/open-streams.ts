@@ -55,9 +55,13 @@ export class OpenStreams {
    * Forwards a stream's responses until the call is cancelled, `recheck` returns an error, or a required
    * leader has been missing for too long.
    */
-  async *guard<Answer>(answers: AsyncIterable<Answer>, call: Call, recheck: Recheck): AsyncGenerator<Answer> {
+  async *guard<Response>(
+    responses: AsyncIterable<Response>,
+    call: Call,
+    recheck: Recheck,
+  ): AsyncGenerator<Response> {
     const { signal } = call;
-    const stream = new GuardedStream(answers[Symbol.asyncIterator](), recheck);
+    const stream = new GuardedStream(responses[Symbol.asyncIterator](), recheck);
     const cancel = () => stream.fail(connectErrorOf(signal.reason));
     signal.addEventListener('abort', cancel, { once: true });
     this.add(stream, call);
@@ -100,31 +104,31 @@ export class OpenStreams {
   }
 }
 
-class GuardedStream<Answer> implements OpenStream {
-  readonly #answers: AsyncIterator<Answer>;
+class GuardedStream<Response> implements OpenStream {
+  readonly #responses: AsyncIterator<Response>;
   readonly #recheck: Recheck;
   #reject = (_: unknown): void => undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(answers: AsyncIterator<Answer>, recheck: Recheck) {
-    this.#answers = answers;
+  constructor(responses: AsyncIterator<Response>, recheck: Recheck) {
+    this.#responses = responses;
     this.#recheck = recheck;
   }
 
-  async next(): Promise<IteratorResult<Answer>> {
+  async next(): Promise<IteratorResult<Response>> {
     if (this.#failure !== undefined) throw this.#failure.error;
-    const next = await new Promise<IteratorResult<Answer>>((resolve, reject) => {
+    const next = await new Promise<IteratorResult<Response>>((resolve, reject) => {
       this.#reject = reject;
-      this.#answers.next().then(resolve, reject);
+      this.#responses.next().then(resolve, reject);
     });
-    const refusal = next.done === true ? undefined : this.#recheck();
-    if (refusal !== undefined) throw refusal;
+    const rejection = next.done === true ? undefined : this.#recheck();
+    if (rejection !== undefined) throw rejection;
     return next;
   }
 
   review(): void {
-    const refusal = this.#recheck();
-    if (refusal !== undefined) this.fail(refusal);
+    const rejection = this.#recheck();
+    if (rejection !== undefined) this.fail(rejection);
   }
 
   /**
@@ -140,6 +144,6 @@ class GuardedStream<Answer> implements OpenStream {
   /** Ends the service method's generator, which frees its resources, such as a snapshot. */
   release(): void {
     // Not awaited: it may settle only when the client ends the stream.
-    this.#answers.return?.().catch(() => undefined);
+    this.#responses.return?.().catch(() => undefined);
   }
 }

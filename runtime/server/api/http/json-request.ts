@@ -73,7 +73,7 @@ export function requestOf<Request extends DescMessage>(schema: Request, body: st
   const json = body.trim() === '' ? '{}' : withExactIntegers(body);
   try {
     const message = fromJsonString(schema, json, { ignoreUnknownFields: true });
-    refuseMisspelt(schema, JSON.parse(json));
+    checkFieldNames(schema, JSON.parse(json));
     return message;
   } catch (cause) {
     throw invalidArgument(cause);
@@ -102,17 +102,17 @@ function invalidArgument(cause: unknown): ConnectError {
  * The protobuf library ignores unknown enum names and invalid base64 characters, which would silently change
  * a comparison or a key.
  */
-function refuseMisspelt(schema: DescMessage, json: Readonly<Record<string, unknown>>): void {
+function checkFieldNames(schema: DescMessage, json: Readonly<Record<string, unknown>>): void {
   for (const field of schema.fields) {
     const value = json[field.jsonName] ?? json[field.name];
     if (value === undefined || value === null) continue;
-    for (const each of Array.isArray(value) ? value : [value]) refuseMisspeltValue(field, each);
+    for (const each of Array.isArray(value) ? value : [value]) checkNestedFieldNames(field, each);
   }
 }
 
-function refuseMisspeltValue(field: DescField, value: unknown): void {
+function checkNestedFieldNames(field: DescField, value: unknown): void {
   if (field.message !== undefined) {
-    refuseMisspelt(field.message, value as Readonly<Record<string, unknown>>);
+    checkFieldNames(field.message, value as Readonly<Record<string, unknown>>);
   } else if (typeof value !== 'string') {
     return;
   } else if (field.enum !== undefined) {

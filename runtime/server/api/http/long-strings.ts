@@ -14,7 +14,7 @@ const CHARACTERS_AT_A_TIME = 512 * 1024;
  * takes nearly a microsecond to parse.
  */
 const MAX_OBJECTS = 16_384;
-const MAX_PARTS = 131_072;
+const MAX_ELEMENTS = 131_072;
 const PLACEHOLDER_BYTES = 24;
 
 /**
@@ -34,7 +34,7 @@ export interface StrippedJson {
 export function* takeLongStrings(json: string): Generator<void, StrippedJson> {
   const taken: string[] = [];
   const kept: string[] = [];
-  const parts = new PartCount();
+  const parts = new ElementCounter();
   for (let at = 0; at < json.length; ) {
     const begin = json.indexOf('"', at);
     const until = begin < 0 ? json.length : begin;
@@ -91,9 +91,9 @@ export function isComplete(digits: string): boolean {
   return digits.endsWith('=') ? digits.length % 4 === 0 : digits.length % 4 !== 1;
 }
 
-class PartCount {
+class ElementCounter {
   #objects = 0;
-  #parts = 0;
+  #elements = 0;
 
   /**
    * Counts the objects and elements in a range of `json`. Throws etcd's `too many operations` error if a
@@ -103,10 +103,10 @@ class PartCount {
     for (let at = from; at < to; at++) {
       const unit = json.charCodeAt(at);
       if (unit === brace) this.#objects += 1;
-      else if (unit === comma || unit === bracket) this.#parts += 1;
+      else if (unit === comma || unit === bracket) this.#elements += 1;
     }
-    this.#parts += 1;
-    if (this.#objects > MAX_OBJECTS || this.#parts > MAX_PARTS) throw etcdError('tooManyOperations');
+    this.#elements += 1;
+    if (this.#objects > MAX_OBJECTS || this.#elements > MAX_ELEMENTS) throw etcdError('tooManyOperations');
   }
 }
 

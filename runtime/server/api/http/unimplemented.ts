@@ -26,7 +26,7 @@ export function isGrpc(request: CallRequest): boolean {
  * Responds with the gRPC status Unimplemented and no body, because clients show an obscure error for a plain
  * 404. gRPC-web reads the status from the headers.
  */
-export function answerUnimplemented(path: string, request: CallRequest, response: CallResponse): void {
+export function respondUnimplemented(path: string, request: CallRequest, response: CallResponse): void {
   const contentType = request.headers['content-type'] ?? '';
   const status = {
     'grpc-status': String(Code.Unimplemented),

@@ -18,14 +18,14 @@ const NOT_POSTED = 'cannot inject a fault: POST a JSON body such as {"order":"el
 const MAX_BODY_BYTES = 65_536;
 
 const names = z.array(z.string());
-const faultOrder: z.ZodType<FaultRequest> = z.discriminatedUnion('order', [
+const faultRequest: z.ZodType<FaultRequest> = z.discriminatedUnion('order', [
   z.strictObject({ order: z.enum(['elect', 'heartbeat', 'snapshot']) }),
   z.strictObject({ order: z.literal('transfer'), to: z.string().nullable() }),
   z.strictObject({ order: z.literal('cut'), to: names, from: names }),
 ]);
 
 /** `faults` is null if the server was started without --allow-faults. */
-export async function answerFaults(
+export async function serveFaults(
   faults: ServedFaults | null,
   request: CallRequest,
   response: CallResponse,
@@ -37,7 +37,7 @@ export async function answerFaults(
   if (faults === null) return refuse(403, Code.PermissionDenied, NOT_ALLOWED);
   if (!isLocalRequest(request)) return refuse(403, Code.PermissionDenied, NOT_LOCAL);
   if (request.method !== 'POST') return refuse(405, Code.Unimplemented, NOT_POSTED);
-  const { data, error } = faultOrder.safeParse(parsed((await readBody(request, MAX_BODY_BYTES)) ?? ''));
+  const { data, error } = faultRequest.safeParse(parsed((await readBody(request, MAX_BODY_BYTES)) ?? ''));
   if (error !== undefined)
     return refuse(400, Code.InvalidArgument, `cannot inject a fault: ${error.issues[0]?.message}.`);
   try {

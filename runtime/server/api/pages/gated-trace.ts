@@ -47,7 +47,7 @@ export function gatedTrace(trace: ServedTrace, { gate, streams }: Services, call
       },
     });
     const stream = {
-      review: () => gate.refusalOf(call.client, TRACE, undefined) && stream.fail(),
+      review: () => gate.authorize(call.client, TRACE, undefined) && stream.fail(),
       fail: (): void => void gated.destroy(),
     };
     streams.add(stream, call);

@@ -56,17 +56,17 @@ export function probeAt(path: string): Readonly<Record<string, Check>> | undefin
 }
 
 /** `?verbose` lists the checks, and `?exclude=name` skips one. Failed checks are always listed. */
-export async function answerProbe(
+export async function serveProbe(
   node: EtcdBackend,
   { url, checks }: { readonly url: string; readonly checks: Readonly<Record<string, Check>> },
   response: CallResponse,
 ): Promise<void> {
   const query = new URLSearchParams(url.split('?')[1]);
-  const asked = Object.entries(checks).filter(([name]) => !query.getAll('exclude').includes(name));
-  const reasons = await Promise.all(asked.map(([, check]) => check(node).then(() => null, messageOf)));
-  const lines = asked.map(([name], at) => {
+  const selected = Object.entries(checks).filter(([name]) => !query.getAll('exclude').includes(name));
+  const reasons = await Promise.all(selected.map(([, check]) => check(node).then(() => null, messageOf)));
+  const lines = selected.map(([name], at) => {
     if (reasons[at] !== null) return `[-]${name} failed: ${reasons[at]}\n`;
-    return name === DISK_SPACE && asked.length > 1 ? '' : `[+]${name} ok\n`;
+    return name === DISK_SPACE && selected.length > 1 ? '' : `[+]${name} ok\n`;
   });
   const isGood = reasons.every((reason) => reason === null);
   if (response.headersSent || response.destroyed) return;

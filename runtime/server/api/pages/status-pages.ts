@@ -13,7 +13,7 @@ import { countersOf } from './metrics/server-counters.ts';
 /** Clients such as Patroni parse each part as a number, so there is no suffix. */
 const VERSION = { etcdserver: ETCD_VERSION, etcdcluster: ETCD_CLUSTER_VERSION } as const;
 
-export function answerVersion(response: CallResponse): void {
+export function serveVersion(response: CallResponse): void {
   sendJson(response, 200, VERSION);
 }
 
@@ -22,7 +22,7 @@ export function answerVersion(response: CallResponse): void {
  * A NOSPACE alarm makes every server unhealthy, unless `?exclude=NOSPACE` is given. A CORRUPT alarm affects
  * only the server that it names.
  */
-export async function answerHealth(node: EtcdBackend, url: string, response: CallResponse): Promise<void> {
+export async function serveHealth(node: EtcdBackend, url: string, response: CallResponse): Promise<void> {
   const reason = await unhealthyReason(node, new URLSearchParams(url.split('?')[1]));
   const isHealthy = reason === '';
   if (isHealthy) countersOf(node).healthSuccesses += 1;

@@ -22,7 +22,7 @@ const NOT_WATCHABLE = 'this server cannot be watched. Start it with --watchable.
  * Starts the trace stream. `?entries=100` limits how many log entries are sent before the first step.
  * Default: the whole log.
  */
-export function answerTrace(trace: ServedTrace | null, url: string, response: CallResponse): void {
+export function serveTrace(trace: ServedTrace | null, url: string, response: CallResponse): void {
   if (trace === null) return sendJson(response, 403, errorBody(Code.PermissionDenied, NOT_WATCHABLE));
   const text = new URLSearchParams(url.split('?')[1]).get('entries');
   if (text !== null && !/^\d{1,15}$/.test(text)) {

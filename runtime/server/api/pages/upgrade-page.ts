@@ -15,9 +15,9 @@ import { readBody } from '../http/request-body.ts';
 const MAX_BODY_BYTES = 1024;
 
 /** `raise`: upgrade now. `hold`: do not upgrade automatically. */
-const upgradeOrder = z.strictObject({ order: z.enum(['raise', 'hold']) });
+const upgradeRequest = z.strictObject({ order: z.enum(['raise', 'hold']) });
 
-export async function answerUpgrade(
+export async function serveUpgrade(
   node: EtcdBackend,
   request: CallRequest,
   response: CallResponse,
@@ -27,7 +27,7 @@ export async function answerUpgrade(
     if (versions === undefined)
       throw new ConnectError('raftchart: this server does not support store upgrades', Code.Unimplemented);
     if (request.method !== 'POST') request.resume();
-    else if ((await orderIn(request)) === 'hold') versions.hold();
+    else if ((await readUpgradeRequest(request)) === 'hold') versions.hold();
     else await node.requireVersion?.((await versions.report()).supported);
     sendJson(response, 200, await versions.report());
   } catch (thrown) {
@@ -37,8 +37,8 @@ export async function answerUpgrade(
   }
 }
 
-async function orderIn(request: CallRequest) {
-  const { data } = upgradeOrder.safeParse(parsed((await readBody(request, MAX_BODY_BYTES)) ?? ''));
+async function readUpgradeRequest(request: CallRequest) {
+  const { data } = upgradeRequest.safeParse(parsed((await readBody(request, MAX_BODY_BYTES)) ?? ''));
   if (data !== undefined) return data.order;
   throw new ConnectError(
     'raftchart: the body must be {"order":"raise"} or {"order":"hold"}',

@@ -6,7 +6,7 @@ import type { BackendClient, Sending } from '../etcd/backend-client.ts';
 import type { ServedMemberChange } from '../etcd/etcd-backend.ts';
 import { connectErrorOf, etcdError } from '../etcd/etcd-errors.ts';
 import { type ListedMember, listedMembers } from './member-list.ts';
-import { type MemberRules, refusalOfChange } from './member-rules.ts';
+import { checkMemberChange, type MemberRules } from './member-rules.ts';
 import type { MemberChangeOutcome, MemberChangeRequest } from './peer-queries.ts';
 
 export class MemberChanges {
@@ -30,7 +30,7 @@ export class MemberChanges {
       const { leaderId, memberId } = this.#backend.status();
       if (leaderId !== memberId) return { kind: 'retry' };
       const members = await this.list(sending);
-      const error = refusalOfChange(request, members, memberId, this.#rules);
+      const error = checkMemberChange(request, members, memberId, this.#rules);
       if (error !== undefined) return { kind: 'refused', error };
       const change = changeOf(request);
       await this.#backend.changeMembers(change, sending?.signal);
@@ -55,7 +55,7 @@ function changeOf(request: MemberChangeRequest): ServedMemberChange {
  * The node's rejections that are reported to the client, with their etcd errors. After any other rejection,
  * the change is retried.
  */
-const finalRefusals: Readonly<Partial<Record<Refusal, 'learnerNotReady' | 'noSpace'>>> = {
+const permanentRejections: Readonly<Partial<Record<Refusal, 'learnerNotReady' | 'noSpace'>>> = {
   learnerLags: 'learnerNotReady',
   diskFull: 'noSpace',
 };
@@ -63,7 +63,7 @@ const finalRefusals: Readonly<Partial<Record<Refusal, 'learnerNotReady' | 'noSpa
 function outcomeOf(thrown: unknown): MemberChangeOutcome {
   if (thrown instanceof NotLeaderError) return { kind: 'retry' };
   if (thrown instanceof ReconfigurationRefusedError) {
-    const error = finalRefusals[thrown.reason];
+    const error = permanentRejections[thrown.reason];
     return error === undefined ? { kind: 'retry' } : { kind: 'refused', error: etcdError(error, thrown) };
   }
   return { kind: 'refused', error: connectErrorOf(thrown) };

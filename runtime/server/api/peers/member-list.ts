@@ -1,6 +1,6 @@
 /** The members of the configuration, with the names and client URLs that they have announced. */
 import { create } from '@bufbuild/protobuf';
-import type { MembersAnswer } from '../../../store/answers.ts';
+import type { MembersResult } from '../../../store/answers.ts';
 import { type ByteString, byteString, bytesOf } from '../../../store/byte-string.ts';
 import type { ServedMember, ServedNodeStatus } from '../etcd/etcd-backend.ts';
 import { type Member, MemberSchema } from '../protocol/rpc_pb.ts';
@@ -14,9 +14,9 @@ export interface ListedMember extends ServedMember {
 
 export function listedMembers(
   { members }: ServedNodeStatus,
-  answer: Pick<MembersAnswer, 'members'>,
+  response: Pick<MembersResult, 'members'>,
 ): readonly ListedMember[] {
-  const announced = new Map(answer.members.map((announcement) => [announcement.member, announcement]));
+  const announced = new Map(response.members.map((announcement) => [announcement.member, announcement]));
   return members.map((member) => {
     const announcement = announced.get(byteString(Buffer.from(member.nodeId)));
     const isAnnounced = announcement !== undefined;

@@ -11,22 +11,22 @@ export interface MemberRules {
 }
 
 /** Returns undefined if the change is allowed. `members` is the leader's member list. */
-export function refusalOfChange(
+export function checkMemberChange(
   request: MemberChangeRequest,
   members: readonly ListedMember[],
   own: bigint,
   { maxLearners }: MemberRules,
 ): ConnectError | undefined {
-  if (request.kind === 'add') return refusalOfAddition(request, members, maxLearners);
+  if (request.kind === 'add') return checkAddition(request, members, maxLearners);
   const member = members.find(({ id }) => id === request.id);
   if (member === undefined) return etcdError('memberNotFound');
-  if (request.kind === 'update') return refusalOfUrl(request.peerUrl, without(members, member));
-  if (request.kind === 'remove') return refusalOfRemoval(member, members, own);
+  if (request.kind === 'update') return checkPeerUrl(request.peerUrl, without(members, member));
+  if (request.kind === 'remove') return checkRemoval(member, members, own);
   if (!member.isLearner) return etcdError('notLearner');
   return startedMajority(votersOf(members), { members: 1, started: 1 });
 }
 
-function refusalOfAddition(
+function checkAddition(
   { isLearner, peerUrl }: Extract<MemberChangeRequest, { kind: 'add' }>,
   members: readonly ListedMember[],
   maxLearners: number,
@@ -37,14 +37,14 @@ function refusalOfAddition(
   const tooFew = isLearner || isSingle ? undefined : startedMajority(voters, { members: 1, started: 0 });
   if (tooFew !== undefined) return tooFew;
   if (!voters.every(({ isReachable }) => isReachable)) return etcdError('unhealthy');
-  const taken = refusalOfUrl(peerUrl, members);
+  const taken = checkPeerUrl(peerUrl, members);
   if (taken !== undefined) return taken;
   const learners = members.filter((member) => member.isLearner && !member.isFutureVoter);
   return isLearner && learners.length >= maxLearners ? etcdError('tooManyLearners') : undefined;
 }
 
 /** A member that is down may be removed, because the cluster does not depend on it. */
-function refusalOfRemoval(
+function checkRemoval(
   member: ListedMember,
   members: readonly ListedMember[],
   own: bigint,
@@ -57,7 +57,7 @@ function refusalOfRemoval(
   return activeAfter < majorityOf(voters.length - 1) ? etcdError('unhealthy') : undefined;
 }
 
-function refusalOfUrl(peerUrl: string, others: readonly ListedMember[]): ConnectError | undefined {
+function checkPeerUrl(peerUrl: string, others: readonly ListedMember[]): ConnectError | undefined {
   const isTaken = others.some(({ peerUrls }) => peerUrls.some((taken) => sameUrl(taken, peerUrl)));
   return isTaken ? etcdError('peerUrlExists') : undefined;
 }

@@ -27,8 +27,8 @@ export interface QueryingSettings {
   readonly queryTls?: TlsCredentials | null;
 }
 
-const ASK_AGAIN_MS = 100;
-const ANSWER_MS = 500;
+const RETRY_INTERVAL_MS = 100;
+const QUERY_TIMEOUT_MS = 500;
 
 /**
  * Returns true if a peer reports that the cluster has had a leader, and false if a majority of the initial
@@ -46,20 +46,20 @@ export async function clusterHasBegun(
   const closePort = await openPeerQueryPort({
     listen: listenPeers,
     clusterId: clusterIdOf(token),
-    onPeerQuery: answerNotBegun,
+    onPeerQuery: respondNotStarted,
     tls: settings.queryTls ?? null,
   });
   const logFailure = logQueryFailures(log, 'debug');
   try {
     for (let isFirst = true; ; isFirst = false) {
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         others.map(([, address]) => hasBegunAt(address, settings, logFailure)),
       );
-      if (answers.includes(true)) return true;
-      const unaware = others.flatMap(([other], at) => (answers[at] === false ? [other] : []));
+      if (responses.includes(true)) return true;
+      const unaware = others.flatMap(([other], at) => (responses[at] === false ? [other] : []));
       if (isMajority(initialVoters, new Set([name, ...unaware] as NodeId[]))) return false;
       if (isFirst) log.info({ event: 'founding' }, waitingText(others));
-      await delay(ASK_AGAIN_MS);
+      await delay(RETRY_INTERVAL_MS);
     }
   } finally {
     await closePort();
@@ -70,7 +70,7 @@ const waitingText = (others: readonly (readonly [string, Endpoint])[]) =>
   'Waiting for a majority of the initial voters: ' +
   others.map(([name, at]) => `${name} (${urlOf(at)})`).join(', ');
 
-async function answerNotBegun(query: Uint8Array): Promise<Uint8Array> {
+async function respondNotStarted(query: Uint8Array): Promise<Uint8Array> {
   if (decodePeerQuery(query)?.ask !== 'hasBegun') throw new Error('This server is still starting.');
   return encodeHasBegun(false);
 }
@@ -81,7 +81,7 @@ async function hasBegunAt(
   { token, queryTls = null }: QueryingSettings,
   onFailure: (thrown: unknown) => void,
 ): Promise<boolean | null> {
-  const to = { address, clusterId: clusterIdOf(token), timeoutMs: ANSWER_MS, tls: queryTls };
+  const to = { address, clusterId: clusterIdOf(token), timeoutMs: QUERY_TIMEOUT_MS, tls: queryTls };
   try {
     return decodeHasBegun(await sendPeerQuery(encodePeerQuery({ ask: 'hasBegun' }), to));
   } catch (thrown) {

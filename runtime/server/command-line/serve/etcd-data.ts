@@ -8,7 +8,7 @@ import { CommandRefusedError } from '../command-errors.ts';
  * Throws CommandRefusedError, with instructions for copying the keys, if the data directory belongs to etcd.
  */
 export function refuseEtcdData(dataDir: string): void {
-  if (isOfEtcd(dataDir)) throw refusal(dataDir, 'another --data-dir');
+  if (isOfEtcd(dataDir)) throw etcdDataError(dataDir, 'another --data-dir');
 }
 
 /**
@@ -18,14 +18,14 @@ export function refuseEtcdData(dataDir: string): void {
 export function refuseToReplaceEtcd(name: string, dataDir: string): void {
   const ofEtcd = `${name}.etcd`;
   if (dataDir !== `${name}.raftchart` || existsSync(dataDir) || !isOfEtcd(ofEtcd)) return;
-  throw refusal(ofEtcd, `--data-dir ${dataDir}`);
+  throw etcdDataError(ofEtcd, `--data-dir ${dataDir}`);
 }
 
 function isOfEtcd(path: string): boolean {
   return existsSync(join(path, 'member')) && !existsSync(join(path, 'identity.json'));
 }
 
-function refusal(path: string, choice: string): CommandRefusedError {
+function etcdDataError(path: string, choice: string): CommandRefusedError {
   return new CommandRefusedError(
     `Cannot serve the data in ${path}: etcd has written it (${join(path, 'member')}), in an incompatible ` +
       'format.\n' +

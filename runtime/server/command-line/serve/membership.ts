@@ -14,7 +14,7 @@ import { decodeMembers, encodePeerQuery, type PeerMembers } from '../../api/peer
 import { CommandRefusedError } from '../command-errors.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 import { clusterHasBegun, type QueryingSettings } from './bootstrap.ts';
-import { logQueryFailures, refusalIn } from './query-failures.ts';
+import { logQueryFailures, rejectionOf } from './query-failures.ts';
 
 export interface Membership {
   /** This server's node id. */
@@ -30,7 +30,7 @@ export interface Membership {
 /** How long a starting server waits for a member that lists it. */
 const WAIT_MS = 30_000;
 const RETRY_MS = 500;
-const ANSWER_MS = 2000;
+const QUERY_TIMEOUT_MS = 2000;
 
 /**
  * Rejects with CommandRefusedError, with StorageFailedError if the directory cannot be read, and with
@@ -48,7 +48,7 @@ export async function membershipOf(
   }
   if (settings.forcesNewCluster) throw nothingToForce(settings);
   if (settings.isExisting) return await joinCluster(settings, log);
-  await refuseLostDisk(settings, log);
+  await throwIfDiskLost(settings, log);
   const peers = addressesFor(settings, settings.name, [...settings.cluster.keys()]);
   return { id: settings.name, joinExisting: false, peers, seeds: [] };
 }
@@ -77,8 +77,8 @@ async function joinCluster(settings: QueryingSettings & ServeSettings, log: Logg
   const logFailure = logQueryFailures(log, 'info');
   let isWaiting = false;
   for (const deadlineMs = Date.now() + WAIT_MS; ; ) {
-    const answers = await askForMembers(settings, logFailure);
-    const { members } = answers;
+    const responses = await fetchMembers(settings, logFailure);
+    const { members } = responses;
     const member = members?.find(({ peerUrls }) => peerUrls.some((url) => isAt(url, settings.ownAddress)));
     if (members !== null && member !== undefined) {
       if (member.hasRun) throw lostDisk(settings, member.nodeId);
@@ -92,14 +92,14 @@ async function joinCluster(settings: QueryingSettings & ServeSettings, log: Logg
         seeds: seedsIn(settings),
       };
     }
-    if (Date.now() >= deadlineMs) throw cannotJoin(settings, answers);
-    if (!isWaiting) log.info({ event: 'looking' }, waitingText(settings, answers));
+    if (Date.now() >= deadlineMs) throw cannotJoin(settings, responses);
+    if (!isWaiting) log.info({ event: 'looking' }, waitingText(settings, responses));
     isWaiting = true;
     await delay(RETRY_MS);
   }
 }
 
-function waitingText({ ownAddress }: ServeSettings, { members }: MemberAnswers): string {
+function waitingText({ ownAddress }: ServeSettings, { members }: MemberResponses): string {
   const reason =
     members === null
       ? 'No server has sent the list of members yet'
@@ -107,26 +107,26 @@ function waitingText({ ownAddress }: ServeSettings, { members }: MemberAnswers):
   return `${reason}; asking again for ${WAIT_MS / 1000} s`;
 }
 
-interface MemberAnswers {
+interface MemberResponses {
   /** Null if no server has responded, or none of them has a leader. */
   readonly members: PeerMembers | null;
   /** The servers that belong to another cluster. */
   readonly foreignServers: readonly Endpoint[];
 }
 
-async function askForMembers(
+async function fetchMembers(
   settings: QueryingSettings & ServeSettings,
   onFailure: (thrown: unknown) => void,
-): Promise<MemberAnswers> {
+): Promise<MemberResponses> {
   const foreignServers: Endpoint[] = [];
-  const answers = othersIn(settings).map((address) =>
+  const responses = othersIn(settings).map((address) =>
     membersAt(address, settings).catch((thrown: unknown) => {
       onFailure(thrown);
-      if (refusalIn(thrown) === 'wrongCluster') foreignServers.push(address);
+      if (rejectionOf(thrown) === 'wrongCluster') foreignServers.push(address);
       return null;
     }),
   );
-  const members = (await Promise.all(answers)).find((answer) => answer !== null) ?? null;
+  const members = (await Promise.all(responses)).find((response) => response !== null) ?? null;
   return { members, foreignServers };
 }
 
@@ -138,7 +138,7 @@ export async function membersAt(
   address: Endpoint,
   { token, queryTls = null }: QueryingSettings,
 ): Promise<PeerMembers | null> {
-  const to = { address, clusterId: clusterIdOf(token), timeoutMs: ANSWER_MS, tls: queryTls };
+  const to = { address, clusterId: clusterIdOf(token), timeoutMs: QUERY_TIMEOUT_MS, tls: queryTls };
   return decodeMembers(await sendPeerQuery(encodePeerQuery({ ask: 'members' }), to)) ?? null;
 }
 
@@ -147,7 +147,7 @@ export async function membersAt(
  * its vote, and could vote twice in a term. If the cluster has had a leader, the current leader knows whether
  * this server has run before.
  */
-async function refuseLostDisk(settings: QueryingSettings & ServeSettings, log: Logger): Promise<void> {
+async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: Logger): Promise<void> {
   if (!(await clusterHasBegun(settings, log))) return;
   log.info(
     { event: 'looking' },
@@ -155,7 +155,7 @@ async function refuseLostDisk(settings: QueryingSettings & ServeSettings, log: L
   );
   const logFailure = logQueryFailures(log, 'info');
   for (const deadlineMs = Date.now() + WAIT_MS; Date.now() < deadlineMs; await delay(RETRY_MS)) {
-    const { members } = await askForMembers(settings, logFailure);
+    const { members } = await fetchMembers(settings, logFailure);
     if (members === null) continue;
     const member = members.find(({ nodeId }) => nodeId === settings.name);
     if (member === undefined) throw notMember(settings);
@@ -200,7 +200,7 @@ function nothingToForce({ name, dataDir }: ServeSettings): CommandRefusedError {
 
 function cannotJoin(
   settings: ServeSettings,
-  { members, foreignServers }: MemberAnswers,
+  { members, foreignServers }: MemberResponses,
 ): CommandRefusedError {
   const { name, ownAddress, token } = settings;
   if (members !== null) {

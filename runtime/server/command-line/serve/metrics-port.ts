@@ -7,9 +7,9 @@ import type { EtcdBackend } from '../../api/etcd/etcd-backend.ts';
 import type { CallRequest, CallResponse } from '../../api/http/call.ts';
 import { DEFAULT_KEEP_ALIVE } from '../../api/http/connections/keep-alive.ts';
 import { SharedPort } from '../../api/http/connections/shared-port.ts';
-import { answerMetrics } from '../../api/pages/metrics-page.ts';
-import { answerProbe, probeAt } from '../../api/pages/probe-pages.ts';
-import { answerHealth } from '../../api/pages/status-pages.ts';
+import { serveMetrics } from '../../api/pages/metrics-page.ts';
+import { probeAt, serveProbe } from '../../api/pages/probe-pages.ts';
+import { serveHealth } from '../../api/pages/status-pages.ts';
 
 /** Enough for all monitoring clients. */
 const MAX_CONNECTIONS = 100;
@@ -30,7 +30,7 @@ export async function openMetricsPort(
 ): Promise<SharedPort> {
   const handle = (request: CallRequest, response: CallResponse) => {
     request.resume();
-    answerPage(node, request, response).catch((thrown: unknown) => {
+    servePage(node, request, response).catch((thrown: unknown) => {
       onFailure(thrown);
       response.destroy();
     });
@@ -48,7 +48,7 @@ export async function openMetricsPort(
   return opened;
 }
 
-async function answerPage(
+async function servePage(
   node: EtcdBackend,
   { method = '', url = '' }: CallRequest,
   response: CallResponse,
@@ -56,9 +56,9 @@ async function answerPage(
   const path = url.split('?', 1)[0] ?? '';
   const checks = probeAt(path);
   if (['GET', 'HEAD'].includes(method)) {
-    if (checks !== undefined) return answerProbe(node, { url, checks }, response);
-    if (path === '/metrics') return answerMetrics(node, url, response);
-    if (path === '/health') return answerHealth(node, url, response);
+    if (checks !== undefined) return serveProbe(node, { url, checks }, response);
+    if (path === '/metrics') return serveMetrics(node, url, response);
+    if (path === '/health') return serveHealth(node, url, response);
   }
   response.writeHead(404).end('Not found. This port serves /metrics, /health, /livez and /readyz.\n');
 }

@@ -15,7 +15,7 @@ const configurationErrors: readonly unknown[] = [
 ];
 
 /** Returns the peer's reason for rejecting the query, or undefined if it did not respond. */
-export function refusalIn(thrown: unknown): QueryRefusedError['refusal'] | undefined {
+export function rejectionOf(thrown: unknown): QueryRefusedError['refusal'] | undefined {
   const cause = isError(thrown) ? thrown.cause : undefined;
   return cause instanceof QueryRefusedError ? cause.refusal : undefined;
 }
@@ -37,9 +37,9 @@ export function logQueryFailures(log: Logger, levelOfOthers: 'debug' | 'info'): 
       log.warn({ event: 'lookupFailed', host: cause.host }, text);
       return;
     }
-    const refusal = refusalIn(thrown);
+    const rejection = rejectionOf(thrown);
     const isTls = isError(cause) && isTlsFailure(cause);
-    const isMisconfigured = isTls || configurationErrors.includes(refusal);
-    log[isMisconfigured ? 'warn' : levelOfOthers]({ event: 'queryFailed', reason: refusal }, message);
+    const isMisconfigured = isTls || configurationErrors.includes(rejection);
+    log[isMisconfigured ? 'warn' : levelOfOthers]({ event: 'queryFailed', reason: rejection }, message);
   };
 }

@@ -154,12 +154,12 @@ async function isRemoved({ id, configuration }: NodeStatus, node: RaftNode, toke
     (other) => addressOfPeer(node, other.id) ?? addressIn(other.address) ?? [],
   );
   const settings = { token, queryTls: tlsOfNode(node) };
-  const refusals = addresses.map(async (address) => {
+  const rejections = addresses.map(async (address) => {
     const members = await membersAt(address, settings);
     if (members === null || members.some(({ nodeId }) => nodeId === id)) throw new Error('It is a member.');
   });
   // The first confirmation is enough; the other queries may take long to fail.
-  return await Promise.any(refusals).then(
+  return await Promise.any(rejections).then(
     () => true,
     () => false,
   );

@@ -71,15 +71,15 @@ export function clientPortRefusal(
 
 /** Rewords storage and peer port errors to name the flag to change. Returns other errors unchanged. */
 export function startFailure(thrown: unknown, settings: ServeSettings): unknown {
-  if (thrown instanceof TransportFailedError) return peerPortRefusal(thrown, settings);
-  if (thrown instanceof ForeignStorageError) return foreignDataRefusal(thrown, settings);
+  if (thrown instanceof TransportFailedError) return peerPortError(thrown, settings);
+  if (thrown instanceof ForeignStorageError) return foreignDataError(thrown, settings);
   if (thrown instanceof StorageFailedError && codeOf(thrown.cause) !== 'ENOSPC') {
-    return dataDirRefusal(thrown, settings.dataDir);
+    return dataDirError(thrown, settings.dataDir);
   }
   return thrown;
 }
 
-function peerPortRefusal(thrown: TransportFailedError, { name, listenPeers }: ServeSettings): RaftError {
+function peerPortError(thrown: TransportFailedError, { name, listenPeers }: ServeSettings): RaftError {
   return new CommandRefusedError(
     `Cannot listen for the other servers on ${hostAndPort(listenPeers)}: ${listenReason(thrown.cause)}. ` +
       `${listenStep(thrown.cause)} --listen-peer-urls, ` +
@@ -88,7 +88,7 @@ function peerPortRefusal(thrown: TransportFailedError, { name, listenPeers }: Se
   );
 }
 
-function foreignDataRefusal(thrown: ForeignStorageError, { dataDir }: ServeSettings): RaftError {
+function foreignDataError(thrown: ForeignStorageError, { dataDir }: ServeSettings): RaftError {
   return new CommandRefusedError(
     `Cannot use ${thrown.path} for ${thrown.expected}: it belongs to ${thrown.actual}. ` +
       'Set --initial-cluster-token to the value with which this data was written, ' +
@@ -110,7 +110,7 @@ export function stopText({ message, cause }: NodeStoppedError): string {
 /**
  * The error for a failed access to the data directory. `thrown` is the system error or has it as its cause.
  */
-export function dataDirRefusal(thrown: Error, dataDir: string): RaftError {
+export function dataDirError(thrown: Error, dataDir: string): RaftError {
   const cause = isError(thrown.cause) ? thrown.cause : thrown;
   const step = storageSteps[codeOf(cause)] ?? 'Correct that, then start again.';
   return new CommandRefusedError(`Cannot use the data directory ${dataDir}: ${cause.message}. ${step}`, {

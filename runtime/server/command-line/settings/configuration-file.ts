@@ -31,13 +31,17 @@ const sections: readonly string[] = [
  * are joined with commas, and a key in a section becomes `section.key`. Throws CommandRefusedError.
  */
 export function textsInFile(path: string, text: string): readonly (readonly [string, string])[] {
-  return textsIn(parsedFile(path, text), path, '');
+  return flattenSettings(parsedFile(path, text), path, '');
 }
 
-function textsIn(content: object, path: string, prefix: string): readonly (readonly [string, string])[] {
+function flattenSettings(
+  content: object,
+  path: string,
+  prefix: string,
+): readonly (readonly [string, string])[] {
   return Object.entries(content).flatMap(([name, value]) => {
     const key = prefix + name;
-    if (sections.includes(key) && isMap(value)) return textsIn(value, path, `${key}.`);
+    if (sections.includes(key) && isMap(value)) return flattenSettings(value, path, `${key}.`);
     const written = textOf(value);
     if (written !== undefined) return written === '' ? [] : [[key, written] as const];
     throw new CommandRefusedError(

@@ -25,7 +25,7 @@ export type ServeSettings = ReturnType<typeof serveSettings>;
 export function serveSettings(gathered: GatheredSettings) {
   const parsed = parsedSettings(gathered);
   const addresses = addressesOf(gathered, parsed);
-  if (parsed['allow-faults']) refuseRemoteClients(addresses.listenClients);
+  if (parsed['allow-faults']) requireLoopbackClients(addresses.listenClients);
   return {
     ...addresses,
     ...tlsSettings(gathered, parsed, addresses),
@@ -46,7 +46,7 @@ function parsedSettings(gathered: GatheredSettings): ParsedSettings {
 }
 
 /** Fault injection requires loopback ports, because any client could stop the cluster. */
-function refuseRemoteClients(clients: readonly Endpoint[]): void {
+function requireLoopbackClients(clients: readonly Endpoint[]): void {
   const open = clients.find(({ host }) => !isThisMachine(host));
   if (open === undefined) return;
   throw new CommandRefusedError(

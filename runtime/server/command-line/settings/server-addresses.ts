@@ -30,13 +30,13 @@ export function addressesOf(gathered: GatheredSettings, parsed: ParsedSettings) 
   const listed = cluster?.get(name);
   if (cluster !== undefined && listed === undefined) throw notListed(gathered, name, cluster);
   const advertised = parsed['initial-advertise-peer-urls'];
-  refuseOtherAddress(name, advertised, listed);
+  checkSameAddress(name, advertised, listed);
   const listens = parsed['listen-peer-urls'];
   const ownAddress = listed ?? advertised ?? reachable(listens) ?? { host: '127.0.0.1', port: 2380 };
   const listenPeers = listens ?? ownAddress;
   const listenClients = [...parsed['listen-client-urls'], ...(parsed['listen-client-http-urls'] ?? [])];
   const listenMetrics = parsed['listen-metrics-urls'] ?? [];
-  refuseSameAddress([listenPeers, ...listenClients, ...listenMetrics]);
+  checkDistinctAddresses([listenPeers, ...listenClients, ...listenMetrics]);
   return {
     listenClients,
     listenMetrics,
@@ -61,11 +61,7 @@ function notListed(gathered: GatheredSettings, name: string, cluster: ClusterLis
   );
 }
 
-function refuseOtherAddress(
-  own: string,
-  advertised: Endpoint | undefined,
-  listed: Endpoint | undefined,
-): void {
+function checkSameAddress(own: string, advertised: Endpoint | undefined, listed: Endpoint | undefined): void {
   if (advertised === undefined || listed === undefined || mayBeSame(advertised, listed)) return;
   throw new CommandRefusedError(
     `Cannot start server "${own}": --initial-advertise-peer-urls is ${urlOf(advertised)}, but ` +
@@ -80,7 +76,7 @@ function mayBeSame(one: Endpoint, other: Endpoint): boolean {
   return sameEndpoint(one, other) || (one.port === other.port && kinds[0] !== kinds[1]);
 }
 
-function refuseSameAddress(endpoints: readonly Endpoint[]): void {
+function checkDistinctAddresses(endpoints: readonly Endpoint[]): void {
   const fixed = endpoints.filter(({ port }) => port !== 0);
   const twice = fixed.find((one, at) => fixed.slice(0, at).some((other) => sameEndpoint(one, other)));
   if (twice === undefined) return;

@@ -2,7 +2,7 @@
 
 import type { Endpoint } from '../../../node/endpoint.ts';
 import { MAX_PRIORITY } from '../../../raft/option-ranges.ts';
-import { DEFAULT_TOKEN_LIFE, type TokenLife } from '../../api/etcd/auth/tokens.ts';
+import { DEFAULT_TOKEN_EXPIRY, type TokenExpiry } from '../../api/etcd/auth/tokens.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import { type ClusterList, clusterListOf, nameOf, peerUrlOf, urlOfText } from './cluster-list.ts';
 import { msOfDuration } from './go-duration.ts';
@@ -153,14 +153,14 @@ export const quota: SettingType<number | null> = {
  * The token lifetime; undefined to use --auth-token-ttl. With `jwt`, only `ttl` has an effect, because the
  * cluster generates its own key.
  */
-export const authToken: SettingType<TokenLife | undefined> = {
+export const authToken: SettingType<TokenExpiry | undefined> = {
   placeholder: 'simple|jwt,…',
   read(given) {
     const [kind, ...options] = given.split(',').map((part) => part.trim());
     if (kind === 'simple' || given === '') return undefined;
     if (kind !== 'jwt') throw new InvalidValueError(`"${kind}" is neither simple nor jwt`);
     const ttl = options.find((option) => option.startsWith('ttl='))?.slice(4);
-    const lifeMs = ttl === undefined ? DEFAULT_TOKEN_LIFE.lifeMs : msOfDuration(ttl);
+    const lifeMs = ttl === undefined ? DEFAULT_TOKEN_EXPIRY.lifeMs : msOfDuration(ttl);
     if (lifeMs === undefined) throw new InvalidValueError(`"${ttl}" is not a duration like 5m`);
     return { lifeMs, isRenewedByUse: false };
   },

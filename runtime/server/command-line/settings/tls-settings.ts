@@ -19,7 +19,7 @@ export function tlsSettings(
   parsed: ParsedSettings,
   { listenClients, listenMetrics, listenPeers, cluster, ownAddress }: ServerAddresses,
 ) {
-  refuseMixedPeers(listenPeers, new Map([...cluster, [parsed.name, ownAddress]]));
+  checkPeerSchemes(listenPeers, new Map([...cluster, [parsed.name, ownAddress]]));
   return {
     /** For the ports with an https:// URL. Null: there is none. */
     clientTls: tlsOf('', gathered, parsed, [...listenClients, ...listenMetrics]),
@@ -53,7 +53,7 @@ function tlsOf(
   const selfSigned = parsed[`${side}auto-tls`];
   const secure = endpoints.find(({ isTls }) => isTls === true);
   if (secure === undefined) {
-    refuseUnusedTls(side, gathered, parsed);
+    throwIfTlsUnused(side, gathered, parsed);
     return null;
   }
   if (needsCertificates && trustedCaFile === undefined)
@@ -82,7 +82,7 @@ function tlsOf(
 /**
  * Throws if a TLS setting is given although every URL is http://, because the operator evidently expects TLS.
  */
-function refuseUnusedTls(side: Side, gathered: GatheredSettings, parsed: ParsedSettings): void {
+function throwIfTlsUnused(side: Side, gathered: GatheredSettings, parsed: ParsedSettings): void {
   const names = ['cert-file', 'key-file', 'trusted-ca-file', 'client-cert-auth', 'auto-tls'] as const;
   const given = names.map((name) => `${side}${name}` as const).find((name) => parsed[name]);
   if (given === undefined) return;
@@ -94,7 +94,7 @@ function refuseUnusedTls(side: Side, gathered: GatheredSettings, parsed: ParsedS
 }
 
 /** A server with TLS and one without cannot connect to each other. */
-function refuseMixedPeers(listenPeers: Endpoint, cluster: ReadonlyMap<string, Endpoint>): void {
+function checkPeerSchemes(listenPeers: Endpoint, cluster: ReadonlyMap<string, Endpoint>): void {
   const other = [...cluster].find(([, { isTls }]) => isTls !== listenPeers.isTls);
   if (other === undefined) return;
   const [name, endpoint] = other;

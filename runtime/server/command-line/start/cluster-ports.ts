@@ -29,7 +29,7 @@ export async function firstPort({
   if (basePort === 0) return freePortRun(count);
   const taken = await firstTaken(basePort, count);
   if (taken === null) return basePort;
-  throw refusal(taken, await freePortRun(count, SUGGESTED_BASES));
+  throw portInUseError(taken, await freePortRun(count, SUGGESTED_BASES));
 }
 
 interface TakenPort {
@@ -72,7 +72,7 @@ function hold(port: number): Promise<Server> {
   });
 }
 
-function refusal({ port, cause }: TakenPort, freeBasePort: number): Error {
+function portInUseError({ port, cause }: TakenPort, freeBasePort: number): Error {
   if (codeOf(cause) === '') return cause;
   const next =
     codeOf(cause) === 'EADDRINUSE' ? 'Stop that process, or choose other ports' : 'Choose other ports';

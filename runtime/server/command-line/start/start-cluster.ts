@@ -60,7 +60,7 @@ export async function startCluster(
   const warning = evenSizeWarning(nodes);
   if (warning !== null) say(warning);
   refuseEtcdData(dataDir);
-  refuseOtherSize(settings);
+  checkClusterSize(settings);
   prepareDirectory(dataDir, '--data-dir');
   if (settings.trace !== undefined) prepareDirectory(settings.trace, '--trace');
   const members = membersFrom(await firstPort(settings), serverNames(nodes));
@@ -117,7 +117,7 @@ export async function startCluster(
 }
 
 /** Throws CommandRefusedError if the data belongs to a cluster of another size. */
-function refuseOtherSize({ dataDir, nodes }: Pick<StartSettings, 'dataDir' | 'nodes'>): void {
+function checkClusterSize({ dataDir, nodes }: Pick<StartSettings, 'dataDir' | 'nodes'>): void {
   const initialVoters = identityIn(join(dataDir, 'n1'))?.initialVoters ?? [];
   // A restored server's list has an extra entry that identifies the snapshot.
   const known = serverNames(initialVoters.length).filter((name) => initialVoters.includes(name)).length;

@@ -9,7 +9,7 @@ import { electionTimeoutFor, validateTimers } from '../settings/timer-settings.t
 import { type Member, memberFlags } from './members.ts';
 
 /** The options as Commander returns them. */
-export interface StartTexts extends UserFlags {
+export interface StartFlags extends UserFlags {
   readonly dataDir: string;
   readonly nodes: string;
   readonly basePort: string;
@@ -24,27 +24,27 @@ export interface StartTexts extends UserFlags {
 export type StartSettings = ReturnType<typeof startSettings>;
 
 /** Throws CommandRefusedError. */
-export function startSettings(texts: StartTexts) {
-  const { allowFaults = false, json = false } = texts;
-  const dataDir = readSetting(path('directory'), texts.dataDir, '--data-dir');
-  const nodes = readSetting(wholeNumber('count', 1, 9), texts.nodes, '--nodes');
-  const basePort = readSetting(wholeNumber('port', 0, 65_535), texts.basePort, '--base-port');
+export function startSettings(flags: StartFlags) {
+  const { allowFaults = false, json = false } = flags;
+  const dataDir = readSetting(path('directory'), flags.dataDir, '--data-dir');
+  const nodes = readSetting(wholeNumber('count', 1, 9), flags.nodes, '--nodes');
+  const basePort = readSetting(wholeNumber('port', 0, 65_535), flags.basePort, '--base-port');
   const { 'election-timeout': election, 'heartbeat-interval': heartbeat } = settingTable;
   const givenMs =
-    texts.electionTimeout === undefined
+    flags.electionTimeout === undefined
       ? undefined
-      : readSetting(election.type, texts.electionTimeout, '--election-timeout');
-  const heartbeatIntervalMs = readSetting(heartbeat.type, texts.heartbeatInterval, '--heartbeat-interval');
+      : readSetting(election.type, flags.electionTimeout, '--election-timeout');
+  const heartbeatIntervalMs = readSetting(heartbeat.type, flags.heartbeatInterval, '--heartbeat-interval');
   const trace =
-    texts.trace === undefined ? undefined : readSetting(path('directory'), texts.trace, '--trace');
+    flags.trace === undefined ? undefined : readSetting(path('directory'), flags.trace, '--trace');
   const electionTimeoutMs = givenMs ?? electionTimeoutFor(heartbeatIntervalMs, Number(election.initial));
   validateTimers(electionTimeoutMs, heartbeatIntervalMs);
-  refusePorts(basePort, nodes);
+  checkPortRange(basePort, nodes);
   const timers = { electionTimeoutMs, heartbeatIntervalMs };
-  return { dataDir, nodes, basePort, ...timers, trace, allowFaults, user: userOf(texts), json };
+  return { dataDir, nodes, basePort, ...timers, trace, allowFaults, user: userOf(flags), json };
 }
 
-function refusePorts(basePort: number, nodes: number): void {
+function checkPortRange(basePort: number, nodes: number): void {
   const highest = 65_536 - 2 * nodes;
   if (basePort <= highest) return;
   throw new CommandRefusedError(

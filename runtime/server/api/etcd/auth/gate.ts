@@ -7,7 +7,7 @@ import type { Refusal } from '../../../../store/answers.ts';
 import { AuthState, type ReadableAuth } from '../../../../store/auth/auth-state.ts';
 import type { Caller } from '../../../../store/auth/caller.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
-import { connectErrorOf, errorOfRefusal, etcdError } from '../etcd-errors.ts';
+import { connectErrorOf, etcdError, toGrpcError } from '../etcd-errors.ts';
 import type { Identity } from './client.ts';
 
 /**
@@ -36,8 +36,8 @@ export interface Rule<Subject = unknown> {
 /** Returns an error if the call may not continue. */
 export type Recheck = () => ConnectError | undefined;
 
-export const anyUser: Rule['needs'] = (auth, caller) => auth.refusalOfUser(caller);
-export const root: Rule['needs'] = (auth, caller) => auth.refusalOfRoot(caller);
+export const anyUser: Rule['needs'] = (auth, caller) => auth.checkUser(caller);
+export const root: Rule['needs'] = (auth, caller) => auth.checkRoot(caller);
 
 /** How long a call that must work without a quorum waits for ReadIndex. */
 const ATTEMPT_MS = 1000;
@@ -75,7 +75,7 @@ export class Gate {
   }
 
   /**
-   * An object that is replaced whenever a result of {@link refusalOf} may have changed. A stream can skip its
+   * An object that is replaced whenever a result of {@link authorize} may have changed. A stream can skip its
    * recheck as long as it gets the same object.
    */
   get basis(): object {
@@ -96,14 +96,14 @@ export class Gate {
     const { freshness } = rule;
     // Only an admission may skip ReadIndex. A rejection needs it, because a lagging server may not have
     // applied a new token or grant yet.
-    if (freshness === 'ordered' && this.refusalOf(client, rule, subject) === undefined) return;
+    if (freshness === 'ordered' && this.authorize(client, rule, subject) === undefined) return;
     const mustConfirm = this.#mustConfirm(rule);
     if (mustConfirm) await this.#confirm(signal);
     const isConfirmed = mustConfirm || (this.#triesToConfirm(freshness) && (await this.#attempt()));
     if (signal?.aborted === true) throw connectErrorOf(signal.reason);
-    const refusal = this.refusalOf(client, rule, subject);
-    if (refusal === undefined) return;
-    throw isConfirmed || !MAY_BE_OUTDATED.has(refusal.code) ? refusal : etcdError('noLeader', refusal);
+    const rejection = this.authorize(client, rule, subject);
+    if (rejection === undefined) return;
+    throw isConfirmed || !MAY_BE_OUTDATED.has(rejection.code) ? rejection : etcdError('noLeader', rejection);
   }
 
   /**
@@ -111,11 +111,11 @@ export class Gate {
    * rejected. That check is sufficient after ReadIndex. It is also sufficient for data read from the applied
    * state, because a revocation is applied before any later write.
    */
-  refusalOf<Subject>(client: Identity, rule: Rule<Subject>, subject: Subject): ConnectError | undefined {
+  authorize<Subject>(client: Identity, rule: Rule<Subject>, subject: Subject): ConnectError | undefined {
     try {
       const { caller } = client;
-      const refusal = caller && rule.needs(this.auth, caller, subject);
-      if (refusal !== undefined) return errorOfRefusal(refusal);
+      const rejection = caller && rule.needs(this.auth, caller, subject);
+      if (rejection !== undefined) return toGrpcError(rejection);
       return rule.data !== undefined && this.#isCorrupt() ? this.#corruptError(rule.data) : undefined;
     } catch (thrown) {
       return connectErrorOf(thrown);

@@ -7,23 +7,23 @@ import { statSync } from 'node:fs';
 import { mkdir, readdir, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-const SAVES_PER_LIFE = 10;
+const SAVES_PER_TTL = 10;
 
 /** Disk errors are ignored: at worst, a client must authenticate again after a restart. */
 export class TokenUses {
   /** Minimum time between two persisted uses of the same token. */
   readonly intervalMs: number;
   readonly #directory: string;
-  readonly #lifeMs: number;
+  readonly #ttlMs: number;
   readonly #startMs: number;
   #sweptMs = 0;
   /** Serializes file operations, because they share the thread pool with log writes. */
   #last: Promise<void> = Promise.resolve();
 
-  constructor(dataDir: string, lifeMs: number, startMs = Date.now()) {
-    this.intervalMs = lifeMs / SAVES_PER_LIFE;
+  constructor(dataDir: string, ttlMs: number, startMs = Date.now()) {
+    this.intervalMs = ttlMs / SAVES_PER_TTL;
     this.#directory = join(dataDir, 'token-uses');
-    this.#lifeMs = lifeMs;
+    this.#ttlMs = ttlMs;
     this.#startMs = startMs;
   }
 
@@ -51,7 +51,7 @@ export class TokenUses {
   }
 
   async #write(path: string, nowMs: number): Promise<void> {
-    if (nowMs - this.#sweptMs >= this.#lifeMs) await this.#removeExpired(nowMs);
+    if (nowMs - this.#sweptMs >= this.#ttlMs) await this.#removeExpired(nowMs);
     await writeFile(path, '', { mode: 0o600 });
     await utimes(path, nowMs / 1000, nowMs / 1000);
   }
@@ -61,7 +61,7 @@ export class TokenUses {
     await mkdir(this.#directory, { mode: 0o700 }).catch(() => undefined);
     for (const name of await readdir(this.#directory)) {
       const path = join(this.#directory, name);
-      if ((await stat(path)).mtimeMs + this.intervalMs + this.#lifeMs <= nowMs) await rm(path);
+      if ((await stat(path)).mtimeMs + this.intervalMs + this.#ttlMs <= nowMs) await rm(path);
     }
     this.#sweptMs = nowMs;
   }

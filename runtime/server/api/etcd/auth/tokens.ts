@@ -8,14 +8,14 @@ import type { ByteString } from '../../../../store/byte-string.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
 import { TokenUses } from './token-uses.ts';
 
-export interface TokenLife {
+export interface TokenExpiry {
   readonly lifeMs: number;
   /** Whether each use on this server extends the lifetime. Otherwise it counts from the time of issue. */
   readonly isRenewedByUse: boolean;
 }
 
 /** As in etcd. */
-export const DEFAULT_TOKEN_LIFE: TokenLife = { lifeMs: 300_000, isRenewedByUse: true };
+export const DEFAULT_TOKEN_EXPIRY: TokenExpiry = { lifeMs: 300_000, isRenewedByUse: true };
 
 /**
  * A token has four dot-separated fields: the user name, the auth revision at which the password was set
@@ -36,16 +36,16 @@ interface KnownToken {
 const byNode = new WeakMap<EtcdBackend, Tokens>();
 
 /** All ports of a server share the tokens, so that a use at one port renews the token for the others. */
-export function tokensOf(node: EtcdBackend, life: TokenLife): Tokens {
+export function tokensOf(node: EtcdBackend, expiry: TokenExpiry): Tokens {
   const { dataDir } = node;
-  if (dataDir === undefined || !life.isRenewedByUse) return new Tokens(life);
-  const tokens = byNode.get(node) ?? new Tokens(life, Date.now, new TokenUses(dataDir, life.lifeMs));
+  if (dataDir === undefined || !expiry.isRenewedByUse) return new Tokens(expiry);
+  const tokens = byNode.get(node) ?? new Tokens(expiry, Date.now, new TokenUses(dataDir, expiry.lifeMs));
   byNode.set(node, tokens);
   return tokens;
 }
 
 export class Tokens {
-  readonly #life: TokenLife;
+  readonly #expiry: TokenExpiry;
   readonly #nowMs: () => number;
   /** Cache of verified tokens. */
   readonly #known = new Map<string, KnownToken>();
@@ -56,8 +56,8 @@ export class Tokens {
   readonly #uses: TokenUses | undefined;
 
   /** @param nowMs Wall-clock time, because a token's time of issue may come from another server. */
-  constructor(life: TokenLife, nowMs: () => number = Date.now, uses?: TokenUses) {
-    this.#life = life;
+  constructor(expiry: TokenExpiry, nowMs: () => number = Date.now, uses?: TokenUses) {
+    this.#expiry = expiry;
     this.#nowMs = nowMs;
     this.#uses = uses;
   }
@@ -84,7 +84,7 @@ export class Tokens {
     this.#secret = secret;
     const known = this.#known.get(token) ?? this.#read(token, secret);
     if (known === undefined || known.endMs <= nowMs) return undefined;
-    if (this.#life.isRenewedByUse) known.endMs = nowMs + this.#life.lifeMs;
+    if (this.#expiry.isRenewedByUse) known.endMs = nowMs + this.#expiry.lifeMs;
     this.#saveUse(token, known, nowMs);
     return known.caller;
   }
@@ -112,7 +112,7 @@ export class Tokens {
     };
     const savedUseMs = Math.max(Number(loginMs), this.#uses?.savedUseMs(token) ?? 0);
     const lastUseMs = this.#uses?.latestUseMs(savedUseMs) ?? savedUseMs;
-    const known = { caller, endMs: lastUseMs + this.#life.lifeMs, savedUseMs };
+    const known = { caller, endMs: lastUseMs + this.#expiry.lifeMs, savedUseMs };
     this.#remember(token, known);
     return known;
   }

@@ -42,8 +42,8 @@ export async function announce(
 }
 
 async function announcementOf(id: ByteString, node: EtcdBackend): Promise<AnnouncedMember | undefined> {
-  const answer = decodeAnswer(await node.read(encodeRequest({ kind: 'members' })));
-  return answer?.kind === 'members' ? answer.members.find(({ member }) => member === id) : undefined;
+  const result = decodeAnswer(await node.read(encodeRequest({ kind: 'members' })));
+  return result?.kind === 'members' ? result.members.find(({ member }) => member === id) : undefined;
 }
 
 const bytesOfText = (text: string) => byteString(Buffer.from(text));

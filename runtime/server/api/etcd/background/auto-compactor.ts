@@ -67,10 +67,10 @@ export class AutoCompactor {
 
   async #compact(revision: number): Promise<void> {
     const { node, clock, onCompacted } = this.#options;
-    const answer = decodeAnswer(await node.propose(encodeRequest({ kind: 'compact', revision })));
-    const isDone = answer?.kind === 'done';
+    const result = decodeAnswer(await node.propose(encodeRequest({ kind: 'compact', revision })));
+    const isDone = result?.kind === 'done';
     if (isDone) onCompacted?.(revision);
-    const wasCompacted = answer?.kind === 'refused' && answer.refusal === 'compacted';
+    const wasCompacted = result?.kind === 'refused' && result.refusal === 'compacted';
     if (isDone || wasCompacted) this.#plan.succeed(revision, clock.nowMs());
   }
 }

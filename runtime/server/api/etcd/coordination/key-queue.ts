@@ -126,14 +126,14 @@ export class KeyQueue {
       for (;;) {
         // Read our key and its predecessor atomically. If our lease expired while we waited, an empty queue
         // ahead of us must not be mistaken for holding the lock.
-        const answer = await this.#txn({ kind: 'txn', comparisons: [], success, failure: [] }, call);
-        if (pairIn(answer, 0)?.createRevision !== createRevision) return undefined;
+        const result = await this.#txn({ kind: 'txn', comparisons: [], success, failure: [] }, call);
+        if (pairIn(result, 0)?.createRevision !== createRevision) return undefined;
         if (signal.aborted) throw connectErrorOf(signal.reason);
-        const previous = pairIn(answer, 1);
-        if (previous === undefined) return answer.revision;
+        const previous = pairIn(result, 1);
+        if (previous === undefined) return result.revision;
         mustRemove = true;
         // Watch from the revision of that read, so that a deletion in between is not missed.
-        await this.#untilDeleted([key, previous.key], answer.revision, call);
+        await this.#untilDeleted([key, previous.key], result.revision, call);
       }
     } catch (thrown) {
       if (mustRemove) void this.#remove(queued);
@@ -177,6 +177,6 @@ export class KeyQueue {
 
 /** The key-value pair returned by the range at `position` of a transaction, if any. */
 function pairIn({ answers }: TxnAnswer, position: number): KeyValue | undefined {
-  const answer = answers[position];
-  return answer?.kind === 'range' ? answer.kvs[0] : undefined;
+  const result = answers[position];
+  return result?.kind === 'range' ? result.kvs[0] : undefined;
 }

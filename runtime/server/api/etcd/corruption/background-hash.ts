@@ -53,15 +53,15 @@ export class BackgroundHash {
 
   async #compute(revision: number): Promise<DataHash | undefined> {
     let partMs = 0;
-    const ask = async (part: HashRequest) => {
+    const ask = async (page: HashRequest) => {
       const beganAtMs = this.#clock.nowMs();
-      const answer = await this.#backend.ask('hash', part);
+      const result = await this.#backend.ask('hash', page);
       partMs = this.#clock.nowMs() - beganAtMs;
-      return answer;
+      return result;
     };
     try {
-      const answer = await hashInChunks(revision, ask, () => this.#pause(PAUSE_FACTOR * partMs));
-      const { hashRevision, compactRevision, hash } = answer;
+      const result = await hashInChunks(revision, ask, () => this.#pause(PAUSE_FACTOR * partMs));
+      const { hashRevision, compactRevision, hash } = result;
       return { revision: hashRevision, compactRevision, hash };
     } catch {
       return undefined;

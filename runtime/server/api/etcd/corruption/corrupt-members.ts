@@ -4,7 +4,7 @@
  * only NOSPACE.
  */
 import { decodeAnswer } from '../../../../store/answer-encoding.ts';
-import type { MembersAnswer } from '../../../../store/answers.ts';
+import type { MembersResult } from '../../../../store/answers.ts';
 import { byteString } from '../../../../store/byte-string.ts';
 import type { KeyValueMachine } from '../../../../store/key-value-machine.ts';
 import { encodeRequest } from '../../../../store/request-encoding.ts';
@@ -27,7 +27,7 @@ export function corruptAlarm(member: bigint, isRaised: boolean): AnnounceRequest
 }
 
 /** Returns the ids of the members with a raised alarm. */
-export function corruptMembersIn({ members }: Pick<MembersAnswer, 'members'>): readonly bigint[] {
+export function corruptMembersIn({ members }: Pick<MembersResult, 'members'>): readonly bigint[] {
   return members
     .filter(({ member, name }) => member.startsWith(PREFIX) && name === RAISED)
     .map(({ member }) => BigInt(`0x${member.slice(PREFIX.length)}`));
@@ -40,8 +40,8 @@ export async function corruptMembers(node: EtcdBackend): Promise<readonly bigint
 }
 
 function corruptMembersOf(bytes: Uint8Array): readonly bigint[] {
-  const answer = decodeAnswer(bytes);
-  return answer?.kind === 'members' ? corruptMembersIn(answer) : [];
+  const result = decodeAnswer(bytes);
+  return result?.kind === 'members' ? corruptMembersIn(result) : [];
 }
 
 /** Returns a function that checks whether the member has an alarm. Cached, because every read calls it. */

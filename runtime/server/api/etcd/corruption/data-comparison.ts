@@ -128,13 +128,13 @@ export class DataComparison implements ServedComparison {
     const untilMs = clock.nowMs() + FIRST_MS + SLOWDOWN_FACTOR * this.#hashMs;
     const others = members.filter(({ id, isReachable }) => id !== memberId && isReachable);
     const hashes = new Map([[memberId, own.hash]]);
-    const asking = others.map(async ({ id }) => {
+    const queries = others.map(async ({ id }) => {
       const found = await this.#hashOf(id, own.revision, untilMs);
       // A hash covers the history since the last compaction, so hashes are comparable only at the same
       // compact revision.
       if (found?.compactRevision === own.compactRevision) hashes.set(id, found.hash);
     });
-    await Promise.all(asking);
+    await Promise.all(queries);
     const differing = minorityIn(hashes, members.length);
     if (differing.length === 0 && hashes.size > 1) this.comparedRevision = own.revision;
     return differing;
@@ -145,8 +145,8 @@ export class DataComparison implements ServedComparison {
     const { node, clock } = this.#options;
     const query = encodePeerQuery({ ask: 'hash', revision });
     while (!this.#isStopped && clock.nowMs() < untilMs) {
-      const answer = await node.askMember?.(member, query).catch(() => undefined);
-      const hash = answer && decodeHash(answer);
+      const result = await node.askMember?.(member, query).catch(() => undefined);
+      const hash = result && decodeHash(result);
       if (hash !== undefined) return hash;
       await new Promise<void>((resolve) => {
         clock.startTimer(CHECK_MS, resolve);

@@ -1,5 +1,5 @@
 /** Hashes the store in chunks of a few milliseconds each. */
-import type { HashAnswer } from '../../../../store/answers.ts';
+import type { HashResult } from '../../../../store/answers.ts';
 import { byteString } from '../../../../store/byte-string.ts';
 import type { HashRequest } from '../../../../store/requests.ts';
 
@@ -13,17 +13,17 @@ const fromTheStart = byteString(new Uint8Array(0));
  */
 export async function hashInChunks(
   revision: number,
-  ask: (part: HashRequest) => Promise<HashAnswer>,
+  ask: (page: HashRequest) => Promise<HashResult>,
   pause: () => Promise<void>,
-): Promise<HashAnswer> {
+): Promise<HashResult> {
   const first = { kind: 'hash', revision, from: fromTheStart, seed: 0 } as const;
   for (;;) {
-    let answer = await ask(first);
-    const { hashRevision, compactRevision } = answer;
-    while (answer.next !== '' && answer.compactRevision === compactRevision) {
+    let result = await ask(first);
+    const { hashRevision, compactRevision } = result;
+    while (result.next !== '' && result.compactRevision === compactRevision) {
       await pause();
-      answer = await ask({ ...first, revision: hashRevision, from: answer.next, seed: answer.hash });
+      result = await ask({ ...first, revision: hashRevision, from: result.next, seed: result.hash });
     }
-    if (answer.compactRevision === compactRevision) return answer;
+    if (result.compactRevision === compactRevision) return result;
   }
 }

@@ -25,7 +25,7 @@ export class FastPuts {
     const { gate } = this.#backend;
     const client = gate.auth.isEnabled ? call.client : undefined;
     // The rejection may be due to stale auth state. The general method runs ReadIndex before it rejects.
-    if (client !== undefined && gate.refusalOf(client, USER, undefined) !== undefined) return false;
+    if (client !== undefined && gate.authorize(client, USER, undefined) !== undefined) return false;
     const caller = client?.caller;
     const command = this.#encoder.encode(put, caller && callerPrefix(caller));
     this.#backend.proposePut(command, new FastPut(call, this.#onEnd));
@@ -76,8 +76,8 @@ class FastPut implements ProposalCallbacks {
     return this.call;
   }
 
-  done(answer: Uint8Array): void {
-    this.answer = answer;
+  done(result: Uint8Array): void {
+    this.answer = result;
     this.#onEnd(this);
   }
 

@@ -32,12 +32,12 @@ export class FastReads {
   begin(body: Buffer, start: number, call: FastCall): boolean {
     const key = onlyKeyIn(body, start);
     if (key === undefined || this.#backend.store === undefined) return false;
-    if (this.#waiting.length === 0) setImmediate(() => void this.#answer());
+    if (this.#waiting.length === 0) setImmediate(() => void this.#respond());
     this.#waiting.push({ key: key as ByteString, call });
     return true;
   }
 
-  async #answer(): Promise<void> {
+  async #respond(): Promise<void> {
     const reads = this.#waiting;
     this.#waiting = [];
     try {
@@ -46,21 +46,21 @@ export class FastReads {
       for (const { call } of reads) call.fail(thrown);
       return;
     }
-    this.#answerFrom(reads, 0);
+    this.#respondFrom(reads, 0);
   }
 
-  #answerFrom(reads: readonly FastRead[], start: number): void {
+  #respondFrom(reads: readonly FastRead[], start: number): void {
     const end = Math.min(reads.length, start + READS_PER_TURN);
-    if (end < reads.length) setImmediate(() => this.#answerFrom(reads, end));
+    if (end < reads.length) setImmediate(() => this.#respondFrom(reads, end));
     const store = this.#backend.store;
     const header = this.#backend.headerWriter();
     const { gate } = this.#backend;
     for (let at = start; at < end; at += 1) {
       const { key, call } = reads[at] as FastRead;
       if (call.aborted) continue;
-      const refusal = gate.refusalOf(call.client, READ_LOCALLY, onlyKey(key));
+      const rejection = gate.authorize(call.client, READ_LOCALLY, onlyKey(key));
       const record = store?.latest(key);
-      if (refusal !== undefined) call.fail(refusal);
+      if (rejection !== undefined) call.fail(rejection);
       // The store is unavailable while a long command is partly applied.
       else if (store === undefined || (record !== undefined && !isShort(record))) call.handOver();
       else {

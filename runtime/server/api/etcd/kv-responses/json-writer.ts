@@ -1,9 +1,9 @@
 /** Writes KV responses as ASCII JSON, directly from the store's encoding. */
 
 import type { ResponseHeader } from '../../protocol/rpc_pb.ts';
-import type { AnswerHead, AnswerSink, PairView } from './answer-walk.ts';
 import type { ChunkBuffer } from './chunk-buffer.ts';
 import { innerRevision } from './protobuf-sizes.ts';
+import type { PairView, ResultHead, ResultSink } from './walk-result.ts';
 
 /** The JSON gateway uses protobuf field names; Connect uses camelCase. */
 export type JsonNames = 'protobuf' | 'camelCase';
@@ -16,16 +16,16 @@ const IN_TXN = {
   txn: 'response_txn',
 } as const;
 
-export class JsonWriter implements AnswerSink {
-  readonly #answer: Buffer;
+export class JsonWriter implements ResultSink {
+  readonly #result: Buffer;
   readonly #header: ResponseHeader;
   readonly #nameOf: (name: string) => string;
   readonly #output: ChunkBuffer;
   /** The number of elements written so far in each open response. */
   readonly #written: number[] = [];
 
-  constructor(answer: Uint8Array, header: ResponseHeader, names: JsonNames, output: ChunkBuffer) {
-    this.#answer = Buffer.from(answer.buffer, answer.byteOffset, answer.length);
+  constructor(result: Uint8Array, header: ResponseHeader, names: JsonNames, output: ChunkBuffer) {
+    this.#result = Buffer.from(result.buffer, result.byteOffset, result.length);
     this.#header = header;
     this.#nameOf = names === 'protobuf' ? (name) => name : camelCase;
     this.#output = output;
@@ -35,7 +35,7 @@ export class JsonWriter implements AnswerSink {
     return this.#output.isFull;
   }
 
-  begin(head: AnswerHead): void {
+  begin(head: ResultHead): void {
     if (head.depth > 0) this.#output.text(`${this.#comma()}{"${this.#nameOf(IN_TXN[head.kind])}":`);
     this.#output.text(`{${this.#headerText(head)}`);
     if (head.kind === 'txn' && head.flag) this.#output.text(',"succeeded":true');
@@ -57,7 +57,7 @@ export class JsonWriter implements AnswerSink {
     this.#output.text(`${this.#comma()}{${fields.slice(1)}}`);
   }
 
-  end(head: AnswerHead): void {
+  end(head: ResultHead): void {
     this.#written.pop();
     if (head.parts > 0 && head.kind !== 'put') this.#output.text(']');
     if (head.kind === 'range') {
@@ -73,7 +73,7 @@ export class JsonWriter implements AnswerSink {
     return written === 0 ? '' : ',';
   }
 
-  #headerText(head: AnswerHead): string {
+  #headerText(head: ResultHead): string {
     if (head.depth > 0) return `"header":{${this.#integer('revision', innerRevision(head)).slice(1)}}`;
     const { clusterId, memberId, revision, raftTerm } = this.#header;
     const fields =
@@ -93,7 +93,7 @@ export class JsonWriter implements AnswerSink {
   }
 
   #base64(name: string, start: number, end: number): string {
-    return start === end ? '' : `,"${name}":"${this.#answer.toString('base64', start, end)}"`;
+    return start === end ? '' : `,"${name}":"${this.#result.toString('base64', start, end)}"`;
   }
 }
 

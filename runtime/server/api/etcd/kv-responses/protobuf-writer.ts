@@ -1,7 +1,8 @@
 /** Writes KV responses as protobuf, directly from the store's encoding. */
-import type { AnswerHead, AnswerSink, PairView } from './answer-walk.ts';
+
 import type { ChunkBuffer } from './chunk-buffer.ts';
 import { innerRevision, integerBytes, type ProtobufSizes, pairBytes, varintBytes } from './protobuf-sizes.ts';
+import type { PairView, ResultHead, ResultSink } from './walk-result.ts';
 
 /** The tags of a length-delimited field and of an integer field. */
 const long = (field: number) => (field << 3) | 2;
@@ -17,17 +18,17 @@ const FIELDS = {
   txn: { flag: 2, count: 0, parts: 3, inTxn: 4 },
 } as const;
 
-export class ProtobufWriter implements AnswerSink {
-  readonly #answer: Uint8Array;
+export class ProtobufWriter implements ResultSink {
+  readonly #result: Uint8Array;
   readonly #header: Uint8Array;
   readonly #output: ChunkBuffer;
   readonly #sizes: readonly number[];
   #next = 0;
-  readonly #kinds: AnswerHead['kind'][] = [];
+  readonly #kinds: ResultHead['kind'][] = [];
 
   /** `header` is the encoded top-level header. `sizes` must already have walked the response. */
-  constructor(answer: Uint8Array, header: Uint8Array, { sizes }: ProtobufSizes, output: ChunkBuffer) {
-    this.#answer = answer;
+  constructor(result: Uint8Array, header: Uint8Array, { sizes }: ProtobufSizes, output: ChunkBuffer) {
+    this.#result = result;
     this.#header = header;
     this.#sizes = sizes;
     this.#output = output;
@@ -37,7 +38,7 @@ export class ProtobufWriter implements AnswerSink {
     return this.#output.isFull;
   }
 
-  begin(head: AnswerHead): void {
+  begin(head: ResultHead): void {
     const output = this.#output;
     const size = this.#sizes[this.#next++] as number;
     if (head.depth > 0) {
@@ -60,7 +61,7 @@ export class ProtobufWriter implements AnswerSink {
 
   pair(pair: PairView): void {
     const output = this.#output;
-    const kind = this.#kinds.at(-1) as AnswerHead['kind'];
+    const kind = this.#kinds.at(-1) as ResultHead['kind'];
     output.byte(long(FIELDS[kind].parts));
     output.varint(pairBytes(pair));
     this.#bytes(1, pair.keyStart, pair.keyEnd);
@@ -71,7 +72,7 @@ export class ProtobufWriter implements AnswerSink {
     if (pair.lease !== 0n) this.#lease(pair.lease);
   }
 
-  end(head: AnswerHead): void {
+  end(head: ResultHead): void {
     this.#kinds.pop();
     if (head.kind === 'range') this.#figures(head);
   }
@@ -80,7 +81,7 @@ export class ProtobufWriter implements AnswerSink {
    * Writes the `flag` and `count` fields. Fields are written in field number order, so in a range response
    * these two come after the key-value pairs.
    */
-  #figures({ kind, flag, count }: AnswerHead): void {
+  #figures({ kind, flag, count }: ResultHead): void {
     if (flag) this.#integer(FIELDS[kind].flag, 1);
     this.#integer(FIELDS[kind].count, count);
   }
@@ -89,7 +90,7 @@ export class ProtobufWriter implements AnswerSink {
     if (start === end) return;
     this.#output.byte(long(field));
     this.#output.varint(end - start);
-    this.#output.bytes(this.#answer, start, end);
+    this.#output.bytes(this.#result, start, end);
   }
 
   #integer(field: number, value: number): void {

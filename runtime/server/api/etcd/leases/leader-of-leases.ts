@@ -13,24 +13,24 @@ const WAIT_MS = 7000;
  * Returns one number per lease: the TTL in seconds for a renewal, or else the remaining time in milliseconds.
  * See {@link ServedLeases}. Rejects with a ConnectError.
  */
-export async function askLeaderAboutLeases(
+export async function queryLeaseLeader(
   backend: BackendClient,
   query: LeaseQuery,
   signal?: AbortSignal,
 ): Promise<readonly number[]> {
   for (const deadlineMs = performance.now() + WAIT_MS; performance.now() < deadlineMs; ) {
-    const times = await askOnce(backend, query);
+    const times = await queryOnce(backend, query);
     if (times !== undefined) return times;
     await pause(RETRY_MS, signal);
   }
   throw etcdError(backend.status().leaderId === null ? 'noLeader' : 'timeout');
 }
 
-async function askOnce(backend: BackendClient, query: LeaseQuery): Promise<readonly number[] | undefined> {
+async function queryOnce(backend: BackendClient, query: LeaseQuery): Promise<readonly number[] | undefined> {
   const { leaderId, memberId } = backend.status();
   if (leaderId === memberId) return leaseTimes(backend.requireLeases(), query);
-  const answer = await backend.askLeader(encodePeerQuery(query)).catch(() => undefined);
-  return answer === undefined ? undefined : decodeLeaseTimes(answer);
+  const result = await backend.askLeader(encodePeerQuery(query)).catch(() => undefined);
+  return result === undefined ? undefined : decodeLeaseTimes(result);
 }
 
 /** Runs the query on the leader. Returns undefined if this server is not the leader or ReadIndex fails. */

@@ -151,10 +151,10 @@ export class LeaseExpiry implements ServedLeases {
 
   async #takeToken(term: number): Promise<void> {
     const { node, clock } = this.#options;
-    const answer = decodeAnswer(await node.propose(TAKE_TOKEN));
-    if (answer?.kind !== 'expiryToken' || this.#termAsLeader() !== term) return;
+    const result = decodeAnswer(await node.propose(TAKE_TOKEN));
+    if (result?.kind !== 'expiryToken' || this.#termAsLeader() !== term) return;
     const deadlines = new LeaseDeadlines(clock.nowMs());
-    this.#timed = { term, token: answer.token, deadlines, revocations: new Map() };
+    this.#timed = { term, token: result.token, deadlines, revocations: new Map() };
     this.#setDeadlines(this.#timed, '' as ByteString);
   }
 
@@ -226,6 +226,6 @@ export class LeaseExpiry implements ServedLeases {
 }
 
 function hasOutdatedToken(bytes: Uint8Array): boolean {
-  const answer = decodeAnswer(bytes);
-  return answer?.kind === 'refused' && answer.refusal === 'outdatedToken';
+  const result = decodeAnswer(bytes);
+  return result?.kind === 'refused' && result.refusal === 'outdatedToken';
 }

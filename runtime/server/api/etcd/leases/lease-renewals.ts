@@ -1,6 +1,6 @@
 /** Batches lease renewals for the leader. */
 import type { BackendClient } from '../backend-client.ts';
-import { askLeaderAboutLeases } from './leader-of-leases.ts';
+import { queryLeaseLeader } from './leader-of-leases.ts';
 
 /** The most lease ids in one batch. A batch must fit into a peer query, which is limited to 16 KiB. */
 const MAX_IDS = 500;
@@ -35,7 +35,7 @@ export class LeaseRenewals {
     const ids: bigint[] = [];
     const ttls = this.#previous.then(() => {
       if (this.#next?.ids === ids) this.#next = undefined;
-      return askLeaderAboutLeases(this.#backend, { ask: 'renewLeases', ids });
+      return queryLeaseLeader(this.#backend, { ask: 'renewLeases', ids });
     });
     this.#previous = ttls.catch(() => undefined);
     return { ids, ttls };

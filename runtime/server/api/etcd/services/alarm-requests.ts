@@ -10,7 +10,7 @@ export interface RaisedAlarm {
 }
 
 /** Returns the alarms that the request lists, raises or clears. Rejects with a ConnectError. */
-export async function answerAlarm(
+export async function handleAlarm(
   backend: BackendClient,
   { action, memberID: member, alarm }: AlarmRequest,
   call: Call,

@@ -104,9 +104,9 @@ export class ClusterService {
     const { leaderId, memberId } = this.#backend.status();
     if (leaderId === memberId) return this.#changes.changeMember(request, { signal });
     if (leaderId === null) return { kind: 'retry' };
-    const answer = await this.#backend.askLeader(encodePeerQuery({ ask: 'changeMembers', request }), signal);
-    if (answer === undefined) return { kind: 'retry' };
-    return decodeOutcome(answer) ?? { kind: 'refused', error: etcdError('malformed') };
+    const result = await this.#backend.askLeader(encodePeerQuery({ ask: 'changeMembers', request }), signal);
+    if (result === undefined) return { kind: 'retry' };
+    return decodeOutcome(result) ?? { kind: 'refused', error: etcdError('malformed') };
   }
 
   async #until(

@@ -61,10 +61,10 @@ export class ElectionService {
   }
 
   async leader({ name }: rpc.LeaderRequest, call: Call): Promise<rpc.LeaderResponse> {
-    const answer = await this.#firstIn(keyOf(name), call);
-    const [pair] = answer.kvs;
+    const result = await this.#firstIn(keyOf(name), call);
+    const [pair] = result.kvs;
     if (pair === undefined) throw etcdError('noneElected');
-    return this.#response({ pair, revision: answer.revision });
+    return this.#response({ pair, revision: result.revision });
   }
 
   /** Yields each leader and its values. A value may be skipped if it has already been superseded. */
@@ -109,12 +109,12 @@ export class ElectionService {
   /** Yields each new value of the leader's key. Ends when the key is deleted or the history is compacted. */
   async *#changesOf({ pair, revision }: Leader, call: Call): AsyncGenerator<Leader> {
     const watched = { ...onlyKey(pair.key), prevKv: false, withoutPuts: false, withoutDeletions: false };
-    for await (const answer of this.#watch.follow([watched], revision + 1, call)) {
-      for (const { kind, pair } of answer.events) {
+    for await (const result of this.#watch.follow([watched], revision + 1, call)) {
+      for (const { kind, pair } of result.events) {
         if (kind === 'delete') return;
-        yield { pair, revision: answer.revision };
+        yield { pair, revision: result.revision };
       }
-      if (answer.isCanceled) return;
+      if (result.isCanceled) return;
     }
   }
 

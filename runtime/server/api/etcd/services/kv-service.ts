@@ -45,9 +45,9 @@ export class KvService {
   /** With `physical`, resolves when this server has freed the compacted history. */
   async compact(message: rpc.CompactionRequest, call: ClientRequest): Promise<rpc.CompactionResponse> {
     const revision = safeInteger(message.revision);
-    const answer = await this.#backend.ask('done', { kind: 'compact', revision }, call);
+    const result = await this.#backend.ask('done', { kind: 'compact', revision }, call);
     if (message.physical) await this.#untilFreed(revision, call);
-    return create(rpc.CompactionResponseSchema, { header: this.#backend.header(answer.revision) });
+    return create(rpc.CompactionResponseSchema, { header: this.#backend.header(result.revision) });
   }
 
   async #untilFreed(revision: number, call: ClientRequest): Promise<void> {

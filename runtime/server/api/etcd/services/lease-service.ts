@@ -1,14 +1,14 @@
 /** etcd's Lease service. */
 import { randomInt } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
-import type { LeaseAnswer } from '../../../../store/answers.ts';
+import type { LeaseResult } from '../../../../store/answers.ts';
 import { type ByteString, bytesOf } from '../../../../store/byte-string.ts';
 import * as rpc from '../../protocol/lease_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { etcdError } from '../etcd-errors.ts';
-import { answerInOrder } from '../leases/answer-in-order.ts';
-import { askLeaderAboutLeases } from '../leases/leader-of-leases.ts';
+import { queryLeaseLeader } from '../leases/leader-of-leases.ts';
 import { LeaseRenewals } from '../leases/lease-renewals.ts';
+import { respondInOrder } from '../leases/respond-in-order.ts';
 
 /** The maximum TTL in seconds, as in etcd. */
 const MAX_TTL = 9_000_000_000n;
@@ -63,12 +63,12 @@ export class LeaseService {
     requests: AsyncIterable<rpc.LeaseKeepAliveRequest>,
     call: Call,
   ): AsyncIterable<rpc.LeaseKeepAliveResponse> {
-    return answerInOrder(requests, ({ ID: id }) => {
-      const answer = this.#renew(id, call).finally(() => {
-        if (this.#keepAlives.get(id) === answer) this.#keepAlives.delete(id);
+    return respondInOrder(requests, ({ ID: id }) => {
+      const result = this.#renew(id, call).finally(() => {
+        if (this.#keepAlives.get(id) === result) this.#keepAlives.delete(id);
       });
-      this.#keepAlives.set(id, answer);
-      return answer;
+      this.#keepAlives.set(id, result);
+      return result;
     });
   }
 
@@ -77,33 +77,33 @@ export class LeaseService {
     call: Call,
   ): Promise<rpc.LeaseTimeToLiveResponse> {
     this.#backend.requireLeases();
-    const [remainingMs = 0] = await askLeaderAboutLeases(
+    const [remainingMs = 0] = await queryLeaseLeader(
       this.#backend,
       { ask: 'remainingTime', id },
       call.signal,
     );
     const keys: Uint8Array[] = [];
-    let answer: LeaseAnswer;
+    let result: LeaseResult;
     let from = fromTheStart;
     do {
-      answer = await this.#backend.ask('lease', { kind: 'lease', id, withKeys, from }, call);
-      for (const key of answer.keys) keys.push(bytesOf(key));
-      from = answer.next;
+      result = await this.#backend.ask('lease', { kind: 'lease', id, withKeys, from }, call);
+      for (const key of result.keys) keys.push(bytesOf(key));
+      from = result.next;
     } while (from !== '');
-    const header = this.#backend.header(answer.revision);
-    if (answer.ttl === 0) return create(rpc.LeaseTimeToLiveResponseSchema, { header, ID: id, TTL: NO_LEASE });
+    const header = this.#backend.header(result.revision);
+    if (result.ttl === 0) return create(rpc.LeaseTimeToLiveResponseSchema, { header, ID: id, TTL: NO_LEASE });
     const TTL = BigInt(Math.floor(remainingMs / 1000));
-    const grantedTTL = BigInt(answer.ttl);
+    const grantedTTL = BigInt(result.ttl);
     return create(rpc.LeaseTimeToLiveResponseSchema, { header, ID: id, TTL, grantedTTL, keys });
   }
 
   async leaseLeases(_: rpc.LeaseLeasesRequest, call: Call): Promise<rpc.LeaseLeasesResponse> {
     const leases: rpc.LeaseStatus[] = [];
     for (let from = fromTheStart; ; ) {
-      const answer = await this.#backend.ask('leases', { kind: 'leases', from }, call);
-      for (const ID of answer.ids) leases.push(create(rpc.LeaseStatusSchema, { ID }));
-      from = answer.next;
-      const header = this.#backend.header(answer.revision);
+      const result = await this.#backend.ask('leases', { kind: 'leases', from }, call);
+      for (const ID of result.ids) leases.push(create(rpc.LeaseStatusSchema, { ID }));
+      from = result.next;
+      const header = this.#backend.header(result.revision);
       if (from === '') return create(rpc.LeaseLeasesResponseSchema, { header, leases });
     }
   }
@@ -120,7 +120,7 @@ export class LeaseService {
    */
   async #renew(id: bigint, call: Call): Promise<rpc.LeaseKeepAliveResponse> {
     this.#backend.requireLeases();
-    const { revision } = await this.#backend.askLocally('size', { kind: 'size' }, { signal: call.signal });
+    const { revision } = await this.#backend.readLocally('size', { kind: 'size' }, { signal: call.signal });
     await this.#backend.gate.admit(call, this.#backend.renewalRule, id);
     const header = this.#backend.header(revision);
     const TTL = BigInt(await this.#renewals.renew(id));

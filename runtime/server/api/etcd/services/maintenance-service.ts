@@ -3,7 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
 import type { ConnectError } from '@connectrpc/connect';
 import { NotLeaderError, RequestTimeoutError, TransferRefusedError } from '../../../../raft/errors.ts';
-import type { HashAnswer, SizeAnswer } from '../../../../store/answers.ts';
+import type { HashResult, SizeResult } from '../../../../store/answers.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { corruptMembersIn } from '../corruption/corrupt-members.ts';
@@ -12,7 +12,7 @@ import { connectErrorOf, etcdError } from '../etcd-errors.ts';
 import { ETCD_VERSION } from '../etcd-version.ts';
 import { pause } from '../pause.ts';
 import { safeInteger } from '../request-translation.ts';
-import { alarmsOf, alarmText, answerAlarm, type RaisedAlarm } from './alarm-requests.ts';
+import { alarmsOf, alarmText, handleAlarm, type RaisedAlarm } from './alarm-requests.ts';
 import { snapshotBlobs } from './snapshot-blobs.ts';
 
 /** How long to wait for this server to learn of the new leader. */
@@ -21,7 +21,7 @@ const TRANSFER_CHECK_MS = 10;
 const DEFRAGMENT_CHECK_MS = 5;
 
 interface StoreStatus {
-  readonly size: Pick<SizeAnswer, 'revision' | 'bytes' | 'bytesInUse'>;
+  readonly size: Pick<SizeResult, 'revision' | 'bytes' | 'bytesInUse'>;
   readonly alarms: readonly RaisedAlarm[];
   readonly notes: readonly string[];
 }
@@ -70,7 +70,7 @@ export class MaintenanceService {
 
   async #store(call: Call): Promise<StoreStatus> {
     const size = await this.#backend.ask('size', { kind: 'size' }, call);
-    const { members } = await this.#backend.askLocally('alarms', { kind: 'alarms' }, call);
+    const { members } = await this.#backend.readLocally('alarms', { kind: 'alarms' }, call);
     const corrupt = corruptMembersIn(await this.#backend.ask('members', { kind: 'members' }, call));
     const alarms = [...alarmsOf(rpc.AlarmType.NOSPACE, members), ...alarmsOf(rpc.AlarmType.CORRUPT, corrupt)];
     return { size, alarms, notes: [] };
@@ -118,7 +118,7 @@ export class MaintenanceService {
   }
 
   async alarm(message: rpc.AlarmRequest, call: Call): Promise<rpc.AlarmResponse> {
-    const { revision, alarms } = await answerAlarm(this.#backend, message, call);
+    const { revision, alarms } = await handleAlarm(this.#backend, message, call);
     return create(rpc.AlarmResponseSchema, { header: this.#backend.header(revision), alarms: [...alarms] });
   }
 
@@ -136,19 +136,19 @@ export class MaintenanceService {
   }
 
   async hashKV(message: rpc.HashKVRequest, call: Call): Promise<rpc.HashKVResponse> {
-    const answer = await this.#hashAt(safeInteger(message.revision), call);
+    const result = await this.#hashAt(safeInteger(message.revision), call);
     return create(rpc.HashKVResponseSchema, {
-      header: this.#backend.header(answer.revision),
-      hash: answer.hash,
-      compactRevision: BigInt(answer.compactRevision),
-      hashRevision: BigInt(answer.hashRevision),
+      header: this.#backend.header(result.revision),
+      hash: result.hash,
+      compactRevision: BigInt(result.compactRevision),
+      hashRevision: BigInt(result.hashRevision),
     });
   }
 
   /** Never returns hash 0, which etcd's clients read as "no hash". */
-  async #hashAt(revision: number, call: Call): Promise<HashAnswer> {
-    const answer = await hashInChunks(revision, (part) => this.#backend.ask('hash', part, call), turn);
-    return answer.hash === 0 ? { ...answer, hash: 1 } : answer;
+  async #hashAt(revision: number, call: Call): Promise<HashResult> {
+    const result = await hashInChunks(revision, (page) => this.#backend.ask('hash', page, call), turn);
+    return result.hash === 0 ? { ...result, hash: 1 } : result;
   }
 }
 

@@ -9,7 +9,7 @@ import { Lock } from '../../protocol/lock_pb.ts';
 import { Auth, Cluster, KV, Maintenance } from '../../protocol/rpc_pb.ts';
 import { Client, type Credentials } from '../auth/client.ts';
 import { ruleOfMethod } from '../auth/method-rules.ts';
-import { DEFAULT_TOKEN_LIFE, type TokenLife, tokensOf } from '../auth/tokens.ts';
+import { DEFAULT_TOKEN_EXPIRY, type TokenExpiry, tokensOf } from '../auth/tokens.ts';
 import { BackendClient, type BackendClientOptions, type Call } from '../backend-client.ts';
 import { KeyQueue } from '../coordination/key-queue.ts';
 import { etcdError, isTemporary } from '../etcd-errors.ts';
@@ -29,7 +29,7 @@ export type Services = ReturnType<typeof servicesOn>;
 
 export interface AuthOptions {
   /** Lifetime of auth tokens. Default: 5 minutes since the last use. */
-  readonly tokenLife?: TokenLife;
+  readonly tokenLife?: TokenExpiry;
   /** Authenticate clients without a token by their certificate's common name. Default: false. */
   readonly trustsCommonNames?: boolean;
 }
@@ -42,7 +42,7 @@ export function servicesOn(
   options: BackendClientOptions & MemberRules & WatchServiceOptions & AuthOptions & LeaderOptions,
 ) {
   const backend = new BackendClient(options);
-  const tokens = tokensOf(options.node, options.tokenLife ?? DEFAULT_TOKEN_LIFE);
+  const tokens = tokensOf(options.node, options.tokenLife ?? DEFAULT_TOKEN_EXPIRY);
   const identities = {
     tokens,
     trustsCommonNames: options.trustsCommonNames === true,
@@ -101,7 +101,7 @@ function behindGate({ gate }: BackendClient, streams: OpenStreams) {
         // On Unavailable, the Go client would retry the backup forever.
         throw rule.data === 'own' && isTemporary(thrown) ? etcdError('noLeaderForBackup', thrown) : thrown;
       });
-      const recheck = () => gate.refusalOf(call.client, rule, message);
+      const recheck = () => gate.authorize(call.client, rule, message);
       yield* streams.guard(method(message, call) as AsyncIterable<unknown>, call, recheck);
     };
   };

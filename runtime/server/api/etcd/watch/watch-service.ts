@@ -9,9 +9,9 @@ import type { BackendClient, Call } from '../backend-client.ts';
 import { connectErrorOf, etcdError, isTemporary } from '../etcd-errors.ts';
 import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
-import { cancelReasonOf, type WatchAnswer } from './watch-answer.ts';
+import { cancelReasonOf, type WatchResult } from './watch-result.ts';
 import { WatchStream } from './watch-stream.ts';
-import { type HeadedAnswer, watchOptionsOf } from './watch-translation.ts';
+import { type ResultWithHeader, watchOptionsOf } from './watch-translation.ts';
 import { WorkTurns } from './work-turns.ts';
 
 /** As in etcd. */
@@ -56,12 +56,12 @@ export class WatchService {
    * Yields responses until the client disconnects, even if it has ended its request stream. Requests are read
    * only as fast as the client consumes responses. Rejects with a ConnectError.
    */
-  async *watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<HeadedAnswer> {
+  async *watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<ResultWithHeader> {
     const stream = this.#open(call);
     const progress = this.#reportProgress(stream);
     void this.#receive(requests, stream, call);
     try {
-      for await (const answer of this.#answers(stream, call.signal))
+      for await (const answer of this.#results(stream, call.signal))
         yield { answer, header: this.#headerAt(answer.revision) };
     } catch (thrown) {
       // The Go client abandons its watches on Unauthenticated. On Unavailable, it reauthenticates and
@@ -82,15 +82,15 @@ export class WatchService {
     ranges: readonly WatchedRange[],
     startRevision: number,
     { signal, client }: Call,
-  ): AsyncGenerator<WatchAnswer> {
+  ): AsyncGenerator<WatchResult> {
     const stream = this.#open({ signal, client });
     for (const range of ranges)
       stream.watch({ range, startRevision, watchId: 0n, allowsFragments: false, wantsProgress: false });
-    yield* this.#answers(stream, signal);
+    yield* this.#results(stream, signal);
   }
 
   /** Yields the stream's responses until `signal` aborts or the stream fails, then closes the stream. */
-  async *#answers(stream: WatchStream, signal: AbortSignal): AsyncGenerator<WatchAnswer> {
+  async *#results(stream: WatchStream, signal: AbortSignal): AsyncGenerator<WatchResult> {
     const end = () => stream.fail(connectErrorOf(signal.reason));
     signal.addEventListener('abort', end, { once: true });
     if (signal.aborted) end();
@@ -180,7 +180,7 @@ export class WatchService {
       watchers: this.#watchers,
       turns: this.#turns,
       fragmentBytes: this.#options.maxRequestBytes,
-      access: { basis: () => gate.basis, refusalOf: (range) => gate.refusalOf(client, READ_LOCALLY, range) },
+      access: { basis: () => gate.basis, authorize: (range) => gate.authorize(client, READ_LOCALLY, range) },
     });
     this.#streams.add(stream);
     this.#openStreams.add(stream, call);

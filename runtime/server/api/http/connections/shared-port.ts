@@ -19,7 +19,7 @@ import { ClientLimit } from './client-limit.ts';
 import { createHttp1Server } from './http1-server.ts';
 import { IdleConnections } from './idle-connections.ts';
 import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAlive } from './keep-alive.ts';
-import { WITH_TLS, WITHOUT_TLS, warnOfRefusals } from './refused-clients.ts';
+import { logRejectedClients, WITH_TLS, WITHOUT_TLS } from './rejected-clients.ts';
 
 /** How long a client may pause in the middle of a request or a response. */
 const SILENCE_MS = 60_000;
@@ -69,7 +69,7 @@ export class SharedPort {
   readonly #traffic: SocketTraffic | undefined;
   readonly #pacer = new CallPacer();
   readonly #idle = new IdleConnections();
-  readonly #onTlsFailure: ReturnType<typeof warnOfRefusals>;
+  readonly #onTlsFailure: ReturnType<typeof logRejectedClients>;
   readonly #limit: ClientLimit;
   readonly #sockets = new Set<Socket>();
   readonly #http2 = new Set<ServerConnection>();
@@ -93,7 +93,7 @@ export class SharedPort {
     this.#traffic = options.traffic;
     this.#limit = new ClientLimit({ maxConnections, idle: this.#idle, onFull: onRefused, onClientAtLimit });
     this.#http1 = createHttp1Server(track, this.#idle, SILENCE_MS);
-    this.#onTlsFailure = warnOfRefusals(onRefused);
+    this.#onTlsFailure = logRejectedClients(onRefused);
     this.#tls = options.tls === null ? null : this.#acceptorFor(options.tls);
     this.#tcp = createServer((socket) => this.#accept(socket));
     this.#tcp.on('error', (error) => {
@@ -159,19 +159,19 @@ export class SharedPort {
         this.#track(socket);
         this.#serve(socket);
       },
-      onPlain: (socket) => this.#refuse(socket, WITHOUT_TLS, TLS_NEEDED),
+      onPlain: (socket) => this.#reject(socket, WITHOUT_TLS, TLS_NEEDED),
       onFailure: this.#onTlsFailure,
     });
   }
 
-  #refuse(socket: Socket, failure: TlsFailure, answer: string): void {
+  #reject(socket: Socket, failure: TlsFailure, response: string): void {
     this.#onTlsFailure(failure, socket.remoteAddress);
-    socket.end(answer, () => socket.destroySoon());
+    socket.end(response, () => socket.destroySoon());
   }
 
   #serve(socket: Socket): void {
     detectProtocol(socket, SILENCE_MS, (protocol) => {
-      if (protocol === 'TLS') this.#refuse(socket, WITH_TLS, NO_TLS);
+      if (protocol === 'TLS') this.#reject(socket, WITH_TLS, NO_TLS);
       else if (protocol === 'HTTP/2') this.#serveHttp2(socket);
       else this.#http1.emit('connection', socket);
     });

@@ -65,8 +65,8 @@ async function firstOf<Request extends DescMessage>(
   return create(schema);
 }
 
-async function* watchLines(answers: ReturnType<Services['watch']['watch']>): AsyncGenerator<string> {
-  for await (const headed of answers) {
+async function* watchLines(responses: ReturnType<Services['watch']['watch']>): AsyncGenerator<string> {
+  for await (const headed of responses) {
     let chunk = '{"result":';
     for await (const part of watchResponseJson(headed)) {
       chunk += part;

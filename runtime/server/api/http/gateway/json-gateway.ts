@@ -48,7 +48,7 @@ export class JsonGateway {
       }
       if (request.method !== 'POST') {
         request.resume();
-        return refuseMethod(response, 'POST');
+        return respondMethodNotAllowed(response, 'POST');
       }
       const requiresLeader = request.headers['grpc-metadata-hasleader'] === 'true';
       // A watch is not rejected here: it waits for the next leader, and OpenStreams ends it if none is
@@ -68,7 +68,7 @@ export class JsonGateway {
       const body = await readBody(request, this.#maxBodyBytes);
       if (body === undefined) throw etcdError('requestTooLarge');
       const signal = gatewaySignal(request, response);
-      if (call !== undefined) await sendAnswer(response, await call(body, { signal, client }));
+      if (call !== undefined) await sendResponse(response, await call(body, { signal, client }));
     } catch (thrown) {
       request.resume();
       sendError(response, thrown);
@@ -76,12 +76,12 @@ export class JsonGateway {
   }
 }
 
-async function sendAnswer(response: CallResponse, answer: string | KvResponse): Promise<void> {
-  if (typeof answer === 'string') return sendText(response, 200, Buffer.from(answer, 'latin1'));
-  if (!answer.isLarge) return sendText(response, 200, answer.json('protobuf'));
-  if (response.destroyed || !hold(response, answer.bytes)) return;
+async function sendResponse(response: CallResponse, reply: string | KvResponse): Promise<void> {
+  if (typeof reply === 'string') return sendText(response, 200, Buffer.from(reply, 'latin1'));
+  if (!reply.isLarge) return sendText(response, 200, reply.json('protobuf'));
+  if (response.destroyed || !hold(response, reply.bytes)) return;
   response.writeHead(200, { 'content-type': 'application/json' });
-  for await (const chunk of answer.jsonChunks('protobuf')) if (!(await writeChunk(response, chunk))) return;
+  for await (const chunk of reply.jsonChunks('protobuf')) if (!(await writeChunk(response, chunk))) return;
   response.end();
 }
 
@@ -113,7 +113,7 @@ export function sendError(response: CallResponse, thrown: unknown): void {
 }
 
 /** Refuses a request because the path requires another method. */
-export function refuseMethod(response: CallResponse, allowed: 'GET' | 'POST'): void {
+export function respondMethodNotAllowed(response: CallResponse, allowed: 'GET' | 'POST'): void {
   response.setHeader('allow', allowed);
   sendJson(response, 405, errorBody(Code.Unimplemented, 'Method Not Allowed'));
 }

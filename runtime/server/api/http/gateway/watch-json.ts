@@ -4,12 +4,12 @@
  */
 
 import { setImmediate as turn } from 'node:timers/promises';
-import { eventParts, type HeadedAnswer } from '../../etcd/watch/watch-translation.ts';
+import { eventFragments, type ResultWithHeader } from '../../etcd/watch/watch-translation.ts';
 import { type Event, Event_EventType, type KeyValue } from '../../protocol/kv_pb.ts';
 import type { ResponseHeader } from '../../protocol/rpc_pb.ts';
 
 /** Yields to the event loop between chunks. */
-export async function* watchResponseJson({ answer, header }: HeadedAnswer): AsyncGenerator<string> {
+export async function* watchResponseJson({ answer, header }: ResultWithHeader): AsyncGenerator<string> {
   const head = object(
     headerField(header),
     integer('watch_id', answer.watchId),
@@ -21,7 +21,7 @@ export async function* watchResponseJson({ answer, header }: HeadedAnswer): Asyn
   );
   if (answer.events.length === 0) return yield head;
   let before = `${head.slice(0, -1)},"events":[`;
-  for (const events of eventParts(answer)) {
+  for (const events of eventFragments(answer)) {
     yield before + events.map(eventJson).join(',');
     before = ',';
     await turn();

@@ -57,14 +57,14 @@ export function routerRequest(
  * Resolves when the whole response is passed to the connection. Does nothing if the client has disconnected.
  */
 export async function sendRouterResponse(
-  answer: UniversalServerResponse,
+  reply: UniversalServerResponse,
   response: CallResponse,
 ): Promise<void> {
   const chunks: Uint8Array[] = [];
-  for await (const chunk of answer.body ?? []) chunks.push(chunk);
+  for await (const chunk of reply.body ?? []) chunks.push(chunk);
   if (response.destroyed) return;
-  response.writeHead(answer.status, Object.fromEntries(answer.header ?? []));
-  if (answer.trailer !== undefined) response.addTrailers(Object.fromEntries(legibleTrailer(answer.trailer)));
+  response.writeHead(reply.status, Object.fromEntries(reply.header ?? []));
+  if (reply.trailer !== undefined) response.addTrailers(Object.fromEntries(legibleTrailer(reply.trailer)));
   response.end(Buffer.concat(chunks));
 }
 
@@ -72,16 +72,16 @@ export async function sendRouterResponse(
  * Sends each message of a stream immediately, with backpressure. Resolves like {@link sendRouterResponse}.
  */
 export async function sendRouterStream(
-  answer: UniversalServerResponse,
+  reply: UniversalServerResponse,
   response: CallResponse,
 ): Promise<void> {
   if (!response.destroyed) {
-    response.writeHead(answer.status, Object.fromEntries(answer.header ?? []));
+    response.writeHead(reply.status, Object.fromEntries(reply.header ?? []));
     if ('flushHeaders' in response) response.flushHeaders();
   }
-  for await (const chunk of answer.body ?? []) if (!(await writeChunk(response, chunk))) return;
+  for await (const chunk of reply.body ?? []) if (!(await writeChunk(response, chunk))) return;
   if (response.destroyed) return;
-  if (answer.trailer !== undefined) response.addTrailers(Object.fromEntries(legibleTrailer(answer.trailer)));
+  if (reply.trailer !== undefined) response.addTrailers(Object.fromEntries(legibleTrailer(reply.trailer)));
   response.end();
 }
 

@@ -126,7 +126,7 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
     } catch {
       return this.#passOnAll();
     }
-    void this.#answer(call);
+    void this.#respond(call);
   }
 
   #passOnAll(): void {
@@ -155,12 +155,12 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
     this.#fail(connectErrorOf(thrown));
   }
 
-  async #answer(call: ReturnType<DirectMethod>): Promise<void> {
+  async #respond(call: ReturnType<DirectMethod>): Promise<void> {
     try {
-      const answer = await call({ client: this.client, cancellation: this });
-      if (!(answer instanceof KvResponse)) this.#send(answer);
-      else if (answer.isLarge) await this.#sendLarge(answer);
-      else this.#send(answer.protobuf());
+      const response = await call({ client: this.client, cancellation: this });
+      if (!(response instanceof KvResponse)) this.#send(response);
+      else if (response.isLarge) await this.#sendLarge(response);
+      else this.#send(response.protobuf());
     } catch (thrown) {
       this.#fail(connectErrorOf(thrown));
     }

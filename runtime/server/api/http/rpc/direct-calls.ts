@@ -77,7 +77,7 @@ function isPlain({ method, headers }: CommonFields): boolean {
 
 function methodOf<Request extends DescMessage, Response extends DescMessage>(
   { input, output }: DescMethodUnary<Request, Response>,
-  answer: (
+  reply: (
     message: MessageShape<Request>,
     call: ClientRequest,
   ) => Promise<MessageShape<Response> | KvResponse>,
@@ -86,7 +86,7 @@ function methodOf<Request extends DescMessage, Response extends DescMessage>(
     if (hasTooManyFields(input, bytes)) throw etcdError('tooManyOperations');
     const message = fromBinary(input, bytes);
     return async (call) => {
-      const response = await answer(message, call);
+      const response = await reply(message, call);
       return response instanceof KvResponse ? response : toBinary(output, response);
     };
   };

@@ -18,10 +18,10 @@ const FIXED32 = 5;
 /** True if a message has more fields than any valid request. Malformed messages are left to the parser. */
 export function hasTooManyFields(schema: DescMessage, bytes: Uint8Array): boolean {
   if (bytes.length <= MAX_MESSAGES) return false;
-  return !new PartCounter(bytes).count(schema, bytes.length, 0);
+  return !new ElementCounter(bytes).count(schema, bytes.length, 0);
 }
 
-class PartCounter {
+class ElementCounter {
   readonly #bytes: Uint8Array;
   #at = 0;
   #fields = 0;

@@ -24,14 +24,14 @@ import { sendRouterStream } from './connect-adapter.ts';
  */
 export const DEEPEST_MESSAGE = 600;
 
-export interface PendingAnswer {
+export interface PendingResponse {
   readonly answer: KvResponse;
   /** The remaining time of the client's deadline; undefined if it has none. */
   readonly timeoutMs: number | undefined;
 }
 
 /** Set by the implementation of a method if the library must not write the response. */
-export const pendingAnswer = createContextKey<PendingAnswer | undefined>(undefined);
+export const pendingResponse = createContextKey<PendingResponse | undefined>(undefined);
 
 /** Returns the response for the library: an empty message if the response is large. */
 export function libraryResponse<Response extends DescMessage>(
@@ -40,7 +40,7 @@ export function libraryResponse<Response extends DescMessage>(
   context: HandlerContext,
 ): MessageShape<Response> {
   if (!answer.isLarge) return fromBinary(output, answer.protobuf(), { recursionLimit: DEEPEST_MESSAGE });
-  context.values.set(pendingAnswer, { answer, timeoutMs: context.timeoutMs() });
+  context.values.set(pendingResponse, { answer, timeoutMs: context.timeoutMs() });
   return create(output);
 }
 
@@ -49,7 +49,7 @@ export function libraryResponse<Response extends DescMessage>(
  * passed.
  */
 export async function sendLargeResponse(
-  { answer, timeoutMs }: PendingAnswer,
+  { answer, timeoutMs }: PendingResponse,
   router: UniversalServerResponse,
   response: CallResponse,
 ): Promise<void> {
@@ -80,11 +80,15 @@ export async function sendLargeResponse(
  * gRPC sends a message's length before the message. For JSON, which few gRPC clients use, the length is
  * computed by generating the message twice.
  */
-async function messageOf(answer: KvResponse, isJson: boolean, isEnveloped: boolean): Promise<MessageChunks> {
-  if (!isJson) return answer.protobufChunks();
+async function messageOf(
+  response: KvResponse,
+  isJson: boolean,
+  isEnveloped: boolean,
+): Promise<MessageChunks> {
+  if (!isJson) return response.protobufChunks();
   let length = 0;
-  if (isEnveloped) for await (const chunk of answer.jsonChunks('camelCase')) length += chunk.length;
-  return { length, chunks: answer.jsonChunks('camelCase') };
+  if (isEnveloped) for await (const chunk of response.jsonChunks('camelCase')) length += chunk.length;
+  return { length, chunks: response.jsonChunks('camelCase') };
 }
 
 /** The header of an uncompressed gRPC message. */

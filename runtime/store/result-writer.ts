@@ -5,7 +5,7 @@ import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
-const PIECE_BYTES = 32 * 1024;
+const CHUNK_BYTES = 32 * 1024;
 
 /** A field that is backpatched, because its value is known only after later fields are written. */
 interface Patch {
@@ -17,12 +17,12 @@ interface Patch {
  * A response that exceeds the limit is discarded and takes no more memory. The request still runs to
  * completion, because a command must take effect on every server.
  */
-export class AnswerWriter {
+export class ResultWriter {
   readonly writer = new ByteWriter();
   readonly #meter: WorkMeter;
   readonly #maxBytes: number;
-  #pieces: Uint8Array[] = [];
-  #pieceBytes = 0;
+  #chunks: Uint8Array[] = [];
+  #chunkBytes = 0;
   #patches: Patch[] = [];
   #isTooLarge = false;
 
@@ -45,14 +45,14 @@ export class AnswerWriter {
 
   /** Reserves 8 bytes for an integer, which {@link set} writes later. Returns their offset. */
   reserveInteger(): number {
-    const offset = this.#pieceBytes + this.writer.length;
+    const offset = this.#chunkBytes + this.writer.length;
     this.writer.integer(0);
     return offset;
   }
 
   /** Like {@link reserveInteger}, for a one-byte boolean. */
   reserveBoolean(): number {
-    const offset = this.#pieceBytes + this.writer.length;
+    const offset = this.#chunkBytes + this.writer.length;
     this.writer.byte(0);
     return offset;
   }
@@ -64,14 +64,14 @@ export class AnswerWriter {
 
   /** Starts a new chunk if the current one is full. Call this after writing to {@link writer} directly. */
   cut(): void {
-    if (this.writer.length < PIECE_BYTES) return;
-    const piece = this.writer.finish();
+    if (this.writer.length < CHUNK_BYTES) return;
+    const chunk = this.writer.finish();
     if (this.#isTooLarge) return;
-    this.#pieces.push(piece);
-    this.#pieceBytes += piece.length;
-    if (this.#pieceBytes <= this.#maxBytes) return;
+    this.#chunks.push(chunk);
+    this.#chunkBytes += chunk.length;
+    if (this.#chunkBytes <= this.#maxBytes) return;
     this.#isTooLarge = true;
-    this.#pieces = [];
+    this.#chunks = [];
     this.#patches = [];
   }
 
@@ -79,17 +79,17 @@ export class AnswerWriter {
   *join(): Steps<Uint8Array | undefined> {
     const last = this.writer.finish();
     if (this.#isTooLarge) return undefined;
-    const pieces = [...this.#pieces, last];
-    this.#pieces = [];
-    const whole = new Uint8Array(this.#pieceBytes + last.length);
+    const chunks = [...this.#chunks, last];
+    this.#chunks = [];
+    const whole = new Uint8Array(this.#chunkBytes + last.length);
     let length = 0;
-    for (let at = 0; at < pieces.length; at++) {
-      const piece = pieces[at] as Uint8Array;
-      whole.set(piece, length);
-      length += piece.length;
-      pieces[at] = last;
+    for (let at = 0; at < chunks.length; at++) {
+      const chunk = chunks[at] as Uint8Array;
+      whole.set(chunk, length);
+      length += chunk.length;
+      chunks[at] = last;
       // Count the bytes twice: the page faults of a fresh array take as long as the copy.
-      this.#meter.countBytes(2 * piece.length);
+      this.#meter.countBytes(2 * chunk.length);
       if (this.#meter.isSpent) yield;
     }
     const view = new DataView(whole.buffer);

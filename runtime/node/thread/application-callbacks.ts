@@ -4,12 +4,12 @@ import { guardedCallback } from '../../raft/node-problem.ts';
 import { isBytes, kindOf } from '../../raft/value-kinds.ts';
 import type { OpenNodeOptions } from '../open-node.ts';
 
-export type ProgramCallbacks = Required<
+export type ApplicationCallbacks = Required<
   Pick<OpenNodeOptions, 'onLeader' | 'onReachable' | 'onProblem' | 'onPeerQuery' | 'onFailure'>
 >;
 
 /** Errors thrown by the callbacks are reported to `onProblem`, as with `openNode`. */
-export function programCallbacks(options: Partial<ProgramCallbacks>): ProgramCallbacks {
+export function applicationCallbacks(options: Partial<ApplicationCallbacks>): ApplicationCallbacks {
   const onProblem = guardedCallback('onProblem', options.onProblem);
   return {
     onProblem,
@@ -17,9 +17,9 @@ export function programCallbacks(options: Partial<ProgramCallbacks>): ProgramCal
     onReachable: guardedCallback('onReachable', options.onReachable, onProblem),
     onFailure: guardedCallback('onFailure', options.onFailure, onProblem),
     async onPeerQuery(query) {
-      const answer = await options.onPeerQuery?.(query.slice());
-      if (isBytes(answer)) return answer;
-      throw new TypeError(`onPeerQuery has returned ${kindOf(answer)}, not a Uint8Array.`);
+      const response = await options.onPeerQuery?.(query.slice());
+      if (isBytes(response)) return response;
+      throw new TypeError(`onPeerQuery has returned ${kindOf(response)}, not a Uint8Array.`);
     },
   };
 }

@@ -5,9 +5,9 @@ const MAX_OPEN = 1000;
  * Handles the requests of a stream concurrently and yields the responses in request order. Rejects with the
  * first error. Stops reading while too many responses are pending or the client is not reading them.
  */
-export async function* answerInOrder<Request, Response>(
+export async function* respondInOrder<Request, Response>(
   requests: AsyncIterable<Request>,
-  answer: (request: Request) => Promise<Response>,
+  result: (request: Request) => Promise<Response>,
 ): AsyncGenerator<Response> {
   const open: Promise<Response>[] = [];
   const iterator = requests[Symbol.asyncIterator]();
@@ -27,9 +27,9 @@ export async function* answerInOrder<Request, Response>(
       if (event === 'answered') yield await (open.shift() as Promise<Response>);
       else if (event.done === true) next = undefined;
       else {
-        const answering = answer(event.value);
-        answering.catch(() => undefined);
-        open.push(answering);
+        const responding = result(event.value);
+        responding.catch(() => undefined);
+        open.push(responding);
         next = iterator.next();
       }
     }

@@ -2,7 +2,7 @@
 import { Code, type ConnectError } from '@connectrpc/connect';
 import type { KeyEvent } from '../../../../store/watch/change-reader.ts';
 
-export interface WatchAnswer {
+export interface WatchResult {
   readonly watchId: bigint;
   /** The header's revision. A response with events or progress covers all events up to it. */
   readonly revision: number;
@@ -19,11 +19,11 @@ export interface WatchAnswer {
 /** The watch id of responses that concern no single watcher. */
 export const NO_WATCHER = -1n;
 
-export function watchAnswer(
+export function watchResult(
   watchId: bigint,
   revision: number,
-  more: Partial<Omit<WatchAnswer, 'watchId' | 'revision'>> = {},
-): WatchAnswer {
+  more: Partial<Omit<WatchResult, 'watchId' | 'revision'>> = {},
+): WatchResult {
   return {
     watchId,
     revision,
@@ -45,20 +45,20 @@ export const cancelReasonOf = ({ code, rawMessage }: ConnectError): string =>
  * Splits the events into fragments of roughly `maxBytes` or less. Each fragment has at least one event,
  * however large.
  */
-export function inFragments(answer: WatchAnswer, maxBytes: number): WatchAnswer[] {
-  const fragments: WatchAnswer[] = [];
+export function inFragments(result: WatchResult, maxBytes: number): WatchResult[] {
+  const fragments: WatchResult[] = [];
   let events: KeyEvent[] = [];
   let bytes = 0;
-  for (const event of answer.events) {
+  for (const event of result.events) {
     const length = eventBytes(event);
     if (events.length > 0 && bytes + length > maxBytes) {
-      fragments.push({ ...answer, events, isFragment: true });
+      fragments.push({ ...result, events, isFragment: true });
       [events, bytes] = [[], 0];
     }
     events.push(event);
     bytes += length;
   }
-  return [...fragments, { ...answer, events }];
+  return [...fragments, { ...result, events }];
 }
 
 /** Overhead per event, including the integers of both pairs. */

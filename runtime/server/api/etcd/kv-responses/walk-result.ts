@@ -1,8 +1,8 @@
 /** Walks an encoded store response one key-value pair at a time, without allocating an object per pair. */
-import { ANSWER } from '../../../../store/answer-encoding.ts';
+import { RESULT_TAG } from '../../../../store/answer-encoding.ts';
 
 /** The fixed fields of a response, or of a nested response in a transaction. */
-export interface AnswerHead {
+export interface ResultHead {
   readonly kind: 'range' | 'put' | 'deleteRange' | 'txn';
   readonly revision: number;
   /** For a range: more keys exist than the limit allowed. For a transaction: the comparisons held. */
@@ -30,25 +30,25 @@ export interface PairView {
   valueEnd: number;
 }
 
-export interface AnswerSink {
-  begin(head: AnswerHead): void;
+export interface ResultSink {
+  begin(head: ResultHead): void;
   pair(pair: PairView): void;
   /** Called after the last pair or nested response. */
-  end(head: AnswerHead): void;
+  end(head: ResultHead): void;
   /** True if the walk should pause. */
   readonly isFull: boolean;
 }
 
 /** Yields whenever the sink is full. Throws a RangeError if `bytes` are not the response to an operation. */
-export function* walkAnswer(bytes: Uint8Array, sink: AnswerSink): Generator<void, void> {
-  const walk = new AnswerWalk(bytes, sink);
+export function* walkResult(bytes: Uint8Array, sink: ResultSink): Generator<void, void> {
+  const walk = new ResultWalker(bytes, sink);
   yield* walk.walk(0);
   if (!walk.isAtEnd) throw new RangeError('The answer has another length.');
 }
 
-class AnswerWalk {
+class ResultWalker {
   readonly #view: DataView;
-  readonly #sink: AnswerSink;
+  readonly #sink: ResultSink;
   #at = 0;
   // Written out in full, because building it with object spreads would cost more than walking a short
   // response.
@@ -63,7 +63,7 @@ class AnswerWalk {
     valueEnd: 0,
   };
 
-  constructor(bytes: Uint8Array, sink: AnswerSink) {
+  constructor(bytes: Uint8Array, sink: ResultSink) {
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#sink = sink;
   }
@@ -83,22 +83,22 @@ class AnswerWalk {
     this.#sink.end(head);
   }
 
-  #head(depth: number): AnswerHead {
+  #head(depth: number): ResultHead {
     const kind = this.#byte();
     const revision = this.#integer();
-    if (kind === ANSWER.put) {
+    if (kind === RESULT_TAG.put) {
       return { kind: 'put', revision, flag: false, count: 0, parts: this.#byte(), depth };
     }
-    if (kind === ANSWER.deleteRange) {
+    if (kind === RESULT_TAG.deleteRange) {
       const count = this.#integer();
       return { kind: 'deleteRange', revision, flag: false, count, parts: this.#integer(), depth };
     }
-    if (kind === ANSWER.range) {
+    if (kind === RESULT_TAG.range) {
       const count = this.#integer();
       const flag = this.#byte() === 1;
       return { kind: 'range', revision, flag, count, parts: this.#integer(), depth };
     }
-    if (kind !== ANSWER.txn) throw new RangeError(`An operation has no answer of kind ${kind}.`);
+    if (kind !== RESULT_TAG.txn) throw new RangeError(`An operation has no answer of kind ${kind}.`);
     const flag = this.#byte() === 1;
     return { kind: 'txn', revision, flag, count: 0, parts: this.#length(), depth };
   }

@@ -26,7 +26,7 @@ interface Warned {
 }
 
 /** Returns a handler for failed handshakes that calls `warn` at most once an hour for each cause. */
-export function warnOfRefusals(
+export function logRejectedClients(
   warn: (warning: string) => void,
 ): (failure: TlsFailure, address: string | undefined) => void {
   const warned = new Map<string, Warned>();

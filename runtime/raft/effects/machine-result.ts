@@ -5,7 +5,7 @@ import type { StateMachine } from '../state-machine.ts';
 import { isBytes } from '../value-kinds.ts';
 
 /** The result of a command, or an error if the state machine did not return bytes. */
-export type MachineAnswer = Uint8Array | UnusableAnswerError;
+export type MachineResult = Uint8Array | UnusableAnswerError;
 
 const nothing = new Uint8Array(0);
 
@@ -25,7 +25,7 @@ const MAX_COPIED_BYTES = 1024 * 1024;
  * Unless the state machine sets `sharesBuffers`, the bytes are copied, because it may reuse its buffer before
  * the client reads them.
  */
-export function answerOf(returned: unknown, { sharesBuffers }: Buffers): Uint8Array | null {
+export function toResult(returned: unknown, { sharesBuffers }: Buffers): Uint8Array | null {
   if (isBytes(returned))
     return sharesBuffers === true || returned.length > MAX_COPIED_BYTES ? returned : new Uint8Array(returned);
   if (returned === undefined || returned === null) return nothing;

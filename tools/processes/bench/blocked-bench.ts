@@ -19,7 +19,7 @@ import {
   TxnRequestSchema,
   WatchRequestSchema,
 } from '../../../runtime/server/api/protocol/rpc_pb.ts';
-import { BenchCluster } from './cluster-process.ts';
+import { withCluster } from './cluster-process.ts';
 import { GrpcCaller, KEYS_PER_TRANSACTION, putKeys } from './grpc-caller.ts';
 import { blockedMs, type LongestBlock } from './loop-monitor.ts';
 import { progress } from './progress.ts';
@@ -98,12 +98,10 @@ function requests(keys: number): Readonly<Record<string, Request>> {
   };
 }
 
-export async function benchBlocked(keys: number) {
+export function benchBlocked(keys: number) {
   // With more servers than CPUs, the result would include the time that they wait for each other.
   const servers = Math.min(3, Math.max(1, availableParallelism() - 1));
-  const cluster = new BenchCluster({ servers });
-  try {
-    await cluster.open();
+  return withCluster({ servers }, async (cluster) => {
     const caller = new GrpcCaller(cluster.endpoints[await cluster.leader()] as string);
     const takeLongest = async () => {
       const reports = await Promise.all(
@@ -125,9 +123,7 @@ export async function benchBlocked(keys: number) {
     }
     caller.close();
     return { keys, servers, longest };
-  } finally {
-    await cluster.destroy();
-  }
+  });
 }
 
 const worse = (one: LongestBlock, other: LongestBlock) => (blockedMs(one) < blockedMs(other) ? other : one);

@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { defaultCompactionLimits } from '../../../runtime/raft/raft-node-options.ts';
-import { BenchCluster, type ClusterProcess } from './cluster-process.ts';
+import { type BenchCluster, type ClusterProcess, withCluster } from './cluster-process.ts';
 import { GrpcLoad } from './grpc-load.ts';
 import { progress } from './progress.ts';
 
@@ -12,10 +12,8 @@ const POLL_INTERVAL_MS = 250;
 
 const statusOf = (server: ClusterProcess) => server.request({ kind: 'status' }, 'status');
 
-export async function benchCatchUp(entries: number) {
-  const cluster = new BenchCluster();
-  try {
-    await cluster.open();
+export function benchCatchUp(entries: number) {
+  return withCluster({}, async (cluster) => {
     const position = await cluster.leader();
     const leader = cluster.processes[position] as ClusterProcess;
     const lagging = (position + 1) % cluster.processes.length;
@@ -51,9 +49,7 @@ export async function benchCatchUp(entries: number) {
       seconds: caughtUp.seconds,
       bySnapshot: caughtUp.bySnapshot,
     };
-  } finally {
-    await cluster.destroy();
-  }
+  });
 }
 
 /**
@@ -79,7 +75,7 @@ async function catchUp(
       elapsedMs += POLL_INTERVAL_MS;
     }
   })();
-  await cluster.reopen(position);
+  await cluster.startServer(position);
   const server = cluster.processes[position] as ClusterProcess;
   let status = await statusOf(server);
   while (status.lastApplied < goal) {

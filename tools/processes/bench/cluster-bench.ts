@@ -1,6 +1,6 @@
 /** Measures three durable servers in three processes, with an increasing number of clients. */
 
-import { BenchCluster, type ClusterProcess } from './cluster-process.ts';
+import { type ClusterProcess, withCluster } from './cluster-process.ts';
 import { GrpcLoad } from './grpc-load.ts';
 import type { LoadFigures, LoadOptions } from './load.ts';
 import { progress } from './progress.ts';
@@ -19,10 +19,8 @@ async function benchGrpc(endpoint: string, load: LoadOptions): Promise<LoadFigur
   return figures;
 }
 
-export async function benchCluster(quick: boolean) {
-  const cluster = new BenchCluster();
-  try {
-    await cluster.open();
+export function benchCluster(quick: boolean) {
+  return withCluster({}, async (cluster) => {
     const leader = await cluster.leader();
     const server = cluster.processes[leader] as ClusterProcess;
     /** Calls of `propose` in the leader's process, as in a program that embeds raftchart. */
@@ -38,7 +36,5 @@ export async function benchCluster(quick: boolean) {
       grpc.push(await benchGrpc(cluster.endpoints[leader] as string, load));
     }
     return { valueBytes: 256, propose, grpc };
-  } finally {
-    await cluster.destroy();
-  }
+  });
 }

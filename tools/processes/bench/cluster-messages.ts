@@ -14,8 +14,7 @@ export type ServerRequest =
     }
   | { readonly kind: 'propose'; readonly load: LoadOptions }
   | { readonly kind: 'status' }
-  | { readonly kind: 'longest block' }
-  | { readonly kind: 'close' };
+  | { readonly kind: 'longest block' };
 
 export type ServerReport =
   | { readonly kind: 'opened'; readonly endpoint: string }

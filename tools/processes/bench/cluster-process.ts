@@ -1,103 +1,81 @@
 /** Starts the benchmark's servers in their own processes, as one cluster. */
 
-import { type ChildProcess, fork } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
+import { serverNames } from '../../../runtime/server/command-line/start/members.ts';
 import { BENCH_SERVER } from '../../build/built-program.ts';
 import { repository } from '../../build/repository.ts';
 import type { ServerReport, ServerRequest } from './cluster-messages.ts';
 import { compactStore } from './compared-cluster.ts';
 import { programIn } from './compared-program.ts';
+import { ForkedHost } from './forked-host.ts';
 import { type LoadOptions, type MeasuredLoad, measureLoad } from './load.ts';
+import { withServers } from './with-servers.ts';
 
-const allNames = ['n1', 'n2', 'n3'];
-
-export class ClusterProcess {
-  readonly name: string;
+export class ClusterProcess extends ForkedHost<ServerRequest, ServerReport> {
   leaderId: string | null = null;
-  readonly #child: ChildProcess;
-  #onExit = () => {};
-  readonly #awaited = new Map<ServerReport['kind'], (report: ServerReport) => void>();
 
-  constructor(name: string, checkout: string, onLeader: () => void) {
-    this.name = name;
-    this.#child = fork(programIn(checkout, BENCH_SERVER), {
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+  constructor(checkout: string, onLeader: () => void) {
+    super(programIn(checkout, BENCH_SERVER), {});
+    this.fork().on('message', (report: ServerReport) => {
+      if (report.kind !== 'leader') return;
+      this.leaderId = report.leaderId;
+      onLeader();
     });
-    this.#child.once('exit', () => this.#onExit());
-    this.#child.on('message', (report: ServerReport) => {
-      if (report.kind === 'leader') {
-        this.leaderId = report.leaderId;
-        onLeader();
-      } else this.#awaited.get(report.kind)?.(report);
-    });
-  }
-
-  /** Sends a request, and resolves with the next report of this kind. */
-  request<Kind extends ServerReport['kind']>(request: ServerRequest, kind: Kind) {
-    return new Promise<Extract<ServerReport, { kind: Kind }>>((resolve, reject) => {
-      this.#awaited.set(kind, (report) => resolve(report as Extract<ServerReport, { kind: Kind }>));
-      this.#onExit = () => reject(new Error(`The process of server ${this.name} has exited.`));
-      this.#child.send(request);
-    });
-  }
-
-  /** Kills the process without a chance to clean up. */
-  async kill(): Promise<void> {
-    const ended = new Promise((resolve) => this.#child.once('exit', resolve));
-    this.#child.kill('SIGKILL');
-    await ended;
-  }
-
-  async close(): Promise<void> {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
-    const ended = new Promise((resolve) => this.#child.once('exit', resolve));
-    this.#child.send({ kind: 'close' } satisfies ServerRequest);
-    await ended;
   }
 }
 
+interface ClusterOptions {
+  /** If true, the servers stream their steps at /trace. */
+  readonly isWatchable?: boolean;
+  readonly servers?: number;
+  /** The directory of the raftchart checkout that the servers run. */
+  readonly checkout?: string;
+}
+
+/** Starts a cluster, and removes it afterwards. */
+export function withCluster<Result>(
+  options: ClusterOptions,
+  use: (cluster: BenchCluster) => Promise<Result>,
+): Promise<Result> {
+  return withServers(
+    (folder) => [new BenchCluster(folder, options)],
+    ([cluster]) => use(cluster),
+  );
+}
+
 export class BenchCluster {
-  readonly processes: ClusterProcess[];
+  readonly processes: ClusterProcess[] = [];
   /** The client URLs of the servers. */
   readonly endpoints: string[] = [];
-  readonly #folder = mkdtempSync(join(process.cwd(), '.bench-'));
+  readonly #folder: string;
+  readonly #options: ClusterOptions;
+  readonly #names: readonly string[];
   readonly #peers: Record<string, string> = {};
   /** Called when a server reports a leader. */
   #onLeader = () => {};
-  readonly #isWatchable: boolean;
-  readonly #names: readonly string[];
-  readonly #checkout: string;
-  /**
-   * Kills the servers and removes their data. Also runs on process exit, in case the benchmark is
-   * interrupted.
-   */
-  readonly #end = () => {
-    for (const server of this.processes) void server.kill();
-    // Retry, because a process that is still dying may create another file.
-    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 10 });
-  };
 
-  /** `checkout` is the directory of the raftchart checkout that the servers run. */
-  constructor({ isWatchable = false, servers = allNames.length, checkout = repository } = {}) {
-    this.#isWatchable = isWatchable;
-    this.#checkout = checkout;
-    this.#names = allNames.slice(0, servers);
-    this.processes = this.#names.map((name) => this.#start(name));
-    process.once('exit', this.#end);
+  /** `folder` is for the data of the servers. */
+  constructor(folder: string, options: ClusterOptions) {
+    this.#folder = folder;
+    this.#options = options;
+    this.#names = serverNames(options.servers ?? 3);
   }
 
-  async open(): Promise<void> {
+  async start(): Promise<void> {
     const first = await freePortRun(this.#names.length);
     for (const [position, name] of this.#names.entries()) this.#peers[name] = `127.0.0.1:${first + position}`;
-    await Promise.all(this.#names.map((_, position) => this.#openOne(position)));
+    await Promise.all(this.#names.map((_, position) => this.startServer(position)));
   }
 
-  /** Restarts a killed server with its data. */
-  async reopen(position: number): Promise<void> {
-    this.processes[position] = this.#start(this.#names[position] as string);
-    await this.#openOne(position);
+  /** Starts a server, or restarts a killed one with its data. */
+  async startServer(position: number): Promise<void> {
+    const { isWatchable = false, checkout = repository } = this.#options;
+    const id = this.#names[position] as string;
+    const server = new ClusterProcess(checkout, () => this.#onLeader());
+    this.processes[position] = server;
+    const settings = { id, dataDir: join(this.#folder, id), peers: this.#peers, isWatchable };
+    this.endpoints[position] = (await server.request({ kind: 'open', ...settings }, 'opened')).endpoint;
   }
 
   /** The index of the leader. Resolves when all servers agree on it. */
@@ -127,26 +105,7 @@ export class BenchCluster {
     return figures;
   }
 
-  async destroy(): Promise<void> {
-    await Promise.allSettled(this.processes.map((server) => server.close()));
-    process.off('exit', this.#end);
-    this.#end();
-  }
-
-  #start(name: string): ClusterProcess {
-    return new ClusterProcess(name, this.#checkout, () => this.#onLeader());
-  }
-
-  async #openOne(position: number): Promise<void> {
-    const server = this.processes[position] as ClusterProcess;
-    const dataDir = join(this.#folder, server.name);
-    const request = {
-      kind: 'open',
-      id: server.name,
-      dataDir,
-      peers: this.#peers,
-      isWatchable: this.#isWatchable,
-    } as const;
-    this.endpoints[position] = (await server.request(request, 'opened')).endpoint;
+  kill(): Promise<unknown> {
+    return Promise.all(this.processes.map((server) => server.kill()));
   }
 }

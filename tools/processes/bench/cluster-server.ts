@@ -40,7 +40,7 @@ async function open(request: Extract<ServerRequest, { kind: 'open' }>) {
     ...(live === null ? {} : { trace: servedTrace(live, node) }),
   });
   report({ kind: 'opened', endpoint: `http://${api.address}` });
-  return { node, api };
+  return node;
 }
 
 const value = new Uint8Array(256).fill(120);
@@ -57,28 +57,24 @@ function put(node: RaftNode, client: number): Promise<unknown> {
 /** Created on the first 'longest block' request, because monitoring slows the server down. */
 let monitor: LoopMonitor | null = null;
 
-let opened: Awaited<ReturnType<typeof open>> | null = null;
+let opened: RaftNode | null = null;
 
 process.on('message', async (request: ServerRequest) => {
   if (request.kind === 'open') opened = await open(request);
   else if (opened === null) throw new Error('The benchmark must open the server before other requests.');
   else if (request.kind === 'propose') {
-    const { node } = opened;
+    const node = opened;
     const figures = await runLoad(request.load, (client, onResponse) => {
       put(node, client).then(() => onResponse(null), onResponse);
     });
     report({ kind: 'figures', figures });
   } else if (request.kind === 'status') {
-    const { lastApplied, firstLogIndex } = opened.node.status();
+    const { lastApplied, firstLogIndex } = opened.status();
     const { user, system } = process.cpuUsage();
     report({ kind: 'status', lastApplied, firstLogIndex, processorMicroseconds: user + system });
-  } else if (request.kind === 'longest block') {
+  } else {
     monitor ??= new LoopMonitor();
     report({ kind: 'longest block', longest: monitor.takeLongest() });
-  } else {
-    await opened.api.close(100);
-    await opened.node.stop();
-    process.disconnect();
   }
 });
 process.on('disconnect', () => process.exit(0));

@@ -1,7 +1,6 @@
 /** A cluster of three etcd or raftchart server processes, started with the same flags. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { urlOf } from '../../../runtime/node/endpoint.ts';
@@ -12,9 +11,11 @@ import {
   serverNames,
   wordsOf,
 } from '../../../runtime/server/command-line/start/members.ts';
+import { metricsIn, numberIn } from '../../members/metrics-text.ts';
 import type { ComparedProgram } from './compared-program.ts';
 import { GrpcLoad, type Operation } from './grpc-load.ts';
 import { type LoadOptions, type MeasuredLoad, measureLoad } from './load.ts';
+import { withServers } from './with-servers.ts';
 
 const POLL_INTERVAL_MS = 50;
 const START_TIMEOUT_MS = 60_000;
@@ -32,8 +33,8 @@ async function post(endpoint: string, path: string, body: object): Promise<unkno
 }
 
 async function metricOf(endpoint: string, name: string): Promise<number> {
-  const metrics = await (await fetch(`${endpoint}/metrics`)).text();
-  return Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1]);
+  const metrics = metricsIn(await (await fetch(`${endpoint}/metrics`)).text());
+  return numberIn(metrics, name) ?? Number.NaN;
 }
 
 const statusOf = (endpoint: string) => post(endpoint, 'maintenance/status', {}) as Promise<Status>;
@@ -123,26 +124,13 @@ export class ComparedCluster {
   }
 }
 
-/**
- * Starts a cluster of each program. Afterwards kills all servers and removes their data, even if interrupted.
- */
-export async function withClusters<Result>(
+/** Starts a cluster of each program, and removes them afterwards. */
+export function withClusters<Result>(
   programs: readonly ComparedProgram[],
   use: (clusters: readonly ComparedCluster[]) => Promise<Result>,
 ): Promise<Result> {
-  const folder = mkdtempSync(join(process.cwd(), '.bench-'));
-  const clusters = programs.map((program, at) => new ComparedCluster(program, join(folder, String(at))));
-  const end = () => {
-    for (const cluster of clusters) cluster.kill();
-    // Retry, because a process that is still dying may create another file.
-    rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
-  };
-  process.once('exit', end);
-  try {
-    await Promise.all(clusters.map((cluster) => cluster.start()));
-    return await use(clusters);
-  } finally {
-    process.off('exit', end);
-    end();
-  }
+  return withServers(
+    (folder) => programs.map((program, at) => new ComparedCluster(program, join(folder, String(at)))),
+    use,
+  );
 }

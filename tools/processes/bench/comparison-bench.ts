@@ -1,11 +1,13 @@
 /** Compares raftchart with other programs: the same load on all of them, in alternation. */
 
+import { join } from 'node:path';
 import { BenchCluster } from './cluster-process.ts';
 import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import type { ComparedProgram } from './compared-program.ts';
 import type { Operation } from './grpc-load.ts';
 import { type LoadOptions, type MeasuredLoad, median } from './load.ts';
 import { progress } from './progress.ts';
+import { withServers } from './with-servers.ts';
 
 const comparedFigures = [
   'putsPerSecond',
@@ -111,21 +113,18 @@ async function comparePropose(
   programs: readonly ComparedProgram[],
   options: ComparisonOptions,
 ): Promise<ComparisonRow[]> {
-  const clusters = programs.flatMap(({ name, checkout }) =>
-    checkout === null ? [] : [{ name, cluster: new BenchCluster({ checkout }) }],
-  );
-  try {
-    for (const { cluster } of clusters) await cluster.open();
-    const measured = clusters.map(({ name, cluster }) => ({
+  const checkouts = programs.flatMap(({ name, checkout }) => (checkout === null ? [] : [{ name, checkout }]));
+  const create = (folder: string) =>
+    checkouts.map(({ name, checkout }) => new BenchCluster(join(folder, name), { checkout }));
+  return await withServers(create, async (clusters) => {
+    const measured = checkouts.map(({ name }, at) => ({
       name,
-      measure: (load: LoadOptions) => cluster.measure(load),
+      measure: (load: LoadOptions) => (clusters[at] as BenchCluster).measure(load),
     }));
     const warmup = { ...options, rounds: 1, clientCounts: [CLIENTS_FOR_WARMUP] };
     await compare('propose', measured, warmup);
     return await compare('propose', measured, options);
-  } finally {
-    await Promise.all(clusters.map(({ cluster }) => cluster.destroy()));
-  }
+  });
 }
 
 /** Compares the first program with the others. */

@@ -1,4 +1,4 @@
-/** A benchmark host in a child process, controlled over IPC. */
+/** A server or host of a benchmark in a child process, controlled over IPC. */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,8 +18,9 @@ export class ForkedHost<Request extends Message, Report extends Message> {
     this.#options = options;
   }
 
-  fork(): void {
+  fork(): ChildProcess {
     this.#child = fork(this.#path, [JSON.stringify(this.#options)]);
+    return this.#child;
   }
 
   send(request: Request): void {
@@ -35,7 +36,8 @@ export class ForkedHost<Request extends Message, Report extends Message> {
   next<Kind extends Report['kind']>(kind: Kind): Promise<Extract<Report, { kind: Kind }>> {
     return new Promise((resolve, reject) => {
       const child = this.#child as ChildProcess;
-      const end = () => reject(new Error(`A host of the benchmark has exited before its report "${kind}".`));
+      const end = () =>
+        reject(new Error(`A process of the benchmark has exited before its report "${kind}".`));
       const take = (report: Report) => {
         if (report.kind !== kind) return;
         child.off('message', take).off('exit', end);
@@ -47,7 +49,7 @@ export class ForkedHost<Request extends Message, Report extends Message> {
 
   async kill(): Promise<void> {
     const child = this.#child;
-    if (child === null || child.signalCode !== null) return;
+    if (child === null || child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, 'exit');
     child.kill('SIGKILL');
     await ended;

@@ -1,6 +1,5 @@
 /** Measures many groups in three processes: idle, busy, after a restart, and after a process was killed. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
@@ -8,6 +7,7 @@ import { GROUPS_HOST } from '../../build/built-program.ts';
 import { ForkedHost } from './forked-host.ts';
 import type { GroupsHostOptions, GroupsReport, GroupsRequest } from './groups-messages.ts';
 import { progress } from './progress.ts';
+import { withServers } from './with-servers.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 const IDLE_MS = 5000;
@@ -81,17 +81,12 @@ async function withHosts<Result>(
   count: number,
   use: (hosts: readonly GroupsHost[]) => Promise<Result>,
 ): Promise<Result> {
-  const directory = mkdtempSync(join(process.cwd(), '.bench-'));
   const first = await freePortRun(NAMES.length);
   const peers = Object.fromEntries(NAMES.map((name, at) => [name, `127.0.0.1:${first + at}`]));
-  const hosts = NAMES.map((id) => new GroupsHost({ id, dataDir: join(directory, id), peers, count }));
-  try {
-    await Promise.all(hosts.map((host) => host.start()));
-    return await use(hosts);
-  } finally {
-    await Promise.all(hosts.map((host) => host.kill()));
-    rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
-  }
+  return withServers(
+    (folder) => NAMES.map((id) => new GroupsHost({ id, dataDir: join(folder, id), peers, count })),
+    use,
+  );
 }
 
 function requestAll<Kind extends GroupsReport['kind']>(

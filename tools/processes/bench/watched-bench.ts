@@ -1,6 +1,6 @@
 /** Measures the cost of watching a cluster: the same load with and without clients that read its traces. */
 
-import { BenchCluster } from './cluster-process.ts';
+import { type BenchCluster, withCluster } from './cluster-process.ts';
 import { median } from './load.ts';
 import { progress } from './progress.ts';
 
@@ -36,10 +36,8 @@ function compared(alone: readonly number[], watched: readonly number[]) {
 }
 
 export async function benchWatched(rounds: number) {
-  const cluster = new BenchCluster({ isWatchable: true });
   const figures = { alone: [] as Round[], watched: [] as Round[] };
-  try {
-    await cluster.open();
+  await withCluster({ isWatchable: true }, async (cluster) => {
     await measureRound(cluster);
     for (let count = 1; count <= rounds; count += 1) {
       progress(`round ${count} of ${rounds}, alone and watched`);
@@ -48,9 +46,7 @@ export async function benchWatched(rounds: number) {
       figures.watched.push(await measureRound(cluster));
       unwatch();
     }
-  } finally {
-    await cluster.destroy();
-  }
+  });
   const compare = (name: keyof Round) =>
     compared(
       figures.alone.map((figure) => figure[name]),

@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { installedEtcd, otherCheckout } from '../../tools/processes/bench/compared-program.ts';
 import { programFigures } from '../../tools/processes/bench/comparison-bench.ts';
 import { linesOfComparison } from '../../tools/processes/bench/comparison-reports.ts';
 import { measureLoad } from '../../tools/processes/bench/load.ts';
+import { newDirectory } from '../new-directory.ts';
 
 const figures = (putsPerSecond: number, p99Ms: number, failed = 0) => ({
   clients: 64,
@@ -70,8 +68,7 @@ test('without etcd, the benchmark says what to install', () => {
 });
 
 test('a checkout that is not built is refused before anything is measured', () => {
-  const checkout = mkdtempSync(join(tmpdir(), 'checkout-'));
-  onTestFinished(() => rmSync(checkout, { recursive: true }));
+  const checkout = newDirectory();
 
   expect(() => otherCheckout(checkout)).toThrow(/has no dist.*npm run build/);
 });

@@ -1,7 +1,8 @@
 /** A cluster as `npm start` starts it, for all tests of a file, and pages that show it. */
 
 import type { Browser, Page } from 'playwright-core';
-import { type AtEnd, newDirectory, RaftchartProcess } from '../command-line/raftchart-process.ts';
+import { RaftchartProcess } from '../command-line/raftchart-process.ts';
+import { type AtEnd, newDirectory } from '../new-directory.ts';
 import { eventually } from './eventually.ts';
 import { leavePage, type OpenedPage, openPage, sharedBrowser } from './opened-page.ts';
 

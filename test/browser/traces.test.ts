@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Page } from 'playwright-core';
@@ -7,6 +6,7 @@ import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { InspectorServer } from '../../tools/inspect/serve/inspector-server.ts';
 import { counterexampleLines } from '../inspect/counterexample.ts';
 import { tracesOf } from '../inspect/server-traces.ts';
+import { newDirectory } from '../new-directory.ts';
 import { simulated } from '../terminal/drawn-trace.ts';
 import { eventually } from './eventually.ts';
 import { leavePage, openPage } from './opened-page.ts';
@@ -80,8 +80,7 @@ it('a violation selects its own server, whatever was selected in the run before'
 });
 
 it('the page opens the trace file of the command line at its violation', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftchart-trace-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = newDirectory();
   const trace = join(folder, 'found it.ndjson');
   writeFileSync(trace, counterexampleLines().join('\n'));
   const options = { port: 0, servers: [], isAlwaysOn: true, stately: false, traces: [trace] };

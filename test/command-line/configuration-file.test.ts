@@ -1,18 +1,17 @@
 /** A value in the configuration file is read literally, as on the command line. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { textsInFile } from '../../runtime/server/command-line/settings/configuration-file.ts';
 import { gatherSettings } from '../../runtime/server/command-line/settings/gathered-settings.ts';
 import { serveSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
+import { newDirectory } from '../new-directory.ts';
 
 const writtenValue = (written: string) => textsInFile('a.yaml', `key: ${written}\n`)[0]?.[1];
 
 function gathered(bytes: string | Uint8Array) {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-file-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const path = join(directory, 'server.yaml');
   writeFileSync(path, bytes);
   return gatherSettings({ 'config-file': path }, {});

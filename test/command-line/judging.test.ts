@@ -7,7 +7,8 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packageVersion } from '../../runtime/node/package-version.ts';
-import { aloneFlags, newDirectory, RaftchartProcess } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
+import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 async function run(...words: readonly string[]) {
   const command = new RaftchartProcess(words);

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { LogOutput } from '../../runtime/server/command-line/serve/log-output.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
-import { aloneFlags, newDirectory, RaftchartProcess } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
+import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 const reportOf = (lines: number) => `${lines} dropped\n`;
 

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runCommandLine } from '../../tools/command-line/program.ts';
-import { newDirectory } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
 
 it('`raftchart snapshot` reads files, and gives the reason if it cannot', async () => {
   const words = ['snapshot', 'status', join(newDirectory(), 'missing.db')];

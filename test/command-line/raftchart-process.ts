@@ -2,13 +2,12 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
+import { type AtEnd, newDirectory } from '../new-directory.ts';
 import { PROGRAM } from '../process/server-process.ts';
 
 export interface ProcessExit {
@@ -18,9 +17,6 @@ export interface ProcessExit {
 
 /** Servers start faster from the bundle. Other commands run from the separate files, which are shipped. */
 const programFor = (command = '') => (['serve', 'start'].includes(command) ? PROGRAM : COMMAND_LINE);
-
-/** Registers a cleanup function for the end of a test or a file. */
-export type AtEnd = (end: () => void | Promise<void>) => void;
 
 export class RaftchartProcess {
   readonly child: ChildProcess;
@@ -86,12 +82,6 @@ export class RaftchartProcess {
     change();
     this.#onChange();
   }
-}
-
-export function newDirectory(atEnd: AtEnd = onTestFinished): string {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-command-line-'));
-  atEnd(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
 }
 
 /** The flags for a single-server cluster, with free ports and a new directory. */

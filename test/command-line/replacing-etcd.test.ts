@@ -13,7 +13,7 @@ import { type Flags, gatherSettings } from '../../runtime/server/command-line/se
 import { serveSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
 import { reachableUrls } from '../../runtime/server/command-line/settings/server-addresses.ts';
 import { settingNames } from '../../runtime/server/command-line/settings/setting-table.ts';
-import { newDirectory } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
 
 const settingsFrom = (flags: Flags, environment: Environment = {}) =>
   serveSettings(gatherSettings(flags, environment));

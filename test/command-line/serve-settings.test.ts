@@ -1,9 +1,8 @@
 /** The settings that `raftchart serve` accepts, and the messages for invalid ones. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
 import { serveCommand } from '../../runtime/server/command-line/server-commands.ts';
 import { evenSizeWarning } from '../../runtime/server/command-line/settings/cluster-list.ts';
@@ -15,13 +14,13 @@ import {
 } from '../../runtime/server/command-line/settings/gathered-settings.ts';
 import { serveSettings } from '../../runtime/server/command-line/settings/serve-settings.ts';
 import { environmentName, settingNames } from '../../runtime/server/command-line/settings/setting-table.ts';
+import { newDirectory } from '../new-directory.ts';
 
 const settingsFrom = (flags: Flags, environment: Environment = {}) =>
   serveSettings(gatherSettings(flags, environment));
 
 function fileWith(text: string): string {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-settings-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = newDirectory();
   const path = join(directory, 'server.yaml');
   writeFileSync(path, text);
   return path;

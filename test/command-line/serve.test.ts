@@ -9,7 +9,8 @@ import { text as textOf } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { COMMAND_LINE } from '../../tools/build/built-program.ts';
-import { aloneFlags, newDirectory, RaftchartProcess } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
+import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 const isListening = { kind: 'listening', clientEndpoints: expect.any(Array) };
 

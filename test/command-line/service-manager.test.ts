@@ -4,7 +4,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { aloneFlags, newDirectory, RaftchartProcess } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
+import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 /** Prints each datagram with its sender's pid, which it gets from the kernel, as systemd does. */
 const receiver = `

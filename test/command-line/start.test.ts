@@ -4,7 +4,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { newDirectory, RaftchartProcess } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
+import { RaftchartProcess } from './raftchart-process.ts';
 
 const words = (dataDir: string, ...more: string[]) =>
   ['start', '--base-port', '0', '--data-dir', dataDir, ...more] as const;

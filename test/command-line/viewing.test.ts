@@ -3,7 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { newDirectory, RaftchartProcess } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
+import { RaftchartProcess } from './raftchart-process.ts';
 
 async function run(...words: readonly string[]) {
   const command = new RaftchartProcess(words);

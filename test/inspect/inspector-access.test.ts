@@ -1,13 +1,13 @@
 /** Access to the inspector, its pages and its command line. */
 
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { readCommandLine } from '../../tools/inspect/serve/command-line.ts';
 import { statelyNotice } from '../../tools/inspect/serve/stately.ts';
+import { newDirectory } from '../new-directory.ts';
 import { isOn, lampProgram, shopProgram, startInspector } from './started-inspector.ts';
 import { WatchingPage } from './watching-page.ts';
 
@@ -50,8 +50,7 @@ describe('the inspector', () => {
   });
 
   it('serves the built page, and no other file', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'raftchart-page-'));
-    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    const folder = newDirectory();
     const page = join(folder, 'inspect');
     await mkdir(join(page, 'assets'), { recursive: true });
     await writeFile(join(page, 'index.html'), '<p>the page</p>');

@@ -1,14 +1,13 @@
 /** The built page on a web server. */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openSite } from '../../tools/inspect/browser/static-site.ts';
+import { newDirectory } from '../new-directory.ts';
 
 it('a browser keeps the parts of the page, whose names change with them, and asks for the page anew', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftchart-page-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newDirectory();
   mkdirSync(join(folder, 'assets'));
   writeFileSync(join(folder, 'index.html'), '<p>');
   writeFileSync(join(folder, 'assets/page-D6h1k4IS.js'), '');

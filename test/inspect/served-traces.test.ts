@@ -1,19 +1,18 @@
 /** `npm run inspect -- FILE…` offers these files to its page. */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { checkTraceFiles } from '../../tools/inspect/serve/check-trace-file.ts';
 import { readCommandLine } from '../../tools/inspect/serve/command-line.ts';
+import { newDirectory } from '../new-directory.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { startInspector } from './started-inspector.ts';
 
 function folderWith(files: Readonly<Record<string, string | Buffer>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'raftchart-traces-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = newDirectory();
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);

@@ -1,15 +1,15 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { runTool } from '../../tools/inspect/watch/spec-process.ts';
+import { newDirectory } from '../new-directory.ts';
 
 /** A program that starts another one, which returns all that it receives from this port. */
 function programWithChild(port: number): string {
-  const folder = mkdtempSync(join(tmpdir(), 'raftchart-spec-process-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = newDirectory();
   const echo = `const socket = net.connect(${port}, '127.0.0.1'); socket.pipe(socket);`;
   const path = join(folder, 'program.cjs');
   writeFileSync(path, `require('node:child_process').execFile(process.execPath, ['-e', "${echo}"]);`);

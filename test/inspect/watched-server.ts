@@ -1,7 +1,5 @@
 /** A durable single-server cluster with its API, which can be watched. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { openNode } from '../../runtime/node/open-node.ts';
@@ -14,6 +12,7 @@ import { raftBackend, servedTrace } from '../../runtime/server/raft-backend.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { STORE_VERSION } from '../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
+import { newDirectory } from '../new-directory.ts';
 
 export interface WatchedNode {
   readonly node: RaftNode;
@@ -27,7 +26,7 @@ export interface WatchedNode {
 
 /** `port` is the client port; 0 takes a free one. `tls` is for clients; null: they connect without it. */
 export async function watchedNode(port = 0, tls: TlsOptions | null = null): Promise<WatchedNode> {
-  const directory = await mkdtemp(join(tmpdir(), 'raftchart-watched-'));
+  const directory = newDirectory();
   const tracePath = join(directory, 'n1.ndjson');
   const trace = await openTrace(tracePath);
   const live = new LiveTrace(trace.core);
@@ -58,10 +57,7 @@ export async function watchedNode(port = 0, tls: TlsOptions | null = null): Prom
     await trace.close();
   };
   const stopOnce = () => (stopping ??= stop());
-  onTestFinished(async () => {
-    await stopOnce();
-    await rm(directory, { recursive: true, force: true });
-  });
+  onTestFinished(stopOnce);
   return {
     node,
     live,

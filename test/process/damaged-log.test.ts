@@ -1,6 +1,6 @@
 /** Servers with damaged logs. */
 
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { CheckedLoad } from './checked-load.ts';
 import { putKey } from './gateway-client.ts';
 import { ProcessCluster } from './process-cluster.ts';
@@ -14,7 +14,6 @@ beforeEach(async ({ task }) => {
   choose = seededRandom(printedSeed(task.name));
   cluster = await ProcessCluster.prepare();
 });
-afterEach(() => cluster.destroy());
 
 /** Starts the cluster, and writes until there is enough log to corrupt. */
 async function loadedCluster(): Promise<CheckedLoad> {
@@ -45,7 +44,7 @@ test('a leader starts with a torn tail from a write that it never replicated', a
   const load = await loadedCluster();
   await load.stop();
   const name = await leaderWithOwnWrite();
-  await cluster.kill([name]);
+  await cluster.kill(name);
   for (const other of cluster.othersThan(name)) cluster.server(other).resume();
   console.info(await truncateTail(cluster.dataDirOf(name), choose));
 

@@ -1,21 +1,19 @@
 /** Three server processes with disks that the test controls, and clients whose history is checked. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { mkdirSync } from 'node:fs';
 import { expect, onTestFinished } from 'vitest';
 import { Clients } from '../../tools/processes/torture/clients.ts';
 import { awaitProgress, differences } from '../../tools/processes/torture/final-check.ts';
 import { Gateway } from '../../tools/processes/torture/gateway.ts';
 import { TortureCluster } from '../../tools/processes/torture/torture-cluster.ts';
 import type { TortureServer } from '../../tools/processes/torture/torture-server.ts';
+import { newDirectory } from '../new-directory.ts';
 import { eventually, HUNG_MS } from './eventually.ts';
 import { PROGRAM } from './server-process.ts';
 
 const CALL_TIMEOUT_MS = 1500;
 const MAX_THINK_MS = 10;
-const JUDGE_MS = HUNG_MS;
 
 export class DiskedCluster {
   readonly clients: Clients;
@@ -25,11 +23,9 @@ export class DiskedCluster {
   /** Messages about servers that exited although their disks worked. */
   readonly unexpectedExits: string[];
   readonly #cluster: TortureCluster;
-  readonly #directory: string;
   readonly #mounted: string[] = [];
 
-  private constructor(directory: string, cluster: TortureCluster, unexpectedExits: string[]) {
-    this.#directory = directory;
+  private constructor(cluster: TortureCluster, unexpectedExits: string[]) {
     this.#cluster = cluster;
     this.servers = cluster.servers;
     this.unexpectedExits = unexpectedExits;
@@ -45,7 +41,7 @@ export class DiskedCluster {
 
   /** Creates directories and chooses ports; no server runs yet. Everything is removed after the test. */
   static async prepare(): Promise<DiskedCluster> {
-    const directory = mkdtempSync(join(tmpdir(), 'raftchart-disked-'));
+    const directory = newDirectory();
     const unexpectedExits: string[] = [];
     const onUnexpectedExit = (sentence: string) => void unexpectedExits.push(sentence);
     const cluster = await TortureCluster.prepare({
@@ -55,7 +51,7 @@ export class DiskedCluster {
       program: PROGRAM,
       onUnexpectedExit,
     });
-    const disked = new DiskedCluster(directory, cluster, unexpectedExits);
+    const disked = new DiskedCluster(cluster, unexpectedExits);
     onTestFinished(() => disked.#destroy());
     return disked;
   }
@@ -111,7 +107,7 @@ export class DiskedCluster {
     expect(await awaitProgress(this.#cluster, clients, HUNG_MS)).toBeTypeOf('number');
     await clients.stop();
     expect(await differences(this.#cluster, clients, HUNG_MS)).toEqual([]);
-    expect(clients.history.judge(JUDGE_MS, () => undefined).verdict).toBe('ok');
+    expect(clients.history.judge(HUNG_MS).verdict).toBe('ok');
     expect(unexpectedExits).toEqual([]);
   }
 
@@ -121,6 +117,5 @@ export class DiskedCluster {
     this.gateway.close();
     await this.#cluster.destroy();
     for (const directory of this.#mounted) execFileSync('/bin/umount', [directory]);
-    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

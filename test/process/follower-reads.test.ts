@@ -1,6 +1,6 @@
 /** Read-your-writes for a client that uses only one follower. */
 
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { keysBelow, putForSure, putKey, valueHere } from './gateway-client.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
@@ -8,7 +8,6 @@ let cluster: ProcessCluster;
 beforeEach(async () => {
   cluster = await ProcessCluster.prepare();
 });
-afterEach(() => cluster.destroy());
 
 async function followerEndpoint(): Promise<string> {
   await cluster.start();
@@ -23,7 +22,7 @@ test('a put through a follower is in that follower’s store once acknowledged (
   for (let acknowledged = 0, put = 1; acknowledged < 200; put += 1) {
     // A put during an election has an unknown outcome, so every put has its own key.
     const outcome = await putKey(endpoint, `counter/${put}`, String(put));
-    if (outcome.kind !== 'acknowledged') continue;
+    if (outcome.kind !== 'ok') continue;
     acknowledged += 1;
     const value = await valueHere(endpoint, `counter/${put}`);
     if (value !== String(put)) stale.push(`${put} was acknowledged, and then ${value} was read`);

@@ -1,17 +1,16 @@
 /** A cluster grows from one server to seven and shrinks back, while clients write to all of them (§6). */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { CheckedLoad } from './checked-load.ts';
-import { MemberCluster } from './member-cluster.ts';
+import { ProcessCluster } from './process-cluster.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
 const putsPerStep = 20;
 
-let cluster: MemberCluster;
+let cluster: ProcessCluster;
 beforeEach(async () => {
-  cluster = await MemberCluster.prepare(names);
+  cluster = await ProcessCluster.prepare(names);
 });
-afterEach(() => cluster.destroy());
 
 async function growToSeven(load: CheckedLoad): Promise<void> {
   for (const [place, name] of names.entries()) {
@@ -26,7 +25,7 @@ async function growToSeven(load: CheckedLoad): Promise<void> {
 async function shrinkToOne(load: CheckedLoad): Promise<string> {
   let left = names;
   while (left.length > 1) {
-    const leader = await cluster.leader();
+    const leader = await cluster.leaderByStatus();
     const [other = ''] = left.filter((name) => name !== leader);
     await cluster.remove(await cluster.idOf(leader, other), other);
     expect(await cluster.server(leader).ended).toMatchObject({ code: 3, signal: null });

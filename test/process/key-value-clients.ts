@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Etcd3 } from 'etcd3';
 import { HUNG_MS } from './eventually.ts';
-import { keysBelow, putKey, valueAt } from './gateway-client.ts';
+import { keysBelow, responseTo, valueAt } from './gateway-client.ts';
 
 export interface KeyValueClient {
   readonly name: string;
@@ -21,8 +21,7 @@ export type Connect = (endpoint: string) => KeyValueClient;
 export const gateway: Connect = (endpoint) => ({
   name: 'fetch',
   async put(key, value) {
-    const outcome = await putKey(endpoint, key, value);
-    if (outcome.kind !== 'acknowledged') throw new Error(`The put was ${outcome.kind}: ${outcome.reason}.`);
+    await responseTo((client) => client.put(endpoint, key, value));
   },
   get: (key) => valueAt(endpoint, key),
   keys: async (prefix) => (await keysBelow(endpoint, prefix)).map(({ key }) => key),

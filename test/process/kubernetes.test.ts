@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { serverNames } from '../../runtime/server/command-line/start/members.ts';
 import { repository } from '../../tools/build/repository.ts';
 import { requireProgram } from '../programs.ts';
 import { type KubernetesObject, KubernetesServer } from './kubernetes-server.ts';
@@ -12,7 +13,7 @@ import { ProcessCluster } from './process-cluster.ts';
 const OBJECTS = 60;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
-const cluster = await ProcessCluster.prepare();
+const cluster = await ProcessCluster.prepare(serverNames(3), afterAll);
 const kubernetes = new KubernetesServer();
 let started: Promise<void> | undefined;
 beforeEach(async (context) => {
@@ -20,10 +21,7 @@ beforeEach(async (context) => {
   started ??= cluster.start().then(() => kubernetes.start(cluster.endpoints));
   await started;
 });
-afterAll(async () => {
-  await kubernetes.end();
-  await cluster.destroy();
-});
+afterAll(() => kubernetes.end());
 
 const configMap = (name: string, data = '0', resourceVersion = '') => ({
   ...{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, resourceVersion }, data: { data } },
@@ -48,7 +46,7 @@ test('Kubernetes keeps its objects and watches their changes while leaders are k
   for (const [at, name] of names.entries()) {
     if (at % 20 === 10) {
       const leader = await cluster.leader();
-      await cluster.kill([leader]);
+      await cluster.kill(leader);
       await create(CONFIG_MAPS, configMap(name));
       await cluster.start([leader]);
     } else {

@@ -1,22 +1,21 @@
 /** Two of three servers are lost permanently. The last one has all data, and has been restarted. */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { saveDirectory } from '../../runtime/server/snapshot-files/saved-directory.ts';
 import { snapshotStatus } from '../../runtime/server/snapshot-files/snapshot-status.ts';
 import { HUNG_MS, whenAvailable } from './eventually.ts';
 import { putForSure, valueAt, valueHere } from './gateway-client.ts';
-import { MemberCluster } from './member-cluster.ts';
+import { ProcessCluster } from './process-cluster.ts';
 
 const voters = ['a', 'b', 'c'];
-let cluster: MemberCluster;
+let cluster: ProcessCluster;
 beforeEach(async () => {
-  cluster = await MemberCluster.prepare([...voters, 'd']);
+  cluster = await ProcessCluster.prepare([...voters, 'd']);
   await Promise.all(voters.map((name) => cluster.launch(name, 'new', voters).listening()));
   for (const key of ['k', 'l', 'm']) await putForSure(cluster.endpointOf('a'), key, `value of ${key}`);
 });
-afterEach(() => cluster.destroy());
 
-const killAll = () => Promise.all(voters.map((name) => cluster.kill(name)));
+const killAll = () => cluster.kill(...voters);
 
 /** The gateway streams one JSON object per message. */
 async function snapshotOf(name: string): Promise<string> {

@@ -2,7 +2,7 @@
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { LostDataError } from '../../runtime/server/index.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { eventually, pollPause } from './eventually.ts';
@@ -139,15 +139,14 @@ describe('a server with an older copy of its directory', () => {
 describe('`raftchart serve` with an older copy of its directory', () => {
   it('exits with code 1, and names the commands to recover', async () => {
     const cluster = await ProcessCluster.prepare();
-    onTestFinished(() => cluster.destroy());
     await cluster.start();
     await cluster.leader();
     const directory = cluster.dataDirOf('n2');
-    await cluster.kill(['n2']);
+    await cluster.kill('n2');
     cpSync(directory, `${directory}.copy`, { recursive: true });
     await cluster.start(['n2']);
     await cluster.leader();
-    await cluster.kill(['n2']);
+    await cluster.kill('n2');
     rmSync(directory, { recursive: true });
     cpSync(`${directory}.copy`, directory, { recursive: true });
 

@@ -1,14 +1,13 @@
 /** Adds and removes servers as etcd operators do: with `member add` and a start, or with `member remove`. */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { putForSure, putKey, valueAt } from './gateway-client.ts';
-import { MemberCluster } from './member-cluster.ts';
+import { beforeEach, expect, it } from 'vitest';
+import { putForSure, valueAt } from './gateway-client.ts';
+import { ProcessCluster } from './process-cluster.ts';
 
-let cluster: MemberCluster;
+let cluster: ProcessCluster;
 beforeEach(async () => {
-  cluster = await MemberCluster.prepare(['a', 'b', 'c', 'd']);
+  cluster = await ProcessCluster.prepare(['a', 'b', 'c', 'd']);
 });
-afterEach(() => cluster.destroy());
 
 async function growToThree(): Promise<void> {
   await cluster.launch('a', 'new', ['a']).listening();
@@ -16,27 +15,27 @@ async function growToThree(): Promise<void> {
   await cluster.grow('c', 'b', ['a', 'b', 'c']);
 }
 
-const put = (name: string, key: string) => putKey(cluster.endpointOf(name), key, 'value');
+const put = (name: string, key: string) => putForSure(cluster.endpointOf(name), key, 'value');
 
 it('a cluster grows from one server to three, and survives the loss of its first one (§6)', async () => {
   await growToThree();
-  await putForSure(cluster.endpointOf('c'), 'k', 'value');
+  await put('c', 'k');
 
   await cluster.kill('a');
-  await cluster.until('b and c serve', async () => (await put('b', 'l')).kind === 'acknowledged');
+  await put('b', 'l');
 
   expect(await valueAt(cluster.endpointOf('c'), 'k')).toBe('value');
 });
 
 it('a removed leader transfers leadership and stops, and the others continue (§4.2.2)', async () => {
   await growToThree();
-  const leader = await cluster.leader();
+  const leader = await cluster.leaderByStatus();
   const [other = ''] = ['a', 'b', 'c'].filter((name) => name !== leader);
 
   await cluster.remove(await cluster.idOf(leader, other), other);
 
   // Requests that reach the old leader while it stops have an unknown outcome.
-  await cluster.until('the others serve', async () => (await put(other, 'k')).kind === 'acknowledged');
+  await put(other, 'k');
   expect(await cluster.members(other)).toHaveLength(2);
   expect(await cluster.server(leader).ended).toMatchObject({ code: 3, signal: null });
   expect(cluster.server(leader).output).toContain('has been removed from the cluster and stops');
@@ -50,7 +49,7 @@ it('a new server can replace a dead one', async () => {
   await cluster.grow('d', 'c', ['a', 'c', 'd']);
 
   await cluster.kill('a');
-  await cluster.until('c and d serve', async () => (await put('d', 'k')).kind === 'acknowledged');
+  await put('d', 'k');
 });
 
 it('a server without its disk is rejected until it is removed and added, and then has a new id', async () => {
@@ -66,7 +65,7 @@ it('a server without its disk is rejected until it is removed and added, and the
   await cluster.grow('c', 'b', ['a', 'b', 'c']);
 
   expect(await cluster.idOf('c', 'a')).not.toBe(before);
-  await putForSure(cluster.endpointOf('c'), 'k', 'value');
+  await put('c', 'k');
 });
 
 const initialVoters = ['a', 'b', 'c'];
@@ -91,7 +90,7 @@ it('an initial voter without its disk is rejected', async () => {
 
 it('an initial voter without its disk is rejected even during an election after a restart', async () => {
   await startInitialVoters();
-  await Promise.all(initialVoters.map((name) => cluster.kill(name)));
+  await cluster.kill(...initialVoters);
   await cluster.wipe('c');
   await cluster.launch('a', 'new', initialVoters).listening();
 
@@ -104,7 +103,7 @@ it('an initial voter without its disk is rejected even during an election after 
 
 it('an initial voter without its disk is rejected even if all servers start at the same time', async () => {
   await startInitialVoters();
-  await Promise.all(initialVoters.map((name) => cluster.kill(name)));
+  await cluster.kill(...initialVoters);
   await cluster.wipe('c');
 
   const refused = cluster.launch('c', 'new', initialVoters);
@@ -128,7 +127,7 @@ it('a single initial voter waits for others, and stops immediately on SIGTERM', 
   cluster.launch('a', 'new', initialVoters);
   await cluster.launch('b', 'new', initialVoters).listening();
 
-  await cluster.until('two of three serve', async () => (await put('b', 'k')).kind === 'acknowledged');
+  await put('b', 'k');
 });
 
 it('restarted servers do not confuse an added server with its predecessor', async () => {
@@ -138,7 +137,7 @@ it('restarted servers do not confuse an added server with its predecessor', asyn
   await cluster.remove(await cluster.idOf('c', 'a'), 'a');
   await cluster.add('c', 'a');
   const id = await cluster.idOf('c', 'a');
-  await Promise.all([cluster.kill('a'), cluster.kill('b')]);
+  await cluster.kill('a', 'b');
   await cluster.launch('a', 'new', initialVoters).listening();
 
   const added = cluster.launch('c', 'existing', initialVoters);
@@ -160,7 +159,7 @@ it('an added server keeps its id through a restart', async () => {
   await cluster.server('b').end('SIGTERM');
   await cluster.launch('b', 'existing', ['a', 'b']).listening();
 
-  await cluster.until('b serves', async () => (await put('b', 'k')).kind === 'acknowledged');
+  await put('b', 'k');
   expect(await cluster.idOf('b', 'b')).toBe(id);
 });
 
@@ -168,9 +167,9 @@ it('a leader transfers leadership before it stops (§3.10)', async () => {
   await cluster.startWithoutElections(['a', 'b', 'c']);
   const [leader, other] = ['a', 'b'];
   const stopped = cluster.server(leader).end('SIGTERM');
-  await cluster.until('another one leads', async () => (await cluster.leader()) !== leader);
+  await cluster.until('another one leads', async () => (await cluster.leaderByStatus()) !== leader);
 
-  await putForSure(cluster.endpointOf(other), 'k', 'value');
+  await put(other, 'k');
   expect(await stopped).toMatchObject({ code: 0, signal: null });
   expect(cluster.server(leader).output).not.toContain('transferFailed');
 });

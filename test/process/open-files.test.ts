@@ -6,20 +6,17 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { newDirectory } from '../new-directory.ts';
 import { eventually } from './eventually.ts';
 import { putForSure } from './gateway-client.ts';
 import { PROGRAM } from './server-process.ts';
 
 const OPEN_FILES = 160;
 const IDLE_CLIENTS = 300;
-/** In Node 20 a call may never settle if the server closes its connection immediately, so it is retried. */
-const LOST_CALL_MS = 10_000;
 const NAMES = ['n1', 'n2', 'n3'];
 
 interface LimitedServer {
@@ -74,12 +71,11 @@ async function idleClient(port: number): Promise<void> {
 it.skipIf(process.platform === 'win32')(
   'puts, new segments and snapshots succeed although idle clients hold all other descriptors',
   async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'raftchart-files-'));
+    const directory = newDirectory();
     const firstPort = await freePortRun(2 * NAMES.length);
     const servers = NAMES.map((name) => launch(name, directory, firstPort));
     onTestFinished(async () => {
       for (const server of servers) server.process.kill('SIGKILL');
-      await rm(directory, { recursive: true, force: true });
     });
     await Promise.all(servers.map(listening));
     for (const { port } of servers) {
@@ -89,7 +85,7 @@ it.skipIf(process.platform === 'win32')(
     const value = 'x'.repeat(1_000_000);
     for (let put = 0; put < 45; put++) {
       const { port } = servers[put % servers.length] as LimitedServer;
-      await putForSure(`http://127.0.0.1:${port}`, `key${put % 3}`, value, LOST_CALL_MS);
+      await putForSure(`http://127.0.0.1:${port}`, `key${put % 3}`, value);
     }
 
     for (const { dataDir, log, process: server } of servers) {

@@ -1,7 +1,5 @@
 /** Durable nodes in this process, with real files and sockets, as in programs that use the library. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { type OpenNodeOptions, openNode } from '../../runtime/node/open-node.ts';
@@ -9,6 +7,7 @@ import { NoLeaderError, OutcomeUnknownError, RequestTimeoutError } from '../../r
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
+import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS, pollPause } from './eventually.ts';
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
@@ -86,14 +85,16 @@ export class OpenedNodes {
   private constructor(directory: string, peers: Readonly<Record<string, string>>) {
     this.#directory = directory;
     this.peers = peers;
-    onTestFinished(() => this.#destroy());
+    onTestFinished(async () => {
+      await Promise.all([...this.#open].map((node) => node.stop()));
+    });
   }
 
   /** Chooses ports for servers of these names; no node is open yet. */
   static async prepare(names: readonly string[]): Promise<OpenedNodes> {
     const firstPort = await freePortRun(names.length);
     const peers = names.map((name, position) => [name, `127.0.0.1:${firstPort + position}`] as const);
-    return new OpenedNodes(await mkdtemp(join(tmpdir(), 'raftchart-open-')), Object.fromEntries(peers));
+    return new OpenedNodes(newDirectory(), Object.fromEntries(peers));
   }
 
   /** All nodes that were opened, including those that have stopped. */
@@ -117,10 +118,5 @@ export class OpenedNodes {
     });
     this.#open.add(node);
     return node;
-  }
-
-  async #destroy(): Promise<void> {
-    await Promise.all([...this.#open].map((node) => node.stop()));
-    await rm(this.#directory, { recursive: true, force: true });
   }
 }

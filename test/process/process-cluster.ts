@@ -1,36 +1,66 @@
-/** Three server processes with their own directories, which can be killed, paused and restarted. */
+/**
+ * Server processes with their own directories. They can be killed, paused and restarted, and added to the
+ * cluster or removed from it through etcd's API.
+ */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { onTestFinished } from 'vitest';
 import { urlOf } from '../../runtime/node/endpoint.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { type Member, membersFrom, serverNames } from '../../runtime/server/command-line/start/members.ts';
 import type { ServerExit } from '../../runtime/server/command-line/start/server-process.ts';
-import { eventually } from './eventually.ts';
+import { type AtEnd, newDirectory } from '../new-directory.ts';
+import { eventually, HUNG_MS, whenAvailable } from './eventually.ts';
+import { responseTo } from './gateway-client.ts';
 import { ServerProcess } from './server-process.ts';
 
-const NAMES = serverNames(3);
+/** A member in the gateway's JSON format. */
+interface GatewayMember {
+  readonly ID: string;
+  readonly name?: string;
+  readonly peerURLs: readonly string[];
+  readonly isLearner?: boolean;
+}
+
+interface GatewayAnswer {
+  readonly members?: readonly GatewayMember[];
+  readonly header?: { readonly member_id: string };
+  readonly leader?: string;
+}
+
+/** Polling without pauses would slow the cluster down, because each response may need a majority. */
+const POLL_MS = 50;
 
 export class ProcessCluster {
-  readonly names: readonly string[] = NAMES;
+  readonly names: readonly string[];
   readonly #directory: string;
-  readonly #members: readonly Member[];
   readonly #servers = new Map<string, ServerProcess>();
+  #members: readonly Member[] = [];
 
-  private constructor(directory: string, members: readonly Member[]) {
+  private constructor(names: readonly string[], directory: string) {
+    this.names = names;
     this.#directory = directory;
-    this.#members = members;
   }
 
-  /** Creates a directory and chooses ports. Nothing runs yet, so `destroy` can always follow. */
-  static async prepare(): Promise<ProcessCluster> {
-    const members = membersFrom(await freePortRun(2 * NAMES.length), NAMES);
-    return new ProcessCluster(await mkdtemp(join(tmpdir(), 'raftchart-process-')), members);
+  /** Creates a directory and chooses ports; nothing runs yet. Everything is removed at the end. */
+  static async prepare(names = serverNames(3), atEnd: AtEnd = onTestFinished): Promise<ProcessCluster> {
+    const cluster = new ProcessCluster(names, newDirectory(atEnd));
+    atEnd(async () => {
+      await cluster.kill(...cluster.#servers.keys());
+    });
+    await cluster.chooseAddresses();
+    return cluster;
+  }
+
+  /** Servers that start from now on use new ports. */
+  async chooseAddresses(): Promise<void> {
+    this.#members = membersFrom(await freePortRun(2 * this.names.length), this.names);
   }
 
   get endpoints(): string[] {
-    return NAMES.map((name) => this.endpointOf(name));
+    return this.names.map((name) => this.endpointOf(name));
   }
 
   endpointOf(name: string): string {
@@ -42,7 +72,7 @@ export class ProcessCluster {
   }
 
   othersThan(name: string): string[] {
-    return NAMES.filter((other) => other !== name);
+    return this.names.filter((other) => other !== name);
   }
 
   isUp(name: string): boolean {
@@ -57,24 +87,39 @@ export class ProcessCluster {
   }
 
   /** Starts servers, and waits until each accepts clients. */
-  async start(names: readonly string[] = NAMES): Promise<void> {
+  async start(names = this.names): Promise<void> {
     await Promise.all(names.map((name) => this.launch(name).listening()));
   }
 
-  /** Starts a server without waiting, because it may refuse to start. */
-  launch(name: string): ServerProcess {
+  /**
+   * Starts an initial voter, or an added server (`existing`), with `listed` as its initial cluster. Does not
+   * wait for it, because it may refuse to start.
+   */
+  launch(
+    name: string,
+    clusterState: 'new' | 'existing' = 'new',
+    listed = this.names,
+    flags: readonly string[] = [],
+  ): ServerProcess {
     if (this.#servers.get(name)?.isRunning === true) throw new Error(`${name} runs already.`);
     const server = new ServerProcess({
       member: this.#memberOf(name),
-      listed: this.#members,
+      listed: listed.map((other) => this.#memberOf(other)),
       directory: this.#directory,
+      clusterState,
+      flags,
     });
     this.#servers.set(name, server);
     return server;
   }
 
+  /** Deletes the data of a server. */
+  wipe(name: string): Promise<void> {
+    return rm(this.dataDirOf(name), { recursive: true });
+  }
+
   /** Kills the servers, and waits until they have exited. */
-  kill(names: readonly string[]): Promise<ServerExit[]> {
+  kill(...names: readonly string[]): Promise<ServerExit[]> {
     return Promise.all(names.map((name) => this.server(name).end('SIGKILL')));
   }
 
@@ -88,14 +133,105 @@ export class ProcessCluster {
     });
   }
 
-  async destroy(): Promise<void> {
-    await Promise.all([...this.#servers.values()].map((server) => server.end('SIGKILL')));
-    await rm(this.#directory, { recursive: true, force: true });
+  /** Sends a request to a server. Rejects with the server's error message. */
+  call(name: string, path: string, body: object): Promise<GatewayAnswer> {
+    return responseTo((gateway) => gateway.call<GatewayAnswer>(this.endpointOf(name), path, body));
+  }
+
+  /** A linearizable read, because a follower may not have applied the latest change yet. */
+  async members(at: string): Promise<readonly GatewayMember[]> {
+    const list = () => this.call(at, 'cluster/member/list', { linearizable: true });
+    return (await whenAvailable(list)).members ?? [];
+  }
+
+  async idOf(name: string, at: string): Promise<string> {
+    const member = (await this.members(at)).find((each) =>
+      each.peerURLs.includes(urlOf(this.#memberOf(name).peer)),
+    );
+    if (member === undefined) throw new Error(`${at} does not list ${name}.`);
+    return member.ID;
+  }
+
+  /**
+   * Retries until `at` lists the server. A request during an election may be lost, and a duplicate is
+   * rejected.
+   */
+  async add(name: string, at: string): Promise<void> {
+    const peerUrl = urlOf(this.#memberOf(name).peer);
+    await this.until(`${at} lists ${name}`, async () => {
+      await this.call(at, 'cluster/member/add', { peerURLs: [peerUrl] }).catch(() => undefined);
+      return (await this.members(at)).some(({ peerURLs }) => peerURLs.includes(peerUrl));
+    });
+  }
+
+  /** Retries until `at` no longer lists the server. */
+  async remove(ID: string, at: string): Promise<void> {
+    await this.until(`${at} no longer lists ${ID}`, async () => {
+      await this.call(at, 'cluster/member/remove', { ID }).catch(() => undefined);
+      return (await this.members(at)).every((member) => member.ID !== ID);
+    });
+  }
+
+  /** Adds a server through `at`, starts it, and waits until `at` lists it as a voter. */
+  async grow(name: string, at: string, listed: readonly string[]): Promise<void> {
+    await this.add(name, at);
+    await this.launch(name, 'existing', listed).listening();
+    await this.until(`${name} votes`, async () =>
+      (await this.members(at)).some((member) => member.name === name && member.isLearner !== true),
+    );
+  }
+
+  /**
+   * Starts a cluster that the first server leads for the whole test, however busy the machine is. Only the
+   * second one has a normal election timeout, until it has been elected and has transferred leadership.
+   */
+  async startWithoutElections(names: readonly [string, string, ...string[]]): Promise<void> {
+    const [leader, starter] = names;
+    const flags = [`--election-timeout=${10 * HUNG_MS}`];
+    const servers = names.map((name) => this.launch(name, 'new', names, name === starter ? [] : flags));
+    await Promise.all(servers.map((server) => server.listening()));
+    const targetID = await this.idOf(leader, starter);
+    await this.until(`${leader} leads`, async () => {
+      if (this.server(leader).leaderId === leader) return true;
+      await this.call(starter, 'maintenance/transfer-leadership', { targetID });
+      return false;
+    });
+    await this.kill(starter);
+    const restarted = this.launch(starter, 'new', names, flags);
+    await restarted.listening();
+    await this.until(`${starter} follows ${leader}`, async () => restarted.leaderId === leader);
+  }
+
+  /**
+   * Waits for a server that reports its own leadership, and returns its name. Unlike `leader`, it also finds
+   * an added server, which the others know only by its id.
+   */
+  async leaderByStatus(): Promise<string> {
+    let leader = '';
+    await this.until('a server leads', async () => {
+      for (const [name, { isRunning }] of this.#servers) {
+        if (!isRunning) continue;
+        const { header, leader: id } = await this.call(name, 'maintenance/status', {});
+        if (id !== undefined && header?.member_id === id) leader = name;
+      }
+      return leader !== '';
+    });
+    return leader;
+  }
+
+  /** Polls until the check holds. A check that rejects is retried, too. */
+  async until(what: string, holds: () => Promise<boolean>): Promise<void> {
+    for (const end = performance.now() + HUNG_MS; ; ) {
+      if (await holds().catch(() => false)) return;
+      if (performance.now() > end) throw new Error(`Waited ${HUNG_MS} ms in vain: ${what}.`);
+      await pause(POLL_MS);
+    }
   }
 
   #memberOf(name: string): Member {
     const member = this.#members.find((each) => each.name === name);
-    if (member === undefined) throw new Error(`Unknown server ${name}. Choose from ${NAMES.join(', ')}.`);
+    if (member === undefined)
+      throw new Error(`Unknown server ${name}. Choose from ${this.names.join(', ')}.`);
     return member;
   }
 }

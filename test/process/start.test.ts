@@ -1,11 +1,9 @@
 /** `raftchart start` runs three servers that popular etcd clients can use. */
 
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import { newDirectory } from '../new-directory.ts';
 import { requireProgram } from '../programs.ts';
 import { whenAvailable } from './eventually.ts';
 import { type Connect, etcd3, etcdctl, gateway, runEtcdctl } from './key-value-clients.ts';
@@ -13,22 +11,15 @@ import { LaunchedCluster } from './launched-cluster.ts';
 
 let directory: string;
 let basePort: number;
-let launched: LaunchedCluster[];
 
 beforeEach(async () => {
-  launched = [];
   basePort = await freePortRun(6);
-  directory = await mkdtemp(join(tmpdir(), 'raftchart-start-'));
-});
-
-afterEach(async () => {
-  await Promise.all(launched.map((cluster) => cluster.destroy()));
-  await rm(directory, { recursive: true, force: true });
+  directory = newDirectory();
 });
 
 async function start(): Promise<LaunchedCluster> {
   const cluster = new LaunchedCluster(directory, basePort);
-  launched.push(cluster);
+  onTestFinished(() => cluster.destroy());
   await cluster.ready();
   return cluster;
 }

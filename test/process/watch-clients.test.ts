@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { requireProgram } from '../programs.ts';
 import { eventually, pollPause, whenAvailable } from './eventually.ts';
 import { keysBelow, putForSure } from './gateway-client.ts';
-import { MemberCluster } from './member-cluster.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
 const PUTS = 300;
@@ -15,12 +14,8 @@ const PUTS = 300;
  * Tests that expect exact events use the follower of this cluster, each with its own keys. An election would
  * make clients retry puts, and etcdctl ends a watch whose server has no leader.
  */
-let stable: MemberCluster;
-beforeAll(async () => {
-  stable = await MemberCluster.prepare(['leader', 'follower']);
-  await stable.startWithoutElections(['leader', 'follower']);
-});
-afterAll(() => stable.destroy());
+const stable = await ProcessCluster.prepare(['leader', 'follower'], afterAll);
+beforeAll(() => stable.startWithoutElections(['leader', 'follower']));
 
 /** The events of a watcher, in order, as strings. */
 function recorded(watcher: Watcher): string[] {
@@ -48,7 +43,6 @@ function following(endpoint: string, words: readonly string[], input?: string): 
 
 test('etcd3 watchers resume without a gap or a duplicate when their server is killed', async () => {
   const cluster = await ProcessCluster.prepare();
-  onTestFinished(() => cluster.destroy());
   await cluster.start();
   const client = new Etcd3({ hosts: cluster.endpoints });
   onTestFinished(() => client.close());
@@ -59,7 +53,7 @@ test('etcd3 watchers resume without a gap or a duplicate when their server is ki
   const one = recorded(await client.watch().key('key/7').create());
 
   for (let at = 0; at < PUTS; at++) {
-    if (at === PUTS / 3) await cluster.kill([killed]);
+    if (at === PUTS / 3) await cluster.kill(killed);
     if (at === (2 * PUTS) / 3) await cluster.start([killed]);
     await putForSure(endpoint, `key/${at}`, `${at}`);
   }
@@ -95,9 +89,8 @@ test('an etcd3 watcher can start at an earlier revision', async () => {
 test('etcdctl watches keys and prefixes, and copies a store to another one', async (context) => {
   requireProgram(context, 'etcdctl');
   const endpoint = stable.endpointOf('follower');
-  const other = await MemberCluster.prepare(['mirror']);
-  onTestFinished(() => other.destroy());
-  await other.launch('mirror', 'new', ['mirror']).listening();
+  const other = await ProcessCluster.prepare(['mirror']);
+  await other.start();
   const mirror = other.endpointOf('mirror');
   for (const [key, value] of [
     ['a/1', 'one'],

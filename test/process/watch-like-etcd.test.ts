@@ -2,40 +2,35 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { expect, onTestFinished, test } from 'vitest';
+import { urlOf } from '../../runtime/node/endpoint.ts';
 import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
+import {
+  type Member,
+  memberFlags,
+  membersFrom,
+  wordsOf,
+} from '../../runtime/server/command-line/start/members.ts';
 import { serve } from '../api/served.ts';
 import { type Create, openWatch, shownResponse } from '../api/watch-client.ts';
+import { newDirectory } from '../new-directory.ts';
 import { requireProgram } from '../programs.ts';
 import { pollPause } from './eventually.ts';
 
 /** Starts etcd with an empty store, for one test. Returns its URL. */
 async function startEtcd(): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'raftchart-etcd-'));
-  const port = await freePortRun(2);
-  const [client, peer] = [port, port + 1].map((each) => `http://127.0.0.1:${each}`) as [string, string];
-  const flags = [
-    ...['--data-dir', directory, '--listen-client-urls', client, '--advertise-client-urls', client],
-    ...[
-      '--listen-peer-urls',
-      peer,
-      '--initial-advertise-peer-urls',
-      peer,
-      '--initial-cluster',
-      `default=${peer}`,
-    ],
-  ];
+  const directory = newDirectory();
+  const members = membersFrom(await freePortRun(2), ['default']);
+  const [member] = members as [Member];
+  const client = urlOf(member.client);
+  const flags = wordsOf(memberFlags(member, members, directory));
   const child = spawn('/usr/bin/env', ['etcd', ...flags], { stdio: 'ignore' });
   onTestFinished(async () => {
     child.kill('SIGKILL');
     await once(child, 'close');
-    await rm(directory, { recursive: true, force: true });
   });
   while (!(await isHealthy(client))) await pollPause();
   return client;

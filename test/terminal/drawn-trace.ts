@@ -1,15 +1,13 @@
 /** Writes traces to files, and draws them. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import { type DrawOptions, drawTrace } from '../../tools/trace/drawing/draw-trace.ts';
+import { newDirectory } from '../new-directory.ts';
 
 /** Writes a file for each list of lines, and returns their paths. */
 export function traceFiles(...files: readonly (readonly (string | object)[])[]): readonly string[] {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-drawn-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   return files.map((lines, position) => {
     const path = join(directory, `trace-${position + 1}.ndjson`);
     const texts = lines.map((line) => (typeof line === 'string' ? line : JSON.stringify(line)));

@@ -1,17 +1,14 @@
 /** `whileLeading` jobs in real processes that are paused, killed, blocked and partitioned. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { FencedResource, heldJobViolations } from '../../tools/processes/torture/leadership/job-check.ts';
 import { holderFaults, tortureLeaderJobs } from '../../tools/processes/torture/leadership/leader-jobs.ts';
 import { holdings } from '../../tools/processes/torture/leadership/worker-messages.ts';
+import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS } from '../process/eventually.ts';
 
 it('three processes run each job exactly once, whatever happens to the leader or lock holder', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-leader-jobs-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
 
   const result = await tortureLeaderJobs({
     directory,

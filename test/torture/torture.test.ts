@@ -1,9 +1,8 @@
 /** Short runs with real processes: some must find no violation, the others must find an injected bug. */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { readHistory } from '../../tools/judge/formats/read-history.ts';
 import type { ScheduledFault, Targets } from '../../tools/processes/torture/schedule.ts';
 import {
@@ -12,6 +11,7 @@ import {
   torture,
   writeEvidence,
 } from '../../tools/processes/torture/torture.ts';
+import { newDirectory } from '../new-directory.ts';
 import { HUNG_MS } from '../process/eventually.ts';
 import { oneOf, printedSeed, seededRandom } from '../process/seeded-random.ts';
 import { PROGRAM } from '../process/server-process.ts';
@@ -27,8 +27,7 @@ function fault(
 let directory: string;
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raftchart-torture-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  directory = newDirectory();
 });
 
 function optionsFor(schedule: readonly ScheduledFault[], injectedBug: InjectedBug | null): TortureOptions {

@@ -2,8 +2,7 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -16,6 +15,7 @@ import {
   writeDiskFaults,
 } from '../../tools/processes/torture/disk-faults.ts';
 import { type RealFile, UnsyncedWrites } from '../../tools/processes/torture/unsynced-writes.ts';
+import { newDirectory } from '../new-directory.ts';
 
 /**
  * Writes and syncs as the storage does, with and without callbacks. Sends the result of each call to its
@@ -41,8 +41,7 @@ const PROGRAM = `
 let directory: string;
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raftchart-disk-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  directory = newDirectory();
 });
 
 interface Run {

@@ -1,18 +1,16 @@
 /** Connections are cut and made while members change, in the middle of what a server does. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { type NodeTrace, openTrace } from '../../runtime/node/trace/open-trace.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { EXIT_LEGAL, validateTraces } from '../../tools/trace/validate-traces.ts';
+import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../process/eventually.ts';
 import { OpenedNodes, proposeText } from '../process/opened-nodes.ts';
 
 it('every step of real servers is legal while a member moves and another one is removed', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-changed-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
   const names = Object.keys(cluster.peers);
   const paths = names.map((name) => join(directory, `${name}.ndjson`));

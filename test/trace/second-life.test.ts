@@ -1,19 +1,18 @@
 /** A restarted server's log is already on disk, but the trace must record it anyway. */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { openNode } from '../../runtime/node/open-node.ts';
 import { openTrace } from '../../runtime/node/trace/open-trace.ts';
 import { logLines } from '../../runtime/raft/trace/trace-lines.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { toBase64 } from '../../tools/trace/base64.ts';
 import { EXIT_LEGAL, validateTraces } from '../../tools/trace/validate-traces.ts';
+import { newDirectory } from '../new-directory.ts';
 
 it('a restarted server records the entries on its disk in full', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-second-life-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   const path = join(directory, 'n1.ndjson');
   const peers = { n1: `127.0.0.1:${await freePortRun(1)}` };
   const stateMachine = { apply: () => new Uint8Array(0), query: () => new Uint8Array(0) };

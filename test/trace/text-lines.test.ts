@@ -1,14 +1,14 @@
 /** The lines of traces, as people and programs save them. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { readTextLines, type TextLine } from '../../runtime/node/read-text-lines.ts';
 import { type ReadLine, readLines } from '../../tools/trace/read-lines.ts';
+import { newDirectory } from '../new-directory.ts';
 
 function fileWith(bytes: string | Uint8Array): string {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-lines-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   writeFileSync(join(directory, 'text'), bytes);
   return join(directory, 'text');
 }

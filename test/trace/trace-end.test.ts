@@ -1,10 +1,11 @@
 /** Files that have only the end of a trace, as `tail` copies it. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { MergedTraces } from '../../tools/inspect/traces/merged-traces.ts';
 import { EXIT_UNKNOWN, validateTraces } from '../../tools/trace/validate-traces.ts';
+import { newDirectory } from '../new-directory.ts';
 import { drawn } from '../terminal/drawn-trace.ts';
 import { recordedLife } from './traced-cluster.ts';
 
@@ -18,8 +19,7 @@ beforeAll(async () => {
 });
 
 function fileWith(text: string): string {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-end-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   writeFileSync(join(directory, 'n3.ndjson'), text);
   return join(directory, 'n3.ndjson');
 }

@@ -1,9 +1,8 @@
 /** Trace files have bounded buffers, are appended to, and stay valid however the server ends. */
 
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { openTrace } from '../../runtime/node/trace/open-trace.ts';
 import { TraceFile } from '../../runtime/node/trace/trace-file.ts';
@@ -11,13 +10,13 @@ import { logLines } from '../../runtime/raft/trace/trace-lines.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
 import { toBase64 } from '../../tools/trace/base64.ts';
 import { EXIT_ILLEGAL, EXIT_LEGAL, EXIT_UNKNOWN, validateTraces } from '../../tools/trace/validate-traces.ts';
+import { newDirectory } from '../new-directory.ts';
 import { bytesOf, NodeCluster } from '../runtime/node-cluster.ts';
 import { on, ordering, plant, removeOrder, type StepText } from './planted-steps.ts';
 import { recordedLife } from './traced-cluster.ts';
 
 function newPath(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-trace-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   return join(directory, 'n1.ndjson');
 }
 

@@ -31,12 +31,12 @@ export interface StoreHash {
 }
 
 /** Every response has the revision of the whole store. */
-interface WithRevision {
+export interface WithRevision {
   readonly revision: number;
 }
 
 /** The errors of etcd's servers for requests that had no effect. */
-export const REFUSALS: readonly string[] = [
+const REFUSALS: readonly string[] = [
   'etcdserver: no leader',
   'etcdserver: too many requests',
   'etcdserver: mvcc: database space exceeded',

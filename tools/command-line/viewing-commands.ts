@@ -102,7 +102,7 @@ export function traceCommand(): Command {
       const width = given.width ?? process.stdout.columns ?? defaultWidth;
       const options = { width, from: given.from ?? null, to: given.to ?? null, only: given.only ?? null };
       await drawTrace(files, options, (line) => output.writeLine(line));
-      await output.end();
+      await output.flush();
     });
 }
 

@@ -35,8 +35,4 @@ export class Output {
     this.#bufferedCharacters = 0;
     if (text !== '' && !this.#stream.write(text)) await once(this.#stream, 'drain');
   }
-
-  end(): Promise<void> {
-    return this.flush();
-  }
 }

@@ -19,7 +19,9 @@ export function withEscapes(output: VerdictOutput): VerdictOutput {
 }
 
 /** Returns a function that prints a line of progress every two seconds, however often it is called. */
-export function progressPrinter(output: VerdictOutput): (buildLine: () => string) => void {
+export function progressPrinter(
+  output: Pick<VerdictOutput, 'printProgress'>,
+): (buildLine: () => string) => void {
   let nextMs = performance.now() + PROGRESS_INTERVAL_MS;
   return (buildLine) => {
     if (performance.now() < nextMs) return;

@@ -2,32 +2,17 @@
 
 /** Skips characters that are not Base64. Browsers decode traces too, and have no Buffer. */
 export function bytesOf(base64: string): Uint8Array {
-  const bytes = new Uint8Array(Math.floor((base64.length * 3) / 4));
-  let length = 0;
-  let bits = 0;
-  let count = 0;
-  for (let index = 0; index < base64.length && base64[index] !== '='; index += 1) {
-    const digit = digits[base64.charCodeAt(index)] ?? -1;
-    if (digit < 0) continue;
-    bits = ((bits << 6) | digit) & 0xffff;
-    count += 6;
-    if (count < 8) continue;
-    count -= 8;
-    bytes[length] = (bits >> count) & 0xff;
-    length += 1;
-  }
-  return bytes.slice(0, length);
+  const [unpadded = ''] = base64.split('=', 1);
+  const digits = unpadded
+    .replaceAll('-', '+')
+    .replaceAll('_', '/')
+    .replace(/[^A-Za-z0-9+/]/g, '');
+  // A single last digit holds no complete byte, and `atob` would reject it.
+  const text = atob(digits.length % 4 === 1 ? digits.slice(0, -1) : digits);
+  const bytes = new Uint8Array(text.length);
+  for (let index = 0; index < bytes.length; index += 1) bytes[index] = text.charCodeAt(index);
+  return bytes;
 }
-
-/** The value of each Base64 digit, by the code of its character. */
-const digits: readonly number[] = (() => {
-  const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
-  const table = new Array<number>(128).fill(-1);
-  for (let digit = 0; digit < 64; digit += 1) table[alphabet.charCodeAt(digit)] = digit;
-  table['-'.charCodeAt(0)] = 62;
-  table['_'.charCodeAt(0)] = 63;
-  return table;
-})();
 
 export function toBase64(bytes: Uint8Array): string {
   let characters = '';

@@ -1,5 +1,6 @@
 /** Describes the differences between a step of the chart and the same step in a trace. */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { TraceView } from '../../runtime/raft/trace/trace-view.ts';
 import type { SerializedEffect } from '../../runtime/raft/trace/traced-values.ts';
 
@@ -14,7 +15,7 @@ export function viewDifferences(
 ): readonly string[] {
   const names = [...new Set([...Object.keys(chart), ...Object.keys(trace)])];
   return names
-    .filter((name) => !isSame(chart[name as keyof TraceView], trace[name]))
+    .filter((name) => !isDeepStrictEqual(chart[name as keyof TraceView], trace[name]))
     .map(
       (name) =>
         `${name}: the chart has ${shown(chart[name as keyof TraceView])}, the trace ${shown(trace[name])}`,
@@ -33,9 +34,9 @@ export function orderDifferences(
   if (JSON.stringify(chart) === JSON.stringify(trace)) return [];
   let begin = 0;
   const shorter = Math.min(chart.length, trace.length);
-  while (begin < shorter && isSame(chart[begin], trace[begin])) begin += 1;
+  while (begin < shorter && isDeepStrictEqual(chart[begin], trace[begin])) begin += 1;
   let end = 0;
-  while (end < shorter - begin && isSame(chart.at(-1 - end), trace.at(-1 - end))) end += 1;
+  while (end < shorter - begin && isDeepStrictEqual(chart.at(-1 - end), trace.at(-1 - end))) end += 1;
   const expected = chart.slice(begin, chart.length - end);
   const found = trace.slice(begin, trace.length - end);
   if (expected.length === 0 && found.length === 0) return [];
@@ -63,7 +64,7 @@ function listed(
 }
 
 function fieldDifferences(chart: unknown, trace: unknown, path: string): readonly string[] {
-  if (isSame(chart, trace)) return [];
+  if (isDeepStrictEqual(chart, trace)) return [];
   if (!isObject(chart) || !isObject(trace))
     return [`${path}: the chart has ${shown(chart)}, the trace ${shown(trace)}`];
   const names = [...new Set([...Object.keys(chart), ...Object.keys(trace)])];
@@ -74,15 +75,6 @@ function fieldDifferences(chart: unknown, trace: unknown, path: string): readonl
 
 function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
-}
-
-/** Compares JSON values. The order of the fields does not matter. */
-function isSame(one: unknown, other: unknown): boolean {
-  if (Object.is(one, other)) return true;
-  if (!isObject(one) || !isObject(other) || Array.isArray(one) !== Array.isArray(other)) return false;
-  const names = Object.keys(one);
-  if (names.length !== Object.keys(other).length) return false;
-  return names.every((name) => Object.hasOwn(other, name) && isSame(one[name], other[name]));
 }
 
 export function shown(value: unknown): string {

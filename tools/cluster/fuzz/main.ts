@@ -2,31 +2,22 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { reportFailure } from '../../build/script-command.ts';
+import { progressPrinter } from '../../terminal/verdict-output.ts';
 import { fuzzCommand, readCommandLine, type Settings } from './command-line.ts';
 import { type ExhaustiveReport, exhaust } from './exhaustive/exhaustive.ts';
 import { fuzzAll, replay, type TargetLine } from './fuzz-all.ts';
 import { loadTargets, targetNamed } from './load-targets.ts';
 import { serve } from './workers.ts';
 
-const PROGRESS_EVERY_MS = 2000;
-
-/** Prints the progress to stderr, at most every few seconds. */
-function progress(): (text: string) => void {
-  let next = performance.now() + PROGRESS_EVERY_MS;
-  return (text) => {
-    if (performance.now() < next) return;
-    next = performance.now() + PROGRESS_EVERY_MS;
-    process.stderr.write(`${text}\n`);
-  };
-}
-
 /** Returns true if every target has the expected result. */
 async function run(settings: Settings): Promise<boolean> {
   const { json, exhaustive } = settings;
+  const print = progressPrinter({ printProgress: console.error });
+  const progress = (text: string) => print(() => text);
   const began = performance.now();
   const seconds = () => Math.round((performance.now() - began) / 100) / 10;
   if (exhaustive !== null) {
-    const report = await exhaust(exhaustive, settings, progress());
+    const report = await exhaust(exhaustive, settings, progress);
     console.log(json ? JSON.stringify({ ...report, seconds: seconds() }) : textOfExhaustive(report));
     return report.isFine;
   }
@@ -37,7 +28,7 @@ async function run(settings: Settings): Promise<boolean> {
     console.log(json ? JSON.stringify({ target: settings.target, result }) : result);
     return result === 'accepted' || result === 'refused';
   }
-  const lines = await fuzzAll(targets, settings, progress());
+  const lines = await fuzzAll(targets, settings, progress);
   const short = lines.map(({ finding, ...line }) => ({
     ...line,
     finding: finding && { kind: finding.kind, reason: finding.reason, bytes: finding.input.length },

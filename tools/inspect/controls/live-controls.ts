@@ -16,6 +16,8 @@ export interface LiveControlsOptions {
   readonly notify: (note: ClusterNote['note']) => void;
 }
 
+type ServerCommand = Extract<LiveCommand, { readonly server: string }>;
+
 const NOT_STARTED_HERE =
   'this inspector has not started it. Send the signal yourself (kill -9, -STOP, -CONT), or start the cluster with ' +
   '`raftchart start --allow-faults`';
@@ -24,7 +26,7 @@ const processVerbs = { crash: 'kill', restart: 'start', pause: 'pause', resume: 
 
 export class LiveControls {
   readonly #options: LiveControlsOptions;
-  readonly #cuts = new CutLinks();
+  #cuts: Partition = { sides: [], cuts: [] };
   /** The paused servers. They are sent no requests, which would hang until they resume. */
   readonly #paused = new Set<string>();
   #sendingCuts: Promise<unknown> = Promise.resolve();
@@ -39,9 +41,7 @@ export class LiveControls {
     this.#checkServersExist(command);
     this.#options.notify({ kind: 'command', text: text.trim() });
     if ('server' in command) return this.#commandServer(command);
-    if (command.verb === 'partition') this.#cuts.partition(command.sides);
-    else if (command.verb === 'heal') this.#cuts.heal();
-    else this.#cuts[command.verb](command.from, command.to);
+    this.#cuts = partitionAfter(this.#cuts, command);
     await this.#sendCutsToAll(this.#options.servers());
     this.#options.notify(partitionNote(this.#cuts));
   }
@@ -59,7 +59,7 @@ export class LiveControls {
     return sent;
   }
 
-  async #commandServer(command: Extract<LiveCommand, { readonly server: string }>): Promise<void> {
+  async #commandServer(command: ServerCommand): Promise<void> {
     const { verb, server: name } = command;
     if (verb === 'crash' || verb === 'restart' || verb === 'pause' || verb === 'resume')
       return this.#signal(verb, name);
@@ -97,8 +97,8 @@ export class LiveControls {
     const { name } = server;
     if (this.#paused.has(name)) return;
     const others = this.#options.servers().flatMap((other) => (other.name === name ? [] : [other.name]));
-    const to = others.filter((other) => this.#cuts.isCut(name, other));
-    const from = others.filter((other) => this.#cuts.isCut(other, name));
+    const to = others.filter((other) => isCut(this.#cuts, name, other));
+    const from = others.filter((other) => isCut(this.#cuts, other, name));
     try {
       await requestFault(server, { order: 'cut', to, from });
     } catch (thrown) {
@@ -133,37 +133,11 @@ export class LiveControls {
   }
 }
 
-/** The links of a live cluster that are currently cut. */
-class CutLinks implements Partition {
-  #sides: Partition['sides'] = [];
-  readonly #cuts = new Set<string>();
-
-  get sides(): Partition['sides'] {
-    return this.#sides;
-  }
-
-  get cuts(): Partition['cuts'] {
-    return [...this.#cuts];
-  }
-
-  partition(sides: Partition['sides']): void {
-    this.#sides = sides;
-  }
-
-  cut(from: string, to: string): void {
-    this.#cuts.add(`${from}->${to}`);
-  }
-
-  mend(from: string, to: string): void {
-    this.#cuts.delete(`${from}->${to}`);
-  }
-
-  heal(): void {
-    this.#sides = [];
-    this.#cuts.clear();
-  }
-
-  isCut(from: string, to: string): boolean {
-    return isCut(this, from, to);
-  }
+/** The cut links after a command that changes them. */
+function partitionAfter({ sides, cuts }: Partition, command: Exclude<LiveCommand, ServerCommand>): Partition {
+  if (command.verb === 'heal') return { sides: [], cuts: [] };
+  if (command.verb === 'partition') return { sides: command.sides, cuts };
+  const link = `${command.from}->${command.to}`;
+  if (command.verb === 'mend') return { sides, cuts: cuts.filter((other) => other !== link) };
+  return { sides, cuts: [...new Set([...cuts, link])] };
 }

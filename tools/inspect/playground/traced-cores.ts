@@ -3,6 +3,7 @@
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../../runtime/raft/server-core.ts';
 import { TracingCore } from '../../../runtime/raft/trace/tracing-core.ts';
+import { toBase64 } from '../../trace/base64.ts';
 import type { TracedMoment, TraceLine } from '../protocol/inspection.ts';
 import { ServerTrace } from '../protocol/server-trace.ts';
 
@@ -37,7 +38,7 @@ export class TracedCores {
       },
       hasRoom: true,
     };
-    const tracing = new TracingCore({ output, nowMs, base64, version: 'playground', core });
+    const tracing = new TracingCore({ output, nowMs, base64: toBase64, version: 'playground', core });
     return {
       start(state, effects) {
         beforeStep();
@@ -57,8 +58,4 @@ export class TracedCores {
     this.#traces.set(id, trace);
     for (const one of trace.take(line)) this.#options.onMoment(one);
   }
-}
-
-function base64(bytes: Uint8Array): string {
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 }

@@ -3,6 +3,7 @@
 import type { Configuration } from '../../../generated/vocabulary.ts';
 import { decodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
 import { hasPrefix, isForStore, withoutMark } from '../../../runtime/shared/store-prefix.ts';
+import { bytesOf } from '../../trace/base64.ts';
 import type { TracedEntry } from '../timeline/traced-log.ts';
 
 const MAX_CHARACTERS = 40;
@@ -34,13 +35,6 @@ export function commandText(base64: string | null): string {
 
 /** True if a server, not a client, issued the command. */
 export const isServerCommand = (base64: string) => isInternalCommand(bytesOf(base64.slice(0, 4)));
-
-function bytesOf(base64: string): Uint8Array {
-  const text = atob(base64);
-  const bytes = new Uint8Array(text.length);
-  for (let position = 0; position < bytes.length; position += 1) bytes[position] = text.charCodeAt(position);
-  return bytes;
-}
 
 /** Describes the membership change: '+n4', '-n1', 'n4: voter'. */
 function configurationText(now: Configuration, previous: TracedEntry | null): string {

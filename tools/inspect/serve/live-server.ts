@@ -13,13 +13,12 @@ export interface LiveServerOptions {
   readonly hub: InspectionHub;
   readonly server: WatchedServer;
   readonly nowMs: () => number;
-  /** The delay between connection attempts. */
-  readonly retryMs?: number;
   /** Called when the trace begins, and when it begins again after a failure. */
   readonly onUp?: (server: LiveServer) => void;
 }
 
-const DEFAULT_RETRY_MS = 250;
+/** The delay between connection attempts. */
+const RETRY_MS = 250;
 
 export class LiveServer {
   readonly #options: LiveServerOptions;
@@ -67,7 +66,7 @@ export class LiveServer {
   }
 
   async #follow(): Promise<void> {
-    const { server, retryMs = DEFAULT_RETRY_MS } = this.#options;
+    const { server } = this.#options;
     const { signal } = this.#ending;
     while (!signal.aborted) {
       try {
@@ -78,7 +77,7 @@ export class LiveServer {
       } catch (thrown) {
         this.#noticeDown(reasonOf(thrown));
       }
-      await delay(retryMs, undefined, { signal }).catch(() => {});
+      await delay(RETRY_MS, undefined, { signal }).catch(() => {});
     }
   }
 

@@ -11,12 +11,8 @@ export interface ServerStep extends StepId {
   readonly server: string;
 }
 
-/** `orderPosition` is the index of the effect in the `orders` of that step line. */
 export type Cause =
-  | ({
-      readonly kind: 'message' | 'timer' | 'write' | 'application';
-      readonly orderPosition: number;
-    } & ServerStep)
+  | ({ readonly kind: 'message' | 'timer' | 'write' | 'application' } & ServerStep)
   /** A request of a client or an operator, or the start of the server. */
   | { readonly kind: 'request' }
   /** The disk or the network: a full disk, an unreachable peer. */
@@ -129,10 +125,8 @@ function lastEffect(
   kind: 'message' | 'timer' | 'write' | 'application',
   fits: (order: TracedEffect) => boolean,
 ): Cause {
-  for (const { life, line } of steps) {
-    const orderPosition = line.orders.findLastIndex(fits);
-    if (orderPosition >= 0) return { kind, server, life, step: line.step, orderPosition };
-  }
+  for (const { life, line } of steps)
+    if (line.orders.some(fits)) return { kind, server, life, step: line.step };
   return unknown;
 }
 

@@ -6,6 +6,7 @@ import { zlibChecksum } from '../../../runtime/node/transport/zlib-checksum.ts';
 import { ApiServer } from '../../../runtime/server/api/api-server.ts';
 import { raftBackend, servedTrace } from '../../../runtime/server/raft-backend.ts';
 import type { RaftNode } from '../../../runtime/shared/raft-node.ts';
+import { put as putRequest } from '../../../runtime/store/build-requests.ts';
 import { byteString } from '../../../runtime/store/byte-string.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
@@ -50,8 +51,7 @@ let written = 0;
 function put(node: RaftNode, client: number): Promise<unknown> {
   written += 1;
   const key = byteString(text.encode(`bench/${client}/${written % 1000}`));
-  const noOptions = { lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: false };
-  return node.propose(encodeRequest({ kind: 'put', key, value, ...noOptions }));
+  return node.propose(encodeRequest(putRequest(key, value)));
 }
 
 /** Created on the first 'longest block' request, because monitoring slows the server down. */

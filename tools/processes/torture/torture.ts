@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { defaultTimers } from '../../../runtime/raft/raft-node-options.ts';
 import { SeededRandom } from '../../explore/seeded-random.ts';
 import type { Verdict } from '../../judge/verdict.ts';
+import { progressPrinter } from '../../terminal/verdict-output.ts';
 import { EXIT_ILLEGAL, validateTraces } from '../../trace/validate-traces.ts';
 import { AuthClients } from './auth/auth-clients.ts';
 import { Clients } from './clients.ts';
@@ -344,12 +345,10 @@ class Run {
     const { history } = this.#clients;
     const { printProgress } = this.#options;
     printProgress(`Judging the history of ${history.calls.length} calls.`);
-    let nextMs = performance.now() + 2000;
-    const verdict = history.judge(JUDGE_MS, ({ keysDone, keys }) => {
-      if (performance.now() < nextMs) return;
-      nextMs = performance.now() + 2000;
-      printProgress(`${keysDone} of ${keys} keys checked.`);
-    });
+    const print = progressPrinter({ printProgress });
+    const verdict = history.judge(JUDGE_MS, ({ keysDone, keys }) =>
+      print(() => `${keysDone} of ${keys} keys checked.`),
+    );
     if (verdict.verdict === 'illegal')
       this.#onViolation(`The history of key ${verdict.key} is not linearizable.`);
     return verdict;

@@ -3,6 +3,7 @@
  * that was acknowledged.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../../../generated/vocabulary.ts';
 import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
 import { RaftError } from '../../../../runtime/raft/errors.ts';
@@ -139,7 +140,7 @@ export async function proveCluster({ segmentBytes, disks, commands }: ClusterDis
     await answer;
     for (const { id, journal } of cluster.running)
       mustHold(
-        isSame(journal.commands, expected),
+        isDeepStrictEqual(journal.commands, expected),
         `${id} has applied other commands than were acknowledged.`,
       );
     mustHold(cluster.failures.length === 0, `A server failed: ${cluster.failures[0]}`);
@@ -152,10 +153,6 @@ export async function proveCluster({ segmentBytes, disks, commands }: ClusterDis
 function missing({ running }: Cluster, wanted: number): string {
   const applied = running.map(({ id, journal }) => `${id} ${journal.commands.length}`).join(', ');
   return `Applied out of ${wanted} acknowledged commands: ${applied}.`;
-}
-
-function isSame(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((each, position) => each === other[position]);
 }
 
 export interface Proof {

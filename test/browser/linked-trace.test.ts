@@ -1,22 +1,18 @@
-import { expect, it, onTestFinished } from 'vitest';
-import { openSite } from '../../tools/inspect/browser/static-site.ts';
-import { BUILT_PAGE } from '../../tools/inspect/built-page.ts';
+import { expect, it } from 'vitest';
 import { coveragePage } from '../../tools/paths/page/coverage-page.ts';
 import { linkTo, stepsOf } from '../../tools/paths/server/path-steps.ts';
 import { pathToTarget } from '../../tools/paths/server/path-to-target.ts';
 import { serverTransitions } from '../../tools/paths/server/server-model.ts';
 import { eventually } from './eventually.ts';
-import { leavePage, openPage, sharedBrowser } from './opened-page.ts';
+import { openPage } from './opened-page.ts';
+import { SimulatedPages } from './simulated-page.ts';
 
 it('the page about path tests opens a path in the inspector', async () => {
-  const site = await openSite(BUILT_PAGE);
-  onTestFinished(() => site.close());
-  const browser = await sharedBrowser();
-  onTestFinished(() => leavePage(browser));
+  const { browser, address } = await SimulatedPages.start();
   const transition = serverTransitions.find(({ name }) => name === 'follower ElectionRequested 2');
   const path = pathToTarget(transition?.name ?? '');
   if (transition === undefined || path === null) throw new Error('The chart has no such transition.');
-  const link = linkTo(path, site.address.replace(/\/$/, ''));
+  const link = linkTo(path, address.replace(/\/$/, ''));
   const rows = [{ transition, edgeCount: 1, reason: null, steps: stepsOf(path), link }];
   const { page, errors } = await openPage(browser, 'about:blank');
   await page.setContent(coveragePage([{ name: 'server', rows, picture: '' }]));
@@ -38,12 +34,9 @@ const releasedLink =
   'm8jjxFmPMEbTI4iSf-8lqpLcSM7YsGTspfbnNhAxScbusHIEyX_zjok-Tx_MZMcZW_0R6Z9JHrLaYyTrzjBWn_GE3n49Eb8C';
 
 it('a link to a run that the first release made opens the same run', async () => {
-  const site = await openSite(BUILT_PAGE);
-  onTestFinished(() => site.close());
-  const browser = await sharedBrowser();
-  onTestFinished(() => leavePage(browser));
+  const { browser, address } = await SimulatedPages.start();
 
-  const { page, errors } = await openPage(browser, `${site.address}#run=${releasedLink}`);
+  const { page, errors } = await openPage(browser, `${address}#run=${releasedLink}`);
 
   await eventually(() => page.getAttribute('[data-server=n1]', 'data-role')).toBe('leader');
   expect(await page.getAttribute('[data-server=n2]', 'data-role')).toBe('down');

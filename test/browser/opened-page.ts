@@ -2,9 +2,7 @@
 
 import type { Browser, Page } from 'playwright-core';
 import { openBrowser } from '../../tools/inspect/browser/browser.ts';
-
-/** Longer than a page takes on a busy machine. */
-const HUNG_MS = 240_000;
+import { HUNG_MS } from '../process/eventually.ts';
 
 export interface OpenedPage {
   readonly page: Page;

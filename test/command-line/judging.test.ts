@@ -8,13 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packageVersion } from '../../runtime/node/package-version.ts';
 import { newDirectory } from '../new-directory.ts';
-import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
-
-async function run(...words: readonly string[]) {
-  const command = new RaftchartProcess(words);
-  const { code } = await command.ended;
-  return { code, stdout: command.stdout, stderr: command.stderr };
-}
+import { aloneFlags, RaftchartProcess, run } from './raftchart-process.ts';
 
 const history = (value: string) =>
   [

@@ -84,6 +84,13 @@ export class RaftchartProcess {
   }
 }
 
+/** Runs a command to its end. */
+export async function run(...words: readonly string[]) {
+  const command = new RaftchartProcess(words);
+  const { code } = await command.ended;
+  return { code, stdout: command.stdout, stderr: command.stderr };
+}
+
 /** The flags for a single-server cluster, with free ports and a new directory. */
 export async function aloneFlags(): Promise<{ words: string[]; dataDir: string; clientPort: number }> {
   const clientPort = await freePortRun(2);

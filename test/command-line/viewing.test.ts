@@ -4,13 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { newDirectory } from '../new-directory.ts';
-import { RaftchartProcess } from './raftchart-process.ts';
-
-async function run(...words: readonly string[]) {
-  const command = new RaftchartProcess(words);
-  const { code } = await command.ended;
-  return { code, stdout: command.stdout, stderr: command.stderr };
-}
+import { RaftchartProcess, run } from './raftchart-process.ts';
 
 /** Long enough for a busy machine. */
 const longTimeout = ['--timeout', '60'];

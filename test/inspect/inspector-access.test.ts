@@ -1,14 +1,13 @@
 /** Access to the inspector, its pages and its command line. */
 
 import { mkdir, writeFile } from 'node:fs/promises';
-import { request } from 'node:http';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { readCommandLine } from '../../tools/inspect/serve/command-line.ts';
 import { statelyNotice } from '../../tools/inspect/serve/stately.ts';
 import { newDirectory } from '../new-directory.ts';
-import { isOn, lampProgram, shopProgram, startInspector } from './started-inspector.ts';
+import { isOn, lampProgram, shopProgram, startInspector, statusFor } from './started-inspector.ts';
 import { WatchingPage } from './watching-page.ts';
 
 /** Opens a WebSocket with these headers. Resolves with 'open' or the status of the refusal. */
@@ -22,17 +21,6 @@ function attempt(
     socket.on('open', () => resolve('open'));
     socket.on('unexpected-response', (_, { statusCode }) => resolve(statusCode));
     socket.on('error', () => {});
-  });
-}
-
-function statusFor(url: string, path: string, host: string): Promise<number | undefined> {
-  return new Promise((resolve, reject) => {
-    request(`${url}${path}`, { headers: { host } }, (response) => {
-      response.resume();
-      resolve(response.statusCode);
-    })
-      .on('error', reject)
-      .end();
   });
 }
 
@@ -67,8 +55,8 @@ describe('the inspector', () => {
     ]);
     expect(script.headers.get('content-type')).toBe('text/javascript; charset=utf-8');
     for (const path of ['/..%2fsecret.txt', '/%2e%2e/secret.txt', '/assets', '/none.js', '/%zz', '/stately'])
-      expect(await statusFor(url, path, '127.0.0.1')).toBe(404);
-    expect(await statusFor(url, '/', 'rebound.example')).toBe(403);
+      expect(await statusFor(url + path, '127.0.0.1')).toBe(404);
+    expect(await statusFor(`${url}/`, 'rebound.example')).toBe(403);
   });
 
   it('explains how to build the page if it is not built', async () => {

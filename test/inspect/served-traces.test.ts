@@ -1,7 +1,6 @@
 /** `npm run inspect -- FILE…` offers these files to its page. */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { request } from 'node:http';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
@@ -9,7 +8,7 @@ import { checkTraceFiles } from '../../tools/inspect/serve/check-trace-file.ts';
 import { readCommandLine } from '../../tools/inspect/serve/command-line.ts';
 import { newDirectory } from '../new-directory.ts';
 import { counterexampleLines } from './counterexample.ts';
-import { startInspector } from './started-inspector.ts';
+import { startInspector, statusFor } from './started-inspector.ts';
 
 function folderWith(files: Readonly<Record<string, string | Buffer>>): string {
   const folder = newDirectory();
@@ -24,17 +23,6 @@ function folderWith(files: Readonly<Record<string, string | Buffer>>): string {
 async function tracesIn(url: string): Promise<readonly string[]> {
   const html = await (await fetch(url)).text();
   return /<meta name="traces" content="([^"]*)"/.exec(html)?.[1]?.split(' ') ?? [];
-}
-
-function statusFor(url: string, host: string): Promise<number | undefined> {
-  return new Promise((resolve, reject) => {
-    request(url, { headers: { host } }, (response) => {
-      response.resume();
-      resolve(response.statusCode);
-    })
-      .on('error', reject)
-      .end();
-  });
 }
 
 describe('the inspector with trace files', () => {

@@ -1,5 +1,6 @@
 /** An inspector for one test, and an XState program that is not Raft. */
 
+import { request } from 'node:http';
 import { createWebSocketInspector } from '@statelyai/inspect';
 import { onTestFinished } from 'vitest';
 import { createActor, createMachine } from 'xstate';
@@ -46,3 +47,15 @@ export function shopProgram(url: string): void {
 export const isOn = (sessionId: RegExp) => (message: object) =>
   JSON.stringify(message).includes('"value":"on"') &&
   sessionId.test((message as { sessionId: string }).sessionId);
+
+/** The status of a GET request with this Host header, which `fetch` cannot set. */
+export function statusFor(url: string, host: string): Promise<number | undefined> {
+  return new Promise((resolve, reject) => {
+    request(url, { headers: { host } }, (response) => {
+      response.resume();
+      resolve(response.statusCode);
+    })
+      .on('error', reject)
+      .end();
+  });
+}

@@ -1,12 +1,10 @@
 /** `raftchart trace` draws traces of the simulator, the explorer and servers. */
 
 import { describe, expect, it } from 'vitest';
-import { generatedCore } from '../../runtime/raft/server-core.ts';
-import { explore } from '../../tools/cluster/explore/explore.ts';
 import { drawPlan } from '../../tools/cluster/simulate/plan.ts';
 import { simulate } from '../../tools/cluster/simulate/simulation.ts';
 import { readBound } from '../../tools/trace/drawing/trace-range.ts';
-import { two } from '../explore/tiny-bounds.ts';
+import { counterexampleLines } from '../inspect/counterexample.ts';
 import { recordedLife } from '../trace/traced-cluster.ts';
 import { drawn, simulated, traceFiles } from './drawn-trace.ts';
 
@@ -123,15 +121,7 @@ describe('a trace of the simulator', () => {
 
 describe('a trace of the explorer', () => {
   it('has steps without times', async () => {
-    const commitsAll: typeof generatedCore = {
-      start: generatedCore.start,
-      step(server, event, effects) {
-        generatedCore.step(server, event, effects);
-        if (event.type === 'AppendEntriesRequest')
-          server.commitIndex = server.log.length as typeof server.commitIndex;
-      },
-    };
-    const { traceLines: lines } = explore(two, { core: commitsAll, maxStates: 100_000 });
+    const lines = counterexampleLines();
 
     const rows = await drawn(traceFiles(lines), { width: 100 });
 

@@ -14,8 +14,7 @@ export const olderLayoutFile = (version: number) => `messages-of-version-${versi
 
 /** `latest` are the messages of the latest version. */
 export function emitOlderLayout(all: MessageShapes, latest: MessageShapes, version: number): GeneratedFile {
-  const older = shapesAt(all, version);
-  const changed = older.messages.filter((message) => {
+  const changed = shapesAt(all, version).messages.filter((message) => {
     const now = latest.messages.find(({ name }) => name === message.name);
     return now === undefined || layoutOfRecord(now) !== layoutOfRecord(message);
   });
@@ -26,9 +25,10 @@ export function emitOlderLayout(all: MessageShapes, latest: MessageShapes, versi
     `write${union}Of${version}`,
     `read${union}Of${version}`,
   ]);
+  const absent = all.messages.filter(({ since }) => since > version);
   printChoices(printer, changed);
-  printWriting(printer, { all, older, changed, version });
-  printReading(printer, { all, older, changed, version });
+  printWriting(printer, { all, absent, changed, version });
+  printReading(printer, { all, absent, changed, version });
   for (const message of changed) {
     printRecordWriting(printer, message);
     printRecordReading(printer, message);
@@ -38,17 +38,17 @@ export function emitOlderLayout(all: MessageShapes, latest: MessageShapes, versi
 
 interface OlderLayout {
   readonly all: MessageShapes;
-  readonly older: MessageShapes;
+  /** The messages that later versions have added. */
+  readonly absent: readonly RecordShape[];
   readonly changed: readonly RecordShape[];
   readonly version: number;
 }
 
-function printWriting(printer: Printer, { all, older, changed, version }: OlderLayout): void {
+function printWriting(printer: Printer, { all, absent, changed, version }: OlderLayout): void {
   const { union } = all;
   const writer = printer.type(inMessages('byte-writer', 'ByteWriter'));
   const sealer = printer.type(inMessages('sealer', 'Sealer'));
   const write = printer.value(inMessages('write-messages', `write${union.name}`));
-  const absent = all.messages.filter(({ name }) => older.messages.every((message) => message.name !== name));
   printer.doc(`As in version ${version} of the cluster. Writes nothing for a message that it does not have.`);
   printer.print(
     `export function write${union.name}Of${version}(message: ${printer.type(union)}, writer: ${writer}, sealer: ${sealer}): void {`,
@@ -68,27 +68,32 @@ function printWriting(printer: Printer, { all, older, changed, version }: OlderL
   );
 }
 
-function printReading(printer: Printer, { all, changed, version }: OlderLayout): void {
+function printReading(printer: Printer, { all, absent, changed, version }: OlderLayout): void {
   const { union, messages } = all;
   const hasSeals = messages.some(holdsSeal);
   const read = printer.value(inMessages('read-messages', `read${union.name}`));
   const passed = (needsChecksum: boolean) => (needsChecksum ? 'reader, checksum' : 'reader');
-  printer.doc(`As in version ${version} of the cluster.`);
+  const refusal = [
+    `reader.refuse('unknownType', 'type', reader.position, 'Version ${version} has no message with this number.');`,
+    'return null;',
+  ];
+  printer.doc(`As in version ${version} of the cluster. Refuses a message that it does not have.`);
   printer.print(
     `export function read${union.name}Of${version}(${readingParameters(printer, hasSeals)}): ${printer.type(union)} | null {`,
-    `let message: ${printer.type(union)};`,
     'switch (reader.bytes[reader.position]) {',
     ...changed.flatMap((message) => [
-      `case ${numberOf(all, message)}:`,
+      `case ${numberOf(all, message)}: {`,
       "reader.u8('type');",
-      `message = read${message.name}(${passed(holdsSeal(message))});`,
-      'break;',
+      `const message = read${message.name}(${passed(holdsSeal(message))});`,
+      'reader.expectEnd();',
+      'return message;',
+      '}',
     ]),
+    ...absent.map((message) => `case ${numberOf(all, message)}:`),
+    ...(absent.length === 0 ? [] : refusal),
     'default:',
     `return ${read}(${passed(hasSeals)});`,
     '}',
-    'reader.expectEnd();',
-    'return message;',
     '}',
     '',
   );

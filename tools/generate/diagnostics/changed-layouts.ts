@@ -56,7 +56,7 @@ function differences(
       type,
       field: '',
       problem: `Released servers do not know the message '${type}'.`,
-      fix: `Add @since ${next} to its comment, and put it last in PeerMessage.`,
+      fix: `Add @since ${next} to its comment.`,
     })),
     ...[...released].flatMap(([type, before]) => {
       const after = present.get(type);

@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { allBranches } from '../../tools/cluster/all-branches.ts';
+import { nameOfBranch, searchedBranches } from '../../tools/cluster/search/searched-branches.ts';
+import { compareCharts } from '../../tools/edit/verify/safety/chart-changes.ts';
 import { findEditedBranches } from '../../tools/edit/verify/safety/edited-branches.ts';
 import { rulesOf } from '../../tools/edit/verify/safety/rules-of-branch.ts';
 
@@ -70,20 +72,114 @@ it('an edited entry or exit action affects the transitions that enter or leave i
   expect(unsearched).toEqual([]);
 });
 
-it('an edited condition of a chart affects only the transitions with its rules', () => {
+it('a reordered condition of a chart affects only its own transition', () => {
   edit(
     'spec/machines/follower.ts',
     "guard: and(['termIsCurrent', 'logMatches'])",
     "guard: and(['logMatches', 'termIsCurrent'])",
   );
 
-  const edited = findEditedBranches(folder, allBranches).affected;
+  expect(affectedNames()).toEqual(['follower, AppendEntriesRequest, if termIsCurrent && logMatches']);
+});
 
-  expect(edited.size).toBeGreaterThan(0);
-  for (const number of edited)
-    expect(['termIsCurrent', 'logMatches']).toEqual(
-      expect.arrayContaining([...rulesOf(allBranches[number] as (typeof allBranches)[number])]),
-    );
+/** The names are those of the unedited charts, so an edit must keep the positions of the alternatives. */
+function affectedNames(): readonly string[] {
+  const { affected } = findEditedBranches(folder, searchedBranches);
+  return searchedBranches.filter(({ number }) => affected.has(number)).map(nameOfBranch);
+}
+
+it('every transition of the charts is matched with its generated branch', () => {
+  const { transitions } = compareCharts(folder, { before: new Map() }, new Set());
+
+  const read = transitions.map(({ state, on, guards }) => `${state}, ${on}: ${guards.join()}`);
+  const generated = searchedBranches.map(
+    ({ state, on, guard }) => `${state}, ${on}: ${guard?.match(/\w+/g)?.join() ?? ''}`,
+  );
+  expect(read.toSorted()).toEqual(generated.toSorted());
+});
+
+it('a condition that is edited together with a rule affects its transition and those that take over', () => {
+  edit(
+    'spec/machines/follower.ts',
+    "'termIsCurrent', 'voteIsFree', 'logIsUpToDate'",
+    "'termIsCurrent', 'voteIsFree', 'diskHasRoom'",
+  );
+  edit('spec/rules/locks.ts', 'effects.abortJob();', '');
+
+  expect(affectedNames()).toEqual([
+    'follower, RequestVoteRequest, if termIsCurrent && voteIsFree && logIsUpToDate',
+    'follower, RequestVoteRequest, if termIsCurrent',
+    'lock request:held, RequestExpired',
+    'lock request:held, LockTimeEnded',
+  ]);
+});
+
+it.each([
+  {
+    what: 'a negation',
+    change: ['machines/follower.ts', "not('mayDisruptLeader')", "'mayDisruptLeader'"],
+    expected: 'follower.hearing, RequestVoteRequest, if termIsNewer && !mayDisruptLeader',
+  },
+  {
+    what: 'a guard inside not(and())',
+    change: ['rules/check-quorum.ts', 'durableIndex >= diskCheckIndex', 'durableIndex > diskCheckIndex'],
+    expected: expect.stringMatching(/^leader.*ownDiskKeepsUp/),
+  },
+  {
+    what: 'a helper that two charts share',
+    change: ['rules/leases.ts', '/ (1 + clockDrift)', '/ 1'],
+    expected: 'lock request:waiting, TurnReached, if requestIsCertain',
+  },
+  {
+    what: 'a method of a class',
+    change: ['log-record.ts', ': entry.command.length;', ': 0;'],
+    expected: expect.stringMatching(/^leader.*ClientProposal/),
+  },
+  {
+    what: 'a constant',
+    change: ['log-record.ts', 'SEAL_BYTES = 8', 'SEAL_BYTES = 9'],
+    expected: expect.stringMatching(/^leader.*ClientProposal/),
+  },
+  {
+    what: 'a delay of the child chart',
+    change: ['machines/follower-progress.machine.ts', 'probeRetry: 3', 'probeRetry: 4'],
+    expected: expect.stringMatching(/^follower:probe.*after probeRetry/),
+  },
+  {
+    what: 'the length of a timer',
+    change: ['timers.ts', 'return electionTimeoutMs;', 'return electionTimeoutMs / 2;'],
+    expected: 'follower.hearing, after minimumElectionTimeout',
+  },
+  {
+    what: 'a target',
+    change: ['machines/lock-request.machine.ts', "{ target: 'joining' }", "{ target: 'held' }"],
+    expected: 'lock request:waiting, RequestExpired',
+  },
+  {
+    what: 'an initial state',
+    change: ['machines/lock-request.machine.ts', "initial: 'connected'", "initial: 'leaderless'"],
+    expected: 'lock request:joining, RequestQueued',
+  },
+  {
+    what: 'an entry action of a chart',
+    change: ['machines/lock-request.machine.ts', "entry: 'abortJob',", ''],
+    expected: 'lock request:held, LockTimeEnded',
+  },
+  {
+    what: 'a removed transition',
+    change: ['machines/lock-request.machine.ts', "LockTimeEnded: { target: 'lost' },", ''],
+    expected: 'lock request:, LockTimeEnded',
+  },
+] as const)('an edit of $what affects a transition', ({ change: [path, from, to], expected }) => {
+  edit(`spec/${path}`, from, to);
+
+  expect(affectedNames()).toContainEqual(expected);
+});
+
+it('a comment in a chart affects no transition', () => {
+  edit('spec/machines/follower.ts', 'The leader is alive.', "The 'leader' is alive.");
+
+  expect(affectedNames()).toEqual([]);
 });
 
 it('only rules whose code differs are called edited', () => {

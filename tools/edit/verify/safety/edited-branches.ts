@@ -4,20 +4,27 @@
  */
 
 import type { Branch } from '../../../../generated/branch.ts';
-import { allRulesOf, rulesOf } from './rules-of-branch.ts';
-import { findSpecEdit, protocolFunctions, type SpecEdit } from './spec-edit.ts';
+import { compareCharts, type Transition } from './chart-changes.ts';
+import { findSpecEdit, protocolFunctions } from './spec-edit.ts';
 
-/** If an edit affects a larger fraction of the transitions, biasing the search is pointless. */
+/** If an edit affects a larger fraction of the transitions, only those that it affects directly count. */
 const MAX_AFFECTED_FRACTION = 0.4;
 
 /** Functions of the spec that the search calls directly, outside the core, as the runtime does. */
 const calledBySearch = [
+  'bootBallot',
   'bootServerState',
   'cannotBeReplaced',
   'claimedIndex',
+  'followerMayRest',
+  'goalAfterRequest',
+  'hasRecovered',
+  'isDroppedAtRest',
+  'leaderMayRest',
   'leadershipEndMs',
   'ledTerm',
   'lockEndMs',
+  'recoveryGoal',
   'requestHasExpired',
   'roundIsConfirmed',
   'timerLengthMs',
@@ -25,12 +32,18 @@ const calledBySearch = [
 
 export interface EditedBranches {
   /**
-   * The numbers of the affected branches: those that were edited, handle a new event, or run a rule that was
-   * edited or calls an edited function. Empty if more than `MAX_AFFECTED_FRACTION` are affected.
+   * The numbers of the affected branches: those that were edited, run an edited function directly or through
+   * others, or take over from a branch whose condition was edited.
    */
   readonly affected: ReadonlySet<number>;
-  /** The functions whose own code was edited. */
+  /** The edited TypeScript files of `spec/`, relative to the root. */
+  readonly paths: readonly string[];
+  /** The edited files of spec/lemmas/. Empty if the spec had no lemmas before. */
+  readonly lemmaFiles: readonly string[];
+  /** The functions whose own code was edited. Constants and classes count as functions. */
   readonly functions: ReadonlySet<string>;
+  /** The edited functions, and all that call them. */
+  readonly reached: ReadonlySet<string>;
   /** Edited functions that only the runtime calls, so the search never exercises them. */
   readonly unsearched: readonly string[];
   /**
@@ -47,30 +60,37 @@ export interface EditedBranches {
 export function findEditedBranches(root: string, branches: readonly Branch[]): EditedBranches {
   const edit = findSpecEdit(root);
   const callers = callersIn(root);
-  const withCallers = new Set([...edit.functions].flatMap((name) => [...callers(name)]));
-  const affected = branches.filter((branch) => isAffected(branch, edit, withCallers));
-  const isEverywhere = affected.length > MAX_AFFECTED_FRACTION * branches.length;
-  const searched = new Set([...calledBySearch, ...branches.flatMap(allRulesOf)]);
-  const beside = new Set(calledBySearch);
+  const reached = new Set([...edit.functions].flatMap((name) => [...callers(name)]));
+  const { transitions, edited, takingOver } = compareCharts(root, edit, reached);
+  const running = (names: ReadonlySet<string>) =>
+    transitions.filter((transition) => functionsOf(transition).some((name) => names.has(name)));
+  const all = new Set([...edited, ...takingOver, ...running(reached)]);
+  const isEverywhere = all.size > MAX_AFFECTED_FRACTION * branches.length;
+  const affected = isEverywhere ? [...edited, ...running(edit.functions)] : [...all];
+  const numberOf = ({ state, on, position }: Transition) =>
+    branches.filter((branch) => branch.state === state && branch.on === on)[position]?.number ?? [];
+  const searched = new Set([...calledBySearch, ...transitions.flatMap(functionsOf)]);
   const isCalledBy = (names: ReadonlySet<string>) => (name: string) =>
     [...callers(name)].some((one) => names.has(one));
   return {
-    affected: new Set(isEverywhere ? [] : affected.map(({ number }) => number)),
+    affected: new Set(affected.flatMap(numberOf).sort((one, other) => one - other)),
+    paths: [...edit.before.keys()],
+    lemmaFiles: edit.lemmaFiles,
     functions: edit.functions,
+    reached,
     unsearched: [...edit.functions].filter((name) => !isCalledBy(searched)(name)),
-    isCalledOutsideCore: [...edit.functions].some(isCalledBy(beside)),
+    isCalledOutsideCore: calledBySearch.some((name) => reached.has(name)),
     changesPaths:
-      edit.events.size > 0 ||
-      edit.namesInCharts.size > 0 ||
-      branches.some(({ guard }) => guard?.match(/\w+/g)?.some((name) => withCallers.has(name))),
+      [...edit.before.keys()].some((path) => path.startsWith('spec/machines/')) ||
+      transitions.some(({ guards }) => guards.some((name) => reached.has(name))),
   };
 }
 
-function isAffected(branch: Branch, edit: SpecEdit, functions: ReadonlySet<string>): boolean {
-  if (edit.events.has(branch.on) || allRulesOf(branch).some((name) => functions.has(name))) return true;
-  const isOnlyInCharts = edit.functions.size === 0 && edit.events.size === 0;
-  const used = rulesOf(branch);
-  return isOnlyInCharts && used.length > 0 && used.every((name) => edit.namesInCharts.has(name));
+/** The functions that decide whether and when a transition is taken, and what it does. */
+function functionsOf({ state, on, guards, actions }: Transition): readonly string[] {
+  // The length of a timer of the lock request chart does not come from timers.ts.
+  const isTimed = on.startsWith('after ') && !state.startsWith('lock request:');
+  return [...guards, ...actions, ...(isTimed ? ['timerLengthMs'] : [])];
 }
 
 /** Returns a lookup from a function to itself and all its transitive callers. */

@@ -5,20 +5,21 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 export interface SpecEdit {
-  /** New functions of the protocol, and those whose code differs. */
+  /** The previous text of each edited file, by its path. Null for a new file. */
+  readonly before: ReadonlyMap<string, string | null>;
+  /** The functions, constants and classes of the protocol that are new, or whose code differs. */
   readonly functions: ReadonlySet<string>;
-  /** New messages and events. */
-  readonly events: ReadonlySet<string>;
-  /** All names in the changed lines of the charts. */
-  readonly namesInCharts: ReadonlySet<string>;
+  /** The edited files of spec/lemmas/. Empty if the spec had no lemmas before. */
+  readonly lemmaFiles: readonly string[];
 }
 
 /**
- * True for files that are compared function by function. This excludes the charts, which are compared line by
- * line, and the invariants, which check the protocol but are not part of it.
+ * True for files that are compared function by function. This excludes the charts, which are compared
+ * transition by transition, and the lemmas and invariants, which check the protocol but are not part of it.
  */
 const hasFunctions = (path: string) =>
-  path.endsWith('.ts') && !/^spec\/(machines|variants|invariant|cluster-view|server-changes)/.test(path);
+  path.endsWith('.ts') &&
+  !/^spec\/(machines|variants|lemmas|majorities|invariant|cluster-view|server-changes)/.test(path);
 
 /** In a project created from the Raft template, `spec/` is a symlink, and git must run in the project. */
 export function gitIn(root: string): (...words: string[]) => string {
@@ -47,10 +48,11 @@ interface Edited {
 function findEdited(root: string): Edited | null {
   const git = gitIn(root);
   try {
-    const pending = pathsIn(git('status', '--porcelain', '--untracked-files=all', '--', 'spec'), 3);
+    const pending = pathsIn(git('status', '--porcelain', '--no-renames', '-uall', '--', 'spec'), 3);
     if (pending.length > 0) return { base: 'HEAD', paths: pending };
     const last = git('log', '-1', '--format=%H', '--', 'spec').trim();
-    return { base: `${last}~1`, paths: pathsIn(git('diff', '--name-only', `${last}~1`, last, '--', 'spec')) };
+    const base = `${last}~1`;
+    return { base, paths: pathsIn(git('diff', '--name-only', '--no-renames', base, last, '--', 'spec')) };
   } catch {
     return null;
   }
@@ -59,19 +61,23 @@ function findEdited(root: string): Edited | null {
 /** The commit before the edit. Null if there is no git history. */
 export const baseOfEdit = (root: string): string | null => findEdited(root)?.base ?? null;
 
-/** Compares `spec/` with its version before the edit. All sets are empty if there is no git history. */
+/** Compares `spec/` with its version before the edit. The edit is empty if there is no git history. */
 export function findSpecEdit(root: string): SpecEdit {
-  const edit = { functions: new Set<string>(), events: new Set<string>(), namesInCharts: new Set<string>() };
+  const edit = { before: new Map<string, string | null>(), functions: new Set<string>() };
   const edited = findEdited(root);
-  if (edited === null) return edit;
+  if (edited === null) return { ...edit, lemmaFiles: [] };
   const git = gitIn(root);
   const known = new Set(git('ls-tree', '-r', '--name-only', edited.base, '--', 'spec').split('\n'));
   for (const path of edited.paths) {
-    const before = known.has(path) ? git('show', `${edited.base}:${path}`) : '';
-    const now = existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '';
-    compare(path, { before, now }, edit);
+    const before = known.has(path) ? git('show', `${edited.base}:${path}`) : null;
+    edit.before.set(path, before);
+    if (!hasFunctions(path) || !existsSync(join(root, path))) continue;
+    const old = functionsIn(before ?? '');
+    for (const [name, code] of functionsIn(readFileSync(join(root, path), 'utf8')))
+      if (old.get(name) !== code) edit.functions.add(name);
   }
-  return edit;
+  const isLemmaFile = (path: string) => path.startsWith('spec/lemmas/');
+  return { ...edit, lemmaFiles: [...known].some(isLemmaFile) ? edited.paths.filter(isLemmaFile) : [] };
 }
 
 /** The changed lines as git shows them: `- old`, `+ new`. Omits comments and lists of names. */
@@ -96,45 +102,20 @@ function pathsIn(list: string, start = 0): readonly string[] {
     .filter((path) => path.endsWith('.ts'));
 }
 
-interface Versions {
-  readonly before: string;
-  readonly now: string;
-}
-
-function compare(
-  path: string,
-  { before, now }: Versions,
-  edit: { readonly [Key in keyof SpecEdit]: Set<string> },
-): void {
-  const eventTypes = /^ {2}readonly type: '(\w+)'/gm;
-  const oldEvents = namesIn(before, eventTypes);
-  for (const name of namesIn(now, eventTypes)) if (!oldEvents.has(name)) edit.events.add(name);
-  if (hasFunctions(path)) {
-    const old = functionsIn(before);
-    for (const [name, code] of functionsIn(now)) if (old.get(name) !== code) edit.functions.add(name);
-  }
-  if (path.startsWith('spec/machines/')) {
-    const changed = [...linesOnlyIn(before, now), ...linesOnlyIn(now, before)].join('\n');
-    for (const name of namesIn(changed, /'(\w+)'/g)) edit.namesInCharts.add(name);
-  }
-}
-
-function linesOnlyIn(text: string, other: string): readonly string[] {
-  const known = new Set(other.split('\n'));
-  return text.split('\n').filter((line) => !known.has(line));
-}
-
-const namesIn = (text: string, pattern: RegExp): ReadonlySet<string> =>
-  new Set([...text.matchAll(pattern)].map(([, name = '']) => name));
-
-/** The functions of a file, without comments and white space. */
+/**
+ * The functions, constants and classes of a file, without comments and white space. An import under another
+ * name counts as a constant, so that its users are found to depend on what it imports.
+ */
 export function functionsIn(text: string): ReadonlyMap<string, string> {
-  const code = text.replaceAll(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, '');
-  const parts = code.split(/^(?=(?:export )?(?:function|const|interface|type|import) )/m);
+  const code = text.replaceAll(/\/\*[\s\S]*?\*\/|(?:^|\s)\/\/.*$/gm, '');
+  const parts = code.split(/^(?=(?:export )?(?:function|const|let|class|interface|type|import)\b)/m);
   return new Map(
-    parts.flatMap((part) => {
-      const name = /^(?:export )?(?:function|const) (\w+)/.exec(part)?.[1];
-      return name === undefined ? [] : [[name, part.replaceAll(/\s+/g, ' ').trim()] as const];
+    parts.flatMap((part): (readonly [string, string])[] => {
+      if (part.startsWith('import'))
+        return [...part.matchAll(/(\w+) as (\w+)/g)].map(([, name = '', alias = '']) => [alias, name]);
+      const name = /^(?:export )?(?:function\*?|const|let|class) (\w+)/.exec(part)?.[1];
+      const declaration = part.replace(/^export /, '').replaceAll(/\s+/g, ' ');
+      return name === undefined ? [] : [[name, declaration.trim()]];
     }),
   );
 }

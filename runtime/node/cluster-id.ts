@@ -20,14 +20,14 @@ export function clusterIdOf(token: string): string {
   }
   if (token.length < 1 || token.length > MAX_TOKEN_LENGTH) {
     throw new InvalidOptionsError(
-      `Cannot use "${token}" as the token of a cluster: it has ${token.length} characters. Choose one of ` +
-        `1 to ${MAX_TOKEN_LENGTH}.`,
+      `Cannot use "${token}" as the token of a cluster: it has ${token.length} characters. Use ` +
+        `1 to ${MAX_TOKEN_LENGTH} characters.`,
     );
   }
   if (isWellFormedText(token)) return token;
   throw new InvalidOptionsError(
     `Cannot use ${JSON.stringify(token)} as the token of a cluster: it has a lone surrogate, ` +
-      'which has no UTF-8. Choose another one.',
+      'which cannot be encoded as UTF-8. Choose another token.',
   );
 }
 

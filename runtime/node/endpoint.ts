@@ -18,7 +18,7 @@ export function urlProblem(url: string): string | null {
   const port = form.exec(url)?.[4];
   if (port === undefined)
     return `"${url}" is not a URL of the form http://host:port, like http://127.0.0.1:2379`;
-  return Number(port) <= 65_535 ? null : `"${url}" has no port: the largest is 65535`;
+  return Number(port) <= 65_535 ? null : `"${url}" has an invalid port: the maximum is 65535`;
 }
 
 /** The URL must be valid. */

@@ -83,7 +83,7 @@ export class UnsupportedVersionError extends RaftError {
     const older = lacking.filter(({ supported }) => supported > 0).map(({ id }) => id);
     const silent = lacking.filter(({ supported }) => supported === 0).map(({ id }) => id);
     const steps = [
-      ...(older.length === 0 ? [] : [`replace the binary of ${older.join(', ')} by the latest one`]),
+      ...(older.length === 0 ? [] : [`replace the binary of ${older.join(', ')} with the latest version`]),
       ...(silent.length === 0 ? [] : [`start ${silent.join(', ')}, or remove it from the cluster`]),
     ];
     super(

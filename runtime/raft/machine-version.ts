@@ -44,7 +44,7 @@ export class OutdatedProgramError extends RaftError {
   constructor(wanted: number, supported: number) {
     const version = Number.isFinite(wanted) ? `version ${wanted}` : 'a later version';
     super(
-      `This program supports version ${supported} of the state machine, and the cluster uses ${version}, which all its ` +
+      `This binary supports version ${supported} of the state machine, and the cluster uses ${version}, which all its ` +
         'members have supported. Start the latest version on this server.',
     );
   }

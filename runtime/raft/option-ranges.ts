@@ -83,7 +83,7 @@ export function validateTimers(timers: TimerLengths): void {
   if (electionTimeoutMs >= 5 * heartbeatIntervalMs) return;
   throw new InvalidOptionsError(
     `Cannot use an election timeout of ${electionTimeoutMs} ms with a heartbeat every ${heartbeatIntervalMs} ms: a ` +
-      'few late heartbeats would end a leadership. Make the election timeout at least five times the heartbeat.',
+      'few late heartbeats would trigger an election. Make the election timeout at least five times the heartbeat.',
   );
 }
 

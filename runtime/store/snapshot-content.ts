@@ -73,12 +73,12 @@ export class SnapshotContent {
     yield* this.#input.wait(16);
     const revision = this.#input.double();
     const compactRevision = this.#input.double();
-    this.#expect(Number.isSafeInteger(revision) && revision >= 1, 'a revision from 1 on', revision);
+    this.#expect(Number.isSafeInteger(revision) && revision >= 1, 'a revision of at least 1', revision);
     const isCompactRevision =
       Number.isSafeInteger(compactRevision) && !Object.is(compactRevision, -0) && compactRevision >= -1;
     this.#expect(
       isCompactRevision && compactRevision <= revision,
-      `a compaction from -1 to ${revision}`,
+      `a compact revision from -1 to ${revision}`,
       compactRevision,
     );
     return { revision, compactRevision };
@@ -90,7 +90,7 @@ export class SnapshotContent {
       const item = yield* this.#item();
       if (item !== ITEM.announcement) return item;
       const member = yield* this.#input.key();
-      this.#expect(last === undefined || member > last, 'an id after the one before', 'another');
+      this.#expect(last === undefined || member > last, 'an id that sorts after the previous one', 'another');
       last = member;
       const name = yield* this.#input.key();
       yield* this.#input.wait(4);
@@ -125,7 +125,7 @@ export class SnapshotContent {
       yield* this.#input.wait(16);
       const [id, ttl] = [this.#input.uint64(), this.#input.double()];
       this.#expect(id > last, `a lease after ${last}`, `lease ${id}`);
-      this.#expect(isCount(ttl) && ttl > 0, 'a time to live from 1 on', ttl);
+      this.#expect(isCount(ttl) && ttl > 0, 'a TTL of at least 1', ttl);
       last = id;
       leases.grant(BigInt.asIntN(64, id), ttl);
     }
@@ -138,7 +138,7 @@ export class SnapshotContent {
     let item = firstItem;
     while (item === ITEM.key) {
       const key = input.hasKey ? input.bufferedKey() : yield* input.key();
-      this.#expect(key > last, 'a key after the one before', 'another');
+      this.#expect(key > last, 'a key that sorts after the previous one', 'another');
       last = key;
       store.key(key);
       this.#keyCount += 1;

@@ -25,7 +25,7 @@ export function checkVersion(version: Version, before: Version, bounds: Bounds):
   const expected = checkRevision(modRevision, before, bounds);
   if (expected !== undefined) return expected;
   if (before.version === 0) return checkNumbers(version, modRevision, 1);
-  if (modRevision === before.modRevision) return 'a later revision than the version before';
+  if (modRevision === before.modRevision) return 'a later revision than the previous version';
   return checkNumbers(version, before.createRevision, before.version + 1);
 }
 
@@ -34,13 +34,13 @@ export function checkVersion(version: Version, before: Version, bounds: Bounds):
  */
 export function checkDeletion(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
-  if (before.version === 0) return 'a version, because nothing is there to be deleted';
+  if (before.version === 0) return 'a version, because there is nothing to delete';
   return checkRevision(modRevision, before, bounds);
 }
 
 /** Checks the version at the compacted revision. The key may have been put any number of times before it. */
 function checkFirst({ modRevision, createRevision, version }: Version): string | undefined {
-  if (!isBetween(createRevision, 2, modRevision)) return `a creation from 2 to ${modRevision}`;
+  if (!isBetween(createRevision, 2, modRevision)) return `a create revision from 2 to ${modRevision}`;
   if (createRevision === modRevision) return version === 1 ? undefined : 'version 1';
   const max = modRevision - createRevision + 1;
   return isBetween(version, 2, max) ? undefined : `a version from 2 to ${max}`;
@@ -49,11 +49,11 @@ function checkFirst({ modRevision, createRevision, version }: Version): string |
 /** The revision may equal that of `before`, because a transaction may both delete and put a key. */
 function checkRevision(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   const first = Math.max(before.modRevision, bounds.compactRevision + 1);
-  return modRevision >= first ? undefined : `a revision from ${first} on`;
+  return modRevision >= first ? undefined : `a revision of at least ${first}`;
 }
 
 function checkNumbers(actual: Version, createRevision: number, version: number): string | undefined {
-  if (actual.createRevision !== createRevision) return `a creation at ${createRevision}`;
+  if (actual.createRevision !== createRevision) return `the create revision ${createRevision}`;
   return actual.version === version ? undefined : `version ${version}`;
 }
 

@@ -71,8 +71,8 @@ describe('snapshot status', () => {
     ['changed', (bytes: Buffer) => Buffer.from(bytes).fill(1, 40, 41), /damaged: at byte 8 .*checksum/],
     ['changed behind the data', (bytes: Buffer) => Buffer.from(bytes).fill(1, 511, 512), /SHA-256/],
     ['of etcd', () => Buffer.alloc(4096).fill('edda0ced', 16, 20, 'hex'), /bbolt.*\n.*make-mirror/],
-    ['something else', () => Buffer.from('a text'), /not a snapshot of raftchart/],
-    ['empty', () => Buffer.alloc(0), /not a snapshot of raftchart/],
+    ['something else', () => Buffer.from('a text'), /not a raftchart snapshot/],
+    ['empty', () => Buffer.alloc(0), /not a raftchart snapshot/],
   ])('rejects a file that is %s', async (_, change, message) => {
     writeFileSync(file, change(readFileSync(file)));
 

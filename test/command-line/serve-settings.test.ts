@@ -192,7 +192,7 @@ const refusedFlags: readonly (readonly [Flags, string])[] = [
   [{ 'listen-client-urls': '127.0.0.1:2379' }, '"127.0.0.1:2379" is not a URL of the form http://host:port'],
   [
     { 'listen-client-urls': 'http://127.0.0.1:66000' },
-    '"http://127.0.0.1:66000" has no port: the largest is',
+    '"http://127.0.0.1:66000" has an invalid port: the maximum is',
   ],
   [{ 'listen-peer-urls': 'http://127.0.0.1:0' }, 'has port 0, but peers need a fixed port. Choose one.'],
   [

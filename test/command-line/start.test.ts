@@ -110,7 +110,7 @@ describe('a cluster is not started', () => {
     const cluster = new RaftchartProcess(words(dataDir));
 
     expect(await cluster.ended).toEqual({ code: 1, signal: null });
-    expect(cluster.stderr).toContain(`Cannot serve the data in ${dataDir}: etcd has written it`);
+    expect(cluster.stderr).toContain(`Cannot serve the data in ${dataDir}: etcd wrote it`);
   });
 
   it('if a server refuses to start; its message is shown, and the others are stopped', async () => {

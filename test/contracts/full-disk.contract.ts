@@ -53,7 +53,7 @@ export function describeFullDisk(name: string, makeHarness: () => SnapshotHarnes
       await storage.write(voting(vote(7, 'n3')));
       expect(storage.hasRoom()).toBe(false);
       expect(await (async () => storage.write(batch))().then(null, String)).toMatch(
-        /DiskFullError.*make room/,
+        /DiskFullError.*free some space/,
       );
       expect(await found(harness)).toMatchObject({ currentTerm: 7, votedFor: 'n3', kept: all(count) });
 

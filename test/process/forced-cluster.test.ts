@@ -113,9 +113,9 @@ describe('the option forceNewCluster', () => {
     const cluster = await stoppedTrio();
     const running = await openOne(cluster, 'n2');
 
-    await expect(openOne(cluster, 'n1', { forceNewCluster: true })).rejects.toThrow(/: n2 still run/);
+    await expect(openOne(cluster, 'n1', { forceNewCluster: true })).rejects.toThrow(/: n2 can be reached/);
     await expect(openOne(cluster, 'n4', { forceNewCluster: true })).rejects.toThrow(
-      /has no data of a cluster/,
+      /contains no cluster data/,
     );
 
     const first = await openOne(cluster, 'n1');

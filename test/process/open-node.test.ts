@@ -156,7 +156,7 @@ describe('a node that is opened with files and sockets', () => {
       { peers: { n1: 'localhost' } },
       /"localhost": that is not an address\. Write it/,
     ],
-    ['an empty token', { clusterToken: '' }, /it has 0 characters\. Choose one of 1 to 64/],
+    ['an empty token', { clusterToken: '' }, /it has 0 characters\. Use 1 to 64 characters/],
     ['no token', { clusterToken: undefined }, /undefined as the token of a cluster: it is not a string/],
     ['no peers', { peers: undefined }, /peers is Undefined, not an object .* Write it as/],
     ['a list of peers', { peers: ['n1'] }, /peers is Array, not an object/],

@@ -79,7 +79,7 @@ describe.each([
 
     const writing = (async () => storage.write(saving(entries(4, 1))))();
 
-    await expect(writing).rejects.toThrowError(/disk is full: make room/);
+    await expect(writing).rejects.toThrowError(/disk is full: free some space/);
     await expect(writing).rejects.toBeInstanceOf(DiskFullError);
     await storage.close();
     expect((await recovered(memory.files(), { segmentBytes: 16_384 })).image?.log).toHaveLength(3);

@@ -46,7 +46,9 @@ it('a server with a full disk does not start after a failed sync, and says what 
 
   const storage = storageIn('/data', { files: disk, segmentBytes });
 
-  await expect(storage.open()).rejects.toThrow(/Its disk is full: make room, then start the server again/);
+  await expect(storage.open()).rejects.toThrow(
+    /Its disk is full: free some space, then start the server again/,
+  );
   await storage.close();
   expect(disk.openCount).toBe(0);
 });

@@ -70,8 +70,8 @@ describe('a node whose state machine throws', () => {
 });
 
 describe.each([
-  ['throws outside of a call', 'fail later: no shop', /its thread has failed: RangeError: no shop/],
-  ['ends the thread', 'exit', /its thread has failed: process\.exit\(\) was called/],
+  ['throws outside of a call', 'fail later: no shop', /its thread failed: RangeError: no shop/],
+  ['ends the thread', 'exit', /its thread failed: process\.exit\(\) was called/],
 ])('a state machine that %s', (_, command, text) => {
   it('stops the node, and leaves no call pending', async () => {
     const failures: NodeStoppedError[] = [];

@@ -56,8 +56,8 @@ const damaged = own.cert.replace(/\n.{8}/, '\nAAAAAAAA');
 
 it.each<[string, Written]>([
   ['its certificates are in the wrong order: the private key', { cert: authority.cert + own.cert }],
-  ['belongs to number 2. Put that one first', { cert: mark + authority.cert + own.cert }],
-  ['belongs to another one. Name the key', { cert: authority.cert }],
+  ['belongs to certificate 2. Put that one first', { cert: mark + authority.cert + own.cert }],
+  ['belongs to another certificate. Specify the key', { cert: authority.cert }],
   [
     'ends one PEM block and begins another. Insert a line break',
     { cert: own.cert.trimEnd() + authority.cert },
@@ -68,7 +68,7 @@ it.each<[string, Written]>([
   ['it is empty', { key: '\n' }],
   ['it is in DER. Convert it to PEM with `openssl x509 -inform der', { cert: der }],
   ['it is in DER. Convert it to PEM with `openssl pkey -inform der', { key: keyDer }],
-  ['it needs a password. Remove that with `openssl pkey', { key: withPassword }],
+  ['it is protected by a passphrase. Remove the passphrase with `openssl pkey', { key: withPassword }],
   ['it has no certificate, but a private key. Name the file', { cert: own.key, key: own.cert }],
   ['it has no private key, but a certificate. Name the file', { key: own.cert }],
   ['it is a certificate signing request. Have a CA sign it', { cert: request }],

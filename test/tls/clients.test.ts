@@ -30,11 +30,11 @@ describe('npm’s etcd3', () => {
   });
 
   it.each([
-    ['without a certificate', { ca: authority.cert }, 'it has sent no certificate'],
+    ['without a certificate', { ca: authority.cert }, 'it sent no certificate'],
     [
       'with a certificate of another authority',
       { ...client, ...certificateFrom(makeAuthority('other')) },
-      'the authority of its certificate is not trusted',
+      'its certificate is signed by an unknown authority',
     ],
     [
       'with an expired certificate',
@@ -53,7 +53,7 @@ describe('npm’s etcd3', () => {
 
     await expect(etcdClient(server.address, certificate).put('greeting').value('hello')).rejects.toThrow();
 
-    expect(warnings).toEqual([expect.stringContaining(`the TLS handshake has failed: ${reason}.`)]);
+    expect(warnings).toEqual([expect.stringContaining(`the TLS handshake failed: ${reason}.`)]);
     expect(node.asked).toEqual([]);
   });
 
@@ -110,8 +110,8 @@ describe('a TLS port', () => {
 
     expect(warnings).toEqual([
       expect.stringContaining('it does not use TLS'),
-      expect.stringContaining('it has sent no certificate'),
-      expect.stringContaining('the authority of its certificate is not trusted'),
+      expect.stringContaining('it sent no certificate'),
+      expect.stringContaining('its certificate is signed by an unknown authority'),
     ]);
   });
 
@@ -157,7 +157,7 @@ it('a plaintext port rejects a TLS client, and the operator is told why', async 
 
   expect(warnings).toEqual([
     expect.stringContaining(
-      'it uses TLS, and this port has none. Use http:// in its endpoints, or give this server',
+      'it uses TLS, but this port serves plaintext. Use http:// in its endpoints, or give this server',
     ),
   ]);
 });
@@ -178,13 +178,15 @@ describe('an API server does not start', () => {
     const files = certificateDirectory(authority);
     files.replace({ cert: certificateFrom(authority).cert, key: certificateFrom(authority).key });
 
-    await expect(start(files)).rejects.toThrow(/the private key .* belongs to another one\. Name the key/);
+    await expect(start(files)).rejects.toThrow(
+      /the private key .* belongs to another certificate\. Specify the key/,
+    );
   });
 
   it('with an expired certificate', async () => {
     const files = certificateDirectory(authority, certificateFrom(authority, 'n1', -1));
 
-    await expect(start(files)).rejects.toThrow(/it has expired on .* GMT\. Make a new one/);
+    await expect(start(files)).rejects.toThrow(/it expired on .* GMT\. Renew it/);
   });
 });
 

@@ -64,7 +64,9 @@ describe('two servers reject each other, and both say why,', () => {
 
     const text = 'which does not trust the certificate of this server';
     expect((await first.problem('untrustedCertificate')).detail).toContain(text);
-    expect((await second.problem('untrustedCertificate')).detail).toMatch(/^n1 .* is not trusted\. Give /);
+    expect((await second.problem('untrustedCertificate')).detail).toMatch(
+      /^n1 .* an unknown authority\. Give /,
+    );
   });
 });
 
@@ -75,7 +77,7 @@ it('a server does not send to a peer whose certificate comes from another CA', a
   const { peer, detail } = await first.problem('tlsFailed');
 
   expect(peer).toBe(n2);
-  expect(detail).toContain('the authority of its certificate is not trusted');
+  expect(detail).toContain('its certificate is signed by an unknown authority');
 });
 
 describe('a peer query to a TLS server', () => {

@@ -20,11 +20,11 @@ describe('a client that does not accept the certificate of the server', () => {
   it.each([
     [
       { servername: 'db.example' },
-      'it has connected to db.example, and our certificate is for localhost, 127.0.0.1',
+      'it connected to db.example, and our certificate is for localhost, 127.0.0.1',
     ],
     [
       { localAddress: '10.0.0.1' },
-      'it has connected to 10.0.0.1, and our certificate is for localhost, 127.0.0.1',
+      'it connected to 10.0.0.1, and our certificate is for localhost, 127.0.0.1',
     ],
     [{ servername: 'localhost', localAddress: '10.0.0.1' }, 'it does not accept our certificate'],
     [{ localAddress: '127.0.0.1' }, 'it does not accept our certificate'],
@@ -44,7 +44,7 @@ describe('a client that does not accept the certificate of the server', () => {
 
     expect(reasonFor({ servername: 'localhost' }, withoutName.cert)).toContain('it has no subjectAltName');
     expect(reasonFor({ servername: 'localhost' }, expired.cert)).toMatch(
-      /^our certificate has expired on .* GMT$/,
+      /^our certificate expired on .* GMT$/,
     );
   });
 });
@@ -68,9 +68,9 @@ describe('warnings about rejected clients', () => {
     refuse(none);
 
     expect(warnings).toEqual([
-      expect.stringMatching(/: it has sent no certificate\. Give it .*\. It connected from 10\.0\.0\.1\.$/),
-      expect.stringMatching(/: the authority of its certificate is not trusted\. Give it /),
-      expect.stringMatching(/: it has sent no certificate\. .* 2 others were refused for this reason/),
+      expect.stringMatching(/: it sent no certificate\. Give it .*\. It connected from 10\.0\.0\.1\.$/),
+      expect.stringMatching(/: its certificate is signed by an unknown authority\. Give it /),
+      expect.stringMatching(/: it sent no certificate\. .* 2 others were refused for this reason/),
     ]);
   });
 

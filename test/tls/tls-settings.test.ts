@@ -39,7 +39,7 @@ describe('the TLS settings', () => {
       'Cannot use --peer-auto-tls: no URL in --listen-peer-urls begins with https',
     ],
     [{ ...client, 'cert-file': 'a.crt' }, 'belong together. Add --key-file.'],
-    [{ ...client, ...pair, 'client-cert-auth': 'yes' }, 'no CA is configured. Give the CA certificate'],
+    [{ ...client, ...pair, 'client-cert-auth': 'yes' }, 'but none is configured. Give the CA certificate'],
     [{ ...client, 'auto-tls': 'yes', 'trusted-ca-file': 'ca.crt' }, 'has no CA'],
     [
       { ...peer, 'peer-auto-tls': 'yes', name: 'n1', 'initial-cluster': 'n1=https://a:1,n2=http://b:1' },

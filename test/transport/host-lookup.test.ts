@@ -114,5 +114,5 @@ describe('a peer that is known by name', () => {
 it('a failed peer query names the address and the reason', async () => {
   const address = { host: 'localhost', port: 1 };
   const answer = sendPeerQuery(new Uint8Array(1), { address, clusterId: 'test', timeoutMs: 10_000 });
-  await expect(answer).rejects.toThrow(/Cannot ask the server at localhost:1: connect ECONNREFUSED/);
+  await expect(answer).rejects.toThrow(/Cannot query the server at localhost:1: connect ECONNREFUSED/);
 });

@@ -61,8 +61,8 @@ describe('a peer query', () => {
   it.each([
     ['belongs to another cluster', { onPeerQuery: echo }, 'other'],
     ['does not handle queries', {}, 'test'],
-    ['failed to answer the query', { onPeerQuery: () => Promise.reject(new Error('…')) }, 'test'],
-    ['failed to answer the query', { onPeerQuery: async () => new Uint8Array(2 ** 20) }, 'test'],
+    ['failed to handle the query', { onPeerQuery: () => Promise.reject(new Error('…')) }, 'test'],
+    ['failed to handle the query', { onPeerQuery: async () => new Uint8Array(2 ** 20) }, 'test'],
   ])('is rejected by a server that %s', async (reason, options, clusterId) => {
     const asked = ask(await serve(options), clusterId);
 

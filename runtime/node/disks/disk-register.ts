@@ -101,7 +101,7 @@ export class DiskRegister implements PeerScreening {
 
   async answer(query: Uint8Array): Promise<Uint8Array> {
     const decoded = decodeDiskQuery(query);
-    if (decoded === null) throw new Error('Cannot answer the query: this version does not know it.');
+    if (decoded === null) throw new Error('Cannot handle the query: this version does not support it.');
     const { from, disk, isIntroduction } = decoded;
     const loss = this.#memory.judge(from, disk, this.#status);
     if (!isIntroduction) {

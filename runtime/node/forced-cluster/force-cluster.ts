@@ -128,15 +128,15 @@ async function newRecord(
 
 function noData({ id, dataDir }: ForcedClusterOptions): InvalidOptionsError {
   return new InvalidOptionsError(
-    `Cannot force a new cluster of ${id}: ${dataDir} has no data of a cluster. Use this server's ` +
+    `Cannot force a new cluster of ${id}: ${dataDir} contains no cluster data. Use this server's ` +
       'previous data directory.',
   );
 }
 
 function majorityRuns(id: string, live: readonly string[]): InvalidOptionsError {
   return new InvalidOptionsError(
-    `Cannot force a new cluster of ${id}: ${live.join(', ')} still run, and are a majority of the ` +
-      `cluster together with ${id}. Start ${id} without this option. To abandon the others, stop them ` +
+    `Cannot force a new cluster of ${id}: ${live.join(', ')} can be reached, and would form a majority ` +
+      `together with ${id}. Start ${id} without this option. To abandon the others, stop them ` +
       'permanently first.',
   );
 }

@@ -67,7 +67,7 @@ function isRecord(content: unknown): content is ForcedClusterRecord {
 
 function unusable(path: string, cause: unknown): StorageFailedError {
   return new StorageFailedError(
-    `Cannot use ${path}, which keeps out the servers of the former cluster: ${messageOf(cause)}. ` +
+    `Cannot use ${path}, which fences off the servers of the former cluster: ${messageOf(cause)}. ` +
       'Correct that.',
     { cause },
   );

@@ -97,7 +97,7 @@ function memberMetrics({ peers, followers }: MeasuredStatus): readonly Metric[] 
     },
     {
       name: 'raftchart_follower_progress',
-      help: 'The active state of the chart that a leader has for the member.',
+      help: 'The replication state that a leader tracks for the member.',
       samples: followers.map(({ member, progress }) => [{ member, progress }, 1]),
     },
     of('next_index', 'The entry that a leader sends next.', ({ nextIndex }) => nextIndex),
@@ -133,7 +133,7 @@ export async function diskSpaceMetrics(dataDir: string | undefined): Promise<rea
   return [
     metric(
       'raftchart_disk_size_bytes',
-      'The size of the disk of the data directory.',
+      'The size of the file system that holds the data directory.',
       (blocks - bfree + bavail) * bsize,
     ),
     metric('raftchart_disk_free_bytes', 'The disk space that is available to this server.', bavail * bsize),

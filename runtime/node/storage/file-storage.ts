@@ -360,7 +360,7 @@ export class FileStorage implements Storage {
     const { directory } = this.#location;
     const reason = messageOf(cause);
     const next = isFullDisk(cause)
-      ? `Its disk is full: make room, then start the server again. ${describeNeed(this.spaceNeed())}.`
+      ? `Its disk is full: free some space, then start the server again. ${describeNeed(this.spaceNeed())}.`
       : 'Stop the server and check its disk.';
     return new StorageFailedError(`Cannot ${action} ${directory}: ${reason}. ${next}`, { cause });
   }

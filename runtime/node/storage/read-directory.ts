@@ -52,7 +52,7 @@ async function readUnlocked<Result>(
   const location = { files, directory, identity: { clusterId, nodeId } };
   const snapshots = new SnapshotDirectory(location, {
     refuseIfUnusable: () => undefined,
-    fail: (cause) => new StorageFailedError(`Cannot write to ${directory}: it is only read.`, { cause }),
+    fail: (cause) => new StorageFailedError(`Cannot write to ${directory}: it is open read-only.`, { cause }),
   });
   try {
     snapshots.open();

@@ -19,7 +19,7 @@ export function applicationCallbacks(options: Partial<ApplicationCallbacks>): Ap
     async onPeerQuery(query) {
       const response = await options.onPeerQuery?.(query.slice());
       if (isBytes(response)) return response;
-      throw new TypeError(`onPeerQuery has returned ${kindOf(response)}, not a Uint8Array.`);
+      throw new TypeError(`onPeerQuery returned ${kindOf(response)}, not a Uint8Array.`);
     },
   };
 }

@@ -249,7 +249,7 @@ export class HostedNode implements OpenedNode {
     this.#threadHasEnded = true;
     const isUnexpected = this.#isOpen && this.#stopReason === null;
     const message =
-      `Server ${this.#id} has stopped, because its thread has failed: ${text}. Correct that, and start ` +
+      `Server ${this.#id} has stopped, because its thread failed: ${text}. Correct that, and start ` +
       'it again.';
     const reason = new NodeStoppedError(message, { cause });
     this.#end(reason);

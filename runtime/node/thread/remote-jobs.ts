@@ -20,7 +20,7 @@ import type { ThreadChannel } from './thread-channel.ts';
 /** A placeholder for the error of a job. The real error stays in the job's thread. */
 const jobFailed = new Error('The job has failed.');
 /** A placeholder for the abort reason with which the application has withdrawn a lock request. */
-const withdrawn = new Error('The request was withdrawn.');
+const withdrawn = new Error('The request was cancelled.');
 /** How often renewals of a lock are published to the job's thread. Lock TTLs are much longer. */
 const RENEWAL_REPORT_MS = 50;
 

@@ -69,12 +69,12 @@ function mismatch(cert: PemFile, { path }: PemFile, key: KeyObject): InvalidOpti
   if (index < 0)
     return unusable(
       cert,
-      `the private key ${path} belongs to another one`,
-      'Name the key with which the certificate was made',
+      `the private key ${path} belongs to another certificate`,
+      'Specify the key that matches the certificate',
     );
   return unusable(
     cert,
-    `its certificates are in the wrong order: the private key ${path} belongs to number ${index + 1}`,
+    `its certificates are in the wrong order: the private key ${path} belongs to certificate ${index + 1}`,
     'Put that one first, followed by the intermediate certificates',
   );
 }
@@ -82,8 +82,8 @@ function mismatch(cert: PemFile, { path }: PemFile, key: KeyObject): InvalidOpti
 function checkValidityPeriod(file: PemFile, { validFrom, validTo }: X509Certificate): void {
   const isEarly = Date.parse(validFrom) > Date.now();
   if (!isEarly && Date.parse(validTo) >= Date.now()) return;
-  const reason = isEarly ? `it is valid only from ${validFrom}` : `it has expired on ${validTo}`;
-  throw unusable(file, reason, 'Make a new one, or correct the clock of this machine');
+  const reason = isEarly ? `it is valid only from ${validFrom}` : `it expired on ${validTo}`;
+  throw unusable(file, reason, 'Renew it, or correct the clock of this machine');
 }
 
 interface PemFile {
@@ -173,11 +173,11 @@ function contentIn({ role, text, path }: PemFile): Explanation {
   const has = (end: string) => labels.some((label) => label.endsWith(end));
   if (isKey && (has('ENCRYPTED PRIVATE KEY') || /^Proc-Type: 4,ENCRYPTED/m.test(text)))
     return [
-      'it needs a password',
-      `Remove that with \`openssl pkey -in ${path}\`, and protect the file instead`,
+      'it is protected by a passphrase',
+      `Remove the passphrase with \`openssl pkey -in ${path}\`, and protect the file instead`,
     ];
   if (has('OPENSSH PRIVATE KEY'))
-    return ['it is in the format of OpenSSH', `Convert a copy with \`ssh-keygen -p -m PEM -f ${path}\``];
+    return ['it is in OpenSSH format', `Convert a copy with \`ssh-keygen -p -m PEM -f ${path}\``];
   if (has(isKey ? 'PRIVATE KEY' : 'CERTIFICATE'))
     return [`its ${expected} is damaged`, 'Copy the file again'];
   if (has('CERTIFICATE REQUEST'))

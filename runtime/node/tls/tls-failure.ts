@@ -14,10 +14,10 @@ export interface TlsFailure {
 }
 
 const RENEW = 'Renew it, or correct the clocks of both machines';
-const SHARE_AUTHORITY = 'Give it a certificate of an authority that this server trusts';
+const SHARE_AUTHORITY = 'Give it a certificate from a CA that this server trusts';
 
-const noCertificate = ['it has sent no certificate', SHARE_AUTHORITY] as const;
-const unknownAuthority = ['the authority of its certificate is not trusted', SHARE_AUTHORITY] as const;
+const noCertificate = ['it sent no certificate', SHARE_AUTHORITY] as const;
+const unknownAuthority = ['its certificate is signed by an unknown authority', SHARE_AUTHORITY] as const;
 
 /** The reason and the fix for each Node error code. A null reason means that Node's message is better. */
 const causes: Readonly<Record<string, readonly [reason: string | null, next: string]>> = {
@@ -31,25 +31,25 @@ const causes: Readonly<Record<string, readonly [reason: string | null, next: str
   CERT_HAS_EXPIRED: ['its certificate has expired', RENEW],
   CERT_NOT_YET_VALID: ['its certificate is not valid yet', RENEW],
   INVALID_PURPOSE: [
-    'its certificate is not made for this use',
-    'Make one with extendedKeyUsage=serverAuth,clientAuth, or without this extension',
+    'its certificate does not permit this key usage',
+    'Issue one with extendedKeyUsage=serverAuth,clientAuth, or without this extension',
   ],
   ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: [
-    'it does not trust the authority of our certificate',
-    'Give it the certificate of that authority',
+    'it does not trust the CA of our certificate',
+    'Give it the certificate of that CA',
   ],
   ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: [
     'it does not accept our certificate',
-    'Give it the certificate of the authority that has issued ours',
+    'Give it the certificate of the CA that issued ours',
   ],
-  ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED: ['it says that our certificate has expired', RENEW],
-  ERR_TLS_CERT_ALTNAME_INVALID: [null, 'Use a name in its certificate, or make one with this name'],
+  ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED: ['it reports that our certificate has expired', RENEW],
+  ERR_TLS_CERT_ALTNAME_INVALID: [null, 'Use a name in its certificate, or issue one for this name'],
   ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED: ['it requires a certificate', 'Give this server one'],
   ERR_SSL_WRONG_VERSION_NUMBER: [
     'it does not use TLS, and this server does',
-    'Use TLS on both sides, or on none',
+    'Use TLS on both sides, or on neither',
   ],
-  ERR_SSL_UNSUPPORTED_PROTOCOL: ['it supports no version of TLS from 1.2 on', 'Update it'],
+  ERR_SSL_UNSUPPORTED_PROTOCOL: ['it does not support TLS 1.2 or later', 'Update it'],
   ERR_SSL_NO_SHARED_CIPHER: ['it has no cipher that this server accepts', 'Update it'],
   ERR_SSL_NO_APPLICATION_PROTOCOL: [
     'it speaks neither HTTP/2 nor HTTP/1.1',
@@ -80,8 +80,9 @@ export function explainTlsFailure(error: Error | null, socket?: TLSSocket, certi
     const fault = diagnoseOwnCertificate(new X509Certificate(certificate), socket);
     if (fault !== null) return fault;
   }
-  const other = typeof rejection === 'string' ? `its certificate is refused (${rejection})` : error?.message;
-  const [reason, next] = causes[code] ?? [null, 'Check the certificates and the authorities of both sides'];
+  const other =
+    typeof rejection === 'string' ? `its certificate was rejected (${rejection})` : error?.message;
+  const [reason, next] = causes[code] ?? [null, 'Check the certificates and CAs of both sides'];
   return { cause: code, reason: reason ?? other ?? noCertificate[0], next };
 }
 
@@ -94,8 +95,8 @@ function diagnoseOwnCertificate(
   if (Date.parse(validTo) < Date.now())
     return {
       cause: 'expired',
-      reason: `our certificate has expired on ${validTo}`,
-      next: 'Renew it. This server uses a changed file without a restart',
+      reason: `our certificate expired on ${validTo}`,
+      next: 'Renew it. This server reloads the file without a restart',
     };
   // Clients send host names in SNI, but not IP addresses.
   const dialledName =
@@ -110,7 +111,7 @@ function diagnoseOwnCertificate(
     subjectAltName?.replace(/DNS:|IP Address:/g, '') ?? 'no name, because it has no subjectAltName';
   return {
     cause: 'otherName',
-    reason: `it has connected to ${dialledName}, and our certificate is for ${names}`,
-    next: 'Let it use a name in the certificate, or make one with this name',
+    reason: `it connected to ${dialledName}, and our certificate is for ${names}`,
+    next: 'Let it use a name in the certificate, or issue one for this name',
   };
 }

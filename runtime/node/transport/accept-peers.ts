@@ -36,7 +36,7 @@ export function acceptPeersWithTls({
     onUntrusted: (socket, failure) => onPeer(socket, { refusal: 'untrustedCertificate', ...failure }),
     onFailure: ({ cause, reason, next }, address) => {
       const where = address === undefined ? '' : ` at ${address}`;
-      onFailure?.(`The TLS handshake with another server${where} has failed: ${reason}. ${next}.`, cause);
+      onFailure?.(`The TLS handshake with another server${where} failed: ${reason}. ${next}.`, cause);
     },
   });
 }

@@ -39,9 +39,9 @@ type Rejection = Exclude<(typeof RESULTS)[number], 'answered'>;
 
 const REJECTION_MESSAGES: Readonly<Record<Rejection, string>> = {
   wrongVersion: 'it uses another version of the protocol. Run the same version on all servers',
-  wrongCluster: 'it belongs to another cluster. Correct the token of the cluster, or the address',
+  wrongCluster: 'it belongs to another cluster. Correct the cluster token, or the address',
   noHandler: 'it does not handle queries. Try another server',
-  failed: 'it failed to answer the query. Read its log',
+  failed: 'it failed to handle the query. Check its log',
   tlsRequired: 'it requires TLS. Give this server a certificate, or none to any server of the cluster',
   untrustedCertificate: 'it does not trust the certificate of this server. Use the same CA for all servers',
 };
@@ -115,20 +115,20 @@ export function sendPeerQuery(
     const sizes = `the query has ${frame.length} bytes, and the limit is ${MAX_QUERY_BYTES}`;
     const reason = `${sizes}. Use shorter addresses`;
     return Promise.reject(
-      new TransportFailedError(`Cannot ask the server at ${hostAndPort(address)}: ${reason}.`),
+      new TransportFailedError(`Cannot query the server at ${hostAndPort(address)}: ${reason}.`),
     );
   }
   return new Promise((resolve, reject) => {
     let timer: NodeJS.Timeout | undefined;
     const onConnecting = () => {
-      timer = setTimeout(() => fail(`it did not answer within ${timeoutMs} ms`), timeoutMs);
+      timer = setTimeout(() => fail(`it did not respond within ${timeoutMs} ms`), timeoutMs);
     };
     const onConnected = (connected: Socket) => connected.write(frame);
     const socket = dial(address, { timeoutMs, tls, failures: 0, onConnecting, onConnected });
     const fail = (reason: string, cause?: unknown) => {
       socket.destroy();
       reject(
-        new TransportFailedError(`Cannot ask the server at ${hostAndPort(address)}: ${reason}.`, { cause }),
+        new TransportFailedError(`Cannot query the server at ${hostAndPort(address)}: ${reason}.`, { cause }),
       );
     };
     const assembler = new FrameAssembler(MAX_RESPONSE_BYTES);

@@ -76,7 +76,7 @@ export class ProblemReporter {
   }
 }
 
-const RECONNECTS = 'The connection is opened again. If this persists, check';
+const RECONNECTS = 'This server reconnects. If this persists, check';
 
 /** Advice that is appended to messages that do not already tell the operator what to do. */
 const nextSteps: Partial<Readonly<Record<TransportProblem['kind'], string>>> = {

@@ -91,4 +91,4 @@ const differenceText = (peer: string, own: Bootstrap, theirs: Bootstrap) =>
   'its peers (--initial-cluster), and start it with a new data directory.';
 
 const listed = ({ initialVoters }: Bootstrap) =>
-  initialVoters.length === 0 ? 'a list that is not known' : initialVoters.join(', ');
+  initialVoters.length === 0 ? 'an unknown list' : initialVoters.join(', ');

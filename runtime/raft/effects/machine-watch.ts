@@ -117,7 +117,7 @@ export class MachineWatch implements Stopwatch {
     this.#slowest = null;
     this.#slowCount = 0;
     const detail =
-      `The state machine has blocked the event loop for ${Math.round(tookMs)} ms in ${call}${often}. Votes, heartbeats ` +
+      `The state machine blocked the event loop for ${Math.round(tookMs)} ms in ${call}${often}. Votes, heartbeats ` +
       'and clients wait meanwhile, and a leader that is silent for too long is replaced. Let the state machine do ' +
       'less at a time, or give it applyInSlices() and queryInSlices(). If it is already fast, the host is overloaded, and ' +
       'the process had to wait for a CPU.';

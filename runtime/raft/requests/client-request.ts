@@ -13,7 +13,7 @@ export interface Cancellation {
 }
 
 /** One error for all cancelled requests: their callers are gone, and capturing a stack trace is expensive. */
-const cancelled = new RequestTimeoutError('The request was dropped: its caller has cancelled it.', 'refused');
+const cancelled = new RequestTimeoutError('The request was dropped: its caller cancelled it.', 'refused');
 
 /** Exactly one of these is called, once. The caller is local, or is the server that forwarded the request. */
 export interface AnswerCallbacks {

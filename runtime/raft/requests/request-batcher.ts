@@ -151,7 +151,7 @@ export class RequestBatcher {
  * One error for all requests: capturing a stack trace is expensive, and the peer sees only the error kind.
  */
 const notLeading = new NotLeaderError(
-  'This server is not the leader. Ask the leader, or any server that knows it.',
+  'This server is not the leader. Send the request to the leader, or to a server that knows it.',
 );
 
 function tooMuchUncommitted(): QueueFullError {

@@ -169,13 +169,15 @@ export class SessionMachine implements StateMachine {
 
   private takeSnapshot(): SnapshotSource {
     const source = this.machine.snapshot?.();
-    if (source === undefined) throw new TypeError('The wrapped machine has lost its snapshot().');
+    if (source === undefined)
+      throw new TypeError('The wrapped state machine no longer has a snapshot() method.');
     return new SessionSource(this.table.encode(), source);
   }
 
   private beginRestore(): SnapshotSink {
     const sink = this.machine.restore?.();
-    if (sink === undefined) throw new TypeError('The wrapped machine has lost its restore().');
+    if (sink === undefined)
+      throw new TypeError('The wrapped state machine no longer has a restore() method.');
     return new SessionSink(sink, this.maxSessions, (table) => {
       this.table = table;
     });

@@ -54,7 +54,7 @@ export class MemoryLog {
     if (!keepsRest || index <= this.before || there?.term === term) return;
     const found = there === undefined ? `ends with entry ${this.lastIndex}` : `has term ${there.term} there`;
     throw new BrokenInvariantError(
-      `Cannot begin the log after entry ${index} of term ${term} and keep the later entries: the log ${found}.`,
+      `Cannot start the log after entry ${index} of term ${term} and keep the later entries: the log ${found}.`,
     );
   }
 

@@ -26,6 +26,6 @@ export function assertCoveredBySnapshot(logStart: LogStart | null, snapshot: Sna
   const covered = snapshot?.lastIncludedIndex ?? 0;
   if (logStart === null || logStart.index <= covered) return;
   throw new BrokenInvariantError(
-    `Cannot begin the log after entry ${logStart.index}: the committed snapshot ends at entry ${covered}.`,
+    `Cannot start the log after entry ${logStart.index}: the committed snapshot ends at entry ${covered}.`,
   );
 }

@@ -120,8 +120,8 @@ export class OutdatedStorageError extends RaftError {
     const { path, found, wanted, oldest = wanted } = report;
     const readable = oldest === wanted ? `version ${wanted}` : `versions ${oldest} to ${wanted}`;
     super(
-      `Cannot open ${path}: it is written in format version ${found}, and this program reads ${readable} ` +
-        `only. Start it with the program that wrote it, or start a new cluster in another directory. If the rest of ` +
+      `Cannot open ${path}: it is written in format version ${found}, and this binary reads ${readable} ` +
+        `only. Start it with the binary that wrote it, or start a new cluster in another directory. If the rest of ` +
         `the cluster is running, this server can also join it again under another name, with an empty directory.`,
     );
     this.path = path;
@@ -139,7 +139,7 @@ export class DiskFullError extends RaftError {
 
   constructor(path: string, what: string, cause: unknown) {
     super(
-      `Cannot write ${what} to ${path}: ${messageOf(cause)}. The disk is full: make room. The server then continues without a restart.`,
+      `Cannot write ${what} to ${path}: ${messageOf(cause)}. The disk is full: free some space. The server then continues without a restart.`,
       { cause },
     );
     this.path = path;

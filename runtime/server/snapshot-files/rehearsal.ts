@@ -118,7 +118,7 @@ async function compare(
   const response = await ask(started, 'maintenance/hashkv', { revision });
   if (response.hash === hash) return;
   throw new CommandRefusedError(
-    `The rehearsal has failed: at revision ${revision}, ${started.member.name} has the hash ` +
+    `The rehearsal failed: at revision ${revision}, ${started.member.name} has the hash ` +
       `${response.hash}, and the file has ${hash}. Do not rely on this file. Please report it as a bug of ` +
       'raftchart.',
   );
@@ -145,6 +145,6 @@ async function ask({ member, server, client }: StartedServer, path: string, body
     await delay(RETRY_MS);
   }
   throw new CommandRefusedError(
-    `The rehearsal has failed: ${member.name}, which was restored from the file, does not answer: ${reason}`,
+    `The rehearsal failed: ${member.name}, which was restored from the file, does not respond: ${reason}`,
   );
 }

@@ -116,8 +116,8 @@ async function writeSnapshot(machine: KeyValueMachine, path: string): Promise<vo
  */
 function noData(dataDir: string, server: string): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot save the data in ${dataDir}: ${server} has never received any. Use the directory of another ` +
-      'server.',
+    `Cannot save the data in ${dataDir}: ${server} has never received any data. Use the directory of ` +
+      'another server.',
   );
 }
 

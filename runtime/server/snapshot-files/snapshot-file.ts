@@ -124,13 +124,13 @@ function checkFileType(path: string, start: Buffer): void {
   if (start.toString('latin1', 0, PREFACE.length) === PREFACE) return;
   if (start.length >= BOLT_MAGIC_AT + 4 && start.readUInt32LE(BOLT_MAGIC_AT) === BOLT_MAGIC) {
     throw new CommandRefusedError(
-      `Cannot read ${path}: it is a snapshot of etcd (a bbolt database), which raftchart cannot read.\n` +
+      `Cannot read ${path}: it is an etcd snapshot (a bbolt database), which raftchart cannot read.\n` +
         'To move the data, restore the file with etcdctl, start etcd with it, and copy its keys to a ' +
         'running raftchart server: etcdctl make-mirror --endpoints=ETCD RAFTCHART',
     );
   }
   throw new CommandRefusedError(
-    `Cannot read ${path}: it is not a snapshot of raftchart. ` +
+    `Cannot read ${path}: it is not a raftchart snapshot. ` +
       'Use a file that etcdctl snapshot save has taken from a raftchart server.',
   );
 }

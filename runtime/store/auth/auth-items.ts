@@ -54,7 +54,7 @@ export function* readAuth(reader: ItemReader, firstItem: number): Waiting<[AuthS
   const { input, must } = reader;
   yield* input.wait(9);
   const revision = input.double();
-  must(Number.isSafeInteger(revision) && revision > 1, 'an auth revision from 2 on', revision);
+  must(Number.isSafeInteger(revision) && revision > 1, 'an auth revision of at least 2', revision);
   const enabled = input.byte();
   must(enabled <= 1, '0 or 1 for authentication', enabled);
   const secret = yield* readValue(input);
@@ -71,7 +71,7 @@ function* readRoles({ input, next, must }: ItemReader): Waiting<[Roles, number]>
   let item = yield* next();
   for (let last = '' as ByteString; item === ITEM.role; item = yield* next()) {
     const name = yield* input.key();
-    must(name > last, 'a role after the one before', 'another');
+    must(name > last, 'a role that sorts after the previous one', 'another');
     last = name;
     const permissions: Permission[] = [];
     yield* input.wait(4);
@@ -97,7 +97,7 @@ function* readUsers(
   let item = firstItem;
   for (let last = '' as ByteString; item === ITEM.user; item = yield* next()) {
     const name = yield* input.key();
-    must(name > last, 'a user after the one before', 'another');
+    must(name > last, 'a user that sorts after the previous one', 'another');
     last = name;
     const password = yield* readValue(input);
     yield* input.wait(12);

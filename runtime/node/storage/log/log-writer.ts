@@ -139,7 +139,7 @@ export class LogWriter {
   startAfter(index: number): void {
     if (index > this.#lastIndex) {
       throw new BrokenInvariantError(
-        `Cannot begin the log after entry ${index} and keep the rest: its last entry is ${this.#lastIndex}.`,
+        `Cannot start the log after entry ${index} and keep the rest: its last entry is ${this.#lastIndex}.`,
       );
     }
     this.#startIndex = Math.max(this.#startIndex, index);

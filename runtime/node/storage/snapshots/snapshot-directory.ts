@@ -80,7 +80,7 @@ export class SnapshotDirectory {
       );
     const problem = configurationProblem(metadata.configuration);
     if (problem !== null)
-      throw new BrokenInvariantError(`Cannot save a snapshot that could not be read again: ${problem}`);
+      throw new BrokenInvariantError(`Cannot save a snapshot that could not be read back: ${problem}`);
     const writer = this.#makeWriter(metadata, formatsOf(clusterVersion).snapshot);
     this.#writer = writer;
     this.#unclosed.add(writer);

@@ -185,7 +185,7 @@ export async function askFirst<Result>(
       }
       const earlier =
         `the server at ${endpoint} runs an earlier raftchart. ` +
-        'Replace it, or ask another one with --endpoints';
+        'Upgrade it, or choose another server with --endpoints';
       const reason = cause.status === 404 ? earlier : cause.message.replace(/\.$/, '');
       throw new CommandRefusedError(`Cannot ${action}: ${reason}.`, { cause });
     }

@@ -27,7 +27,7 @@ function isOfEtcd(path: string): boolean {
 
 function etcdDataError(path: string, choice: string): CommandRefusedError {
   return new CommandRefusedError(
-    `Cannot serve the data in ${path}: etcd has written it (${join(path, 'member')}), in an incompatible ` +
+    `Cannot serve the data in ${path}: etcd wrote it (${join(path, 'member')}), in an incompatible ` +
       'format.\n' +
       `Keep etcd running, start raftchart next to it with ${choice} and other ports, and copy the keys:\n` +
       'etcdctl --endpoints=http://ETCD:2379 make-mirror http://RAFTCHART:PORT',

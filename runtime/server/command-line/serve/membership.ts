@@ -104,7 +104,7 @@ function waitingText({ ownAddress }: ServeSettings, { members }: MemberResponses
     members === null
       ? 'No server has sent the list of members yet'
       : `The cluster has no member at ${urlOf(ownAddress)} yet`;
-  return `${reason}; asking again for ${WAIT_MS / 1000} s`;
+  return `${reason}; retrying for ${WAIT_MS / 1000} s`;
 }
 
 interface MemberResponses {
@@ -219,7 +219,7 @@ function cannotJoin(
     );
   }
   return new CommandRefusedError(
-    'Cannot join the cluster: none of its servers answers, or they have no leader ' +
+    'Cannot join the cluster: none of its servers responds, or they have no leader ' +
       `(${othersIn(settings).map(urlOf).join(', ')}). Start more of them, or correct --initial-cluster.`,
   );
 }

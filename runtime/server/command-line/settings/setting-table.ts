@@ -214,7 +214,7 @@ export const settingTable = {
   'auto-compaction-mode': {
     type: oneOf('mode', ['periodic', 'revision']),
     initial: 'periodic',
-    text: 'periodic: old revisions are kept for a time; revision: a number of them is kept',
+    text: 'periodic: keep history for a duration; revision: keep a number of revisions',
   },
   'auto-compaction-retention': {
     type: text('amount'),

@@ -58,7 +58,7 @@ function tlsOf(
   }
   if (needsCertificates && trustedCaFile === undefined)
     throw new CommandRefusedError(
-      `Cannot check certificates, as --${side}client-cert-auth asks: no CA is configured. ` +
+      `Cannot use --${side}client-cert-auth: it requires a CA, but none is configured. ` +
         `Give the CA certificate with --${side}trusted-ca-file.`,
     );
   if (certFile !== undefined && keyFile !== undefined) return { certFile, keyFile, trustedCaFile };

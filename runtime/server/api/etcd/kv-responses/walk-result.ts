@@ -43,7 +43,7 @@ export interface ResultSink {
 export function* walkResult(bytes: Uint8Array, sink: ResultSink): Generator<void, void> {
   const walk = new ResultWalker(bytes, sink);
   yield* walk.walk(0);
-  if (!walk.isAtEnd) throw new RangeError('The answer has another length.');
+  if (!walk.isAtEnd) throw new RangeError('The encoded result has an unexpected length.');
 }
 
 class ResultWalker {
@@ -98,7 +98,7 @@ class ResultWalker {
       const flag = this.#byte() === 1;
       return { kind: 'range', revision, flag, count, parts: this.#integer(), depth };
     }
-    if (kind !== RESULT_TAG.txn) throw new RangeError(`An operation has no answer of kind ${kind}.`);
+    if (kind !== RESULT_TAG.txn) throw new RangeError(`Unexpected result kind ${kind} for an operation.`);
     const flag = this.#byte() === 1;
     return { kind: 'txn', revision, flag, count: 0, parts: this.#length(), depth };
   }

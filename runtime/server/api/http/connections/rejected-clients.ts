@@ -15,7 +15,7 @@ export const WITHOUT_TLS: TlsFailure = {
 
 export const WITH_TLS: TlsFailure = {
   cause: 'withTls',
-  reason: 'it uses TLS, and this port has none',
+  reason: 'it uses TLS, but this port serves plaintext',
   next: 'Use http:// in its endpoints, or give this server a certificate',
 };
 
@@ -43,6 +43,6 @@ export function logRejectedClients(
     const others = last?.others ?? 0;
     const count =
       others === 0 ? '' : ` ${others} others were refused for this reason since the last warning.`;
-    warn(`A client was refused, because the TLS handshake has failed: ${reason}. ${next}.${origin}${count}`);
+    warn(`A client was refused, because the TLS handshake failed: ${reason}. ${next}.${origin}${count}`);
   };
 }

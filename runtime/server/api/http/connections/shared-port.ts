@@ -58,7 +58,7 @@ export interface SharedPortOptions {
 const badRequest = (text: string) =>
   `HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-type: text/plain\r\n\r\n${text}\n`;
 const TLS_NEEDED = badRequest('This port requires TLS. Use https:// instead of http://.');
-const NO_TLS = badRequest('This port has no TLS. Use http:// instead of https://.');
+const NO_TLS = badRequest('This port does not use TLS. Use http:// instead of https://.');
 
 export class SharedPort {
   readonly #tcp: Server;

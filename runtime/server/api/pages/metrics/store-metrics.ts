@@ -44,7 +44,7 @@ async function comparisonMetrics(node: EtcdBackend): Promise<readonly Metric[]> 
     },
     metric(
       'raftchart_compared_revision',
-      'The last revision at which this leader has found the same data on other servers.',
+      'The last revision at which this leader found the same data on other servers.',
       node.comparison?.comparedRevision ?? 0,
     ),
   ];

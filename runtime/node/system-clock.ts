@@ -13,7 +13,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** For timers that do not keep the process alive. */
+/** A clock whose timers do not keep the process alive. */
 export const backgroundClock: Clock = {
   ...systemClock,
   startTimer: (delayMs, fire) => {

@@ -167,7 +167,7 @@ export interface SnapshotSink {
    *
    * Once it has thrown, every later `write` and `finish` throws the same error.
    *
-   * @param piece Borrowed: copy what you keep, and do not modify it.
+   * @param chunk Borrowed: copy what you keep, and do not modify it.
    * @throws DamagedSnapshotError if the bytes are not from a snapshot of this kind of state machine, at the
    *   latest when the corrupt section is complete. The old state is kept.
    */

@@ -1,4 +1,4 @@
-/** Encodes the responses that the state machine returns to clients. They are never written to the log. */
+/** Encodes the results that the state machine returns to clients. They are never written to the log. */
 
 import {
   type AnnouncedMember,
@@ -15,7 +15,7 @@ import type { ByteString } from './byte-string.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { LEASE_RESULT_TAG, readLeaseResult, writeLeaseResult } from './lease-encoding.ts';
 
-/** The first byte of a response. */
+/** The first byte of a result. */
 export const RESULT_TAG = {
   refused: 0,
   put: 1,
@@ -30,7 +30,7 @@ export const RESULT_TAG = {
   ...LEASE_RESULT_TAG,
 } as const;
 
-/** No response to a valid request is nested more deeply. */
+/** No result of a valid request is nested more deeply. */
 const MAX_DEPTH = 200;
 
 const reused = new ByteWriter();
@@ -40,14 +40,14 @@ export function encodeAnswer(result: KvAnswer): Uint8Array {
   return reused.finish();
 }
 
-/** Decodes a response, or returns undefined if it is malformed. Its values are views of `bytes`. */
+/** Decodes a result, or returns undefined if it is malformed. Its values are views of `bytes`. */
 export function decodeAnswer(bytes: Uint8Array): KvAnswer | undefined {
   const reader = new ByteReader(bytes);
   const result = readResult(reader, 0);
   return reader.isFinished ? result : undefined;
 }
 
-/** The length of the response to a put without `prevKv`. */
+/** The length of the result of a put without `prevKv`. */
 const SHORT_PUT_BYTES = 10;
 const scratch = new DataView(new ArrayBuffer(8));
 
@@ -60,7 +60,7 @@ export function encodePutResult(revision: number): Uint8Array {
   return result;
 }
 
-/** Reads the revision from the response to a put without `prevKv`. Undefined for any other response. */
+/** Reads the revision from the result of a put without `prevKv`. Undefined for any other result. */
 export function revisionOfPut(result: Uint8Array): number | undefined {
   if (result.length !== SHORT_PUT_BYTES || result[0] !== RESULT_TAG.put) return undefined;
   for (let at = 0; at < 8; at += 1) scratch.setUint8(at, result[at + 1] as number);

@@ -1,4 +1,4 @@
-/** The responses of the key-value store. */
+/** The results of the key-value store. */
 import type { ByteString } from './byte-string.ts';
 
 /** The fields of etcd's `mvccpb.KeyValue` without key and value. */
@@ -20,7 +20,7 @@ export interface KeyValue extends VersionFields {
 
 export interface RangeAnswer {
   readonly kind: 'range';
-  /** The revision of the store at the time of the response. */
+  /** The revision of the store at the time of the result. */
   readonly revision: number;
   readonly kvs: readonly KeyValue[];
   /** True if the limit truncated the result. */
@@ -57,7 +57,7 @@ export interface TxnAnswer {
 
 export type OperationAnswer = RangeAnswer | PutResult | DeleteRangeResult | TxnAnswer;
 
-/** The response to compactions, announcements, auth changes, and lease grants and revocations. */
+/** The result of compactions, announcements, auth changes, and lease grants and revocations. */
 export interface DoneResult {
   readonly kind: 'done';
   readonly revision: number;

@@ -1,4 +1,4 @@
-/** Decodes commands and responses. Never throws: invalid input makes {@link ByteReader.isValid} false. */
+/** Decodes commands and results. Never throws: invalid input makes {@link ByteReader.isValid} false. */
 import { type ByteString, byteString } from './byte-string.ts';
 
 const EMPTY = new Uint8Array(0);

@@ -1,4 +1,4 @@
-/** Encodes commands and responses. Integers are little-endian. */
+/** Encodes commands and results. Integers are little-endian. */
 import { type ByteString, writeByteString } from './byte-string.ts';
 import { MAX_SHARED_BYTES, type SharedBuffer } from './shared-buffer.ts';
 

@@ -3,8 +3,8 @@ import type { KeyRecord } from './key-record.ts';
 
 const BLOCK_CHANGES = 1024;
 /**
- * Per change: its revision, negated for a deletion, and the row in OlderVersions of the version that it
- * replaced, or 0 for a new key.
+ * Each change is stored as two numbers. The first is its revision, negated for a deletion. The second is the
+ * row in OlderVersions of the version that it replaced, or 0 for a new key.
  */
 const CHANGE_NUMBERS = 2;
 const START_CHANGES = 4;

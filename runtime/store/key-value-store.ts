@@ -33,7 +33,7 @@ export class KeyValueStore {
   #compactRevision: number;
   /** Whether the current command has already allocated its revision. */
   #hasChanged = false;
-  /** While a sliced command runs, the revision before it; otherwise undefined. */
+  /** The revision that readers see while a sliced command is in progress; otherwise undefined. */
   #completeRevision: number | undefined;
   #versionCount: number;
   #keyBytes: number;
@@ -197,10 +197,10 @@ export class KeyValueStore {
   }
 
   /**
-   * Whether a new watcher may start at the compacted revision after a restore, although snapshots omit that
-   * revision's deletions. It may if the revision has puts. Otherwise the revision had only deletions, and a
-   * client that has not seen them must relist. The latest revision is always allowed: after relisting, the
-   * client would start there again, and loop forever.
+   * Whether a new watcher may start at the compacted revision after a restore. Snapshots omit the deletions
+   * of that revision. The watcher is accepted if the revision has puts. If it has none, it consisted only of
+   * deletions, and the client must relist to learn of them. The latest revision is always accepted, because a
+   * client that relists would start there again, and loop forever.
    */
   mayStartAt(revision: number): boolean {
     if (revision !== this.#compactRevision) return false;
@@ -208,7 +208,7 @@ export class KeyValueStore {
   }
 
   /**
-   * Iterates over the changes from a watchable revision. Changes after {@link moment} belong to a sliced
+   * Iterates over the changes from a watchable revision. Changes after {@link readView} belong to a sliced
    * command that is still running.
    */
   changesFrom(revision: number): ChangeCursor {

@@ -1,5 +1,5 @@
 /**
- * Encodes lease requests and their responses. The kinds of commands are stored in the log, so never change
+ * Encodes lease requests and their results. The kinds of commands are stored in the log, so never change
  * them; only add new ones.
  */
 import type { ExpiryTokenResult, LeaseResult, LeasesResult } from './answers.ts';
@@ -54,7 +54,7 @@ export function readLeaseQuery(reader: ByteReader, kind: number): LeaseQuery | u
   return { kind: 'lease', id: reader.int64(), withKeys: reader.boolean(), from: reader.key() };
 }
 
-/** The first byte of each lease response. */
+/** The first byte of each lease result. */
 export const LEASE_RESULT_TAG = { expiryToken: 10, lease: 11, leases: 12 } as const;
 
 export function writeLeaseResult(
@@ -75,7 +75,7 @@ export function writeLeaseResult(
   writer.key(result.next);
 }
 
-/** Returns undefined if `kind` is not a lease response. */
+/** Returns undefined if `kind` is not a lease result. */
 export function readLeaseResult(
   reader: ByteReader,
   kind: number,

@@ -61,7 +61,7 @@ function revoke(store: KeyValueStore, request: RevokeLeaseRequest): KvAnswer {
   return { kind: 'done', revision: store.revision };
 }
 
-/** Revokes a lease in slices and writes the response. If it returns a refusal, nothing has changed. */
+/** Revokes a lease in slices and writes the result. If it returns a rejection, nothing has changed. */
 export function* writeRevocation(
   { store, meter, output }: SlicedExecution,
   request: RevokeLeaseRequest,

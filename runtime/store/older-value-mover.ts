@@ -39,7 +39,7 @@ interface Replaced {
    * later versions.
    */
   readonly rows: readonly (readonly number[])[];
-  /** The last revision that replaced one of them. */
+  /** The last revision at which one of these versions was replaced. */
   readonly through: number;
 }
 
@@ -50,7 +50,9 @@ export class OlderValueMover {
   readonly #meter = new WorkMeter(UNITS_PER_SLICE);
   /** No value that was replaced at or before this revision is in memory. */
   #movedThrough = 0;
-  /** After an attempt that spilled nothing: the size of the old values in memory at which to try again. */
+  /**
+   * If the last attempt spilled nothing, the next one waits until the old values in memory reach this size.
+   */
   #nextBytes = 0;
   #isMoving = false;
 

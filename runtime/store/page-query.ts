@@ -14,7 +14,7 @@ export const DEFAULT_PAGE_BYTES = 1024 * 1024;
 
 /**
  * Each range with a `limit` ends after `maxBytes` of keys and values, but returns at least one pair. The
- * range must be sorted by key. In its response, `more` is exact and `count` is meaningless.
+ * range must be sorted by key. In its result, `more` is exact and `count` is meaningless.
  */
 export function encodePage(query: KvQuery, maxBytes: number): Uint8Array {
   const encoded = encodeRequest(query);

@@ -30,8 +30,8 @@ const writer = new ByteWriter();
 const buffer = new SharedBuffer();
 
 /**
- * Encodes a request. A put or deletion adds at most 36 bytes to its key, range end and value. With a caller,
- * the state machine checks that user's permissions; without one, the request comes from a server.
+ * Encodes a request. The overhead of a put or a deletion is at most 36 bytes. With a caller, the state
+ * machine checks that user's permissions; without one, the request comes from a server.
  */
 export function encodeRequest(request: KvRequest, caller?: Caller): Uint8Array {
   const encoded = encode(request);

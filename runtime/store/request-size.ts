@@ -23,7 +23,7 @@ export interface WorkLimits {
   readonly bytesAtOnce: number;
   /** The work per slice, in units of `WorkMeter`: about one microsecond each. */
   readonly unitsPerSlice: number;
-  /** A larger response is replaced by `answerTooLarge`, even if the command took effect. */
+  /** A larger result is replaced by `answerTooLarge`, even if the command took effect. */
   readonly maxResultBytes: number;
 }
 
@@ -46,14 +46,14 @@ export type LargeRequest = RangeRequest | DeleteRangeRequest | TxnRequest | Revo
 
 /**
  * Like {@link isSmall}, for a query. The size of a range's values is not checked here, because it is cheaper
- * to check it in the response.
+ * to check it in the result.
  */
 export function isSmallQuery(store: KeyValueStore, query: LargeRequest, limits: WorkLimits): boolean {
   if (query.kind !== 'range') return isSmall(store, query, limits);
   return keysOf(store, query, limits.keysAtOnce) <= limits.keysAtOnce;
 }
 
-/** The total size of the values in a range response, in bytes; 0 for other responses. */
+/** The total size of the values in a range result, in bytes; 0 for other results. */
 export function valueBytes(result: KvAnswer): number {
   let bytes = 0;
   if (result.kind === 'range') for (const { value } of result.kvs) bytes += value.length;

@@ -27,9 +27,9 @@ export interface RangeRequest extends KeyRange {
    * store ignores it.
    */
   readonly serializable: boolean;
-  /** Omit the values from the response. */
+  /** Omit the values from the result. */
   readonly keysOnly: boolean;
-  /** Omit the pairs from the response. */
+  /** Omit the pairs from the result. */
   readonly countOnly: boolean;
   /** Pairs outside these bounds are omitted (inclusive; 0: no bound). They still count in `count`. */
   readonly minModRevision: number;
@@ -113,15 +113,15 @@ export interface MembersRequest {
 
 /**
  * Computes one page of a hash over all versions up to a revision. Paging keeps each request short; the
- * response says where the next page starts.
+ * result says where the next page starts.
  */
 export interface HashRequest {
   readonly kind: 'hash';
   /** 0 or less means the current revision. */
   readonly revision: number;
-  /** Empty for the first page, then `next` from the previous response. */
+  /** Empty for the first page, then `next` from the previous result. */
   readonly from: ByteString;
-  /** 0 for the first page, then `hash` from the previous response. */
+  /** 0 for the first page, then `hash` from the previous result. */
   readonly seed: number;
 }
 
@@ -132,7 +132,7 @@ export interface SizeRequest {
 
 /**
  * Activates or clears a NOSPACE alarm. While one is active, every server rejects puts. Does not change the
- * revision. The response lists the affected alarms.
+ * revision. The result lists the affected alarms.
  */
 export interface AlarmRequest {
   readonly kind: 'alarm';
@@ -149,7 +149,7 @@ export interface AlarmsRequest {
   readonly kind: 'alarms';
 }
 
-/** Moves values to reclaim partly used memory. The response is the same as for {@link SizeRequest}. */
+/** Moves values to reclaim partly used memory. The result is the same as for {@link SizeRequest}. */
 export interface DefragmentRequest {
   readonly kind: 'defragment';
 }
@@ -189,14 +189,14 @@ export interface LeaseRequest {
   readonly id: bigint;
   /** If false, no keys are returned. */
   readonly withKeys: boolean;
-  /** Empty for the first page, then `next` from the previous response. */
+  /** Empty for the first page, then `next` from the previous result. */
   readonly from: ByteString;
 }
 
 /** Lists one page of lease ids. */
 export interface LeasesRequest {
   readonly kind: 'leases';
-  /** Empty for the first page, then `next` from the previous response. */
+  /** Empty for the first page, then `next` from the previous result. */
   readonly from: ByteString;
 }
 

@@ -1,4 +1,4 @@
-/** Builds a response of any size in chunks, and concatenates them in time slices. */
+/** Builds a result of any size in chunks, and concatenates them in time slices. */
 import { writePair } from './answer-encoding.ts';
 import type { VersionFields } from './answers.ts';
 import type { ByteString } from './byte-string.ts';
@@ -14,7 +14,7 @@ interface Patch {
 }
 
 /**
- * A response that exceeds the limit is discarded and takes no more memory. The request still runs to
+ * A result that exceeds the limit is discarded and takes no more memory. The request still runs to
  * completion, because a command must take effect on every server.
  */
 export class ResultWriter {
@@ -31,7 +31,7 @@ export class ResultWriter {
     this.#maxBytes = maxBytes;
   }
 
-  /** True once the response has exceeded its limit. Later writes are dropped. */
+  /** True once the result has exceeded its limit. Later writes are dropped. */
   get isTooLarge(): boolean {
     return this.#isTooLarge;
   }
@@ -75,7 +75,7 @@ export class ResultWriter {
     this.#patches = [];
   }
 
-  /** Returns the whole response, or undefined if it is too large. */
+  /** Returns the whole result, or undefined if it is too large. */
   *join(): Steps<Uint8Array | undefined> {
     const last = this.writer.finish();
     if (this.#isTooLarge) return undefined;
@@ -88,7 +88,7 @@ export class ResultWriter {
       whole.set(chunk, length);
       length += chunk.length;
       chunks[at] = last;
-      // Count the bytes twice: the page faults of a fresh array take as long as the copy.
+      // Charge the meter twice: the page faults of a newly allocated array take as long as the copy.
       this.#meter.countBytes(2 * chunk.length);
       if (this.#meter.isSpent) yield;
     }

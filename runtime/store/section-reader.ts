@@ -27,7 +27,7 @@ export class SectionReader {
   #previous = FIRST_PREVIOUS;
   #format = 1;
   #field: 'preface' | 'head' | 'section' | 'end' = 'preface';
-  /** The total length of the current part, including what is already in `#bytes`. */
+  /** The total length of the field that is being read, including what is already in `#bytes`. */
   #fieldLength = PREFACE.length;
 
   /**

@@ -1,6 +1,6 @@
 /** Memory for encoded commands. */
 
-/** Small, because one command in the log keeps its whole chunk alive. */
+/** Chunks are small, because a single command in the log keeps its whole chunk from being collected. */
 const CHUNK_BYTES = 8192;
 /** A longer command would waste a large part of a chunk. */
 export const MAX_SHARED_BYTES = 1024;

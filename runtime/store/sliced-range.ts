@@ -1,4 +1,4 @@
-/** Reads ranges of any size in time slices. The responses are byte-identical to those of `readRange`. */
+/** Reads ranges of any size in time slices. The results are byte-identical to those of `readRange`. */
 import { RESULT_TAG } from './answer-encoding.ts';
 import type { Refusal } from './answers.ts';
 import type { ByteString } from './byte-string.ts';

@@ -15,7 +15,7 @@ import { type Steps, WorkMeter } from './work-meter.ts';
 
 interface SlicedRequestOptions {
   readonly meter: WorkMeter;
-  /** Yields when the meter is spent, and returns the response. */
+  /** Yields when the meter is spent, and returns the result. */
   readonly steps: Steps<Uint8Array>;
   readonly onEnd: () => void;
   readonly isCommand: boolean;
@@ -30,7 +30,7 @@ export class SlicedRequest implements SlicedWork {
     this.#options = options;
   }
 
-  /** True if the caller no longer needs the response. A command must still be finished. */
+  /** True if the caller no longer needs the result. A command must still be finished. */
   get isAbandoned(): boolean {
     return this.#isAbandoned;
   }
@@ -89,7 +89,7 @@ export interface QueryOptions extends WorkLimits {
   readonly onEnd: () => void;
 }
 
-/** Starts a sliced query. The response reflects the store at the time of this call. */
+/** Starts a sliced query. The result reflects the store at the time of this call. */
 export function queryInSlices(
   store: KeyValueStore,
   request: LargeRequest | HashRequest,

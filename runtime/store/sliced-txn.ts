@@ -20,7 +20,7 @@ const UNITS_PER_DELETION = 2;
  */
 export type Now = () => ReadView;
 
-/** Executes a transaction and writes its response. If it returns a refusal, nothing has changed. */
+/** Executes a transaction and writes its result. If it returns a rejection, nothing has changed. */
 export function* writeTxn(
   execution: SlicedExecution,
   request: TxnRequest,

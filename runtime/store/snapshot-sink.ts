@@ -62,7 +62,10 @@ export class KeyValueRestoration implements SnapshotSink {
     throw this.#damage(expected, `one of ${content.length}`);
   }
 
-  /** Equal states must have identical snapshots, so each state has exactly one valid format. */
+  /**
+   * Rejects a snapshot whose format is not the one that its content needs. Equal states must have identical
+   * snapshots, so each state has exactly one valid format.
+   */
   #checkFormat(format: number): void {
     const actual = this.#sections.format;
     if (actual === format) return;

@@ -15,8 +15,8 @@ import type { Hold } from './store-holds.ts';
 
 const RECORDS_AT_A_TIME = 128;
 /**
- * The maximum number of keys or leases to visit per chunk. Many may be newer than the snapshot and add no
- * bytes.
+ * The maximum number of keys or leases to visit per chunk. A byte limit alone would not bound the work,
+ * because keys and leases that are newer than the snapshot are visited but not written.
  */
 const RECORDS_PER_CHUNK = 2048;
 const LEASES_AT_A_TIME = 512;

@@ -79,8 +79,8 @@ export class StoreBuilder {
     return new KeyValueStore({
       ...this.#contents,
       changes: new ChangeHistory(blocks, this.#compacted),
-      // A snapshot omits the deletions of the compacted revision. But revision 1 is the empty store, so up to
-      // there nothing can be missing.
+      // A snapshot omits the deletions of the compacted revision. Revision 1 is the empty store and has no
+      // deletions, so nothing is missing if the compacted revision is at most 1.
       hasCompactedChanges: this.#contents.compactRevision <= 1,
     });
   }

@@ -106,7 +106,7 @@ export function checkSteps(
 ): Refusal | undefined {
   const checkPut = (step: Step) =>
     step.kind === 'put' ? (checkPutKey(store, step) ?? checkPutLease(store, step)) : undefined;
-  const checkRange = (step: Step) => (step.kind === 'range' ? checkRangeRevision(step, now) : undefined);
+  const checkRange = (step: Step) => (step.kind === 'range' ? checkRangeInTxn(step, now) : undefined);
   return firstRejection(decided, checkPut) ?? firstRejection(decided, checkRange);
 }
 
@@ -121,7 +121,8 @@ function firstRejection(
   return undefined;
 }
 
-function checkRangeRevision({ revision }: RangeRequest, now: ReadView): Refusal | undefined {
+/** Unlike a range on its own, one in a transaction does not treat a negative revision as the current one. */
+function checkRangeInTxn({ revision }: RangeRequest, now: ReadView): Refusal | undefined {
   if (revision === 0) return undefined;
   if (revision > now.revision) return 'futureRevision';
   return revision < now.compactRevision ? 'compacted' : undefined;

@@ -64,7 +64,7 @@ export class ValueArena {
   #current: Chunk | undefined;
   /** The chunks with live values. */
   readonly #chunks = new Set<Chunk>();
-  /** The memory of dropped chunks that have no views, for reuse. */
+  /** The buffers of dropped chunks that no view refers to. New chunks reuse them. */
   readonly #spares: Uint8Array[] = [];
   /** The queue of chunks to evacuate. */
   #sparse: Chunk[] = [];
@@ -104,7 +104,9 @@ export class ValueArena {
     if (value.length > 0) this.#allocate(owner, value);
   }
 
-  /** Transfers the value of `owner` to a row of old versions, which already records its location. */
+  /**
+   * Transfers the value of `owner` to a row in OlderVersions. The row must already have the value's location.
+   */
   handOver(owner: ValueOwner, row: number): void {
     if (owner.chunk === undefined || owner.chunk instanceof DiskValues) return;
     owner.chunk.owners[owner.slot] = row;
@@ -136,7 +138,9 @@ export class ValueArena {
     disk.keep(length);
   }
 
-  /** Returns the value of `owner` as a view that never changes, by excluding its chunk from recycling. */
+  /**
+   * Returns a view of the value of `owner`. The view never changes, because its chunk is no longer recycled.
+   */
   valueOf(owner: ValueOwner): Uint8Array {
     const { chunk } = owner;
     if (chunk === undefined) return NOTHING;

@@ -15,9 +15,7 @@ export interface Bounds {
   readonly compactRevision: number;
 }
 
-/**
- * Returns, for an error message, what was expected if `version` cannot follow `before`; undefined if it can.
- */
+/** Checks that `version` can follow `before`. If it cannot, returns a description of what was expected. */
 export function checkVersion(version: Version, before: Version, bounds: Bounds): string | undefined {
   const { modRevision } = version;
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
@@ -29,9 +27,7 @@ export function checkVersion(version: Version, before: Version, bounds: Bounds):
   return checkNumbers(version, before.createRevision, before.version + 1);
 }
 
-/**
- * Returns, for an error message, what was expected if a deletion cannot follow `before`; undefined if it can.
- */
+/** Checks that a deletion can follow `before`. If it cannot, returns a description of what was expected. */
 export function checkDeletion(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
   if (before.version === 0) return 'a version, because there is nothing to delete';

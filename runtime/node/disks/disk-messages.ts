@@ -16,7 +16,9 @@ export interface DiskQuery {
 }
 
 export interface DiskResponse {
-  /** What the sender's disk has lost, compared with what the responding server remembers; null if nothing. */
+  /**
+   * The kind of data loss that the responding server detected on the sender's disk; null if there is none.
+   */
   readonly loss: DiskLoss | null;
 }
 

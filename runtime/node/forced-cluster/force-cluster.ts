@@ -96,8 +96,8 @@ async function settle(
   try {
     writeForcedCluster(dataDir, completed);
   } catch (thrown) {
-    // A full disk need not prevent this start. All that is lost is the change to `settled`, which the next
-    // start without the option writes.
+    // A full disk need not prevent this start. Only the transition to `settled` is lost, and the next start
+    // without the option records it.
     if (record.phase === 'begun' || !isFullDisk((thrown as Error).cause)) throw thrown;
   }
   return completed;

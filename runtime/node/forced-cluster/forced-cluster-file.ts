@@ -20,7 +20,7 @@ const phases = ['begun', 'requested', 'settled'] as const;
 export interface ForcedClusterRecord {
   /**
    * A random name that goes into the digest of the initial voters. The digest then differs from that of the
-   * former cluster, whose servers fail the handshake.
+   * former cluster, so the servers of that cluster fail the handshake.
    */
   readonly name: string;
   /** The other members of the former cluster, which are also rejected by id. */

@@ -6,7 +6,7 @@ import { ordinalOf } from './log/segment-header.ts';
 
 /** The segment that is being written, and the preallocated next one. */
 const SEGMENTS = 2;
-/** For the vote, identity and lock files, and for directory entries. */
+/** The space for the vote, identity and lock files, and for directory entries. */
 const SMALL_FILES_BYTES = 512 * 1024;
 
 export function spaceNeedOf(

@@ -12,7 +12,7 @@ export const SECTOR_BYTES = 512;
  */
 export const DISK_BLOCK_BYTES = 4096;
 
-/** Room for a header and the smallest batch. */
+/** The smallest segment has room for a header and one minimal batch. */
 export const SMALLEST_SEGMENT_BYTES = 2 * DISK_BLOCK_BYTES;
 
 /** A segment header that declares a larger size is invalid. */

@@ -57,9 +57,9 @@ export class SyncRecord {
   }
 
   /**
-   * Call this when an fsync has failed, and before a torn batch is zeroed. Without the file, the next start
-   * writes those zeros again, which is necessary if their fsync fails and the process is killed before it
-   * notices.
+   * Deletes the file, so that the next start rewrites everything that may not be durable. Call this when an
+   * fsync has failed. Also call it before zeroing a torn batch, because the fsync of those zeros may fail and
+   * the process may be killed before it can record that.
    */
   forget(): void {
     try {

@@ -26,7 +26,7 @@ import { canBeSent, receivedError } from './sent-errors.ts';
 import type { ApplicationThread, NodeThread, ThreadStart } from './thread-calls.ts';
 import { type Argument, type ResultOf, ThreadChannel, type ThreadPort } from './thread-channel.ts';
 
-/** Calls whose outcome is unknown if the thread exits before it responds. */
+/** The calls that change state. Their outcome is unknown if the thread exits before it responds. */
 const callsWithEffect: readonly string[] = ['propose', 'changeStore', 'reconfigure', 'transferLeadership'];
 
 export class HostedNode implements OpenedNode {

@@ -16,7 +16,7 @@ type Call = CallNode<'nextChange' | 'endChanges'>;
 type Request = (name: 'readStore' | 'changeStore', payload: Uint8Array) => Promise<Uint8Array>;
 
 const nothing = new Uint8Array(0);
-/** Readers of maps do not use these fields. */
+/** Placeholders for the version fields of a pair, which readers of maps do not use. */
 const noVersions = { createRevision: 0, modRevision: 0, version: 0, lease: 0n };
 
 export class HostedStore implements MapStore {

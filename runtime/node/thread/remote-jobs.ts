@@ -85,7 +85,7 @@ export class RemoteJobs {
     }
   }
 
-  /** Returns 'lost' if only the job's thread has seen the lease expire. */
+  /** Returns 'lost' if the lease expired in the job's thread, although it was renewed in this one. */
   async #run(
     id: number,
     { token, signal, isHeld }: Leadership,

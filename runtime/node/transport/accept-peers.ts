@@ -17,7 +17,10 @@ const WITHOUT_TLS: EarlyRejection = {
 export interface PeerTlsOptions {
   readonly credentials: TlsCredentials;
   readonly handshakeMs: number;
-  /** If `early` is set, the peer must be rejected in the raftchart protocol, so that it learns the reason. */
+  /**
+   * If `early` is set, the peer failed a TLS check. It must still be rejected through the raftchart
+   * handshake, so that it learns the reason.
+   */
   readonly onPeer: (socket: Socket, early: EarlyRejection | null) => void;
   readonly onFailure?: (detail: string, cause: string) => void;
 }

@@ -126,8 +126,8 @@ export class AddressBook {
 const keyOf = ({ host, port }: PeerAddress) => hostAndPort({ host: canonicalHost(host), port });
 
 /**
- * True if peers that can reach `listed` can also reach `known`. That is not the case if only `known` is a
- * loopback address, which each peer would resolve to its own machine.
+ * True if peers that can reach `listed` can also reach `known`. That is false if `known` is a loopback
+ * address and `listed` is not, because each peer would then connect to its own machine.
  */
 function isReachableLike(known: PeerAddress, listed: PeerAddress | undefined): boolean {
   if (listed === undefined) return true;

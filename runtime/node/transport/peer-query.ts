@@ -80,7 +80,7 @@ export async function servePeerQuery(
   if (handler === null) return encodeResponse('noHandler', nothing);
   try {
     const response = encodeResponse('answered', await handler(decoded.query));
-    // The sender would mistake a larger frame for a response from something other than raftchart.
+    // The sender would take a larger frame as a sign that this is not a raftchart server.
     return response.length <= MAX_RESPONSE_BYTES ? response : encodeResponse('failed', nothing);
   } catch {
     return encodeResponse('failed', nothing);

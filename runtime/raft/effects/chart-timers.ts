@@ -142,7 +142,10 @@ class ChartTimer {
 
 /** All timers of one chart. `delays` come from the chart's setup(); `lengthMs` converts them to ms. */
 export class TimersOfChart<Name extends string> {
-  /** A plain object: with many groups in a process, lookups in a Map would usually miss the CPU cache. */
+  /**
+   * This is a plain object, because with many groups in a process, lookups in a Map would usually miss the
+   * CPU cache.
+   */
   readonly #timers: Partial<Record<Name, ChartTimer>> = {};
   readonly #delays: Readonly<Record<Name, number>>;
   readonly #lengthMs: (delay: number, timer: Name) => number;

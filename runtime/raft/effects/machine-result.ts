@@ -11,7 +11,7 @@ const nothing = new Uint8Array(0);
 
 type Buffers = Pick<StateMachine, 'sharesBuffers'>;
 
-/** For results that no client is waiting for, which need not be copied. */
+/** Skips the copy of a result for which no client is waiting. */
 export const unawaited: Buffers = { sharesBuffers: true };
 
 /**

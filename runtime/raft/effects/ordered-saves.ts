@@ -103,9 +103,9 @@ export class OrderedSaves {
 
   /**
    * Returns a batch of everything that can proceed while entries wait for disk space: term and vote, log
-   * compaction, and messages that do not depend on the waiting entries. Other messages would acknowledge
-   * entries that are not durable, so they are dropped. That is as safe as packet loss, because peers retry.
-   * The batch may be empty.
+   * compaction, and messages that do not depend on the waiting entries. The remaining messages would
+   * acknowledge entries that are not durable, so they are dropped. That is as safe as packet loss, because
+   * peers retry. The batch may be empty.
    */
   nextWithoutSpace(): OrderedBatch {
     if (hasWrites(this.#draft)) this.#seal();
@@ -126,7 +126,7 @@ export class OrderedSaves {
     const held = waiting.flatMap((ordered) => ordered.held);
     return {
       batch,
-      // Index 0, because this write makes no entries durable.
+      // Report index 0, because this write makes no entries durable.
       saved: { ...saved, index: 0 as LogIndex, term: 0 as Term },
       held: held.filter(({ message }) => claimedIndex(message) <= settled),
     };

@@ -51,7 +51,7 @@ export class SnapshotCoordinator {
   #waiting: SnapshotJob | null = null;
   /** The snapshot that the core has requested. It starts after the step. */
   #requested: SnapshotMetadata | null = null;
-  /** Whether a command was partly applied when the snapshot should have started. */
+  /** True if the requested snapshot could not start at its index, because a command was partly applied. */
   #requestIsStale = false;
   /** Whether the core has asked to restore the current job's snapshot, which happens after the step. */
   #isRestoring = false;

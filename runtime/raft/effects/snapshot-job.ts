@@ -103,7 +103,10 @@ export class SnapshotJob {
     );
   }
 
-  /** Only local snapshots are throttled, to leave disk and CPU to clients. One from the leader is urgent. */
+  /**
+   * Only local snapshots are throttled, to leave disk bandwidth and CPU for clients. A snapshot from the
+   * leader is not, because this server cannot catch up until it is complete.
+   */
   #isBurst(bytes: number): boolean {
     if (!('source' in this.#kind)) return false;
     this.#unpausedBytes += bytes;

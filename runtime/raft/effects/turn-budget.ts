@@ -2,7 +2,7 @@
 
 import type { Clock } from '../clock/clock.ts';
 
-/** After this time, other work gets its turn. */
+/** How long one kind of work may run before it yields to the event loop. */
 const SLICE_MS = 5;
 
 export class TurnBudget {

@@ -80,7 +80,7 @@ export class JobRun {
     this.abort(reason);
   }
 
-  /** Asks the job to end. Unlike after `lose`, the job keeps its leadership or lock until it does. */
+  /** Asks the job to end. In contrast to `lose`, the job keeps its leadership or lock until it has ended. */
   abort(reason: RaftError): void {
     if (!this.isAborted) this.#controller.abort(reason);
   }

@@ -76,7 +76,7 @@ export class LeaderJobs {
   readonly #proposed = new Map<number, Call>();
   #nextTick: RunningTimer | null = null;
   #tickIsScheduled = false;
-  /** Since when this leader has been unable to run its jobs, or null if it can run them. */
+  /** The time since which this leader has been unable to run its jobs, or null if it can run them. */
   #stalledSinceMs: number | null = null;
   /** Set when the node is closed. No run starts after that. */
   #closing: NodeStoppedError | null = null;
@@ -156,7 +156,7 @@ export class LeaderJobs {
     return ended;
   }
 
-  /** The server has stopped. `reason.cause` is set if it has stopped itself. */
+  /** Call this when the server has stopped. `reason.cause` is set if a fatal error stopped it. */
   stop(reason: NodeStoppedError): void {
     if (reason.cause !== undefined) this.#failure = reason;
     this.#nextTick?.cancel();

@@ -123,6 +123,7 @@ export class ForwardHandler {
 function outcomeOf(error: RaftError): ForwardResponse['outcome'] {
   if (error instanceof QueueFullError) return 'queueFull';
   if (error instanceof RequestTooLargeError) return 'tooLarge';
-  // A server that has stopped, or found no leader in time, is not the leader either.
+  // If this server has stopped, or found no leader in time, the sender is also told that it is not the
+  // leader.
   return error instanceof NotLeaderError || error.outcome === 'refused' ? 'notLeader' : 'unknown';
 }

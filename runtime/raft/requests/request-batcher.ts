@@ -136,7 +136,10 @@ export class RequestBatcher {
     else query.succeed(noResult, answer.index);
   }
 
-  /** Forwards a request to the leader. One that was already forwarded is rejected, and its sender retries. */
+  /**
+   * Forwards a request to the leader. A request that another server has forwarded here is rejected instead,
+   * and that server retries it.
+   */
   #forwardToLeader(request: ClientRequest, leaderId: NodeId | null): void {
     if (request.isSettled) request.close();
     else if (!request.mayForward) request.fail(notLeading);

@@ -130,7 +130,7 @@ export class RequestForwarder {
     });
   }
 
-  /** This server has applied its log up to this index. */
+  /** Call this when this server has applied its log up to `index`. */
   onApplied(lastApplied: LogIndex): void {
     this.#applyWaiters.advance(lastApplied);
   }

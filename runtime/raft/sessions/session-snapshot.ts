@@ -116,8 +116,8 @@ export class SessionSink implements SnapshotSink {
 }
 
 /**
- * The error for a snapshot without valid sessions. It replaces the default advice, to delete the snapshot,
- * which would destroy the data of an application that has just added a SessionMachine.
+ * The error for a snapshot without valid sessions. It does not give the default advice to delete the
+ * snapshot, because that would destroy the data of an application that has just added a SessionMachine.
  */
 function noSessions(offset: number, expected: string, actual: string): DamagedSnapshotError {
   const advice =

@@ -27,7 +27,7 @@ export class DiskMemory {
     this.#disks = new Map(Object.entries(disks));
   }
 
-  /** Returns false if the disk was not known. */
+  /** Forgets the peer's disk. Returns false if it was not known. */
   forget(id: string): boolean {
     return this.#disks.delete(id);
   }
@@ -36,13 +36,13 @@ export class DiskMemory {
     return Object.fromEntries(this.#disks);
   }
 
-  /** Returns what the peer's disk has lost, or null if it has lost nothing or is unknown. */
+  /** Returns the kind of data loss on the peer's disk, or null if there is none or the disk is unknown. */
   lossOf(id: string, disk: DiskDescription, progress: Progress): DiskLoss | null {
     const known = this.#latest(id, progress);
     return known === null ? null : lossOf(disk, known);
   }
 
-  /** Like `lossOf`, but also records the disk if it has lost nothing. */
+  /** Like `lossOf`, but also records the state of the disk if no data was lost. */
   judge(id: string, disk: DiskDescription, progress: Progress): DiskLoss | null {
     const loss = this.lossOf(id, disk, progress);
     if (loss === null) this.#disks.set(id, rememberDisk(disk, this.#latest(id, progress)));

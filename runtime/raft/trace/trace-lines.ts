@@ -33,8 +33,8 @@ export interface NamedServer {
 }
 
 /**
- * The first line of a life, which is one run of a server from start to stop. LogLines follow, with the
- * entries up to `lastLogIndex`.
+ * The first line of an incarnation: one run of a server from start to stop, which traces call a `life`.
+ * LogLines follow, with the entries up to `lastLogIndex`.
  */
 export interface LifeLine {
   readonly kind: 'life';

@@ -23,7 +23,7 @@ export function onHangUp({ stop, ignore }: { readonly stop: () => void; readonly
 function replaceByDevNull(fd: number): void {
   try {
     closeSync(fd);
-    // The system gives the new file the lowest free number, which is that of the closed terminal.
+    // The new file gets the lowest free descriptor, which is the one that the closed terminal had.
     openSync('/dev/null', 'r+');
   } catch {
     // The descriptor is closed already.

@@ -8,7 +8,7 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** Both semi-spaces together. A thousand open requests take about a megabyte. */
+/** The size of both semi-spaces together. For scale, a thousand pending requests take about a megabyte. */
 const MAX_BYTES = 16 * 1024 * 1024;
 const [KEEP_SIZE, DOUBLE_SIZE] = [1, 2];
 

@@ -130,7 +130,8 @@ export class FrameHandler implements StreamOwner {
 
   /**
    * After an early response, the rest of the request is not needed (§8.1). RST_STREAM is deferred, because
-   * the rest has often arrived already. It then closes the stream, and a closed stream must not be reset.
+   * the rest has often been received already. In that case it closes the stream normally, and a closed stream
+   * must not be reset.
    */
   #stopRequest(streamId: number): void {
     this.streams.cutOff(streamId);
@@ -268,7 +269,8 @@ export class FrameHandler implements StreamOwner {
     this.#delay(this.#otherFrames.count(SETTINGS_COST));
     const { initialWindow, headerTableBytes = DEFAULT_TABLE_BYTES } = clientSettingsIn(payload);
     if (headerTableBytes < DEFAULT_TABLE_BYTES) this.sender.emptyTable();
-    // Acknowledge first: the client applies a larger window only after that.
+    // Send the acknowledgement before any data: the client applies a larger window only once it has received
+    // it.
     this.#output.send(frame({ type: FrameType.settings, flags: Flag.acknowledgement }, Buffer.alloc(0)));
     if (initialWindow === undefined) return;
     const increment = initialWindow - this.#initialSendWindow;

@@ -17,7 +17,7 @@ export class FrameReader {
   type = 0;
   flags = 0;
   streamId = 0;
-  /** The bounds of its payload in `#bytes`. */
+  /** The bounds of the current frame's payload in `#bytes`. */
   #payloadStart = 0;
   #end = 0;
 

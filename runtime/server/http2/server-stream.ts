@@ -14,7 +14,10 @@ export interface StreamReceiver {
   onData(chunk: Buffer): void;
   /** The request is complete. */
   onEnd(): void;
-  /** The response is complete, or one side has cancelled the call. Called once, as the last method. */
+  /**
+   * The response is complete, or one side has cancelled the call. Called once, and no other method is called
+   * afterwards.
+   */
   onClose(): void;
 }
 

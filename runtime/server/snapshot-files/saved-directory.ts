@@ -44,7 +44,7 @@ export async function saveDirectory(dataDir: string, path: string) {
     }
     const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
     const { machine, server, last } = await readDirectory(dataDir, codec, async (data) => {
-      // The last entry is applied, committed or not.
+      // Apply the log up to its last entry, whether that is committed or not.
       const last = endOf(data.image);
       if (last.index === 0) throw noData(dataDir, data.nodeId);
       return { machine: await machineFrom(data), server: data.nodeId, last };

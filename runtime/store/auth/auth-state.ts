@@ -150,7 +150,7 @@ export class AuthState implements ReadableAuth {
     return writer;
   }
 
-  /** The keys that a known user may read or write; undefined for all keys. */
+  /** The keys that an existing user may read or write. Undefined if the user has access to all keys. */
   keysFor(caller: Caller, access: Access): KeyIntervals | undefined {
     return !this.#isEnabled || this.#isRoot(caller) ? undefined : this.#intervalsOf(caller.name, access);
   }
@@ -207,8 +207,8 @@ export class AuthState implements ReadableAuth {
     this.#secret = secret;
     if (previous.length === 0) return;
     // Give every user a new `since`. That also invalidates callers whose tokens were already verified: open
-    // streams, and commands in flight from a lagging follower. Sort the names, because map order differs
-    // after a restore and the replicas would diverge.
+    // streams, and commands in flight from a lagging follower. Visit the users in sorted order, because the
+    // order of the map differs after a restore, and the replicas would then assign different values.
     for (const name of [...this.#users.keys()].sort()) {
       this.#bumpRevision();
       this.#users.set(name, { ...(this.#users.get(name) as User), since: this.#revision });

@@ -61,8 +61,8 @@ export class Watchers {
    *   synchronously.
    */
   open(range: WatchedRange, from: number, onEvents: (watcher: Watcher) => void): Watcher {
-    // Nothing is dispatched while there are no watchers. For the first one, the `through` getter therefore
-    // skips ahead to the current revision.
+    // Changes are not dispatched while there are no watchers. So when the first watcher opens, the `through`
+    // getter skips ahead to the current revision.
     this.#through = this.through;
     return new Watcher({ ...this.#options, index: this.#index, range, from, onEvents });
   }

@@ -48,7 +48,10 @@ export class KernelLock {
   }
 }
 
-/** Tests with a shared lock, so that concurrent checks disturb neither each other nor the holder. */
+/**
+ * Tests the lock by trying a shared lock, so that concurrent checks disturb neither each other nor the
+ * holder.
+ */
 export function kernelLockOf(path: string): KernelLockState {
   const file = openedOrNull(path);
   if (file === null) return 'unknown';

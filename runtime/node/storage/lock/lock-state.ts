@@ -17,8 +17,9 @@ const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * Uses the first conclusive evidence: the kernel lock, then the pid, then a probe. `isLocalDisk` means that
- * no other machine can use the volume, and that no second mount hides the kernel lock.
+ * Whether the holder is alive. Checks the kernel lock, then the pid, then probes, and stops at the first
+ * conclusive result. `isLocalDisk` means that no other machine can use the volume, and that no second mount
+ * hides the kernel lock.
  */
 export function isHeld(holder: LockHolder, path: string, isLocalDisk = isLocal(dirname(path))): boolean {
   return isHeldWithoutProbe(holder, path, isLocalDisk) ?? holderResponds(path);

@@ -202,8 +202,8 @@ export class LogReplay {
   }
 
   /**
-   * Records two diagnoses of a segment's tail: `asLast` applies if the log ends there, and `beforeOthers` if
-   * a later batch turns up.
+   * Whether a segment's tail counts as damaged depends on what follows it, so both verdicts are recorded:
+   * `asLast` applies if the log ends there, and `beforeOthers` if a later batch is found.
    */
   #recordTail(
     path: string,

@@ -87,8 +87,8 @@ export class SegmentSupply {
   }
 
   /**
-   * Takes back a segment whose first write has failed. Either it contains only zeros again, or the storage
-   * has failed and will not use it.
+   * Takes back a segment whose first write failed. That is safe: either the segment has been zeroed again, or
+   * the storage has failed and will not use it.
    */
   putBack(segment: PreparedSegment): void {
     this.#ready = segment;

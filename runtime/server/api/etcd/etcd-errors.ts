@@ -144,7 +144,7 @@ export function isTemporary(thrown: unknown): boolean {
   return code === Code.Unavailable && rawMessage !== etcdError('stopped').rawMessage;
 }
 
-/** Each refusal of the store has an etcd error with the same name. */
+/** Each reason for which the store rejects a request has an etcd error of the same name. */
 export function toGrpcError(rejection: Refusal): ConnectError {
   return etcdError(rejection);
 }

@@ -20,8 +20,8 @@ interface OpenStream {
 }
 
 /**
- * A stream rechecks itself before each response. The periodic check here also covers idle streams and clients
- * that do not read.
+ * Each stream rechecks its permissions before every response. This class adds a periodic check, which covers
+ * idle streams and clients that do not read.
  */
 export class OpenStreams {
   readonly #backend: BackendClient;
@@ -143,7 +143,7 @@ class GuardedStream<Response> implements OpenStream {
 
   /** Ends the service method's generator, which frees its resources, such as a snapshot. */
   release(): void {
-    // Not awaited: it may settle only when the client ends the stream.
+    // Do not await this: it may settle only when the client ends the stream.
     this.#responses.return?.().catch(() => undefined);
   }
 }

@@ -63,8 +63,8 @@ function checkPeerUrl(peerUrl: string, others: readonly ListedMember[]): Connect
 }
 
 /**
- * Returns an error unless a majority of the voters has been started. `more` has the number of voters that the
- * change adds, and how many of those have been started.
+ * Returns an error unless a majority of the voters would be started after the change. `more` gives the number
+ * of voters that the change adds, and how many of those have been started.
  */
 function startedMajority(
   voters: readonly ListedMember[],

@@ -36,7 +36,7 @@ export interface ClientSettings {
   /** For addresses without a scheme. */
   readonly scheme: 'http' | 'https';
   readonly user: User | null;
-  /** Null: verify servers against the public CAs, and present no client certificate. */
+  /** If null, servers are verified against the public CAs, and no client certificate is presented. */
   readonly tls: ClientTls | null;
 }
 

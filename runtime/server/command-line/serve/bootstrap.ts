@@ -32,9 +32,9 @@ const QUERY_TIMEOUT_MS = 500;
 
 /**
  * Returns true if a peer reports that the cluster has had a leader, and false if a majority of the initial
- * voters, including this one, has never seen one. Waits until either holds, which delays nothing: an election
- * needs a majority too. Meanwhile it answers the same query from its peers. Rejects with TransportFailedError
- * if the peer port cannot be opened.
+ * voters, including this one, has never seen one. Waits until one of the two is the case. That does not delay
+ * startup, because an election needs a majority too. While it waits, this server responds to the same query
+ * from its peers. Rejects with TransportFailedError if the peer port cannot be opened.
  */
 export async function clusterHasBegun(
   settings: QueryingSettings & ServeSettings,

@@ -15,7 +15,7 @@ import { serveHealth } from '../../api/pages/status-pages.ts';
 const MAX_CONNECTIONS = 100;
 
 export interface MetricsPortOptions {
-  /** Must be the object that the client ports use, because the counters are keyed by it. */
+  /** This must be the same object that the client ports use, because the counters are keyed by it. */
   readonly node: EtcdBackend;
   /** The certificate for an https:// URL. */
   readonly tls: TlsOptions | null;

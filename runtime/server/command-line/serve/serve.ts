@@ -24,7 +24,7 @@ import { startFailure } from './start-failure.ts';
 
 /** Shutdown timeout, after which the process exits even if something is still open. */
 const STOP_MS = 5000;
-/** How much of that time open calls get to finish. */
+/** The part of `STOP_MS` during which open calls may finish. */
 const FINISH_CALLS_MS = 2000;
 
 /**
@@ -48,7 +48,7 @@ export async function serve(settings: ServeSettings): Promise<void> {
     throw startFailure(thrown, settings);
   });
   const membership = await Promise.race([findingMembership, stopReason]);
-  // A server that still waits for the others has nothing to close.
+  // A server that is still waiting for its peers has not opened anything that needs closing.
   if (typeof membership === 'string') return void log.info({ event: 'stopped' }, `Stopped: ${membership}`);
   let onLeader = () => {};
   const hasLeader = new Promise<void>((resolve) => {

@@ -19,7 +19,7 @@ const listenReasons: Readonly<Record<string, string>> = {
   ENOTFOUND: 'the host name cannot be resolved',
 };
 
-/** The next step, followed by the name of the setting. */
+/** The advice for each error code. The name of the setting is appended to it. */
 const listenSteps: Readonly<Record<string, string>> = {
   EADDRINUSE: 'Stop that process, or change',
   EACCES: 'Use an unprivileged port (1024 or higher): change',

@@ -83,7 +83,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
   return {
     name,
     dataDir: parsed['data-dir'] ?? `${name}.raftchart`,
-    /** The client URLs to publish. Null: publish the addresses on which the server listens. */
+    /** The client URLs to publish. If null, the addresses on which the server listens are published. */
     advertisedUrls: parsed['advertise-client-urls']?.map(urlOf) ?? null,
     /** True if this server was added to an existing cluster. */
     isExisting: parsed['initial-cluster-state'] === 'existing',
@@ -108,9 +108,9 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
       maxBytes: parsed['snapshot-log-bytes'],
       keptEntries: parsed['snapshot-catchup-entries'],
     },
-    /** The store's size limit. Null: limited only by memory. */
+    /** The store's size limit, or null if it is limited only by memory. */
     quotaBytes: parsed['quota-backend-bytes'],
-    /** Null: the history is compacted only on request. */
+    /** Null if the history is compacted only on request. */
     autoCompaction: readSetting(retentionIn(mode), retention, source),
     logLevel: parsed['log-level'],
     /** Null: no trace is written. */
@@ -120,7 +120,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
   };
 }
 
-/** The type of --auto-compaction-retention. Null: the history is never compacted. */
+/** The type of --auto-compaction-retention. Null means that the history is not compacted automatically. */
 const retentionIn = (mode: string) => ({
   read(text: string): AutoCompaction | null {
     const number = /^\d{1,15}$/.test(text) ? Number(text) : undefined;

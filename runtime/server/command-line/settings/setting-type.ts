@@ -140,7 +140,7 @@ export const origins = listOf({
 /** The default of etcd. */
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 
-/** Null: the store is limited only by memory. */
+/** Parses the space quota. Null means that the store is limited only by memory. */
 export const quota: SettingType<number | null> = {
   placeholder: 'bytes',
   read(given) {

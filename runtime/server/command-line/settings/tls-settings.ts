@@ -21,9 +21,9 @@ export function tlsSettings(
 ) {
   checkPeerSchemes(listenPeers, new Map([...cluster, [parsed.name, ownAddress]]));
   return {
-    /** For the ports with an https:// URL. Null: there is none. */
+    /** The TLS options of the client ports with an https:// URL, or null if there is no such port. */
     clientTls: tlsOf('', gathered, parsed, [...listenClients, ...listenMetrics]),
-    /** Null: the servers connect to each other without TLS. */
+    /** Null if the servers connect to each other without TLS. */
     peerTls: tlsOf('peer-', gathered, parsed, [listenPeers]),
   };
 }

@@ -14,7 +14,7 @@ export interface Member {
 export const serverNames = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, position) => `n${position + 1}`);
 
-/** Each server has two ports: first for clients, then for the other servers. */
+/** Each server gets two consecutive ports: its client port, then its peer port. */
 export function membersFrom(firstPort: number, names: readonly string[]): readonly Member[] {
   return names.map((name, position) => ({
     name,

@@ -34,9 +34,9 @@ export type StartInspector = (
 export interface InspectorOptions {
   /** If it is 0 or in use, a free port is taken. */
   readonly port: number;
-  /** Needs the root role. Null: the inspector does not log in. */
+  /** A user with the root role, or null if the inspector does not authenticate. */
   readonly user: User | null;
-  /** Null: the inspector cannot inject faults. */
+  /** Null if the inspector may not inject faults. */
   readonly processes: ProcessFaults | null;
 }
 

@@ -13,7 +13,7 @@ export interface StartFlags extends UserFlags {
   readonly dataDir: string;
   readonly nodes: string;
   readonly basePort: string;
-  /** Absent: derived from the heartbeat interval. */
+  /** If absent, it is derived from the heartbeat interval. */
   readonly electionTimeout?: string;
   readonly heartbeatInterval: string;
   readonly trace?: string;

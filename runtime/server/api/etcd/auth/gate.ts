@@ -15,8 +15,8 @@ import type { Identity } from './client.ts';
  * - `ordered`: only before rejecting. The request is a command or a linearizable read, so the state machine
  *   checks it in log order.
  * - `confirmed`: always. The call fails without a quorum.
- * - `local`: for responses from the applied state. Like `confirmed` while authentication is enabled,
- *   otherwise like `diagnostic`.
+ * - `local`: for responses from the applied state. It behaves like `confirmed` while authentication is
+ *   enabled, and like `diagnostic` otherwise.
  * - `patient`: like `local`, but attempts ReadIndex even if there are no users. For rare calls.
  * - `diagnostic`: best effort, if users exist. Without a quorum, the applied auth state decides.
  */
@@ -94,8 +94,8 @@ export class Gate {
     subject: Subject,
   ): Promise<void> {
     const { freshness } = rule;
-    // Only an admission may skip ReadIndex. A rejection needs it, because a lagging server may not have
-    // applied a new token or grant yet.
+    // ReadIndex may be skipped only if the call is admitted. A rejection needs it, because a lagging server
+    // may not have applied a new token or grant yet.
     if (freshness === 'ordered' && this.authorize(client, rule, subject) === undefined) return;
     const mustConfirm = this.#mustConfirm(rule);
     if (mustConfirm) await this.#confirm(signal);

@@ -20,7 +20,7 @@ const DIAGNOSIS: Rule = { needs: anyUser, freshness: 'diagnostic' };
  * server would accept a revoked role.
  */
 export const ADMINISTRATION: Rule = { needs: root, freshness: 'confirmed' };
-/** Allowed under a CORRUPT alarm, so that operators can compare hashes. */
+/** These methods are allowed under a CORRUPT alarm, so that operators can compare hashes. */
 const LOCAL_MAINTENANCE: Rule = { needs: root, freshness: 'patient' };
 
 export const READ_LOCALLY: Rule<KeyRange> = {
@@ -117,7 +117,10 @@ export function ruleOfMethod({ name }: DescService, method: string): MethodRule 
   return rule;
 }
 
-/** Any user passes: the state machine checks the permissions on keys and leases. */
+/**
+ * The gate admits any authenticated user, because the state machine checks the permissions on keys and
+ * leases.
+ */
 export function ruleOfRequest(request: KvRequest, isLocal: boolean): Rule {
   switch (request.kind) {
     case 'range':

@@ -23,7 +23,7 @@ const HASH_BYTES = 1 + SALT_BYTES + KEY_BYTES;
 const MAX_WAITING = 100;
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 
-/** Compared against if the user has no hash, so that timing does not reveal which users exist. */
+/** A dummy hash that is verified if the user has none, so that timing does not reveal which users exist. */
 const NO_HASH = Buffer.alloc(HASH_BYTES);
 /** Matches no password. Unlike a user with an empty hash, a locked user can be given a password later. */
 export const LOCKED = Uint8Array.of(0);

@@ -57,7 +57,7 @@ export class TokenUses {
   }
 
   async #removeExpired(nowMs: number): Promise<void> {
-    // Not recursive: that would bring back a data directory that was just deleted.
+    // Do not create parent directories: that would recreate a data directory that was just deleted.
     await mkdir(this.#directory, { mode: 0o700 }).catch(() => undefined);
     for (const name of await readdir(this.#directory)) {
       const path = join(this.#directory, name);

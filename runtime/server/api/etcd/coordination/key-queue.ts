@@ -69,7 +69,7 @@ export class KeyQueue {
 
   async #withOwnLease(caller: QueueCaller, call: Call): Promise<FirstKey> {
     const request = create(LeaseGrantRequestSchema, { TTL: OWN_LEASE_SECONDS });
-    // Not cancellable: a cancelled grant could still commit, and without its id the lease could not be
+    // The grant must not be cancelled: it could still commit, and without its id the lease could not be
     // revoked.
     const { ID } = await this.#leases.leaseGrant(request, { client: call.client, signal: NEVER_CANCELLED });
     try {

@@ -89,7 +89,10 @@ export class DataComparison implements ServedComparison {
     if (added.length > 0) this.#options.onCorrupt?.(added);
   }
 
-  /** The leader computes the results of forwarded transactions, so a corrupt server must not lead. */
+  /**
+   * Transfers leadership away. The leader computes the results of forwarded transactions, so a corrupt server
+   * must not be the leader.
+   */
   async #giveUpLeadership({ members, memberId }: ServedNodeStatus): Promise<void> {
     const next = members.find(
       ({ id, isLearner, isReachable }) =>

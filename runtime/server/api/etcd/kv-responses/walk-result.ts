@@ -50,7 +50,7 @@ class ResultWalker {
   readonly #view: DataView;
   readonly #sink: ResultSink;
   #at = 0;
-  // Written out in full, because building it with object spreads would cost more than walking a short
+  // The object is written out in full, because building it with spreads would cost more than walking a short
   // response.
   readonly #pair: PairView = {
     keyStart: 0,

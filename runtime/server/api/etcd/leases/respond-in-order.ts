@@ -34,7 +34,7 @@ export async function* respondInOrder<Request, Response>(
       }
     }
   } finally {
-    // Not awaited: if the client has not ended its request stream, these promises settle only when it does.
+    // Do not await these promises: they settle only when the client ends its request stream.
     next?.catch(() => undefined);
     iterator.return?.().catch(() => undefined);
   }

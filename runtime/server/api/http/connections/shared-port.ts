@@ -209,7 +209,10 @@ export class SharedPort {
   }
 }
 
-/** Calls notice a lost connection themselves. Without a listener, the error would crash the process. */
+/**
+ * Ignores socket errors, because each call detects a lost connection itself. Without a listener, the error
+ * would crash the process.
+ */
 function ignoreLostConnection(): void {}
 
 /**

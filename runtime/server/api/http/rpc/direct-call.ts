@@ -103,7 +103,7 @@ export class DirectCall implements StreamReceiver, FastCall, LimitedCall {
 
   #passOn(): void {
     this.#options.deadlines.remove(this);
-    // The other handler counts the call again.
+    // Undo the count, because the handler that takes over counts the call itself.
     this.#options.counted.started -= 1;
     this.#passOnTo(this.#stream, this.#chunks());
   }

@@ -19,7 +19,10 @@ const STATUS_NAMES = ['OK', ...Object.values(Code).filter((name) => typeof name 
 export class CountedMethod {
   readonly labels: Readonly<Record<string, string>>;
   readonly seconds = new Histogram(BOUNDS);
-  /** By status code name. All begin at 0, so that Prometheus sees the first failure as an increase. */
+  /**
+   * Completed calls by the name of their status code. All counters start at 0, so that Prometheus sees the
+   * first failure as an increase.
+   */
   readonly handled = new Map(STATUS_NAMES.map((name) => [name, 0]));
   started = 0;
 

@@ -38,7 +38,7 @@ function unzipped(bytes: Uint8Array): Uint8Array {
 export async function* unpackedChunks(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const source = chunks[Symbol.asyncIterator]();
   try {
-    const [start, whole] = await beginningOf(source);
+    const [start, whole] = await peekStart(source);
     if (!isGzip(start)) refusePacked(start);
     yield* isGzip(start) ? unzippedChunks(whole) : whole;
   } finally {
@@ -51,7 +51,7 @@ async function* unzippedChunks(packed: AsyncIterable<Buffer>): AsyncGenerator<Bu
   // Ignore the rejection: an error also destroys `gunzip`, so reading from it below throws.
   const reading = pipeline(Readable.from(packed), gunzip).catch(() => undefined);
   try {
-    const [start, whole] = await beginningOf(gunzip[Symbol.asyncIterator]());
+    const [start, whole] = await peekStart(gunzip[Symbol.asyncIterator]());
     refusePackedTwice(start);
     yield* whole;
   } catch (cause) {
@@ -65,7 +65,7 @@ async function* unzippedChunks(packed: AsyncIterable<Buffer>): AsyncGenerator<Bu
 const isOfZlib = (cause: unknown) => codeOf(cause).startsWith('Z_');
 
 /** Peeks at the first bytes, which may arrive in small chunks. Returns them, and the complete stream. */
-async function beginningOf(iterator: AsyncIterator<Buffer>): Promise<[Buffer, AsyncGenerator<Buffer>]> {
+async function peekStart(iterator: AsyncIterator<Buffer>): Promise<[Buffer, AsyncGenerator<Buffer>]> {
   const first: Buffer[] = [];
   for (let bytes = 0; bytes < START_BYTES; ) {
     const { done, value } = await iterator.next();

@@ -110,14 +110,14 @@ class LineSplitter {
     const lines: TextLine[] = [];
     for (let start = 0; start < block.length; ) {
       const end = block.indexOf(LINE_FEED, start) + 1 || block.length;
-      lines.push(...this.#alone(block.subarray(start, end)));
+      lines.push(...this.#decodeLine(block.subarray(start, end)));
       start = end;
     }
     return lines;
   }
 
   /** Decodes one line of a block that contains an invalid line. */
-  #alone(line: Buffer): readonly TextLine[] {
+  #decodeLine(line: Buffer): readonly TextLine[] {
     try {
       return this.#numbered(decodeAs('utf-8', line, this.#number));
     } catch (cause) {

@@ -74,9 +74,9 @@ export class ContentReader {
     const parts: Uint8Array[] = [];
     for (let left = length; left > 0; ) {
       if (this.isAtEnd) yield* this.wait(1);
-      const part = this.view(Math.min(left, this.#bytes.length - this.#at)).slice();
-      parts.push(part);
-      left -= part.length;
+      const slice = this.view(Math.min(left, this.#bytes.length - this.#at)).slice();
+      parts.push(slice);
+      left -= slice.length;
     }
     return joinBytes(parts);
   }

@@ -29,12 +29,12 @@ export class HeldLeases {
   }
 
   /**
-   * Scans the next `most` leases in id order, and returns those that belong to the snapshot. Returns
+   * Scans the next `limit` leases in id order, and returns those that belong to the snapshot. Returns
    * undefined after the last one.
    */
-  read(most: number): Lease[] | undefined {
-    const present = this.#table.namesFrom(this.#next, most);
-    const names = mergeKeys(present, this.#revokedNames.slice(this.#next, undefined, most), most);
+  read(limit: number): Lease[] | undefined {
+    const present = this.#table.namesFrom(this.#next, limit);
+    const names = mergeKeys(present, this.#revokedNames.slice(this.#next, undefined, limit), limit);
     const last = names.at(-1);
     if (last === undefined) return undefined;
     this.#next = `${last}\0` as ByteString;

@@ -113,7 +113,7 @@ export class KeyValueStore {
 
     const record = this.#nextVersion(key);
     if (!ignoreLease) this.#setLease(record, request.lease);
-    this.#arena.place(record, value);
+    this.#arena.assign(record, value);
     return { kind: 'put', revision: record.modRevision, prevKv };
   }
 
@@ -121,7 +121,7 @@ export class KeyValueStore {
   putPlain(key: ByteString, value: Uint8Array): number {
     const record = this.#nextVersion(key);
     this.#setLease(record, 0n);
-    this.#arena.place(record, value);
+    this.#arena.assign(record, value);
     return record.modRevision;
   }
 
@@ -230,19 +230,19 @@ export class KeyValueStore {
   }
 
   /**
-   * Frees the versions that the next `most` compacted changes replaced, unless they are pinned. Returns true
+   * Frees the versions that the next `limit` compacted changes replaced, unless they are pinned. Returns true
    * if nothing is left to do.
    */
-  sweep(most: number): boolean {
+  sweep(limit: number): boolean {
     const upTo = this.#holds.freeableUpTo(this.#compactRevision);
-    for (let left = most; left > 0; left--) {
+    for (let left = limit; left > 0; left--) {
       const change = this.#changes.firstUpTo(upTo);
       if (change === undefined) return this.#arena.evacuate(left);
       this.#free(change.row);
       if (change.isDeletion) this.#freeDeletion(change);
       change.advance();
     }
-    return this.#changes.firstUpTo(upTo) === undefined && this.#arena.evacuate(most);
+    return this.#changes.firstUpTo(upTo) === undefined && this.#arena.evacuate(limit);
   }
 
   /** True if all compacted versions have been freed and no chunk is being evacuated. */
@@ -276,14 +276,14 @@ export class KeyValueStore {
     return { kind: 'size', ...this.readView, bytes, bytesInUse, isSwept };
   }
 
-  /** The first `most` keys of `[start, end)` in order, including deleted keys that still have versions. */
-  keysFrom(start: ByteString, end: ByteString | undefined, most?: number): readonly ByteString[] {
-    return mergeKeys(this.#live.slice(start, end, most), this.#deleted.slice(start, end, most), most);
+  /** The first `limit` keys of `[start, end)` in order, including deleted keys that still have versions. */
+  keysFrom(start: ByteString, end: ByteString | undefined, limit?: number): readonly ByteString[] {
+    return mergeKeys(this.#live.slice(start, end, limit), this.#deleted.slice(start, end, limit), limit);
   }
 
   /** Like {@link keysFrom}, but returns records and has no end. */
-  recordsFrom(from: ByteString, most: number): KeyRecord[] {
-    return this.keysFrom(from, undefined, most).map((key) => this.#records.get(key) as KeyRecord);
+  recordsFrom(from: ByteString, limit: number): KeyRecord[] {
+    return this.keysFrom(from, undefined, limit).map((key) => this.#records.get(key) as KeyRecord);
   }
 
   /** The version of a key at a revision; undefined if the key did not exist then. */

@@ -72,9 +72,9 @@ export class LeaseTable {
     return this.#leases.get(name);
   }
 
-  /** The first `most` names at or after `start`, in order. */
-  namesFrom(start: ByteString, most: number): ByteString[] {
-    return this.#names.slice(start, undefined, most);
+  /** The first `limit` names at or after `start`, in order. */
+  namesFrom(start: ByteString, limit: number): ByteString[] {
+    return this.#names.slice(start, undefined, limit);
   }
 
   /** The lease must not exist. */

@@ -75,10 +75,10 @@ export class OlderValueMover {
 
   async #move(): Promise<void> {
     const { keys, rows, through } = await this.#inSlices(this.#collect());
-    const order = await this.#inSlices(sortedIndexes(keys, this.#meter));
+    const comparator = await this.#inSlices(sortedIndexes(keys, this.#meter));
     const writer = new OlderValueWriter(this.#values, this.#disk);
     let isWritten = true;
-    for (const at of order) {
+    for (const at of comparator) {
       for (const row of rows[at] as readonly number[])
         if (isWritten && writer.add(row)) isWritten = await writer.flush();
     }
@@ -147,11 +147,11 @@ export class OlderValueMover {
 /** The indexes of `keys`, sorted by key. */
 function sortedIndexes(keys: readonly ByteString[], meter: WorkMeter): Steps<Uint32Array> {
   const keyAt = (position: number) => keys[position] as ByteString;
-  const order = {
+  const comparator = {
     compare: (left: number, right: number) => (keyAt(left) <= keyAt(right) ? -1 : 1),
     bytesToCompare: (left: number, right: number) => Math.min(keyAt(left).length, keyAt(right).length),
   };
-  return sortInSlices(keys.length, order, meter);
+  return sortInSlices(keys.length, comparator, meter);
 }
 
 /**

@@ -149,11 +149,11 @@ export class OrderedKeys {
   }
 }
 
-/** Merges two sorted lists without common keys, and returns the first `most` keys. */
+/** Merges two sorted lists without common keys, and returns the first `limit` keys. */
 export function mergeKeys(
   live: readonly ByteString[],
   deleted: readonly ByteString[],
-  most = Number.POSITIVE_INFINITY,
+  limit = Number.POSITIVE_INFINITY,
 ): readonly ByteString[] {
   if (deleted.length === 0) return live;
   const keys: ByteString[] = [];
@@ -165,5 +165,5 @@ export function mergeKeys(
     keys.push(key);
   }
   while (next < deleted.length) keys.push(deleted[next++] as ByteString);
-  return keys.length > most ? keys.slice(0, most) : keys;
+  return keys.length > limit ? keys.slice(0, limit) : keys;
 }

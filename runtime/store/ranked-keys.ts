@@ -53,8 +53,12 @@ export class RankedKeys {
     if (this.#target === 'key') {
       return (position) => keys.at(this.#isDescending ? keys.length - 1 - position : position);
     }
-    const order = this.#target === 'value' ? this.#byValue() : this.#byNumber();
-    const positions = yield* sortInSlices(keys.length, this.#isDescending ? reversed(order) : order, meter);
+    const comparator = this.#target === 'value' ? this.#byValue() : this.#byNumber();
+    const positions = yield* sortInSlices(
+      keys.length,
+      this.#isDescending ? reversed(comparator) : comparator,
+      meter,
+    );
     return (position) => keys.at(positions[position] as number);
   }
 

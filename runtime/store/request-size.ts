@@ -71,17 +71,17 @@ export function isSmall(
   return bytesRead(store, operation, putBytes(operation)) <= limits.bytesAtOnce;
 }
 
-/** Estimates how many keys an operation reads. Stops counting once the count exceeds `most`. */
-function keysOf(store: KeyValueStore, operation: Operation, most: number): number {
+/** Estimates how many keys an operation reads. Stops counting once the count exceeds `limit`. */
+function keysOf(store: KeyValueStore, operation: Operation, limit: number): number {
   if (operation.kind === 'put') return 1;
-  if (operation.kind === 'range') return keysRead(store, operation, most);
+  if (operation.kind === 'range') return keysRead(store, operation, limit);
   if (operation.kind === 'deleteRange') return keysInRange(store, operation);
   let count = 0;
   for (const comparison of operation.comparisons) count += keysInRange(store, comparison);
   for (const operations of [operation.success, operation.failure]) {
     for (const inner of operations) {
-      if (count > most) return count;
-      count += keysOf(store, inner, most);
+      if (count > limit) return count;
+      count += keysOf(store, inner, limit);
     }
   }
   return count;
@@ -91,12 +91,12 @@ function keysInRange(store: KeyValueStore, range: KeyRange): number {
   return range.rangeEnd === '' ? 1 : store.count(range);
 }
 
-function keysRead(store: KeyValueStore, request: RangeRequest, most: number): number {
+function keysRead(store: KeyValueStore, request: RangeRequest, limit: number): number {
   if (request.rangeEnd === '') return 1;
   if (request.revision > 0) return store.countWithDeleted(request);
   if (request.countOnly) return 1;
   const fetched = fetchLimit(request);
-  return fetched <= most ? fetched : Math.min(fetched, store.count(request));
+  return fetched <= limit ? fetched : Math.min(fetched, store.count(request));
 }
 
 /**

@@ -28,7 +28,7 @@ export class SectionWriter extends ByteWriter {
   }
 
   /** Writes as much of `value`, starting at `offset`, as fits in the section. Returns the byte count. */
-  part(value: Uint8Array, offset: number): number {
+  writeSlice(value: Uint8Array, offset: number): number {
     const count = Math.min(value.length - offset, CONTENT_BYTES - this.length);
     this.bytes(count === value.length ? value : value.subarray(offset, offset + count));
     return count;

@@ -8,7 +8,13 @@ import type { ByteString } from './byte-string.ts';
 import type { Comparison, DeleteRangeRequest, TxnRequest } from './requests.ts';
 import { type SlicedExecution, visitPairs, writeRange } from './sliced-range.ts';
 import type { ReadView } from './store-holds.ts';
-import { agrees, checkSteps, type DecidedTxn, holdsForMissingKey, type Step } from './txn-execution.ts';
+import {
+  checkSteps,
+  comparisonHolds,
+  type DecidedTxn,
+  holdsForMissingKey,
+  type Step,
+} from './txn-execution.ts';
 import type { Steps } from './work-meter.ts';
 
 const KEYS_AT_A_TIME = 128;
@@ -88,7 +94,7 @@ function* holds(execution: SlicedExecution, comparison: Comparison, now: ReadVie
   yield* visitPairs(execution, comparison, now.revision, (_, version) => {
     isEmpty = false;
     meter.countBytes(Math.min(version.length, comparedBytes));
-    holdsForAll = agrees(comparison, version, store.valueOf(version));
+    holdsForAll = comparisonHolds(comparison, version, store.valueOf(version));
     return holdsForAll;
   });
   return isEmpty ? holdsForMissingKey(comparison) : holdsForAll;

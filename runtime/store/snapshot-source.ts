@@ -191,7 +191,7 @@ function* writeRecord(state: SnapshotState, record: KeyRecord): Generator<void, 
     }
     const value = version.version === 0 ? NOTHING : store.valueOf(version);
     writeHead(sections, version, value);
-    for (let done = 0; done < value.length || sections.isFull; done += sections.part(value, done)) {
+    for (let done = 0; done < value.length || sections.isFull; done += sections.writeSlice(value, done)) {
       while (sections.isFull) yield;
     }
     count += 1;

@@ -61,7 +61,7 @@ export class StoreBuilder {
     record.lease = lease;
     record.createRevision = version.createRevision;
     record.version = version.version;
-    this.#contents.arena.place(record, value);
+    this.#contents.arena.assign(record, value);
   }
 
   deletion(modRevision: number): void {

@@ -57,7 +57,7 @@ function decide(store: KeyValueStore, { comparisons, success, failure }: TxnRequ
 
 function holds(store: KeyValueStore, comparison: Comparison): boolean {
   const pairs = store.pairs(comparison);
-  if (pairs.length > 0) return pairs.every((pair) => agrees(comparison, pair, pair.value));
+  if (pairs.length > 0) return pairs.every((pair) => comparisonHolds(comparison, pair, pair.value));
   return holdsForMissingKey(comparison);
 }
 
@@ -69,7 +69,7 @@ export function holdsForMissingKey(comparison: Comparison): boolean {
 }
 
 /** Whether the comparison holds for this version. */
-export function agrees(comparison: Comparison, version: VersionFields, value: Uint8Array): boolean {
+export function comparisonHolds(comparison: Comparison, version: VersionFields, value: Uint8Array): boolean {
   return matchesResult(comparison, compareTarget(comparison, version, value));
 }
 

@@ -99,7 +99,7 @@ export class ValueArena {
   }
 
   /** Copies `value` into the arena as the value of `owner`, which loses its previous value. */
-  place(owner: ValueOwner, value: Uint8Array): void {
+  assign(owner: ValueOwner, value: Uint8Array): void {
     this.release(owner);
     if (value.length > 0) this.#allocate(owner, value);
   }
@@ -228,10 +228,10 @@ export class ValueArena {
 
   /**
    * Moves live values from sparse chunks to the current one, and frees the emptied chunks. Processes at most
-   * `most` values. Returns true if no sparse chunk is left.
+   * `limit` values. Returns true if no sparse chunk is left.
    */
-  evacuate(most: number): boolean {
-    for (let left = most; left > 0; left--) {
+  evacuate(limit: number): boolean {
+    for (let left = limit; left > 0; left--) {
       const chunk = this.#sparse[0];
       if (chunk === undefined) return true;
       const owner = chunk.live === 0 ? undefined : chunk.owners[chunk.evacuated as number];

@@ -31,7 +31,7 @@ it('values are correct after any sequence of writes, and need at most about twic
           kept.set(owner.older, expected.get(owner) ?? new Uint8Array(0));
         }
         if (length < 0) arena.release(owner);
-        else arena.place(owner, value);
+        else arena.assign(owner, value);
         expected.set(owner, value);
         if (step % 5 > 0) freeOne(kept, at, { arena, older });
       });
@@ -56,7 +56,7 @@ it('a value that was read never changes, although the memory of others is used a
   const read: { readonly view: Uint8Array; readonly step: number }[] = [];
 
   for (let step = 0; step < 5000; step += 1) {
-    arena.place(owner, new Uint8Array(1000).fill(step));
+    arena.assign(owner, new Uint8Array(1000).fill(step));
     if (step % 100 === 0) read.push({ view: arena.valueOf(owner), step });
   }
 
@@ -71,9 +71,9 @@ it('a key that never changes does not keep the memory of other keys', () => {
 
   for (let i = 0; i < 200; i++) {
     const owner = anOwner();
-    arena.place(owner, new Uint8Array(100));
+    arena.assign(owner, new Uint8Array(100));
     cold.push(owner);
-    for (let j = 0; j < 400; j++) arena.place(hot, new Uint8Array(99 + (j % 2)));
+    for (let j = 0; j < 400; j++) arena.assign(hot, new Uint8Array(99 + (j % 2)));
   }
 
   expect(heldBytes(cold)).toBeLessThanOrEqual(2 * liveBytes(cold) + 2 * 32 * 1024);

@@ -55,15 +55,15 @@ class Workshop {
     });
   }
 
-  order(first: number, last: number): void {
-    this.applier.order(entriesBetween(first, last));
+  enqueue(first: number, last: number): void {
+    this.applier.enqueue(entriesBetween(first, last));
   }
 }
 
 it('a quick command is applied right after the step that ordered it, not within it', () => {
   const shop = new Workshop(0.01);
 
-  shop.order(1, 200);
+  shop.enqueue(1, 200);
   const within = shop.applied.length;
   shop.applier.advance();
 
@@ -75,7 +75,7 @@ it('long work is applied in slices, with other work between them', () => {
   const shop = new Workshop(4);
   const others: number[] = [];
 
-  shop.order(1, 6);
+  shop.enqueue(1, 6);
   shop.applier.advance();
   shop.clock.defer(() => others.push(shop.applied.length));
   shop.clock.runDeferred();
@@ -88,7 +88,7 @@ it('long work is applied in slices, with other work between them', () => {
 it('quick commands do not read the clock each time, and a slice is hardly longer for it', () => {
   const shop = new Workshop(0.05);
 
-  shop.order(1, 1000);
+  shop.enqueue(1, 1000);
   shop.applier.advance();
 
   expect(shop.told).toEqual([128]);
@@ -96,10 +96,10 @@ it('quick commands do not read the clock each time, and a slice is hardly longer
 
 it('entries that are ordered during a slice wait for their turn', () => {
   const shop = new Workshop(10);
-  shop.order(1, 2);
+  shop.enqueue(1, 2);
   shop.applier.advance();
 
-  shop.order(3, 3);
+  shop.enqueue(3, 3);
   shop.applier.advance();
   const before = shop.told.slice();
   shop.clock.runDeferred();
@@ -114,8 +114,8 @@ it('every result is available when the core gets EntriesApplied for its entry', 
     for (const one of [index - 1, index]) results.push(textOf(shop.applier.resultAt(one) as Uint8Array));
   });
 
-  shop.order(1, 3);
-  shop.order(4, 4);
+  shop.enqueue(1, 3);
+  shop.enqueue(4, 4);
   shop.applier.advance();
   shop.clock.runDeferred();
 
@@ -124,11 +124,11 @@ it('every result is available when the core gets EntriesApplied for its entry', 
 
 it('entries that a snapshot includes are not applied', () => {
   const shop = new Workshop(10);
-  shop.order(1, 5);
+  shop.enqueue(1, 5);
   shop.applier.advance();
 
   shop.applier.forget();
-  shop.order(9, 9);
+  shop.enqueue(9, 9);
   shop.clock.runDeferred();
 
   expect(shop.applied).toEqual(['1', '9']);
@@ -138,7 +138,7 @@ it('entries that a snapshot includes are not applied', () => {
 it('a state machine that throws stops the node, and gets no more calls', () => {
   const shop = new Workshop(1);
   const [entry] = entriesBetween(1, 1) as [LogEntry];
-  shop.applier.order([{ ...entry, command: bytesOf('bad') }, ...entriesBetween(2, 2)]);
+  shop.applier.enqueue([{ ...entry, command: bytesOf('bad') }, ...entriesBetween(2, 2)]);
 
   shop.applier.advance();
   shop.applier.advance();

@@ -41,7 +41,7 @@ export class DiskRegister implements PeerScreening {
   readonly #options: DiskRegisterOptions;
   readonly #file: DiskFile;
   /** The progress that was last reported to each peer, and when. */
-  readonly #described = new Map<string, { readonly heldIndex: LogIndex; readonly atMs: number }>();
+  readonly #reported = new Map<string, { readonly heldIndex: LogIndex; readonly atMs: number }>();
   /**
    * The content of `disks.json`. Null before `open`, after `close`, and if the disk was too full to create
    * the file.
@@ -92,7 +92,7 @@ export class DiskRegister implements PeerScreening {
   }
 
   async reportProgress(peer: NodeId, send: SendPeerQuery): Promise<void> {
-    const last = this.#described.get(peer);
+    const last = this.#reported.get(peer);
     const isEarly = last !== undefined && performance.now() - last.atMs < REPORT_MS;
     if (this.#own === null || isEarly || last?.heldIndex === this.#status?.lastApplied) return;
     // If this report fails, the next one covers it.
@@ -153,7 +153,7 @@ export class DiskRegister implements PeerScreening {
       heldIndex,
     };
     const { id: from } = this.#options;
-    this.#described.set(peer, { heldIndex, atMs: performance.now() });
+    this.#reported.set(peer, { heldIndex, atMs: performance.now() });
     return await send(encodeJson({ ask: 'rememberDisk', from, disk, isIntroduction }));
   }
 

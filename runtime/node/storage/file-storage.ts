@@ -133,7 +133,7 @@ export class FileStorage implements Storage {
   }
 
   write(batch: SaveBatch): Promise<void> | void {
-    const opened = this.#usable();
+    const opened = this.#openFiles();
     try {
       assertCoveredBySnapshot(batch.logStart, this.#snapshots.metadata);
       const { termAndVote, logStart } = batch;
@@ -243,7 +243,7 @@ export class FileStorage implements Storage {
   }
 
   /** Returns the open files. Throws if another write is in progress. */
-  #usable(): Opened {
+  #openFiles(): Opened {
     const opened = this.#healthy();
     if (this.#pendingWrite === null) return opened;
     throw new BrokenInvariantError(

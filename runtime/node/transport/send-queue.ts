@@ -41,7 +41,8 @@ export class SendQueue {
     const isForwarded = message.type === 'ForwardRequest' || message.type === 'ForwardResponse';
     // A request must not overtake the backlog: the receiver would then discard the overtaken requests, whose
     // ids are lower, as duplicates.
-    if (isForwarded && (this.#hasBacklog || this.#isCrowded(output))) return this.#addToBacklog(message);
+    if (isForwarded && (this.#hasBacklog || this.#isForwardShareFull(output)))
+      return this.#addToBacklog(message);
     if (this.#frames.byteLength + output.writableLength > this.#maxQueueBytes) return 'full';
     return this.#frames.add(message) ? 'added' : 'tooLarge';
   }
@@ -49,7 +50,7 @@ export class SendQueue {
   /** Writes the new messages with a single write, and then as much of the backlog as fits. */
   flush(output: Output): void {
     if (this.#frames.byteLength > 0) this.#write(output, this.#frames.take());
-    while (this.#hasBacklog && !this.#isCrowded(output)) {
+    while (this.#hasBacklog && !this.#isForwardShareFull(output)) {
       if (this.#backlog.length === 0) this.#endChunk();
       const chunk = this.#backlog.shift() as ByteWriter;
       this.#backlogBytes -= chunk.length;
@@ -62,7 +63,7 @@ export class SendQueue {
   }
 
   /** Forwarded messages may fill only a quarter of the queue. The rest is reserved for Raft messages. */
-  #isCrowded(output: Output): boolean {
+  #isForwardShareFull(output: Output): boolean {
     return this.#frames.byteLength + output.writableLength > this.#maxQueueBytes / 4;
   }
 

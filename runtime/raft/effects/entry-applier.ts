@@ -66,7 +66,7 @@ export class EntryApplier {
   }
 
   /** Queues the entries. They are applied after the current step. */
-  order(entries: readonly LogEntry[]): void {
+  enqueue(entries: readonly LogEntry[]): void {
     this.#waiting.push(entries);
   }
 

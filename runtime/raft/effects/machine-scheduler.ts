@@ -21,8 +21,8 @@ export class MachineScheduler {
     this.#queries = new QueryRunner({ stateMachine, clock, watch, isMidCommand: this.isMidCommand });
   }
 
-  order(entries: readonly LogEntry[]): void {
-    this.#applier.order(entries);
+  enqueue(entries: readonly LogEntry[]): void {
+    this.#applier.enqueue(entries);
   }
 
   forget(): void {

@@ -143,7 +143,7 @@ export class OrderedEffects implements StepEffects {
   }
 
   apply(entries: readonly LogEntry[]): void {
-    this.#applier.order(entries);
+    this.#applier.enqueue(entries);
   }
 
   answer(answer: Answer): void {

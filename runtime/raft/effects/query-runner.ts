@@ -153,8 +153,8 @@ export class QueryRunner {
     // The request may have failed meanwhile: at its deadline, or because the node has stopped.
     if (!request.isSettled) {
       try {
-        const answered = work.next();
-        if (answered !== null) return this.#respond(query, answered);
+        const result = work.next();
+        if (result !== null) return this.#respond(query, result);
       } catch (cause) {
         failQuery(query, cause);
       }

@@ -75,7 +75,7 @@ export class SnapshotCoordinator {
         new SnapshotJob(metadata, { openSink: () => beginRestore(stateMachine, watch, onFailure) }),
       );
     }
-    (this.#waiting ?? this.#job)?.give(data);
+    (this.#waiting ?? this.#job)?.addChunk(data);
     this.#hasWork = true;
   }
 
@@ -187,10 +187,10 @@ export class SnapshotCoordinator {
       job.advance(this.#dependencies.storage, {
         appended: (isBurst) => this.#workLater(isBurst),
         committed: (metadata) => this.#end(job, metadata),
-        failed: (cause) => this.#giveUp(job, cause),
+        failed: (cause) => this.#handleFailure(job, cause),
       });
     } catch (cause) {
-      this.#giveUp(job, cause);
+      this.#handleFailure(job, cause);
     }
   }
 
@@ -212,7 +212,7 @@ export class SnapshotCoordinator {
    * If the disk is full or the state machine cannot take a snapshot, the server keeps running without
    * compacting its log. Any other error stops the node.
    */
-  #giveUp(job: SnapshotJob, cause: unknown): void {
+  #handleFailure(job: SnapshotJob, cause: unknown): void {
     if (this.#stopped) return;
     if (!(cause instanceof DiskFullError || cause instanceof SnapshotRefusedError)) return this.#fail(cause);
     this.#finishJob(job);

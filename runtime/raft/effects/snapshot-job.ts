@@ -48,7 +48,7 @@ export class SnapshotJob {
   }
 
   /** Queues a chunk from the leader. */
-  give(chunk: Uint8Array): void {
+  addChunk(chunk: Uint8Array): void {
     this.#chunks.push(chunk);
   }
 

@@ -112,7 +112,7 @@ export class SessionMachine implements StateMachine {
 
   apply(command: Uint8Array): Uint8Array {
     const request = decodeCommand(command);
-    if (!this.concernsMachine(request)) return encodeAnswer(this.execute(request));
+    if (!this.needsApply(request)) return encodeAnswer(this.execute(request));
     return this.record(request, this.machine.apply(request.payload));
   }
 
@@ -126,7 +126,7 @@ export class SessionMachine implements StateMachine {
 
   private beginCommand(command: Uint8Array): Uint8Array | SlicedWork {
     const request = decodeCommand(command);
-    if (!this.concernsMachine(request)) return encodeAnswer(this.execute(request));
+    if (!this.needsApply(request)) return encodeAnswer(this.execute(request));
     const begun = (this.machine as Required<StateMachine>).applyInSlices(request.payload);
     if (!isSlicedWork(begun)) return this.record(request, begun);
     const next = () => {
@@ -137,7 +137,7 @@ export class SessionMachine implements StateMachine {
   }
 
   /** Whether the wrapped machine must apply the command, which is not the case for a retry. */
-  private concernsMachine(command: SessionCommand | null): command is MachineCommand {
+  private needsApply(command: SessionCommand | null): command is MachineCommand {
     return command?.kind === 'plain' || (command?.kind === 'call' && this.table.isNew(command));
   }
 

@@ -13,7 +13,7 @@ export interface WholeSnapshot {
 /** The storage that receives the snapshot. */
 export interface SnapshotDisk {
   /** Throws if the storage cannot accept writes. */
-  refuse(): void;
+  assertWritable(): void;
   /** Resolves when the snapshot is durable. */
   commit(snapshot: WholeSnapshot): Promise<void>;
   /** Called when the writer is done, so that another snapshot can start. */
@@ -64,7 +64,7 @@ export class MemorySnapshotWriter implements SnapshotWriter {
       );
     }
     try {
-      this.#disk.refuse();
+      this.#disk.assertWritable();
     } catch (cause) {
       this.discard();
       throw cause;

@@ -114,7 +114,7 @@ export class MemoryStorage implements Storage {
     };
     const commit = (snapshot: WholeSnapshot) => this.#commit(snapshot);
     this.#writer = new MemorySnapshotWriter(
-      { refuse: () => this.#assertSnapshotWritable(), commit, onEnd },
+      { assertWritable: () => this.#assertSnapshotWritable(), commit, onEnd },
       metadata,
     );
     return this.#writer;

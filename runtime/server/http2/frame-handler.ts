@@ -208,9 +208,9 @@ export class FrameHandler implements StreamOwner {
   }
 
   #beginRequest(streamId: number, endsStream: boolean, block: Buffer): void {
-    const head = this.#headIn(block);
+    const head = this.#decodeHead(block);
     this.streams.begin(streamId);
-    this.#otherFrames.give(FRAMES_PER_REQUEST);
+    this.#otherFrames.refill(FRAMES_PER_REQUEST);
     if (this.isClosing || this.streams.openCount >= this.#options.limits.openStreams)
       return this.#reject(streamId, ErrorCode.refusedStream);
     if (typeof head === 'number') return this.#reject(streamId, head);
@@ -226,7 +226,7 @@ export class FrameHandler implements StreamOwner {
    * Returns an error code if the header is invalid or too large. The headers of refused requests are decoded,
    * too, because they change the dynamic table.
    */
-  #headIn(block: Buffer): RequestHead | number {
+  #decodeHead(block: Buffer): RequestHead | number {
     const repeated = this.#repeatedHead.find(block);
     if (repeated !== undefined) return repeated;
     const { tableChanges } = this.#decoder;

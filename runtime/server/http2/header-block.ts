@@ -19,9 +19,9 @@ export class HeaderBlock {
    * Throws a ConnectionError if the block is too large. Rejecting only the stream is not possible, because
    * every block must be decoded to keep the dynamic table in sync.
    */
-  add(part: Buffer, limits: { readonly continuations: number; readonly headerListBytes: number }): void {
-    this.#fragments.push(part);
-    this.#bytes += part.length;
+  add(fragment: Buffer, limits: { readonly continuations: number; readonly headerListBytes: number }): void {
+    this.#fragments.push(fragment);
+    this.#bytes += fragment.length;
     if (this.#fragments.length - 1 > limits.continuations || this.#bytes > limits.headerListBytes)
       throw new ConnectionError(ErrorCode.enhanceYourCalm, 'the header of a request is too large');
   }

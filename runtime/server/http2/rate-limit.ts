@@ -20,13 +20,13 @@ export class RateLimit {
     this.#left -= cost;
     if (this.#left > 0) return 0;
     const now = performance.now();
-    this.give(((now - this.#countedAtMs) / 1000) * this.#rate.perSecond);
+    this.refill(((now - this.#countedAtMs) / 1000) * this.#rate.perSecond);
     this.#countedAtMs = now;
     return this.#left > 0 ? 0 : ((1 - this.#left) / this.#rate.perSecond) * 1000;
   }
 
   /** Adds tokens, up to the burst size. */
-  give(count: number): void {
+  refill(count: number): void {
     this.#left = Math.min(this.#rate.atOnce, this.#left + count);
   }
 }

@@ -62,12 +62,12 @@ export class ResponseSender {
     const block = this.#tableIsEmptied === false ? Buffer.concat([EMPTY_TABLE, fields]) : fields;
     if (this.#tableIsEmptied === false) this.#tableIsEmptied = true;
     for (let at = 0; at === 0 || at < block.length; at += DEFAULT_FRAME_BYTES) {
-      const part = block.subarray(at, at + DEFAULT_FRAME_BYTES);
+      const fragment = block.subarray(at, at + DEFAULT_FRAME_BYTES);
       const isLast = at + DEFAULT_FRAME_BYTES >= block.length;
       const type = at === 0 ? FrameType.headers : FrameType.continuation;
       const flags = (isLast ? Flag.endHeaders : 0) | (endsStream && at === 0 ? Flag.endStream : 0);
-      this.#output.send(frameHeader({ type, flags, streamId }, part.length));
-      this.#output.send(part);
+      this.#output.send(frameHeader({ type, flags, streamId }, fragment.length));
+      this.#output.send(fragment);
     }
   }
 

@@ -61,7 +61,7 @@ export class ServerConnection implements PacedConnection {
   }
 
   /** The time of the last received data, by `performance.now()`. */
-  get heardAtMs(): number {
+  get lastReceivedMs(): number {
     return this.#heardAtMs;
   }
 

@@ -52,7 +52,7 @@ export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile, sink: S
     sink.finish();
     return { fileBytes, digest };
   } catch (thrown) {
-    if (thrown instanceof DamagedSnapshotError) throw damaged(path, findingOf(thrown), thrown);
+    if (thrown instanceof DamagedSnapshotError) throw damaged(path, damageOf(thrown), thrown);
     if (thrown instanceof CommandRefusedError) throw thrown;
     throw unreadable(path, thrown);
   } finally {
@@ -150,7 +150,7 @@ function damaged(path: string, reason: string, cause?: unknown): CommandRefusedE
 }
 
 /** Extracts the description of the damage. The rest of the message is advice for a running server. */
-function findingOf({ message }: DamagedSnapshotError): string {
+function damageOf({ message }: DamagedSnapshotError): string {
   return /at byte \d+.*?(?=\. The state)/.exec(message)?.[0] ?? message;
 }
 

@@ -13,7 +13,7 @@ export function withoutCaller(bytes: Uint8Array): Uint8Array {
 }
 
 /** True for a command that changes users or roles, or that was sent while authentication was enabled. */
-export function concernsUsers(command: Uint8Array): boolean {
+export function involvesAuth(command: Uint8Array): boolean {
   return command[0] === AUTH || command[0] === WITH_CALLER;
 }
 
@@ -27,7 +27,7 @@ export function admittedCommand(
   bytes: Uint8Array,
   version: number,
 ): KvCommand | Refusal {
-  if (version < WITH_USERS && !context.auth.isUsed && concernsUsers(bytes)) return 'malformed';
+  if (version < WITH_USERS && !context.auth.isUsed && involvesAuth(bytes)) return 'malformed';
   return admitted(context, bytes, version < WITH_KEY_ROTATION ? decodeWithoutRotation : decodeCommand);
 }
 

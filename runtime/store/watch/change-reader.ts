@@ -121,11 +121,11 @@ class BatchBuilder {
     if (this.#isSorted) return;
     const events = this.#events.splice(this.#eventsBefore);
     const keyAt = (position: number) => (events[position] as KeyEvent).pair.key;
-    const order = {
+    const comparator = {
       compare: (left: number, right: number) => (keyAt(left) <= keyAt(right) ? -1 : 1),
       bytesToCompare: (left: number, right: number) => Math.min(keyAt(left).length, keyAt(right).length),
     };
-    for (const position of yield* sortInSlices(events.length, order, meter))
+    for (const position of yield* sortInSlices(events.length, comparator, meter))
       this.#events.push(events[position] as KeyEvent);
     this.#isSorted = true;
   }

@@ -46,7 +46,7 @@ export class SegmentSupply {
     this.#isWorking = true;
     this.#failure = null;
     this.#work = this.#work
-      .then(() => this.#make(ordinal, this.#location.segmentBytes))
+      .then(() => this.#create(ordinal, this.#location.segmentBytes))
       .catch((cause: unknown) => {
         this.#failure = cause;
       })
@@ -78,11 +78,11 @@ export class SegmentSupply {
    */
   async obtain(byteLength: number): Promise<PreparedSegment> {
     await this.#work;
-    if (this.#ready === null && isFullDisk(this.#failure)) this.#tryAgain();
+    if (this.#ready === null && isFullDisk(this.#failure)) this.#retry();
     await this.settle();
     const ready = this.#ready;
     if (ready === null) throw new Error(`no segment was prepared in ${this.#location.directory}`);
-    if (ready.segmentBytes < byteLength) await this.#make(ready.ordinal, byteLength);
+    if (ready.segmentBytes < byteLength) await this.#create(ready.ordinal, byteLength);
     return this.take(byteLength) ?? ready;
   }
 
@@ -103,7 +103,7 @@ export class SegmentSupply {
   /** Returns false if there was no space for the next segment, and retries in the background. */
   hasRoom(): boolean {
     if (!isFullDisk(this.#failure)) return true;
-    if (!this.#isWorking) this.#tryAgain();
+    if (!this.#isWorking) this.#retry();
     return false;
   }
 
@@ -134,7 +134,7 @@ export class SegmentSupply {
    * Retries the preallocation. Unlike with `prepare`, `hasRoom` keeps reporting a full disk until the attempt
    * succeeds.
    */
-  #tryAgain(): void {
+  #retry(): void {
     const failure = this.#failure;
     this.prepare(this.#next);
     this.#failure = failure;
@@ -144,7 +144,7 @@ export class SegmentSupply {
    * Creates the next segment, replacing a preallocated one that is too small. All space is allocated here, so
    * that a full disk is detected before a batch is written.
    */
-  async #make(ordinal: number, segmentBytes: number): Promise<void> {
+  async #create(ordinal: number, segmentBytes: number): Promise<void> {
     const { directory, identity, format } = this.#location;
     const spare = this.#spares.pop();
     const temporary = spare ?? join(directory, `spare-${ordinal}`);

@@ -90,10 +90,10 @@ export class SnapshotFileWriter implements SnapshotWriter {
   append(chunk: Uint8Array): Promise<void> | void {
     this.#assertIdle();
     for (let from = 0; from < chunk.length; ) {
-      const part = chunk.subarray(from, from + BLOCK_BYTES - this.#blockUsed);
-      this.#block.set(part, this.#blockUsed);
-      this.#blockUsed += part.length;
-      from += part.length;
+      const slice = chunk.subarray(from, from + BLOCK_BYTES - this.#blockUsed);
+      this.#block.set(slice, this.#blockUsed);
+      this.#blockUsed += slice.length;
+      from += slice.length;
       if (this.#blockUsed === BLOCK_BYTES) this.#sealBlock();
     }
     if (this.#bufferedBytes < WRITE_BUFFER_BYTES) return;

@@ -61,9 +61,9 @@ export class SnapshotReader {
       const actual = describeIdentity(header);
       throw new ForeignStorageError({ path, expected: describeIdentity(identity), actual });
     }
-    const wanted = snapshotName(header.metadata);
-    if (basename(path) !== wanted)
-      throw new DamagedStorageError({ path, offset: 0, expected: basename(path), actual: wanted });
+    const expectedName = snapshotName(header.metadata);
+    if (basename(path) !== expectedName)
+      throw new DamagedStorageError({ path, offset: 0, expected: basename(path), actual: expectedName });
     const fileBytes = this.#files.sizeOf(this.#file);
     if (fileBytes > fileBytesOf(header)) {
       const offset = fileBytesOf(header);
@@ -92,9 +92,9 @@ export class SnapshotReader {
       const block = Math.floor(at / BLOCK_BYTES);
       const start = block * BLOCK_BYTES;
       const data = this.#block(block);
-      const part = data.subarray(at - start, end - start);
-      result.set(part, at - offset);
-      at += part.length;
+      const slice = data.subarray(at - start, end - start);
+      result.set(slice, at - offset);
+      at += slice.length;
     }
     return result;
   }
@@ -122,12 +122,12 @@ export class SnapshotReader {
     }
     const data = bytes.subarray(0, dataBytes);
     const actual = blockChecksum(metadata, block, data);
-    const wanted = bytes.readUInt32LE(dataBytes);
-    if (actual === wanted) return data;
+    const expectedName = bytes.readUInt32LE(dataBytes);
+    if (actual === expectedName) return data;
     throw new DamagedStorageError({
       path,
       offset,
-      expected: `${whole} with the checksum ${wanted}`,
+      expected: `${whole} with the checksum ${expectedName}`,
       actual: `bytes with the checksum ${actual}`,
     });
   }

@@ -102,7 +102,7 @@ const ETCD_ERRORS = {
    * Like `corrupt`, for a call that no other server can serve. The code is not Unavailable, on which the Go
    * client would retry forever.
    */
-  corruptForGood: [
+  corruptPermanently: [
     Code.DataLoss,
     'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one, ' +
       'and replace this member',

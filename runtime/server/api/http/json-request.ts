@@ -12,7 +12,7 @@ import { isBytes, messageOf } from '../../../raft/value-kinds.ts';
 import { BASE64, decodeBase64, isComplete, placeholderIndex, takeLongStrings } from './long-strings.ts';
 
 /** Matches the errors of the protobuf library about base64. */
-const ABOUT_BYTES = /invalid base64 string$|expected Uint8Array/;
+const BASE64_ERROR = /invalid base64 string$|expected Uint8Array/;
 const BASE64_HINT = 'Keys and values are written in base64: "aGVsbG8=" is hello.';
 
 /** Smaller bodies are parsed synchronously. */
@@ -94,7 +94,7 @@ function withExactIntegers(json: string): string {
 
 function invalidArgument(cause: unknown): ConnectError {
   const reason = messageOf(cause);
-  const text = ABOUT_BYTES.test(reason) ? `${reason}. ${BASE64_HINT}` : reason;
+  const text = BASE64_ERROR.test(reason) ? `${reason}. ${BASE64_HINT}` : reason;
   return new ConnectError(text, Code.InvalidArgument, undefined, undefined, cause);
 }
 

@@ -133,10 +133,10 @@ export function endOfString(json: string, begin: number): number {
  * sequence (at most six characters). Near the end it returns the text's length, so that the base64 padding
  * and any line breaks after it stay in the last slice.
  */
-function beforeEscape(text: string, wanted: number): number {
-  if (wanted + 64 >= text.length) return text.length;
-  const slash = text.lastIndexOf('\\', wanted);
-  return slash > wanted - 6 ? slash : wanted;
+function beforeEscape(text: string, target: number): number {
+  if (target + 64 >= text.length) return text.length;
+  const slash = text.lastIndexOf('\\', target);
+  return slash > target - 6 ? slash : target;
 }
 
 function unescaped(text: string): string {

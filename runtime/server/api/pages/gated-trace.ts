@@ -2,7 +2,7 @@
 
 import { Writable } from 'node:stream';
 import type { StreamSink } from '../../../node/trace/trace-stream.ts';
-import { concernsUsers } from '../../../store/auth/admission.ts';
+import { involvesAuth } from '../../../store/auth/admission.ts';
 import { type Rule, root } from '../etcd/auth/gate.ts';
 import type { Call } from '../etcd/backend-client.ts';
 import type { Services } from '../etcd/services/services.ts';
@@ -23,7 +23,7 @@ const COMMAND_START = /"base64":"([^"]{4})/g;
  * commands.
  */
 export function ruleOfTrace(trace: ServedTrace, hasRecovered: boolean): Rule {
-  return hasRecovered || trace.commands?.().some(concernsUsers) === false ? TRACE : CONFIRMED_TRACE;
+  return hasRecovered || trace.commands?.().some(involvesAuth) === false ? TRACE : CONFIRMED_TRACE;
 }
 
 /** Returns a trace that ends as soon as the gate no longer admits its client. */
@@ -35,7 +35,7 @@ export function gatedTrace(trace: ServedTrace, { gate, streams }: Services, call
   const admit = async (lines: Buffer): Promise<void> => {
     const starts = [...lines.toString('latin1').matchAll(COMMAND_START)];
     if (starts.length === 0) return;
-    const isProtected = starts.some(([, start = '']) => concernsUsers(Buffer.from(start, 'base64')));
+    const isProtected = starts.some(([, start = '']) => involvesAuth(Buffer.from(start, 'base64')));
     await gate.admit(call, isProtected && !gate.auth.isEnabled ? CONFIRMED_TRACE : TRACE, undefined);
   };
   const watch = (sink: StreamSink, entries: number) => {

@@ -96,7 +96,7 @@ export class LocalCluster {
         logPath: join(settings.dataDir, `${member.name}.log`),
         onReport: (report) => this.#receive(member, report),
       });
-    const noticeExit = (exit: ServerExit) => this.#noticeExit(member, exit);
+    const noticeExit = (exit: ServerExit) => this.#handleExit(member, exit);
     return new (class extends LocalServer {
       protected override launch = launch;
       protected override noticeExit = noticeExit;
@@ -128,7 +128,7 @@ export class LocalCluster {
   }
 
   /** Returns the time until the server is restarted, or null. */
-  #noticeExit(
+  #handleExit(
     { name }: Member,
     { pid, code, signal, hadListened, startupOutput }: ServerExit,
   ): number | null {

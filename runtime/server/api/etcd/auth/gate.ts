@@ -99,7 +99,7 @@ export class Gate {
     if (freshness === 'ordered' && this.authorize(client, rule, subject) === undefined) return;
     const mustConfirm = this.#mustConfirm(rule);
     if (mustConfirm) await this.#confirm(signal);
-    const isConfirmed = mustConfirm || (this.#triesToConfirm(freshness) && (await this.#attempt()));
+    const isConfirmed = mustConfirm || (this.#shouldTryReadIndex(freshness) && (await this.#attempt()));
     if (signal?.aborted === true) throw connectErrorOf(signal.reason);
     const rejection = this.authorize(client, rule, subject);
     if (rejection === undefined) return;
@@ -143,7 +143,7 @@ export class Gate {
    * Whether to attempt a best-effort ReadIndex. A running server without users normally skips it, because
    * authentication cannot be enabled before a user exists.
    */
-  #triesToConfirm(freshness: Freshness): boolean {
+  #shouldTryReadIndex(freshness: Freshness): boolean {
     const isInDoubt = freshness === 'patient' || this.auth.users.size > 0 || this.isStarting;
     return isInDoubt && this.#hasLeader();
   }
@@ -181,6 +181,6 @@ export class Gate {
   #corruptError(data: Rule['data']): ConnectError {
     const { members, memberId } = this.#node.status();
     const hasOthers = members.some(({ id, isReachable }) => id !== memberId && isReachable);
-    return etcdError(data === 'shared' && hasOthers ? 'corrupt' : 'corruptForGood');
+    return etcdError(data === 'shared' && hasOthers ? 'corrupt' : 'corruptPermanently');
   }
 }

@@ -74,8 +74,8 @@ export class DataComparison implements ServedComparison {
       this.comparedRevision = 0;
       return;
     }
-    if (this.isCorrupt) return this.#giveUpLeadership(status);
-    this.#noticeMembers(status);
+    if (this.isCorrupt) return this.#stepDown(status);
+    this.#watchMembers(status);
     if (status.members.length === 1 || clock.nowMs() < this.#dueMs) return;
     await this.#compareTwice();
     this.#dueMs = clock.nowMs() + Math.max(MIN_INTERVAL_MS, DURATIONS_PER_INTERVAL * this.#hashMs);
@@ -93,7 +93,7 @@ export class DataComparison implements ServedComparison {
    * Transfers leadership away. The leader computes the results of forwarded transactions, so a corrupt server
    * must not be the leader.
    */
-  async #giveUpLeadership({ members, memberId }: ServedNodeStatus): Promise<void> {
+  async #stepDown({ members, memberId }: ServedNodeStatus): Promise<void> {
     const next = members.find(
       ({ id, isLearner, isReachable }) =>
         id !== memberId && !isLearner && isReachable && !this.#corrupt.includes(id),
@@ -102,7 +102,7 @@ export class DataComparison implements ServedComparison {
   }
 
   /** Schedules an early comparison when a member reconnects, because it may have restarted. */
-  #noticeMembers({ members }: ServedNodeStatus): void {
+  #watchMembers({ members }: ServedNodeStatus): void {
     const before = this.#reachable;
     const reachable = new Set(members.filter(({ isReachable }) => isReachable).map(({ id }) => id));
     const soonMs = this.#options.clock.nowMs() + FIRST_MS;

@@ -2,7 +2,7 @@
 import { callerPrefix } from '../../../../store/auth/caller.ts';
 import { PutEncoder } from '../../../../store/plain-put.ts';
 import { USER } from '../auth/method-rules.ts';
-import { type BackendClient, lacksUser } from '../backend-client.ts';
+import { type BackendClient, isMissingCaller } from '../backend-client.ts';
 import type { ProposalCallbacks } from '../callback-proposals.ts';
 import type { FastCall } from './fast-call.ts';
 import { onlyPutIn } from './request-fields.ts';
@@ -51,7 +51,7 @@ export class FastPuts {
     try {
       if (answer === undefined) throw this.#backend.proposalError(error);
       // Authentication was enabled while the put was in flight. The general method retries with the caller.
-      if (lacksUser(answer)) return call.handOver();
+      if (isMissingCaller(answer)) return call.handOver();
       const revision = this.#backend.revisionIn(answer);
       call.respond(new PutMessage(this.#backend.headerWriter(), revision));
     } catch (thrown) {

@@ -8,7 +8,7 @@ import type { PairView, ResultHead, ResultSink } from './walk-result.ts';
 /** The JSON gateway uses protobuf field names; Connect uses camelCase. */
 export type JsonNames = 'protobuf' | 'camelCase';
 
-const PARTS = { range: 'kvs', put: 'prev_kv', deleteRange: 'prev_kvs', txn: 'responses' } as const;
+const LIST_FIELDS = { range: 'kvs', put: 'prev_kv', deleteRange: 'prev_kvs', txn: 'responses' } as const;
 const IN_TXN = {
   range: 'response_range',
   put: 'response_put',
@@ -40,8 +40,8 @@ export class JsonWriter implements ResultSink {
     this.#output.text(`{${this.#headerText(head)}`);
     if (head.kind === 'txn' && head.flag) this.#output.text(',"succeeded":true');
     if (head.kind === 'deleteRange') this.#output.text(this.#integer('deleted', head.count));
-    if (head.parts > 0) {
-      this.#output.text(`,"${this.#nameOf(PARTS[head.kind])}":${head.kind === 'put' ? '' : '['}`);
+    if (head.elementCount > 0) {
+      this.#output.text(`,"${this.#nameOf(LIST_FIELDS[head.kind])}":${head.kind === 'put' ? '' : '['}`);
     }
     this.#written.push(0);
   }
@@ -59,7 +59,7 @@ export class JsonWriter implements ResultSink {
 
   end(head: ResultHead): void {
     this.#written.pop();
-    if (head.parts > 0 && head.kind !== 'put') this.#output.text(']');
+    if (head.elementCount > 0 && head.kind !== 'put') this.#output.text(']');
     if (head.kind === 'range') {
       this.#output.text(`${head.flag ? ',"more":true' : ''}${this.#integer('count', head.count)}`);
     }

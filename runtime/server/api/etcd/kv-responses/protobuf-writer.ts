@@ -12,10 +12,10 @@ const number = (field: number) => field << 3;
 const REVISION = 3;
 /** The field numbers in each message. */
 const FIELDS = {
-  range: { flag: 3, count: 4, parts: 2, inTxn: 1 },
-  put: { flag: 0, count: 0, parts: 2, inTxn: 2 },
-  deleteRange: { flag: 0, count: 2, parts: 3, inTxn: 3 },
-  txn: { flag: 2, count: 0, parts: 3, inTxn: 4 },
+  range: { flag: 3, count: 4, elements: 2, inTxn: 1 },
+  put: { flag: 0, count: 0, elements: 2, inTxn: 2 },
+  deleteRange: { flag: 0, count: 2, elements: 3, inTxn: 3 },
+  txn: { flag: 2, count: 0, elements: 3, inTxn: 4 },
 } as const;
 
 export class ProtobufWriter implements ResultSink {
@@ -42,7 +42,7 @@ export class ProtobufWriter implements ResultSink {
     const output = this.#output;
     const size = this.#sizes[this.#next++] as number;
     if (head.depth > 0) {
-      output.byte(long(FIELDS.txn.parts));
+      output.byte(long(FIELDS.txn.elements));
       output.varint(1 + varintBytes(size) + size);
       output.byte(long(FIELDS[head.kind].inTxn));
       output.varint(size);
@@ -56,13 +56,13 @@ export class ProtobufWriter implements ResultSink {
       this.#integer(REVISION, innerRevision(head));
     }
     this.#kinds.push(head.kind);
-    if (head.kind !== 'range') this.#figures(head);
+    if (head.kind !== 'range') this.#writeFlagAndCount(head);
   }
 
   pair(pair: PairView): void {
     const output = this.#output;
     const kind = this.#kinds.at(-1) as ResultHead['kind'];
-    output.byte(long(FIELDS[kind].parts));
+    output.byte(long(FIELDS[kind].elements));
     output.varint(pairBytes(pair));
     this.#bytes(1, pair.keyStart, pair.keyEnd);
     this.#integer(2, pair.createRevision);
@@ -74,14 +74,14 @@ export class ProtobufWriter implements ResultSink {
 
   end(head: ResultHead): void {
     this.#kinds.pop();
-    if (head.kind === 'range') this.#figures(head);
+    if (head.kind === 'range') this.#writeFlagAndCount(head);
   }
 
   /**
    * Writes the `flag` and `count` fields. Fields are written in field number order, so in a range response
    * these two come after the key-value pairs.
    */
-  #figures({ kind, flag, count }: ResultHead): void {
+  #writeFlagAndCount({ kind, flag, count }: ResultHead): void {
     if (flag) this.#integer(FIELDS[kind].flag, 1);
     this.#integer(FIELDS[kind].count, count);
   }

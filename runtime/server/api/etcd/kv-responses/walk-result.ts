@@ -10,7 +10,7 @@ export interface ResultHead {
   /** The number of keys in the range, or of deleted keys. */
   readonly count: number;
   /** The number of pairs that follow, or of nested responses in a transaction. */
-  readonly parts: number;
+  readonly elementCount: number;
   /** The nesting depth; 0 for the whole response. */
   readonly depth: number;
 }
@@ -75,7 +75,7 @@ class ResultWalker {
   *walk(depth: number): Generator<void, void> {
     const head = this.#head(depth);
     this.#sink.begin(head);
-    for (let left = head.parts; left > 0; left--) {
+    for (let left = head.elementCount; left > 0; left--) {
       if (head.kind === 'txn') yield* this.walk(depth + 1);
       else this.#sink.pair(this.#nextPair());
       if (this.#sink.isFull) yield;
@@ -87,20 +87,20 @@ class ResultWalker {
     const kind = this.#byte();
     const revision = this.#integer();
     if (kind === RESULT_TAG.put) {
-      return { kind: 'put', revision, flag: false, count: 0, parts: this.#byte(), depth };
+      return { kind: 'put', revision, flag: false, count: 0, elementCount: this.#byte(), depth };
     }
     if (kind === RESULT_TAG.deleteRange) {
       const count = this.#integer();
-      return { kind: 'deleteRange', revision, flag: false, count, parts: this.#integer(), depth };
+      return { kind: 'deleteRange', revision, flag: false, count, elementCount: this.#integer(), depth };
     }
     if (kind === RESULT_TAG.range) {
       const count = this.#integer();
       const flag = this.#byte() === 1;
-      return { kind: 'range', revision, flag, count, parts: this.#integer(), depth };
+      return { kind: 'range', revision, flag, count, elementCount: this.#integer(), depth };
     }
     if (kind !== RESULT_TAG.txn) throw new RangeError(`Unexpected result kind ${kind} for an operation.`);
     const flag = this.#byte() === 1;
-    return { kind: 'txn', revision, flag, count: 0, parts: this.#length(), depth };
+    return { kind: 'txn', revision, flag, count: 0, elementCount: this.#length(), depth };
   }
 
   #nextPair(): PairView {

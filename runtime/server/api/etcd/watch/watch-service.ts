@@ -125,7 +125,7 @@ export class WatchService {
 
   async #create(request: WatchCreateRequest, stream: WatchStream, call: Call): Promise<void> {
     const options = watchOptionsOf(request);
-    if (options === undefined) return stream.refuse('raftchart: the watch has an unknown filter');
+    if (options === undefined) return stream.rejectCreate('raftchart: the watch has an unknown filter');
     // A start revision beyond this server's means that the client may have seen that revision on another
     // server. Some clients resume from the revision in the create response, so this server tries to catch up
     // before it sends that response.
@@ -142,7 +142,7 @@ export class WatchService {
         await pause(RESUME_MS, call.signal);
         throw thrown;
       }
-      stream.refuse(cancelReasonOf(connectErrorOf(thrown)));
+      stream.rejectCreate(cancelReasonOf(connectErrorOf(thrown)));
     }
   }
 

@@ -38,7 +38,7 @@ export function createHttp1Server(handle: Handler, idle: IdleConnections, silenc
   server.keepAliveTimeout = 0;
   server.timeout = silenceMs;
   server.on('timeout', (socket) => {
-    if (isStuck(socket, connections.get(socket))) socket.destroy();
+    if (isStalled(socket, connections.get(socket))) socket.destroy();
   });
   return server;
 }
@@ -47,7 +47,7 @@ export function createHttp1Server(handle: Handler, idle: IdleConnections, silenc
  * True if the client has stalled in a request or is not reading the response. A streaming call, whose
  * response starts before its request ends, may stay silent without counting as stalled.
  */
-function isStuck(socket: Socket, connection: Connection | undefined): boolean {
+function isStalled(socket: Socket, connection: Connection | undefined): boolean {
   if (connection === undefined) return true;
   if (connection.openCalls === 0) return socket.bytesRead > connection.bytesReadWhenIdle;
   const { request, response } = connection;

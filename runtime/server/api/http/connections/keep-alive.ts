@@ -25,7 +25,7 @@ export function keepAlive(connection: ServerConnection, { intervalMs, timeoutMs 
   };
   const pingIfSilent = () => {
     if (connection.closed) return;
-    const silentMs = performance.now() - connection.heardAtMs;
+    const silentMs = performance.now() - connection.lastReceivedMs;
     if (silentMs < intervalMs) return after(intervalMs - silentMs, pingIfSilent);
     const pingedAtMs = performance.now();
     // After a process pause, the timer fires before a pending ACK is read. `setImmediate` lets I/O run first.
@@ -36,7 +36,7 @@ export function keepAlive(connection: ServerConnection, { intervalMs, timeoutMs 
     });
   };
   const checkAlive = (pingedAtMs: number) => {
-    if (connection.heardAtMs >= pingedAtMs) pingIfSilent();
+    if (connection.lastReceivedMs >= pingedAtMs) pingIfSilent();
     else connection.destroy();
   };
   after(intervalMs, pingIfSilent);

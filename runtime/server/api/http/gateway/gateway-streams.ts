@@ -68,8 +68,8 @@ async function firstOf<Request extends DescMessage>(
 async function* watchLines(responses: ReturnType<Services['watch']['watch']>): AsyncGenerator<string> {
   for await (const headed of responses) {
     let chunk = '{"result":';
-    for await (const part of watchResponseJson(headed)) {
-      chunk += part;
+    for await (const fragment of watchResponseJson(headed)) {
+      chunk += fragment;
       if (chunk.length < LARGE_LINE) continue;
       yield chunk;
       chunk = '';

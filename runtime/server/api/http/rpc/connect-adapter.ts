@@ -64,7 +64,7 @@ export async function sendRouterResponse(
   for await (const chunk of reply.body ?? []) chunks.push(chunk);
   if (response.destroyed) return;
   response.writeHead(reply.status, Object.fromEntries(reply.header ?? []));
-  if (reply.trailer !== undefined) response.addTrailers(Object.fromEntries(legibleTrailer(reply.trailer)));
+  if (reply.trailer !== undefined) response.addTrailers(Object.fromEntries(unescapeTrailer(reply.trailer)));
   response.end(Buffer.concat(chunks));
 }
 
@@ -81,7 +81,7 @@ export async function sendRouterStream(
   }
   for await (const chunk of reply.body ?? []) if (!(await writeChunk(response, chunk))) return;
   if (response.destroyed) return;
-  if (reply.trailer !== undefined) response.addTrailers(Object.fromEntries(legibleTrailer(reply.trailer)));
+  if (reply.trailer !== undefined) response.addTrailers(Object.fromEntries(unescapeTrailer(reply.trailer)));
   response.end();
 }
 
@@ -119,7 +119,7 @@ function isTooLong(timeout: RegExpExecArray | null): boolean {
  * Removes unnecessary percent-encoding from `grpc-message`, such as that of the colon in `etcdserver: …`.
  * Clients that use grpc-js do not decode those escapes, and would not recognize etcd's errors.
  */
-function legibleTrailer(trailer: Headers): Headers {
+function unescapeTrailer(trailer: Headers): Headers {
   const message = trailer.get('grpc-message');
   if (message !== null) trailer.set('grpc-message', encodeURI(decodeURIComponent(message)));
   return trailer;

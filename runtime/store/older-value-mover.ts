@@ -7,7 +7,7 @@ import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor } from './change-history.ts';
 import type { KeyRecord } from './key-record.ts';
 import { OlderValueWriter, type ValueDisk, type VersionValues } from './older-value-writer.ts';
-import { sortInSlices } from './sort-in-slices.ts';
+import { byKey, sortInSlices } from './sort-in-slices.ts';
 import { type Steps, WorkMeter } from './work-meter.ts';
 
 /** Below this total, values stay in memory. With regular compactions, most are never written. */
@@ -146,11 +146,7 @@ export class OlderValueMover {
 
 /** The indexes of `keys`, sorted by key. */
 function sortedIndexes(keys: readonly ByteString[], meter: WorkMeter): Steps<Uint32Array> {
-  const keyAt = (position: number) => keys[position] as ByteString;
-  const comparator = {
-    compare: (left: number, right: number) => (keyAt(left) <= keyAt(right) ? -1 : 1),
-    bytesToCompare: (left: number, right: number) => Math.min(keyAt(left).length, keyAt(right).length),
-  };
+  const comparator = byKey((position) => keys[position] as ByteString);
   return sortInSlices(keys.length, comparator, meter);
 }
 

@@ -1,3 +1,4 @@
+import type { ByteString } from './byte-string.ts';
 import type { Steps, WorkMeter } from './work-meter.ts';
 
 /** An ordering of list items, which are identified by their positions. */
@@ -5,6 +6,14 @@ export interface Comparator {
   readonly compare: (left: number, right: number) => number;
   /** The maximum number of bytes that the comparison reads. */
   readonly bytesToCompare: (left: number, right: number) => number;
+}
+
+/** Orders items by their keys. */
+export function byKey(keyAt: (position: number) => ByteString): Comparator {
+  return {
+    compare: (left, right) => (keyAt(left) <= keyAt(right) ? -1 : 1),
+    bytesToCompare: (left, right) => Math.min(keyAt(left).length, keyAt(right).length),
+  };
 }
 
 /** Moving a position is much cheaper than looking up a key. */

@@ -16,7 +16,6 @@ import type { DiskImage, LogStart, SaveBatch, SnapshotWriter, Storage } from '..
 import {
   DamagedStorageError,
   DiskFullError,
-  ForeignStorageError,
   isFullDisk,
   StorageFailedError,
 } from '../../raft/storage/storage-errors.ts';
@@ -28,14 +27,14 @@ import { type LogDirectory, recoverLog } from './log/log-recovery.ts';
 import type { LogReplay } from './log/log-replay.ts';
 import { LogWriter } from './log/log-writer.ts';
 import { repeatLastBatch } from './log/repeat-last-batch.ts';
-import { describeIdentity, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
+import { checkOwner, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
 import { removeLeftovers } from './log/segment-supply.ts';
 import { spaceNeedOf } from './missing-space.ts';
 import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, SMALLEST_SEGMENT_BYTES } from './sectors.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { snapshotPositionOf } from './snapshots/snapshot-format.ts';
 import { SyncRecord } from './sync-record.ts';
-import { VOTE_FILE, VoteFile, type VoteRecord } from './vote-file.ts';
+import { VOTE_FILE, VoteFile } from './vote-file.ts';
 
 export interface FileStorageOptions extends StorageIdentity {
   /** Created if it is missing. No other server may use it. */
@@ -283,17 +282,7 @@ export class FileStorage implements Storage {
       }
       VoteFile.create(this.#files, directory, this.#options);
     }
-    return VoteFile.open(this.#files, directory, (record) => this.#checkIdentity(record));
-  }
-
-  #checkIdentity(record: VoteRecord): void {
-    const { clusterId, nodeId } = this.#options;
-    if (record.clusterId === clusterId && record.nodeId === nodeId) return;
-    throw new ForeignStorageError({
-      path: this.#location.directory,
-      expected: describeIdentity(this.#options),
-      actual: describeIdentity(record),
-    });
+    return VoteFile.open(this.#files, directory, (record) => checkOwner(directory, record, this.#options));
   }
 
   async #openLog(votes: VoteFile, syncs: SyncRecord): Promise<{ image: DiskImage; writer: LogWriter }> {

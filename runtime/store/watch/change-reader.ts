@@ -7,7 +7,7 @@ import type { KeyVersion } from '../key-record.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
 import { endOf } from '../range-arrangement.ts';
 import type { KeyRange } from '../requests.ts';
-import { sortInSlices } from '../sort-in-slices.ts';
+import { byKey, sortInSlices } from '../sort-in-slices.ts';
 import type { Steps, WorkMeter } from '../work-meter.ts';
 
 /** A batch ends after the revision that reaches one of these limits. */
@@ -120,11 +120,7 @@ class BatchBuilder {
   *sortRevision(meter: WorkMeter): Steps {
     if (this.#isSorted) return;
     const events = this.#events.splice(this.#eventsBefore);
-    const keyAt = (position: number) => (events[position] as KeyEvent).pair.key;
-    const comparator = {
-      compare: (left: number, right: number) => (keyAt(left) <= keyAt(right) ? -1 : 1),
-      bytesToCompare: (left: number, right: number) => Math.min(keyAt(left).length, keyAt(right).length),
-    };
+    const comparator = byKey((position) => (events[position] as KeyEvent).pair.key);
     for (const position of yield* sortInSlices(events.length, comparator, meter))
       this.#events.push(events[position] as KeyEvent);
     this.#isSorted = true;

@@ -5,7 +5,7 @@
 
 import type { LogEntry, LogIndex, LogPosition, Term } from '../../../../generated/vocabulary.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
-import { DamagedStorageError, ForeignStorageError } from '../../../raft/storage/storage-errors.ts';
+import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
 import type { FileSystem } from '../file-system.ts';
 import { SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { isBlank, paddedTo, SECTOR_BYTES } from '../sectors.ts';
@@ -28,7 +28,7 @@ import {
 } from './log-damage.ts';
 import { OpenedBatches } from './opened-batches.ts';
 import {
-  describeIdentity,
+  checkOwner,
   readSegmentHeader,
   type SegmentHeader,
   type StorageIdentity,
@@ -216,10 +216,7 @@ export class LogReplay {
   #checkHeader(segment: SegmentFile, header: SegmentHeader): void {
     const { identity, firstSegment } = this.#settings;
     const { path, ordinal } = segment;
-    if (header.clusterId !== identity.clusterId || header.nodeId !== identity.nodeId) {
-      const actual = describeIdentity(header);
-      throw new ForeignStorageError({ path, expected: describeIdentity(identity), actual });
-    }
+    checkOwner(path, header, identity);
     const knowsFirstBatch = header.version === SHARED_BLOCKS_FORMAT;
     if (knowsFirstBatch && !this.#hasBegun && ordinal === firstSegment)
       this.#beginWith(header.firstSequence, header.firstIndex);

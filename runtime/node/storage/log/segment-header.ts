@@ -1,6 +1,7 @@
 /** The header of a segment, which is durable before the first batch is written. */
 
 import { crc32 } from 'node:zlib';
+import { ForeignStorageError } from '../../../raft/storage/storage-errors.ts';
 import { readInteger, readText, writeInteger, writeText } from '../binary-fields.ts';
 import { formatsByMagic, magicOf, READABLE_LOG_FORMATS, SHARED_BLOCKS_FORMAT } from '../format-version.ts';
 import { DISK_BLOCK_BYTES, LARGEST_SEGMENT_BYTES, SECTOR_BYTES } from '../sectors.ts';
@@ -44,7 +45,13 @@ export function ordinalOf(name: string): number | null {
   return digits === undefined ? null : Number(digits);
 }
 
-export function describeIdentity(identity: StorageIdentity): string {
+/** Throws ForeignStorageError if the file or directory at `path` belongs to another server. */
+export function checkOwner(path: string, actual: StorageIdentity, expected: StorageIdentity): void {
+  if (actual.clusterId === expected.clusterId && actual.nodeId === expected.nodeId) return;
+  throw new ForeignStorageError({ path, expected: describe(expected), actual: describe(actual) });
+}
+
+function describe(identity: StorageIdentity): string {
   return `server ${identity.nodeId} of cluster ${identity.clusterId}`;
 }
 

@@ -4,14 +4,10 @@ import { basename } from 'node:path';
 import type { SnapshotMetadata } from '../../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import { MAX_SNAPSHOT_READ_BYTES } from '../../../raft/storage/storage.ts';
-import {
-  DamagedStorageError,
-  ForeignStorageError,
-  StorageFailedError,
-} from '../../../raft/storage/storage-errors.ts';
+import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
-import { describeIdentity, type StorageIdentity } from '../log/segment-header.ts';
+import { checkOwner, type StorageIdentity } from '../log/segment-header.ts';
 import {
   BLOCK_BYTES,
   blockChecksum,
@@ -57,10 +53,7 @@ export class SnapshotReader {
   verify(identity: StorageIdentity): void {
     const { path } = this;
     const header = this.#header;
-    if (header.clusterId !== identity.clusterId || header.nodeId !== identity.nodeId) {
-      const actual = describeIdentity(header);
-      throw new ForeignStorageError({ path, expected: describeIdentity(identity), actual });
-    }
+    checkOwner(path, header, identity);
     const expectedName = snapshotName(header.metadata);
     if (basename(path) !== expectedName)
       throw new DamagedStorageError({ path, offset: 0, expected: basename(path), actual: expectedName });

@@ -4,6 +4,7 @@ import { toBinary } from '@bufbuild/protobuf';
 import type { KeyRecord } from '../../../../store/key-record.ts';
 import type { ShortMessage } from '../../../http2/response-sender.ts';
 import { type ResponseHeader, ResponseHeaderSchema } from '../../protocol/rpc_pb.ts';
+import { varintBytes } from '../kv-responses/protobuf-sizes.ts';
 
 /** The gRPC message prefix: one byte for the compression flag (always 0 here), and four for the length. */
 const PREFIX_BYTES = 5;
@@ -127,13 +128,6 @@ function writePair(target: Buffer, start: number, { record, value }: FoundPair):
   at = writeVarint(target, at + 1, value.length);
   target.set(value, at);
   return at + value.length;
-}
-
-/** Returns the encoded size of a varint. */
-function varintBytes(value: number): number {
-  let bytes = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes += 1;
-  return bytes;
 }
 
 /** Returns the position after the value. */

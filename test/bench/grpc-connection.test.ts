@@ -13,8 +13,8 @@ const PATH = '/etcdserverpb.KV/Put';
  * Starts a server with Node's HTTP/2, which compresses headers as etcd does. Returns a connection to the
  * server.
  */
-async function connectTo(answer: (stream: ServerHttp2Stream, headers: object) => void) {
-  const server = createServer().on('stream', answer).listen(0, '127.0.0.1');
+async function connectTo(response: (stream: ServerHttp2Stream, headers: object) => void) {
+  const server = createServer().on('stream', response).listen(0, '127.0.0.1');
   const sessions: ServerHttp2Session[] = [];
   server.on('session', (session) => sessions.push(session));
   await once(server, 'listening');
@@ -94,8 +94,8 @@ test.each<[string, (stream: ServerHttp2Stream) => void, RegExp]>([
   ['has another status than OK', (stream) => finish(stream, '14'), /grpc-status 14/],
   ['is reset', (stream) => stream.close(8), /HTTP\/2 error 8/],
   ['is cut off with the connection', (stream) => stream.session?.destroy(), /closed the connection|ends the/],
-])('a call fails if it %s', async (_, answer, reason) => {
-  const { connection } = await connectTo(answer);
+])('a call fails if it %s', async (_, response, reason) => {
+  const { connection } = await connectTo(response);
 
   await expect(call(connection, Buffer.from('request'))).rejects.toThrow(reason);
 });

@@ -5,8 +5,8 @@ test('the rate is that of the clients, also if a request takes a large part of t
   vi.useFakeTimers({ toFake: ['performance', 'setTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
 
-  const running = runLoad({ clients: 2, warmupMs: 100, durationMs: 200 }, (_, onAnswer) => {
-    setTimeout(onAnswer, 40, null);
+  const running = runLoad({ clients: 2, warmupMs: 100, durationMs: 200 }, (_, onResponse) => {
+    setTimeout(onResponse, 40, null);
   });
   await vi.advanceTimersByTimeAsync(400);
 

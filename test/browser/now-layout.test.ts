@@ -26,7 +26,7 @@ it('explains a sign where it is, with the keyboard and after a touch', async () 
   expect(errors).toEqual([]);
 });
 
-const PLACES_SCRIPT = `[...document.querySelectorAll('.actions > button')].map(
+const POSITIONS_SCRIPT = `[...document.querySelectorAll('.actions > button')].map(
   (button) => Math.round(button.getBoundingClientRect().left),
 )`;
 
@@ -35,7 +35,7 @@ it.each([390, 1280])(
   async (width) => {
     const { page, errors } = await pages.open(...electedLeader);
     await page.setViewportSize({ width, height: 844 });
-    const before = await page.evaluate(PLACES_SCRIPT);
+    const before = await page.evaluate(POSITIONS_SCRIPT);
 
     for (const [name, other] of [
       ['Cut off', 'Reconnect'],
@@ -46,7 +46,7 @@ it.each([390, 1280])(
       await eventually(() => page.locator(`.actions button:text-is("${other}")`).count()).toBe(1);
     }
 
-    expect(await page.evaluate(PLACES_SCRIPT)).toEqual(before);
+    expect(await page.evaluate(POSITIONS_SCRIPT)).toEqual(before);
     expect(errors).toEqual([]);
   },
 );
@@ -161,14 +161,14 @@ it('keeps the play buttons of a phone in their places, on the first screen', asy
   );
   await page.setViewportSize({ width: 390, height: 844 });
   await page.locator('.moment .why-link').first().waitFor();
-  const places = new Set<unknown>();
+  const positions = new Set<unknown>();
 
   for (let count = 0; count < 20; count += 1) {
-    places.add(await page.evaluate(PLAYER_SCRIPT));
+    positions.add(await page.evaluate(PLAYER_SCRIPT));
     await page.keyboard.press('ArrowLeft');
   }
 
-  expect([...places]).toEqual([expect.stringMatching(/^true /)]);
+  expect([...positions]).toEqual([expect.stringMatching(/^true /)]);
   expect(errors).toEqual([]);
 });
 
@@ -206,7 +206,7 @@ it('takes keys typed right after "/" into the search, not as commands for the cl
 });
 
 /** How far the list of tours is from the lower left corner of its button. */
-const MENU_PLACE_SCRIPT = `(() => {
+const MENU_POSITION_SCRIPT = `(() => {
   const [button, menu] = ['[data-tours]', '#tours'].map((one) =>
     document.querySelector(one).getBoundingClientRect(),
   );
@@ -221,7 +221,7 @@ it.each([860, 1280])('opens the list of tours below its button, at %d pixels', a
   await page.click('button:text-is("Tours")');
 
   await eventually(() => page.locator('[data-tour]').count()).toBeGreaterThan(5);
-  expect(await page.evaluate(MENU_PLACE_SCRIPT)).toBe('0,8');
+  expect(await page.evaluate(MENU_POSITION_SCRIPT)).toBe('0,8');
   expect(errors).toEqual([]);
 });
 
@@ -246,7 +246,7 @@ const COVERING_SCRIPT = `(() => {
 })()`;
 
 it.each([3, 5, 7])('keeps messages of %d servers apart on a phone', async (count) => {
-  const ids = Array.from({ length: count }, (_, place) => `n${place + 1}`);
+  const ids = Array.from({ length: count }, (_, position) => `n${position + 1}`);
   const leader = ids[Math.floor(count / 2)];
   const { page, errors } = await pages.open(
     ...[`cluster ${ids.join(' ')}`, `elect ${leader}`, 'settle', `propose ${leader} "x=1"`],

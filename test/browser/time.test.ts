@@ -203,7 +203,7 @@ it('on a phone, the state of each server stands above its lane', async () => {
     all.evaluateAll((each) => each.map((one) => one.getBoundingClientRect().top));
 
   const [tops, below] = [await topsOf(states), await topsOf(lanes)];
-  expect(tops.flatMap((top, place) => [top, below[place]])).toEqual(
+  expect(tops.flatMap((top, position) => [top, below[position]])).toEqual(
     [...tops, ...below].toSorted((one, other) => one - other),
   );
   expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(390);

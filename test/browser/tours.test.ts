@@ -12,11 +12,11 @@ beforeAll(async () => {
 });
 
 /** Does not play the events between two sentences: drawing them takes a third of the processor time. */
-const openStill = (place: string) =>
-  openPage(pages.browser, `${pages.address}${place}`, { reducedMotion: 'reduce' });
+const openStill = (position: string) =>
+  openPage(pages.browser, `${pages.address}${position}`, { reducedMotion: 'reduce' });
 
 const fractionOf = (page: Page) => page.locator('.tour .turn span').textContent();
-const sentenceIn = (page: Page) => page.locator('.tour .story').textContent();
+const captionIn = (page: Page) => page.locator('.tour .story').textContent();
 const roleOf = (page: Page, id: string) => page.getAttribute(`[data-server=${id}]`, 'data-role');
 const taskOf = (page: Page) => page.getAttribute('.tour', 'data-task');
 
@@ -45,20 +45,20 @@ describe('a tour', () => {
     expect(await page.locator('[data-server]').count()).toBe(3);
     expect(await roleOf(page, 'n1')).toBe('follower');
 
-    for (let place = 2; place <= 7; place += 1) {
+    for (let position = 2; position <= 7; position += 1) {
       await page.click('.tour button:text-is("Next")');
-      await eventually(() => fractionOf(page)).toBe(`${place} of 7`);
+      await eventually(() => fractionOf(page)).toBe(`${position} of 7`);
     }
 
-    expect(await sentenceIn(page)).toContain('make n2 the leader');
+    expect(await captionIn(page)).toContain('make n2 the leader');
     expect(await roleOf(page, 'n1')).toBe('leader');
     expect(await taskOf(page)).toBe('open');
     await page.click('.tour button:text-is("Hint")');
-    await eventually(() => sentenceIn(page)).toContain('Time out now');
+    await eventually(() => captionIn(page)).toContain('Time out now');
     await page.click('[data-server=n2]');
     await page.click('button:text-is("Time out now")');
     await eventually(() => taskOf(page)).toBe('solved');
-    expect(await sentenceIn(page)).toContain('a majority has voted for it');
+    expect(await captionIn(page)).toContain('a majority has voted for it');
     await page.click('.tour button:text-is("Next tour")');
     await eventually(() => page.locator('header .title').textContent()).toBe('Two candidates split the vote');
     expect(errors).toEqual([]);
@@ -72,9 +72,9 @@ describe('a tour', () => {
     await page.keyboard.press('ArrowLeft');
     await eventually(() => fractionOf(page)).toBe('1 of 8');
 
-    for (let place = 2; place <= 8; place += 1) {
+    for (let position = 2; position <= 8; position += 1) {
       await page.keyboard.press('ArrowRight');
-      await eventually(() => fractionOf(page)).toBe(`${place} of 8`);
+      await eventually(() => fractionOf(page)).toBe(`${position} of 8`);
     }
     while ((await page.locator('[data-server=n3][aria-pressed=true]').count()) === 0)
       await page.keyboard.press('s');
@@ -144,21 +144,21 @@ describe('a tour', () => {
     const { page } = await openStill('#tour=leader-crash&step=7');
     await eventually(() => fractionOf(page)).toBe('7 of 7');
     await page.click('.tour button:text-is("Hint")');
-    await eventually(() => sentenceIn(page)).toContain('Select n4, and press "Kill"');
+    await eventually(() => captionIn(page)).toContain('Select n4, and press "Kill"');
 
     await page.fill('[aria-label="Key and value"]', 'x=5');
     await page.click('button:text-is("Put")');
-    await eventually(() => sentenceIn(page)).toContain('n4 has x=5 already. Start again');
+    await eventually(() => captionIn(page)).toContain('n4 has x=5 already. Start again');
     await page.click('.tour button:text-is("Start again")');
-    await eventually(() => sentenceIn(page)).toContain('Select n4, and press "Kill"');
+    await eventually(() => captionIn(page)).toContain('Select n4, and press "Kill"');
     await page.click('[data-server=n4]');
     await page.click('button:text-is("Kill")');
-    await eventually(() => sentenceIn(page)).toContain('Put x=5');
+    await eventually(() => captionIn(page)).toContain('Put x=5');
     await page.fill('[aria-label="Key and value"]', 'x=5');
     await page.click('button:text-is("Put")');
 
     await eventually(() => taskOf(page)).toBe('solved');
-    expect(await sentenceIn(page)).toContain('Three of four servers are left');
+    expect(await captionIn(page)).toContain('Three of four servers are left');
   });
 
   it('can be left for an own run, and continues where it was', async () => {
@@ -168,7 +168,7 @@ describe('a tour', () => {
     await page.click('[data-server=n2]');
     await page.click('button:text-is("Kill")');
 
-    await eventually(() => sentenceIn(page)).toContain('your own run');
+    await eventually(() => captionIn(page)).toContain('your own run');
     await eventually(() => roleOf(page, 'n2')).toBe('down');
     await page.click('button:text-is("Back to the tour")');
     await eventually(() => fractionOf(page)).toBe('2 of 7');
@@ -179,8 +179,8 @@ describe('a tour', () => {
 describe('the opening page', () => {
   /** Its sentence, once it contains this text. */
   async function told(page: Page, text: string): Promise<string> {
-    await eventually(() => sentenceIn(page)).toContain(text);
-    return (await sentenceIn(page)) ?? '';
+    await eventually(() => captionIn(page)).toContain(text);
+    return (await captionIn(page)) ?? '';
   }
 
   it('leads a newcomer with its own suggestions to the answers', async () => {
@@ -199,7 +199,7 @@ describe('the opening page', () => {
     expect(await roleOf(page, next)).toBe('leader');
 
     // Why can a minority not commit?
-    const [, one = '', other = ''] = /Kill (n\d) and (n\d)/.exec((await sentenceIn(page)) ?? '') ?? [];
+    const [, one = '', other = ''] = /Kill (n\d) and (n\d)/.exec((await captionIn(page)) ?? '') ?? [];
     // The suggested server is marked. The buttons still act on the one that the user has selected.
     await eventually(() => page.locator(`[data-server=${one}][data-pointed]`).count()).toBe(1);
     expect(await page.getAttribute(`[data-server=${leader}]`, 'aria-pressed')).toBe('true');
@@ -252,7 +252,7 @@ describe('a link that is followed in an open page', () => {
     await eventually(() => fractionOf(page)).toContain('1 of ');
     const count = Number((await fractionOf(page))?.split(' ').at(-1));
 
-    for (let place = 2; place <= count; place += 1) await page.keyboard.press('ArrowRight');
+    for (let position = 2; position <= count; position += 1) await page.keyboard.press('ArrowRight');
 
     await eventually(() => fractionOf(page)).toBe(`${count} of ${count}`);
     expect(await taskOf(page)).toBe('open');

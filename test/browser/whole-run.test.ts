@@ -70,8 +70,12 @@ it('while a long trace loads on a phone, the whole run shows what has been read'
   await page.goto(`${pages.address}#simulation`);
   await page.locator('[data-server=n3]').waitFor();
 
-  const lines = Array.from({ length: 10_000 }, (_, place) =>
-    simulated(20 * place, 'n1', 'Timeout heartbeatInterval', { role: 'leader', last: place, ...restOfState }),
+  const lines = Array.from({ length: 10_000 }, (_, position) =>
+    simulated(20 * position, 'n1', 'Timeout heartbeatInterval', {
+      role: 'leader',
+      last: position,
+      ...restOfState,
+    }),
   );
   await openFiles(page, { run: lines.map((line) => JSON.stringify(line)) });
 

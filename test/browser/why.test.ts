@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 
 /** n1 is killed. n2 and n3 have an entry that n4 lacks, so they refuse to vote for it; n5 votes. */
-const refusal = [
+const rejection = [
   ...['cluster n1 n2 n3 n4 n5', 'elect n1', 'settle', 'partition n1 n2 n3 | n4 n5'],
   ...['propose n1 "x=1"', 'settle', 'heal', 'crash n1', 'elect n4', 'saved n4'],
   ...['deliver n4->n2 RequestVoteRequest', 'deliver n4->n3 RequestVoteRequest'],
@@ -48,7 +48,7 @@ it('finds out why n4 leads, back to the crash of the old leader', async () => {
 });
 
 it('finds out why n3 refused its vote, and reads the rule', async () => {
-  const { page, errors } = await open(refusal);
+  const { page, errors } = await open(rejection);
 
   await page.click('button:text-is("Why does n3 refuse?")');
 
@@ -66,7 +66,7 @@ it('finds out why n3 refused its vote, and reads the rule', async () => {
 });
 
 it('explains the last step of the server that is selected, and that of the step after it', async () => {
-  const { page, errors } = await open(refusal);
+  const { page, errors } = await open(rejection);
   await eventually(() => selected(page).textContent()).toBe('n5 votes for n4');
 
   await page.click('[data-server=n2]');
@@ -109,7 +109,7 @@ it('shows the active role and the last transition, and none for a server that is
 });
 
 it('tells a screen reader the chart and the guards in sentences', async () => {
-  const { page, errors } = await open(refusal);
+  const { page, errors } = await open(rejection);
 
   await page.click('button:text-is("Why does n3 refuse?")');
 
@@ -122,7 +122,7 @@ it('tells a screen reader the chart and the guards in sentences', async () => {
 });
 
 it('asks why a transition was not taken, with the keyboard', async () => {
-  const { page, errors } = await open(refusal);
+  const { page, errors } = await open(rejection);
   await page.click('[data-server=n5]');
   await page.click('button:text-is("all transitions")');
   await page.locator('dialog[open] [data-branch]').first().waitFor();
@@ -144,7 +144,7 @@ it('asks why a transition was not taken, with the keyboard', async () => {
 });
 
 it('selects a transition in the picture, and on a phone in the list', async () => {
-  const { page, errors } = await open(refusal);
+  const { page, errors } = await open(rejection);
   await page.click('button:text-is("all transitions")');
   const answer = page.locator('dialog[open] aside');
 

@@ -32,10 +32,10 @@ function fill(fd: number): void {
 }
 
 function readAll(fd: number): string {
-  const piece = Buffer.alloc(65_536);
+  const chunk = Buffer.alloc(65_536);
   let text = '';
   try {
-    for (;;) text += piece.toString('utf8', 0, readSync(fd, piece));
+    for (;;) text += chunk.toString('utf8', 0, readSync(fd, chunk));
   } catch {
     return text.trimStart();
   }
@@ -117,11 +117,11 @@ describe('a server whose log', () => {
     closeSync(blocking);
     await new Promise((resolve) => server.once('message', resolve));
 
-    const answer = await fetch(`http://127.0.0.1:${clientPort}/version`);
+    const response = await fetch(`http://127.0.0.1:${clientPort}/version`);
     const ended = new Promise((resolve) => server.once('exit', (code, signal) => resolve({ code, signal })));
     server.kill('SIGTERM');
 
-    expect(answer.status).toBe(200);
+    expect(response.status).toBe(200);
     expect(await ended).toEqual({ code: 0, signal: null });
   });
 
@@ -156,11 +156,11 @@ describe('a server whose log', () => {
     server.child.stderr?.destroy();
     server.child.stdout?.destroy();
     server.child.kill('SIGHUP');
-    const answer = await fetch(`http://127.0.0.1:${clientPort}/version`);
+    const response = await fetch(`http://127.0.0.1:${clientPort}/version`);
 
     server.child.kill('SIGTERM');
 
-    expect(answer.status).toBe(200);
+    expect(response.status).toBe(200);
     expect(await server.ended).toEqual({ code: 0, signal: null });
   });
 });

@@ -21,7 +21,7 @@ async function running(words: readonly string[]): Promise<RaftchartProcess> {
 }
 
 /** Runs a command that must exit with this code and without a stack trace. Returns its message. */
-async function refusal(
+async function rejection(
   words: readonly string[],
   environment: NodeJS.ProcessEnv = {},
   exitCode = 1,
@@ -142,8 +142,8 @@ describe('a server that replaces etcd', () => {
     const server = await running([...words, '--quota-backend-bytes', '20000']);
     const put = async (key: string) => {
       const body = JSON.stringify({ key: btoa(key), value: btoa('x'.repeat(15_000)) });
-      const answer = await fetch(`http://127.0.0.1:${clientPort}/v3/kv/put`, { method: 'POST', body });
-      return answer.status;
+      const response = await fetch(`http://127.0.0.1:${clientPort}/v3/kv/put`, { method: 'POST', body });
+      return response.status;
     };
 
     const statuses = [await put('a'), await put('b')];
@@ -181,13 +181,13 @@ describe('a server that replaces etcd', () => {
 
 describe('a server refuses', () => {
   it('unknown flags: exit code 2, and a suggestion', async () => {
-    expect(await refusal(['serve', '--nmae', 'n1'], {}, 2)).toContain(
+    expect(await rejection(['serve', '--nmae', 'n1'], {}, 2)).toContain(
       "unknown option '--nmae'\n(Did you mean --name?)",
     );
   });
 
   it('invalid settings: exit code 1, one line', async () => {
-    const output = await refusal(['serve'], { RAFTCHART_LOG_LEVEL: 'loud' });
+    const output = await rejection(['serve'], { RAFTCHART_LOG_LEVEL: 'loud' });
 
     expect(output).toBe(
       'raftchart: Cannot use RAFTCHART_LOG_LEVEL: "loud" is not one of debug, info, warn, error, fatal.\n',
@@ -208,7 +208,7 @@ describe('a server refuses', () => {
     const { words } = await aloneFlags();
     const port = await takenPort();
 
-    const output = await refusal([...words, '--listen-client-urls', `http://127.0.0.1:${port}`]);
+    const output = await rejection([...words, '--listen-client-urls', `http://127.0.0.1:${port}`]);
 
     expect(output).toBe(
       `raftchart: Cannot listen for clients on 127.0.0.1:${port}: another process listens there. ` +
@@ -220,7 +220,7 @@ describe('a server refuses', () => {
     const { words } = await aloneFlags();
     const port = await takenPort();
 
-    const output = await refusal([...words, '--listen-peer-urls', `http://127.0.0.1:${port}`]);
+    const output = await rejection([...words, '--listen-peer-urls', `http://127.0.0.1:${port}`]);
 
     expect(output).toBe(
       `raftchart: Cannot listen for the other servers on 127.0.0.1:${port}: another process listens there. ` +
@@ -234,7 +234,7 @@ describe('a server refuses', () => {
     const file = join(newDirectory(), 'file');
     writeFileSync(file, '');
 
-    const output = await refusal([...words, '--data-dir', join(file, 'n1')]);
+    const output = await rejection([...words, '--data-dir', join(file, 'n1')]);
 
     expect(output).toContain(`raftchart: Cannot use the data directory ${join(file, 'n1')}: ENOTDIR`);
     expect(output).toContain('A component of this path is a file: change --data-dir.');
@@ -243,7 +243,7 @@ describe('a server refuses', () => {
   it('a data directory inside one that is not writable', async () => {
     const { words } = await aloneFlags();
 
-    const output = await refusal([...words, '--data-dir', '/proc/raftchart/n1']);
+    const output = await rejection([...words, '--data-dir', '/proc/raftchart/n1']);
 
     expect(output).toContain('raftchart: Cannot use the data directory /proc/raftchart/n1: ');
   });
@@ -253,10 +253,10 @@ describe('a server refuses', () => {
     const { words: others } = await aloneFlags();
     const server = await running(words);
 
-    const locked = await refusal([...others, '--data-dir', dataDir]);
+    const locked = await rejection([...others, '--data-dir', dataDir]);
     server.child.kill('SIGTERM');
     await server.ended;
-    const foreign = await refusal([...words, '--initial-cluster-token', 'other']);
+    const foreign = await rejection([...words, '--initial-cluster-token', 'other']);
 
     expect(locked).toContain(`Cannot open ${dataDir}: process ${server.child.pid} is using it and is alive.`);
     expect(foreign).toMatch(
@@ -274,7 +274,7 @@ describe('a server refuses', () => {
     const bytes = readFileSync(segment);
     writeFileSync(segment, bytes.fill(0xff, 0, 64));
 
-    const output = await refusal(words);
+    const output = await rejection(words);
 
     expect(output).toContain(`raftchart: Cannot open ${segment}: at byte 0 it should hold `);
     expect(output).toContain(', but it holds ');

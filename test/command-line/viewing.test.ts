@@ -134,7 +134,7 @@ describe('raftchart trace', () => {
     writeFileSync(good, `${step(7)}\n`);
     writeFileSync(bad, `${step(7)}\nand so on\n`);
 
-    const [drawing, refusal, width] = await Promise.all([
+    const [drawing, rejection, width] = await Promise.all([
       run('trace', good, '--width', '40'),
       run('trace', bad),
       run('trace', good, '--width', 'all'),
@@ -146,9 +146,9 @@ describe('raftchart trace', () => {
       '      1      0.007  ◆  ClientRead 1+1  …',
       '',
     ]);
-    expect(refusal.stderr).toContain(`raftchart: Cannot draw ${bad}:2: this is not JSON: `);
+    expect(rejection.stderr).toContain(`raftchart: Cannot draw ${bad}:2: this is not JSON: `);
     expect(width.stderr).toContain('"all" is not a whole number of at least 20.');
-    expect([drawing.code, refusal.code, width.code]).toEqual([0, 1, 2]);
+    expect([drawing.code, rejection.code, width.code]).toEqual([0, 1, 2]);
   });
 
   it('ends silently when its output is no longer read', async () => {

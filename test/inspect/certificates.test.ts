@@ -12,7 +12,7 @@ import { certificateDirectory, makeAuthority } from '../tls/test-certificates.ts
 import { watchedNode } from './watched-server.ts';
 
 /** The reason why the trace of the server cannot be read with these options. */
-async function refusalWith(url: string, words: readonly string[]): Promise<string> {
+async function rejectionWith(url: string, words: readonly string[]): Promise<string> {
   const { client } = readCommandLine(words);
   const thrown = await connectToTrace({ endpoint: url, client }, new AbortController().signal).catch(
     reasonOf,
@@ -30,8 +30,8 @@ it('follows, controls and asks servers with the certificate of --cert', async ()
   const server = { name: 'n1', endpoint: endpoints[0] ?? '', client };
   const ending = new AbortController();
 
-  expect(await refusalWith(url, [])).toContain('--cacert');
-  expect(await refusalWith(url, authority)).toContain('--cert and --key');
+  expect(await rejectionWith(url, [])).toContain('--cacert');
+  expect(await rejectionWith(url, authority)).toContain('--cert and --key');
   const { batches } = await connectToTrace(server, ending.signal);
   const [first] = (await batches[Symbol.asyncIterator]().next()).value ?? [];
   expect(first).toMatchObject({ kind: 'life', server: 'n1' });

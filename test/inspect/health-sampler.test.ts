@@ -41,7 +41,7 @@ function poll(timeMs: number, [lastIndex, lag]: readonly [number, number], write
       members: [member('n1', null), member('n2', lag)],
       notes: [],
     },
-    answers: new Map([['n1', { metrics, members: [] as readonly ListedMember[] } as MemberResponse]]),
+    responses: new Map([['n1', { metrics, members: [] as readonly ListedMember[] } as MemberResponse]]),
     isStoreFull: false,
     certificates: new Map<string, number>(),
   };

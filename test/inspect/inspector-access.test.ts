@@ -129,7 +129,7 @@ describe('the command line of the inspector', () => {
     [['--port', 'http'], '--port takes a number from 0 to 65535, not "http".'],
     [['--port', '65536'], '--port takes a number from 0 to 65535, not "65536".'],
     [['--endpoints', 'here'], '"http://here" is not a URL of the form http://host:port'],
-  ])('refuses %j', (words, complaint) => {
-    expect(() => readCommandLine(words)).toThrow(complaint);
+  ])('refuses %j', (words, problem) => {
+    expect(() => readCommandLine(words)).toThrow(problem);
   });
 });

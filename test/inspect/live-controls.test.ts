@@ -11,18 +11,18 @@ import type { ClusterNote } from '../../tools/inspect/protocol/inspection.ts';
 import { startInspector } from './started-inspector.ts';
 
 interface StubServer extends ControlledServer {
-  readonly orders: unknown[];
+  readonly requests: unknown[];
   stop(): void;
 }
 
-async function startStub(name: string, refusal?: string): Promise<StubServer> {
-  const orders: unknown[] = [];
+async function startStub(name: string, rejection?: string): Promise<StubServer> {
+  const requests: unknown[] = [];
   const server = createServer((request, response) => {
     let text = '';
-    request.on('data', (piece) => (text += piece));
+    request.on('data', (chunk) => (text += chunk));
     request.on('end', () => {
-      orders.push(JSON.parse(text));
-      response.writeHead(refusal === undefined ? 200 : 400).end(JSON.stringify({ error: refusal }));
+      requests.push(JSON.parse(text));
+      response.writeHead(rejection === undefined ? 200 : 400).end(JSON.stringify({ error: rejection }));
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -31,7 +31,7 @@ async function startStub(name: string, refusal?: string): Promise<StubServer> {
     server.close();
   };
   onTestFinished(stop);
-  return { name, orders, stop, endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  return { name, requests, stop, endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
 /** Controls for stubs of n1, n2 and n3. Signals to their processes are only recorded. */
@@ -51,7 +51,7 @@ async function controlledCluster({ isOurs = true }: { readonly isOurs?: boolean 
     processes: isOurs ? processes : null,
     notify: (one) => notes.push(one),
   });
-  return { controls, servers, signals, notes, last: () => servers.map(({ orders }) => orders.at(-1)) };
+  return { controls, servers, signals, notes, last: () => servers.map(({ requests }) => requests.at(-1)) };
 }
 
 describe('the controls of a live cluster', () => {
@@ -81,11 +81,11 @@ describe('the controls of a live cluster', () => {
     const [n1] = servers as [StubServer];
 
     await controls.perform('partition n1 | n2 n3');
-    n1.orders.length = 0;
+    n1.requests.length = 0;
     controls.noticeUp(n1);
     await controls.perform('mend n2->n1');
 
-    expect(n1.orders).toEqual([
+    expect(n1.requests).toEqual([
       { order: 'cut', to: ['n2', 'n3'], from: ['n2', 'n3'] },
       { order: 'cut', to: ['n2', 'n3'], from: ['n2', 'n3'] },
     ]);
@@ -98,7 +98,7 @@ describe('the controls of a live cluster', () => {
 
     await controls.perform('partition n1 | n2');
 
-    expect(servers[2]?.orders).toEqual([{ order: 'cut', to: ['n1', 'n2'], from: ['n1', 'n2'] }]);
+    expect(servers[2]?.requests).toEqual([{ order: 'cut', to: ['n1', 'n2'], from: ['n1', 'n2'] }]);
   });
 
   it('cut off a server that is down at the other ends of its links', async () => {
@@ -108,7 +108,7 @@ describe('the controls of a live cluster', () => {
 
     await controls.perform('partition n1 | n2 n3');
 
-    expect(n2.orders).toEqual([{ order: 'cut', to: ['n1'], from: ['n1'] }]);
+    expect(n2.requests).toEqual([{ order: 'cut', to: ['n1'], from: ['n1'] }]);
   });
 
   it('send signals to processes, and no requests to a paused one', async () => {
@@ -120,11 +120,11 @@ describe('the controls of a live cluster', () => {
       'n1 is paused and cannot respond. Resume it first.',
     );
     await controls.perform('cut n1->n3');
-    const whilePaused = n1.orders.length;
+    const whilePaused = n1.requests.length;
     await controls.perform('resume n1');
 
     expect(signals).toEqual(['kill n2', 'start n2', 'pause n1', 'resume n1']);
-    expect([whilePaused, n1.orders]).toEqual([0, [{ order: 'cut', to: ['n3'], from: [] }]]);
+    expect([whilePaused, n1.requests]).toEqual([0, [{ order: 'cut', to: ['n3'], from: [] }]]);
   });
 
   it('send puts, and trigger elections, heartbeats and transfers', async () => {
@@ -133,7 +133,7 @@ describe('the controls of a live cluster', () => {
 
     for (const command of commands) await controls.perform(command);
 
-    expect(servers[0]?.orders).toEqual([
+    expect(servers[0]?.requests).toEqual([
       { key: 'Y29sb3Vy', value: 'Ymx1ZQ==' },
       { order: 'elect' },
       { order: 'heartbeat' },

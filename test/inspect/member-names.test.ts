@@ -11,10 +11,10 @@ const life = { kind: 'life', server: 'n1' };
 const step = { kind: 'step', server: 'n1', orders: [['send', ID]] };
 
 it('reads names, and sends ids', async () => {
-  const orders: unknown[] = [];
+  const requests: unknown[] = [];
   const server = createServer(async (request, response) => {
     const body = (await request.toArray()).join('');
-    if (request.url === '/faults') orders.push(JSON.parse(body));
+    if (request.url === '/faults') requests.push(JSON.parse(body));
     const members = [{ ID: String(BigInt(`0x${ID}`)), name: 'n4' }];
     const isTrace = request.url?.startsWith('/trace') === true;
     response.end(
@@ -31,5 +31,5 @@ it('reads names, and sends ids', async () => {
   await requestFault({ name: 'n1', endpoint, ids }, { order: 'transfer', to: 'n4' });
 
   expect(lines).toEqual([life, { ...step, orders: [['send', 'n4']] }]);
-  expect(orders).toEqual([{ order: 'transfer', to: ID }]);
+  expect(requests).toEqual([{ order: 'transfer', to: ID }]);
 });

@@ -118,23 +118,23 @@ describe('merged trace files', () => {
     const traces = await MergedTraces.open([file('n2.ndjson', damaged.join('\n'))]);
     const timeline = new Timeline();
 
-    const part = traces.next(Number.POSITIVE_INFINITY);
-    takePart(timeline, part);
+    const batch = traces.next(Number.POSITIVE_INFINITY);
+    takePart(timeline, batch);
 
-    expect(part.failure).toBe(
+    expect(batch.failure).toBe(
       'Cannot read n2.ndjson:61: the line is not JSON. The file is damaged: copy it again.',
     );
-    expect([part.isLast, stampsOf(timeline, 'n2').at(-1)]).toEqual([true, stampIn(lines[59] as string)]);
+    expect([batch.isLast, stampsOf(timeline, 'n2').at(-1)]).toEqual([true, stampIn(lines[59] as string)]);
   });
 
   it('are read in smaller parts if the lines are long', async () => {
     const traces = await MergedTraces.open(all());
 
-    const parts = [traces.next(100, 2_000), traces.next(100)];
+    const batches = [traces.next(100, 2_000), traces.next(100)];
 
-    expect(parts[0]?.items.length).toBeLessThan(20);
-    expect(parts[0]?.isLast).toBe(false);
-    expect(parts[1]?.items.length).toBe(100);
+    expect(batches[0]?.items.length).toBeLessThan(20);
+    expect(batches[0]?.isLast).toBe(false);
+    expect(batches[1]?.items.length).toBe(100);
   });
 
   it('may have a byte-order mark and the line ends of Windows', async () => {
@@ -148,11 +148,11 @@ describe('merged trace files', () => {
 
   it('may be packed with gzip, also in parts that were joined', async () => {
     const text = Buffer.from(recorded.n2 ?? '');
-    const parts = [text.subarray(0, 5000), text.subarray(5000, 5001), text.subarray(5001)];
+    const batches = [text.subarray(0, 5000), text.subarray(5000, 5001), text.subarray(5001)];
     const plain = await read(file('n2.ndjson', recorded.n2 ?? ''));
 
     const whole = await read(file('n2.ndjson.gz', new Uint8Array(gzipSync(text))));
-    const joined = new Uint8Array(Buffer.concat(parts.map((part) => gzipSync(part))));
+    const joined = new Uint8Array(Buffer.concat(batches.map((batch) => gzipSync(batch))));
     const { timeline } = await read(file('n2.ndjson.gz', joined));
 
     expect([whole.timeline.last, timeline.last]).toEqual([plain.timeline.last, plain.timeline.last]);
@@ -172,8 +172,8 @@ describe('merged trace files', () => {
 
     const reading = read(file('n2.ndjson', `${text}${blank}${blank}nonsense\n`));
 
-    const place = text.split('\n').length + 2;
-    await expect(reading).rejects.toThrow(`Cannot read n2.ndjson:${place}: the line is not JSON.`);
+    const position = text.split('\n').length + 2;
+    await expect(reading).rejects.toThrow(`Cannot read n2.ndjson:${position}: the line is not JSON.`);
   });
 
   it('of different times are shown with a warning', async () => {

@@ -37,8 +37,8 @@ describe('scenarios in a playground', () => {
     const { playground } = played([]);
 
     playground.addStory(title);
-    for (const { sentence, commands } of steps) {
-      if (sentence !== '') playground.addStory(sentence);
+    for (const { caption, commands } of steps) {
+      if (caption !== '') playground.addStory(caption);
       for (const command of commands) playground.perform(command);
     }
     expect(playground.holds(task?.conditions ?? [() => false])).toBe(false);

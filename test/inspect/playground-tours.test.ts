@@ -25,12 +25,12 @@ describe('tours', () => {
       title: 'A title',
       steps: [
         {
-          sentence: 'One sentence goes on.',
+          caption: 'One sentence goes on.',
           commands: ['cluster n1', 'elect n1'],
           targets: [],
           shownAfter: null,
         },
-        { sentence: 'Another one.', commands: ['settle'], targets: [], shownAfter: null },
+        { caption: 'Another one.', commands: ['settle'], targets: [], shownAfter: null },
       ],
       task: null,
     });
@@ -42,7 +42,7 @@ describe('tours', () => {
     expect(tour).toEqual({
       name: 'bare',
       title: 'bare',
-      steps: [{ sentence: '', commands: ['cluster n1', 'settle'], targets: [], shownAfter: null }],
+      steps: [{ caption: '', commands: ['cluster n1', 'settle'], targets: [], shownAfter: null }],
       task: null,
     });
   });
@@ -72,9 +72,9 @@ describe('tours', () => {
     const { steps, task } = readTour('a.scenario.txt', script);
 
     expect(steps).toEqual([
-      { sentence: '', commands: ['cluster n1 n2', 'settle'], targets: [], shownAfter: null },
+      { caption: '', commands: ['cluster n1 n2', 'settle'], targets: [], shownAfter: null },
       {
-        sentence: 'n1 leads.',
+        caption: 'n1 leads.',
         commands: ['elect n1', 'settle'],
         targets: [
           { kind: 'election', server: 'n1' },
@@ -85,14 +85,14 @@ describe('tours', () => {
         shownAfter: null,
       },
       {
-        sentence: 'It sends heartbeats.',
+        caption: 'It sends heartbeats.',
         commands: ['heartbeat n1', 'settle'],
         targets: [{ kind: 'server', server: 'n1' }],
         shownAfter: 1,
       },
     ]);
     expect(task).toMatchObject({
-      ...{ sentence: 'Make n2 the leader.', because: 'It is so.' },
+      ...{ caption: 'Make n2 the leader.', because: 'It is so.' },
       hints: [{ text: 'Start it.' }, { text: 'Try it.', conditions: [] }],
       solution: ['elect n2', 'settle'],
     });
@@ -113,15 +113,15 @@ describe('tours', () => {
     const tour = readTours(texts).find((one) => one.name === name);
 
     expect(tour?.title).toBe(tourTitles[name]);
-    const sentences = tour?.steps.map(({ sentence }) => sentence) ?? [];
-    const told = sentences.filter((sentence) => sentence !== '');
-    expect(sentences[0]).toBe('');
-    expect(told).toEqual(sentences.slice(1));
+    const captions = tour?.steps.map(({ caption }) => caption) ?? [];
+    const told = captions.filter((caption) => caption !== '');
+    expect(captions[0]).toBe('');
+    expect(told).toEqual(captions.slice(1));
     expect(told.length).toBeGreaterThan(3);
     expect(told.length).toBeLessThan(9);
-    for (const sentence of [...told, tour?.task?.sentence ?? '']) {
-      expect(sentence.length).toBeLessThan(140);
-      expect(sentence.match(/[.?!](?= |$)/g)).toHaveLength(1);
+    for (const caption of [...told, tour?.task?.caption ?? '']) {
+      expect(caption.length).toBeLessThan(140);
+      expect(caption.match(/[.?!](?= |$)/g)).toHaveLength(1);
     }
     expect([tour?.title, ...told].join(' ')).toMatch(/§|Figure/);
     // The last hint always applies.

@@ -77,17 +77,19 @@ describe('a server', () => {
     const traced = await recordedWholeLife();
     const lines = parsed(traced.trace('n1').lines);
     const trace = new ServerTrace();
-    const mixed = lines.map((line, place) => (place % 3 > 0 && trace.follow(line) ? [] : trace.take(line)));
+    const mixed = lines.map((line, position) =>
+      position % 3 > 0 && trace.follow(line) ? [] : trace.take(line),
+    );
 
     const whole = new ServerTrace();
 
     const expected = lines.map((line) => structuredClone(whole.take(line)));
     const viewIn = (moments: readonly TracedMoment[]) =>
       moments.flatMap((moment) => (moment.type === '@raftchart.step' ? [moment.view] : []));
-    const taken = mixed.flatMap((moments, place) => (moments.length === 0 ? [] : [place]));
+    const taken = mixed.flatMap((moments, position) => (moments.length === 0 ? [] : [position]));
     expect(taken.length).toBeLessThan(lines.length);
-    expect(taken.map((place) => viewIn(mixed[place] ?? []))).toEqual(
-      taken.map((place) => viewIn(expected[place] ?? [])),
+    expect(taken.map((position) => viewIn(mixed[position] ?? []))).toEqual(
+      taken.map((position) => viewIn(expected[position] ?? [])),
     );
   });
 

@@ -87,16 +87,16 @@ describe('the conditions that decided a guard', () => {
   const namesIn = (truth: GuardResult) => decidingConditions(truth).map(({ name }) => name);
 
   test('are the false ones of a false `and`, and all of a true one', () => {
-    const parts = [atom('a', true), atom('b', false), atom('c', false)];
+    const operands = [atom('a', true), atom('b', false), atom('c', false)];
 
-    expect(namesIn({ kind: 'and', holds: false, parts })).toEqual(['b', 'c']);
-    expect(namesIn({ kind: 'or', holds: true, parts })).toEqual(['a']);
-    expect(namesIn({ kind: 'and', holds: true, parts: [atom('a', true), atom('d', true)] })).toEqual([
+    expect(namesIn({ kind: 'and', holds: false, operands })).toEqual(['b', 'c']);
+    expect(namesIn({ kind: 'or', holds: true, operands })).toEqual(['a']);
+    expect(namesIn({ kind: 'and', holds: true, operands: [atom('a', true), atom('d', true)] })).toEqual([
       'a',
       'd',
     ]);
-    expect(namesIn({ kind: 'not', holds: false, parts: [{ kind: 'or', holds: true, parts }] })).toEqual([
-      'a',
-    ]);
+    expect(namesIn({ kind: 'not', holds: false, operands: [{ kind: 'or', holds: true, operands }] })).toEqual(
+      ['a'],
+    );
   });
 });

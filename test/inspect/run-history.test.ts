@@ -156,15 +156,15 @@ describe('the history of a run', () => {
       expect(moments.toSorted((one, other) => one - other)[0]).toBe(appendedIn);
       expect(appliedIn).toBeGreaterThan(committedIn ?? 0);
     }
-    expect(request.answeredIn).toBe(copies[0]?.appliedIn);
+    expect(request.respondedIn).toBe(copies[0]?.appliedIn);
   });
 
   it('keeps the answer of a read, and a request of a killed server gets none', () => {
     const { history } = historyOf([...elected, 'read n1', 'settle', 'propose n1 "x=3"', 'crash n1']);
 
     expect(history.requests).toMatchObject([
-      { kind: 'read', outcome: 'done', answeredIn: expect.any(Number) },
-      { kind: 'put', outcome: 'unknown', answeredIn: expect.any(Number) },
+      { kind: 'read', outcome: 'done', respondedIn: expect.any(Number) },
+      { kind: 'put', outcome: 'unknown', respondedIn: expect.any(Number) },
     ]);
   });
 

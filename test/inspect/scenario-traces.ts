@@ -34,8 +34,8 @@ export function linesOfScript(script: string, name = 'a.scenario.txt'): readonly
   const observer = {
     coreOf: traced.coreOf.bind(traced),
     onLost: () => {},
-    onViolation: ({ seen }: { readonly seen: string }, isHarm: boolean) => {
-      if (isHarm) throw new Error(seen);
+    onViolation: ({ seen }: { readonly seen: string }, isSafetyViolation: boolean) => {
+      if (isSafetyViolation) throw new Error(seen);
     },
   };
   let cluster: ScenarioCluster | null = null;

@@ -18,7 +18,7 @@ const scaleOf = (moments: readonly At[], isFolded = true, first = 0) =>
   );
 
 const every = (stepMs: number, count: number, startMs = 0) =>
-  Array.from({ length: count }, (_, place) => ({ ms: startMs + place * stepMs }));
+  Array.from({ length: count }, (_, position) => ({ ms: startMs + position * stepMs }));
 
 it('an election of 60 ms gets more space than an hour without an event', () => {
   const hourMs = 3_600_000;
@@ -33,7 +33,10 @@ it('an election of 60 ms gets more space than an hour without an event', () => {
 });
 
 it('heartbeats in a quiet period stand inside of its fold, in their order', () => {
-  const heartbeats = Array.from({ length: 20 }, (_, place) => ({ ms: 100 + place * 50, isRoutine: true }));
+  const heartbeats = Array.from({ length: 20 }, (_, position) => ({
+    ms: 100 + position * 50,
+    isRoutine: true,
+  }));
   const scale = scaleOf([...every(2, 10), ...heartbeats, ...every(2, 10, 1_200)]);
 
   const positions = Array.from({ length: 40 }, (_, moment) => scale.positionOf(moment));
@@ -87,9 +90,9 @@ it('an empty run has a scale without moments', () => {
 });
 
 it('a growing run keeps its scale, as if it had been complete from the beginning', () => {
-  const moments = Array.from({ length: 9_000 }, (_, place) => ({
-    ms: place * 3 + (place % 1_000 < 10 ? 0 : Math.floor(place / 100) * 200),
-    isRoutine: place % 7 > 1,
+  const moments = Array.from({ length: 9_000 }, (_, position) => ({
+    ms: position * 3 + (position % 1_000 < 10 ? 0 : Math.floor(position / 100) * 200),
+    isRoutine: position % 7 > 1,
   }));
   const run = (count: number) => ({
     first: 0,

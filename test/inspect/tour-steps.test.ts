@@ -16,10 +16,10 @@ function shownSteps(name: string) {
   const played = playTour(tour, playground, timeline);
   const run = new RunHistory(timeline);
   run.update();
-  const sentences = tour.steps.map(({ sentence }) => sentence).filter((sentence) => sentence !== '');
+  const captions = tour.steps.map(({ caption }) => caption).filter((caption) => caption !== '');
   const steps = played.map((step, position) => {
     const moment = shownMomentOf(step, timeline, run);
-    return { ...step, moment, sentence: sentences[position] ?? '', event: run.eventAt(moment)?.text };
+    return { ...step, moment, caption: captions[position] ?? '', event: run.eventAt(moment)?.text };
   });
   return { steps, timeline };
 }
@@ -28,19 +28,19 @@ describe('the steps of a tour', () => {
   test.each(guidedTours)('explain a server at which they point, in the order of time: %s', (name) => {
     const { steps, timeline } = shownSteps(name);
 
-    for (const [position, { sentence, targets, moment }] of steps.entries()) {
+    for (const [position, { caption, targets, moment }] of steps.entries()) {
       const explained = serverAt(timeline, moment);
       const pointed = serversIn(targets);
       // A partition is no step of a server.
-      if (pointed.length > 0 && explained !== null) expect(pointed, sentence).toContain(explained);
-      expect(moment, sentence).toBeGreaterThan(steps[position - 1]?.moment ?? -1);
+      if (pointed.length > 0 && explained !== null) expect(pointed, caption).toContain(explained);
+      expect(moment, caption).toBeGreaterThan(steps[position - 1]?.moment ?? -1);
     }
   });
 
   test('Figure 8 stops where the leader knows of three copies and commits none (§5.4.2)', () => {
     const { steps, timeline } = shownSteps('figure-8');
 
-    const step = steps.find(({ sentence }) => sentence.includes('must not commit'));
+    const step = steps.find(({ caption }) => caption.includes('must not commit'));
 
     expect(step?.event).toBe('S1 learns that S3 has its log up to 2');
     const leader = timeline.snapshotAt('S1', step?.moment ?? 0)?.view;

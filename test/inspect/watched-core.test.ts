@@ -22,9 +22,9 @@ async function unwatchedLeader() {
   await cluster.startNode('n3');
   await cluster.elect('n1');
   const propose = async (...commands: readonly string[]) => {
-    const answers = commands.map((command) => cluster.node('n1').propose(bytesOf(command)));
+    const responses = commands.map((command) => cluster.node('n1').propose(bytesOf(command)));
     await cluster.settle();
-    await Promise.all(answers);
+    await Promise.all(responses);
   };
   await propose('a', 'b', 'c');
   await cluster.advance(60);
@@ -111,8 +111,8 @@ class SlowSink extends EventEmitter {
   isSlow = true;
   isEnded = false;
 
-  write(piece: Uint8Array): boolean {
-    this.text += Buffer.from(piece).toString();
+  write(chunk: Uint8Array): boolean {
+    this.text += Buffer.from(chunk).toString();
     return !this.isSlow;
   }
 

@@ -61,7 +61,7 @@ describe('the path of causes', () => {
     const path = pathTo(timeline, explainer, momentOf('n2 votes for n1'));
 
     expect(relatedSteps(timeline, path)).toEqual([
-      { server: 'n3', moment: momentOf('n3 votes for n1'), isRefusal: false },
+      { server: 'n3', moment: momentOf('n3 votes for n1'), isRejection: false },
     ]);
   });
 });

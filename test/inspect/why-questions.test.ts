@@ -26,8 +26,8 @@ function playedUntil(script: string, sentence?: string) {
   const explainer = new Explainer(timeline);
   const ask = (question: Question) => explainer.answerTo(question, timeline.last, run);
   const askForClient = () => {
-    const { server = '', askedIn = -1 } = run.requests.at(-1) ?? {};
-    return ask({ kind: 'client', server, askedIn });
+    const { server = '', arrivedIn = -1 } = run.requests.at(-1) ?? {};
+    return ask({ kind: 'client', server, arrivedIn });
   };
   return { ask, askForClient };
 }

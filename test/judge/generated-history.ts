@@ -33,7 +33,7 @@ export function linearizableHistory({
   unknown,
 }: HistoryOptions): KeyValueOperation[] {
   const random = chance(seed);
-  const moments = Array.from({ length: clients }, (_, client) => {
+  const timings = Array.from({ length: clients }, (_, client) => {
     let time = 10 * random();
     return Array.from({ length: Math.ceil(operations / clients) }, () => {
       const call = time;
@@ -44,9 +44,9 @@ export function linearizableHistory({
       return { client, call, end: call + duration, effect, isLost };
     });
   }).flat();
-  moments.sort((one, other) => one.effect - other.effect);
+  timings.sort((one, other) => one.effect - other.effect);
   const values = new Map<string, string | null>();
-  return moments.map(({ client, call, end, effect, isLost }, number) => {
+  return timings.map(({ client, call, end, effect, isLost }, number) => {
     const key = `k${Math.floor(random() * keys)}`;
     const input = inputOf(random(), key, number);
     const value = values.get(key) ?? null;

@@ -30,7 +30,7 @@ test('a server refuses to start with a flipped bit in its log, and the other two
   console.info(await flipBit(cluster.dataDirOf(name), choose));
 
   const server = cluster.launch(name);
-  const ending = await server.refusal();
+  const ending = await server.failedStart();
   await load.awaitPuts(50);
   await load.stop();
 

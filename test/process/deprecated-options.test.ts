@@ -11,7 +11,7 @@ import { OpenedNodes } from './opened-nodes.ts';
 const echo = async (query: Uint8Array) => query;
 const events = { onMessage: () => undefined, onReachable: () => undefined };
 
-function askAt(address: string, clusterId: string): Promise<Uint8Array> {
+function queryAt(address: string, clusterId: string): Promise<Uint8Array> {
   const [host = '', port] = address.split(':');
   return sendPeerQuery(Uint8Array.of(7), {
     address: { host, port: Number(port) },
@@ -32,7 +32,7 @@ it('openNode accepts `onQuestion` as an alias of `onPeerQuery`', async () => {
   const cluster = await OpenedNodes.prepare(['n1']);
   await cluster.open('n1', { onQuestion: echo });
 
-  expect(await askAt(cluster.peers.n1 as string, 'opened nodes')).toEqual(Uint8Array.of(7));
+  expect(await queryAt(cluster.peers.n1 as string, 'opened nodes')).toEqual(Uint8Array.of(7));
 });
 
 it('openNode accepts `overTransport` as an alias of `wrapTransport`, which takes precedence', async () => {
@@ -69,7 +69,7 @@ it('TcpTransport accepts `onQuestion` for `onPeerQuery`, and `founders` for `ini
   await second.start(events);
 
   const { host, port } = first.address;
-  expect(await askAt(`${host}:${port}`, 'test')).toEqual(Uint8Array.of(7));
+  expect(await queryAt(`${host}:${port}`, 'test')).toEqual(Uint8Array.of(7));
   await eventually('the lists are compared', () => problems.length > 0);
 
   expect(problems).toEqual(['otherFounders']);

@@ -43,7 +43,7 @@ export class DiskedCluster {
   static async prepare(): Promise<DiskedCluster> {
     const directory = newDirectory();
     const unexpectedExits: string[] = [];
-    const onUnexpectedExit = (sentence: string) => void unexpectedExits.push(sentence);
+    const onUnexpectedExit = (message: string) => void unexpectedExits.push(message);
     const cluster = await TortureCluster.prepare({
       directory,
       serverCount: 3,

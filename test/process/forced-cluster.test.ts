@@ -141,11 +141,11 @@ describe('the option forceNewCluster', () => {
 
   it.each(['before', 'after'])(
     'is completed by the next start if it was interrupted %s the log was changed',
-    async (moment) => {
+    async (when) => {
       const cluster = await stoppedTrio();
       const path = join(cluster.directoryOf('n1'), 'forced-cluster.json');
       const record = { name: 'forced-1', formerMembers: ['n2', 'n3'], phase: 'begun' };
-      if (moment === 'after') await (await openOne(cluster, 'n1', { forceNewCluster: true })).stop();
+      if (when === 'after') await (await openOne(cluster, 'n1', { forceNewCluster: true })).stop();
       writeFileSync(path, JSON.stringify(record));
 
       const completed = await openOne(cluster, 'n1');

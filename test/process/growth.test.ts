@@ -13,10 +13,10 @@ beforeEach(async () => {
 });
 
 async function growToSeven(load: CheckedLoad): Promise<void> {
-  for (const [place, name] of names.entries()) {
-    if (place === 0) continue;
-    const at = names[place - 1] as string;
-    await cluster.grow(name, at, names.slice(0, place + 1));
+  for (const [position, name] of names.entries()) {
+    if (position === 0) continue;
+    const at = names[position - 1] as string;
+    await cluster.grow(name, at, names.slice(0, position + 1));
     await load.awaitPuts(putsPerStep);
   }
 }

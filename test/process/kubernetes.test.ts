@@ -80,7 +80,7 @@ async function create(path: string, object: object): Promise<void> {
 
 test('Kubernetes accepts the manifests, and reads lists from its cache', async () => {
   const manifests = readFileSync(join(repository, 'runtime/server/deploy/kubernetes.yaml'), 'utf8');
-  const places: Readonly<Record<string, string>> = {
+  const paths: Readonly<Record<string, string>> = {
     Service: '/api/v1/namespaces/default/services',
     ConfigMap: CONFIG_MAPS,
     StatefulSet: '/apis/apps/v1/namespaces/default/statefulsets',
@@ -89,7 +89,7 @@ test('Kubernetes accepts the manifests, and reads lists from its cache', async (
 
   for (const document of parseAllDocuments(manifests)) {
     const object = document.toJS();
-    await create(`${places[object.kind]}?fieldValidation=Strict`, object);
+    await create(`${paths[object.kind]}?fieldValidation=Strict`, object);
   }
 
   // Kubernetes falls back to the store if its cache does not catch up within three seconds.

@@ -62,7 +62,7 @@ it('becomes a new cluster with --force-new-cluster, rejects the lost ones and gr
   expect(lost.output).toContain('b has been removed from the cluster');
   await cluster.wipe('b');
   const empty = cluster.launch('b', 'new', voters);
-  expect(await empty.refusal()).toMatchObject({ code: 1 });
+  expect(await empty.failedStart()).toMatchObject({ code: 1 });
   expect(empty.output).toContain('b is not a member any more');
 
   await cluster.kill('a');

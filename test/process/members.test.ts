@@ -58,7 +58,7 @@ it('a server without its disk is rejected until it is removed and added, and the
   await cluster.kill('c');
   await cluster.wipe('c');
   const refused = cluster.launch('c', 'existing', ['a', 'b', 'c']);
-  expect(await refused.refusal()).toMatchObject({ code: 1, signal: null });
+  expect(await refused.failedStart()).toMatchObject({ code: 1, signal: null });
   expect(refused.output).toContain('it has been running before');
 
   await cluster.remove(before, 'b');
@@ -84,7 +84,7 @@ it('an initial voter without its disk is rejected', async () => {
 
   const refused = cluster.launch('c', 'new', initialVoters);
 
-  expect(await refused.refusal()).toMatchObject({ code: 1, signal: null });
+  expect(await refused.failedStart()).toMatchObject({ code: 1, signal: null });
   expect(refused.output).toContain('Cannot start c with the empty directory');
 });
 
@@ -97,7 +97,7 @@ it('an initial voter without its disk is rejected even during an election after 
   const refused = cluster.launch('c', 'new', initialVoters);
   cluster.launch('b', 'new', initialVoters);
 
-  expect(await refused.refusal()).toMatchObject({ code: 1, signal: null });
+  expect(await refused.failedStart()).toMatchObject({ code: 1, signal: null });
   expect(refused.output).toContain('it has been running before');
 });
 
@@ -113,7 +113,7 @@ it('an initial voter without its disk is rejected even if all servers start at t
   cluster.launch('a', 'new', initialVoters);
   cluster.launch('b', 'new', initialVoters);
 
-  expect(await refused.refusal()).toMatchObject({ code: 1, signal: null });
+  expect(await refused.failedStart()).toMatchObject({ code: 1, signal: null });
   expect(refused.output).toContain('it has been running before');
 });
 

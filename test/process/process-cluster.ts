@@ -24,7 +24,7 @@ interface GatewayMember {
   readonly isLearner?: boolean;
 }
 
-interface GatewayAnswer {
+interface GatewayResponse {
   readonly members?: readonly GatewayMember[];
   readonly header?: { readonly member_id: string };
   readonly leader?: string;
@@ -134,8 +134,8 @@ export class ProcessCluster {
   }
 
   /** Sends a request to a server. Rejects with the server's error message. */
-  call(name: string, path: string, body: object): Promise<GatewayAnswer> {
-    return responseTo((gateway) => gateway.call<GatewayAnswer>(this.endpointOf(name), path, body));
+  call(name: string, path: string, body: object): Promise<GatewayResponse> {
+    return responseTo((gateway) => gateway.call<GatewayResponse>(this.endpointOf(name), path, body));
   }
 
   /** A linearizable read, because a follower may not have applied the latest change yet. */

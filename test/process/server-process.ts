@@ -49,7 +49,7 @@ export class ServerProcess extends LocalProcess {
   }
 
   /** Resolves when a server that must not start has exited. Rejects if it accepts clients. */
-  async refusal(): Promise<ServerExit> {
+  async failedStart(): Promise<ServerExit> {
     await this.#listeningOrEnded();
     if (this.isListening) throw new Error(`${this.name} listens, and should have refused to start.`);
     return this.ended;

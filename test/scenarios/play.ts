@@ -39,12 +39,12 @@ function playLines(text: string, file: string, isRevised: boolean): string {
     cluster.trace = [];
   }
   if (task !== null && !isSolved(task, cluster))
-    throw new ScenarioError(task.place, 'The commands below the task do not solve it.');
+    throw new ScenarioError(task.location, 'The commands below the task do not solve it.');
   return lines.join('\n');
 }
 
 interface Task {
-  readonly place: string;
+  readonly location: string;
   readonly conditions: readonly Condition[];
 }
 
@@ -52,13 +52,13 @@ const isSolved = ({ conditions }: Task, cluster: ScenarioCluster | null) =>
   cluster !== null && conditions.every((holds) => holds(cluster));
 
 /** Null: it is no task. Throws ScenarioError if it is solved already. */
-function openTask({ guide, place }: GuideLine, cluster: ScenarioCluster | null): Task | null {
+function openTask({ guide, location }: GuideLine, cluster: ScenarioCluster | null): Task | null {
   if (guide.verb !== 'task') return null;
-  const task = { place, conditions: guide.conditions };
+  const task = { location, conditions: guide.conditions };
   if (cluster === null)
-    throw new ScenarioError(place, 'A task needs a cluster. Start with: cluster n1 n2 n3');
+    throw new ScenarioError(location, 'A task needs a cluster. Start with: cluster n1 n2 n3');
   if (isSolved(task, cluster))
-    throw new ScenarioError(place, 'The task is solved before it begins. Choose another condition.');
+    throw new ScenarioError(location, 'The task is solved before it begins. Choose another condition.');
   return task;
 }
 
@@ -78,7 +78,7 @@ function attempt(
 }
 
 /** Throws ScenarioError with the error as its cause. */
-function carryOut(cluster: ScenarioCluster | null, { command, place }: CommandLine): ScenarioCluster {
+function carryOut(cluster: ScenarioCluster | null, { command, location }: CommandLine): ScenarioCluster {
   try {
     if (command.verb === 'cluster') return new ScenarioCluster(command.servers, command.limits);
     if (cluster === null) throw new Error('A scenario begins with: cluster n1 n2 n3');
@@ -86,7 +86,7 @@ function carryOut(cluster: ScenarioCluster | null, { command, place }: CommandLi
     return cluster;
   } catch (cause) {
     const trace = cluster?.trace.map((line) => `\n    ${line}`).join('') ?? '';
-    throw new ScenarioError(place, `${cause instanceof Error ? cause.message : cause}${trace}`, { cause });
+    throw new ScenarioError(location, `${cause instanceof Error ? cause.message : cause}${trace}`, { cause });
   }
 }
 
@@ -95,7 +95,7 @@ function withActualValues(line: CommandLine, cluster: ScenarioCluster | null): C
   const server = command.verb === 'expect' ? cluster?.servers.get(command.server as NodeId) : undefined;
   if (command.verb !== 'expect' || server === undefined) return line;
   const expectations = command.expectations.map((one) => revised(server, one));
-  if (expectations.every((one, place) => one === command.expectations[place])) return line;
+  if (expectations.every((one, position) => one === command.expectations[position])) return line;
   const text = `expect ${command.server} ${expectations.map(formatExpectation).join(' ')}`;
   return { ...line, text, command: { ...command, expectations } };
 }

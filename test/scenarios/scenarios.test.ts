@@ -20,12 +20,12 @@ describe('scenarios', () => {
   });
 
   for (const file of files) {
-    const place = fileURLToPath(new URL(file, folder));
+    const position = fileURLToPath(new URL(file, folder));
 
-    test(`${titleOf(readTextFile(place))} [${file}]`, () => {
+    test(`${titleOf(readTextFile(position))} [${file}]`, () => {
       const name = `test/scenarios/${file}`;
-      if (mayUpdate) writeFileSync(place, play(readTextFile(place), name));
-      const written = readTextFile(place);
+      if (mayUpdate) writeFileSync(position, play(readTextFile(position), name));
+      const written = readTextFile(position);
 
       const revised = revise(written, name);
 

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { etcdError } from '../../runtime/server/api/etcd/etcd-errors.ts';
 import { ClusterClient } from '../../runtime/server/command-line/client/cluster-client.ts';
-import { askServer, type MemberResponse } from '../../tools/members/ask-server.ts';
+import { type MemberResponse, statusFetcher } from '../../tools/members/ask-server.ts';
 import { busyFollower } from '../api/fake-node.ts';
 import { serve } from '../api/served.ts';
 import { by, serveUsers } from '../auth/served-users.ts';
@@ -14,9 +14,9 @@ describe('a request to a server', () => {
     const { node, url } = await serve();
     node.followers = [busyFollower];
 
-    const answer = await askServer(60_000)(url);
+    const response = await statusFetcher(60_000)(url);
 
-    expect(answer).toMatchObject({
+    expect(response).toMatchObject({
       memberId: '8e9e05c52164694d',
       leaderId: '8e9e05c52164694d',
       term: 2,
@@ -24,21 +24,21 @@ describe('a request to a server', () => {
       lastApplied: 6,
       members: [{ id: '2', name: 'n2', isLearner: false }, { name: 'n1' }],
     });
-    const { metrics } = answer as MemberResponse;
+    const { metrics } = response as MemberResponse;
     expect(metrics.get('raftchart_last_log_index')).toEqual([{ labels: {}, value: 9 }]);
     expect(metrics.get('raftchart_follower_match_index')).toEqual([{ labels: { member: '2' }, value: 8 }]);
   });
 
   it('needs a login if the cluster has users', async () => {
     const { url, auth, tokens } = await serveUsers();
-    const asEve = askServer(60_000, new ClusterClient({ user: { name: 'eve', password: 'eve' } }));
+    const asEve = statusFetcher(60_000, new ClusterClient({ user: { name: 'eve', password: 'eve' } }));
 
-    const answers = [await askServer(60_000)(url), await asEve(url)];
+    const responses = [await statusFetcher(60_000)(url), await asEve(url)];
     await auth.userChangePassword({ name: 'eve', password: 'eve' }, by(tokens.root));
-    answers.push(await asEve(url));
+    responses.push(await asEve(url));
 
-    expect(answers).toEqual([
-      { reason: expect.stringContaining('give --user'), isRefusal: true },
+    expect(responses).toEqual([
+      { reason: expect.stringContaining('give --user'), isRejected: true },
       expect.objectContaining({ term: 2 }),
       expect.objectContaining({ term: 2 }),
     ]);
@@ -49,20 +49,20 @@ describe('a request to a server', () => {
     node.leaderId = null;
     node.read = () => Promise.reject(etcdError('noLeader'));
 
-    const answer = await askServer(
+    const response = await statusFetcher(
       60_000,
       new ClusterClient({ user: { name: 'eve', password: 'eve' } }),
     )(url);
 
-    expect(answer).toEqual({ reason: expect.stringContaining('runs but has no leader'), isRefusal: true });
+    expect(response).toEqual({ reason: expect.stringContaining('runs but has no leader'), isRejected: true });
   });
 
   it('returns a short reason if the server does not answer as expected', async () => {
-    const answers = ['[]', '<html>', '{}'];
+    const responses = ['[]', '<html>', '{}'];
     const server = createServer((request, response) => {
       if (request.url?.startsWith('/silent')) return;
       if (request.url?.startsWith('/none')) response.statusCode = 404;
-      response.end(answers[Number(request.url?.slice(1, 2))] ?? '');
+      response.end(responses[Number(request.url?.slice(1, 2))] ?? '');
     });
     await new Promise<void>((resolve) => server.listen({ host: '127.0.0.1', port: 0 }, resolve));
     onTestFinished(() => {
@@ -73,9 +73,9 @@ describe('a request to a server', () => {
     const url = `http://127.0.0.1:${port}`;
 
     const results = await Promise.all(
-      ['0', '1', '2', 'none'].map((path) => askServer(60_000)(`${url}/${path}`)),
+      ['0', '1', '2', 'none'].map((path) => statusFetcher(60_000)(`${url}/${path}`)),
     );
-    const silent = await askServer(50)(`${url}/silent`);
+    const silent = await statusFetcher(50)(`${url}/silent`);
 
     expect([...results, silent].map((result) => ('reason' in result ? result.reason : result))).toEqual([
       "no server with etcd's API",

@@ -35,7 +35,7 @@ function follower(member: number, progress: string, [next, match, messages, byte
   ];
 }
 
-function answerOf(number: number, more: Partial<MemberResponse> = {}): MemberResponse {
+function responseOf(number: number, more: Partial<MemberResponse> = {}): MemberResponse {
   return {
     clusterId: 'c1',
     memberId: `${number}`,
@@ -49,7 +49,7 @@ function answerOf(number: number, more: Partial<MemberResponse> = {}): MemberRes
   };
 }
 
-const leader = answerOf(1, {
+const leader = responseOf(1, {
   metrics: metricsOf(
     'leader.supported.heartbeat',
     [1, 1210],
@@ -63,8 +63,8 @@ const leader = answerOf(1, {
 /** A watcher whose answers and clock the test controls. */
 class Watched {
   nowMs = 1_000_000;
-  readonly answers = new Map<string, MemberResponse | NoResponse>();
-  readonly asked: string[] = [];
+  readonly responses = new Map<string, MemberResponse | NoResponse>();
+  readonly polled: string[] = [];
   readonly #watcher: ClusterWatcher;
 
   constructor(endpoints: readonly string[], areGuessed = false) {
@@ -72,15 +72,15 @@ class Watched {
       endpoints,
       areGuessed,
       nowMs: () => this.nowMs,
-      ask: async (endpoint) => {
-        this.asked.push(endpoint);
-        return this.answers.get(endpoint) ?? { reason: 'connection refused' };
+      fetchStatus: async (endpoint) => {
+        this.polled.push(endpoint);
+        return this.responses.get(endpoint) ?? { reason: 'connection refused' };
       },
     });
   }
 
-  setAnswers(...numbers: readonly [number, MemberResponse][]): void {
-    for (const [number, answer] of numbers) this.answers.set(at(number), answer);
+  setResponses(...numbers: readonly [number, MemberResponse][]): void {
+    for (const [number, response] of numbers) this.responses.set(at(number), response);
   }
 
   async poll(): Promise<ClusterStatus> {
@@ -92,11 +92,11 @@ class Watched {
 
 async function threeWithOneSilent(): Promise<ClusterStatus> {
   const watched = new Watched([at(1)]);
-  watched.setAnswers([1, leader], [2, answerOf(2)], [3, answerOf(3)]);
+  watched.setResponses([1, leader], [2, responseOf(2)], [3, responseOf(3)]);
   await watched.poll();
   watched.nowMs += 7000;
   await watched.poll();
-  watched.answers.delete(at(3));
+  watched.responses.delete(at(3));
   watched.nowMs += 12_000;
   return watched.poll();
 }
@@ -121,7 +121,7 @@ describe('the table', () => {
     const versions = ['raftchart_build_info{version="0.2.0"} 1', 'raftchart_cluster_version 2'];
     const watched = new Watched([at(1)]);
     const metrics = metricsOf('follower.hearing', [1, 900], versions);
-    watched.setAnswers([1, leader], [2, answerOf(2, { metrics })], [3, answerOf(3)]);
+    watched.setResponses([1, leader], [2, responseOf(2, { metrics })], [3, responseOf(3)]);
 
     const status = await watched.poll();
 
@@ -131,7 +131,7 @@ describe('the table', () => {
   it('names the members whose disks are full', async () => {
     const watched = new Watched([at(1)]);
     const metrics = metricsOf('follower.hearing', [1, 900], ['raftchart_disk_full 1']);
-    watched.setAnswers([1, leader], [2, answerOf(2, { metrics })], [3, answerOf(3)]);
+    watched.setResponses([1, leader], [2, responseOf(2, { metrics })], [3, responseOf(3)]);
 
     const status = await watched.poll();
     const lines = tableOf(status, { width: 200, colours: true });
@@ -171,8 +171,8 @@ describe('the table', () => {
 
   it('shows only the fields of the API for a server without metrics, such as etcd', async () => {
     const watched = new Watched([at(1)]);
-    watched.setAnswers([1, answerOf(1, { metrics: new Map() })]);
-    watched.setAnswers([2, answerOf(2, { metrics: new Map(), commitIndex: 1200, members })]);
+    watched.setResponses([1, responseOf(1, { metrics: new Map() })]);
+    watched.setResponses([2, responseOf(2, { metrics: new Map(), commitIndex: 1200, members })]);
 
     const rows = tableOf(await watched.poll(), { width: 70, colours: false }).slice(2, 5);
 
@@ -185,9 +185,9 @@ describe('the table', () => {
 
   it('shows a learner, an empty log, and that there is no leader', async () => {
     const watched = new Watched([at(3)]);
-    watched.setAnswers([
+    watched.setResponses([
       3,
-      answerOf(3, { leaderId: null, metrics: metricsOf('follower.silent', [1205, 1204]) }),
+      responseOf(3, { leaderId: null, metrics: metricsOf('follower.silent', [1205, 1204]) }),
     ]);
 
     const lines = tableOf(await watched.poll(), { width: 60, colours: false });
@@ -203,7 +203,7 @@ describe('the table', () => {
       name: ['日本', 'n\x1b[2J\u202e2', 'é\n3'][i] as string,
       clientUrls: [`${at(i + 1)}\x9b31m`],
     }));
-    watched.setAnswers([1, { ...leader, members: named }]);
+    watched.setResponses([1, { ...leader, members: named }]);
 
     const lines = tableOf(await watched.poll(), { width: 300, colours: false });
 
@@ -228,10 +228,10 @@ describe('the table', () => {
 describe('a watcher', () => {
   it('learns of all members from any of them, and asks each once', async () => {
     const watched = new Watched([at(2)]);
-    watched.setAnswers([1, leader], [2, answerOf(2)], [3, answerOf(3)]);
+    watched.setResponses([1, leader], [2, responseOf(2)], [3, responseOf(3)]);
 
     const status = await watched.poll();
-    watched.asked.length = 0;
+    watched.polled.length = 0;
     await watched.poll();
 
     expect(status.members.map(({ name, own }) => [name, own?.role])).toEqual([
@@ -239,14 +239,14 @@ describe('a watcher', () => {
       ['n2', 'follower'],
       ['n3', 'follower'],
     ]);
-    expect(watched.asked.toSorted()).toEqual([at(1), at(2), at(3)]);
+    expect(watched.polled.toSorted()).toEqual([at(1), at(2), at(3)]);
   });
 
   it('uses the list of the member with the highest commit index, and the leader of the highest term', async () => {
     const watched = new Watched([at(1), at(2)]);
     const two = members.slice(0, 2);
-    watched.setAnswers([1, answerOf(1, { leaderId: '1', term: 4, commitIndex: 900 })]);
-    watched.setAnswers([2, answerOf(2, { leaderId: '2', term: 6, commitIndex: 1300, members: two })]);
+    watched.setResponses([1, responseOf(1, { leaderId: '1', term: 4, commitIndex: 900 })]);
+    watched.setResponses([2, responseOf(2, { leaderId: '2', term: 6, commitIndex: 1300, members: two })]);
 
     const status = await watched.poll();
 
@@ -255,9 +255,9 @@ describe('a watcher', () => {
 
   it('keeps the members and the term when all servers stop responding, and says for how long', async () => {
     const watched = new Watched([at(1)]);
-    watched.setAnswers([1, leader]);
+    watched.setResponses([1, leader]);
     await watched.poll();
-    watched.answers.clear();
+    watched.responses.clear();
     watched.nowMs += 3000;
 
     const lines = tableOf(await watched.poll(), { width: 100, colours: false });
@@ -274,14 +274,14 @@ describe('a watcher', () => {
     const endpoints = [at(1), at(7), at(8), at(9)];
     const watched = new Watched(endpoints);
     const list = [members[0], { id: 'ff', name: '', clientUrls: [], isLearner: true }] as typeof members;
-    watched.setAnswers(
+    watched.setResponses(
       [1, { ...leader, members: list }],
-      [8, answerOf(8, { clusterId: 'c2' })],
-      [9, answerOf(9)],
+      [8, responseOf(8, { clusterId: 'c2' })],
+      [9, responseOf(9)],
     );
-    watched.answers.set(at(9), answerOf(9, { commitIndex: 1 }));
+    watched.responses.set(at(9), responseOf(9, { commitIndex: 1 }));
     const guessed = new Watched(endpoints, true);
-    for (const [endpoint, answer] of watched.answers) guessed.answers.set(endpoint, answer);
+    for (const [endpoint, response] of watched.responses) guessed.responses.set(endpoint, response);
 
     const status = await watched.poll();
     const { notes } = await guessed.poll();

@@ -10,7 +10,7 @@ import { drawn, simulated, traceFiles } from './drawn-trace.ts';
 
 const ask = 'RequestVoteRequest n1 t2 last 0@0';
 const heartbeat = 'AppendEntriesRequest n1 t2 s1 after 1@2 +0 commit 0';
-const answer = 'AppendEntriesResponse n2 t2 s1 ok after 1 match 1 conflict 0@0';
+const response = 'AppendEntriesResponse n2 t2 s1 ok after 1 match 1 conflict 0@0';
 
 /** An election, a lost message, a duplicate message and a crash. */
 const story = [
@@ -38,9 +38,9 @@ const story = [
     last: 1,
     sent: [`n2 ${heartbeat}`],
   }),
-  simulated(55, 'n2', heartbeat, { term: 2, vote: 'n1', last: 1, sent: [`n1 ${answer}`] }),
+  simulated(55, 'n2', heartbeat, { term: 2, vote: 'n1', last: 1, sent: [`n1 ${response}`] }),
   simulated(57, 'n2', heartbeat, { term: 2, vote: 'n1', last: 1 }),
-  simulated(58, 'n1', answer, { role: 'leader.supported', term: 2, vote: 'n1', last: 1, commit: 1 }),
+  simulated(58, 'n1', response, { role: 'leader.supported', term: 2, vote: 'n1', last: 1, commit: 1 }),
   simulated(60, 'n1', 'crash', { role: 'down', term: 2, vote: 'n1', last: 1 }),
   simulated(61, 'n2', 'ClientRead 1+1', { term: 2, vote: 'n1', last: 1 }),
 ];
@@ -110,9 +110,9 @@ describe('a trace of the simulator', () => {
     const numbers = rows.flatMap((row) => /^ *(\d+) +\d+\.\d{3} /.exec(row)?.[1] ?? []).map(Number);
     expect(numbers.length).toBeGreaterThan(100);
     expect(numbers.length).toBeGreaterThanOrEqual(steps.length - silent.length);
-    expect(numbers.every((number, place) => place === 0 || number > (numbers[place - 1] as number))).toBe(
-      true,
-    );
+    expect(
+      numbers.every((number, position) => position === 0 || number > (numbers[position - 1] as number)),
+    ).toBe(true);
     expect(rows.filter((row) => row.includes('n1    n2')).length).toBe(
       Math.ceil(rows.filter((row) => /[│┃╎●◆□■▶◀├┤]/.test(row)).length / 50),
     );

@@ -74,7 +74,7 @@ async function violationsWith(bug: Bug): Promise<string> {
     count: 100,
     largeBytesPerSecond: 1e9,
     random: new SeededRandom(1),
-    onViolation: (sentence) => void violations.push(sentence),
+    onViolation: (message) => void violations.push(message),
   });
   clients.start();
   await eventually('the clients have made some calls', () => clients.counts.ok >= 200);
@@ -103,7 +103,7 @@ describe('after a checkpoint', () => {
   /** The first write is acknowledged, and the second has an unknown outcome and no effect yet. */
   async function checkpointed() {
     const violations: string[] = [];
-    const history = new RegisterHistory(true, (sentence) => void violations.push(sentence));
+    const history = new RegisterHistory(true, (message) => void violations.push(message));
     const store = new MemoryStore(null);
     history.add(['key']);
     await history.change(store, { keys: ['key'], label: '1/0' });

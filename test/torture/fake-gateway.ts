@@ -36,7 +36,7 @@ export class FakeGateway {
     const server = createServer(async (request, response) => {
       const body = JSON.parse(await text(request)) as GatewayRequest;
       gateway.onRequest();
-      gateway.#answer(request.url?.split('/').at(-1) ?? '', body, response);
+      gateway.#respond(request.url?.split('/').at(-1) ?? '', body, response);
     });
     const port = await freePortRun(1);
     server.listen(port, '127.0.0.1');
@@ -46,7 +46,7 @@ export class FakeGateway {
     return gateway;
   }
 
-  #answer(method: string, body: GatewayRequest, response: ServerResponse): void {
+  #respond(method: string, body: GatewayRequest, response: ServerResponse): void {
     if (this.failure === 'closed connection') {
       response.destroy();
       return;

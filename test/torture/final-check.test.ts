@@ -95,6 +95,6 @@ describe('memory', () => {
     const found = memoryViolations([memory]);
 
     expect(found).toHaveLength(expected.length);
-    for (const [i, sentence] of expected.entries()) expect(found[i]).toMatch(sentence);
+    for (const [i, message] of expected.entries()) expect(found[i]).toMatch(message);
   });
 });

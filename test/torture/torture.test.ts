@@ -37,7 +37,7 @@ function optionsFor(schedule: readonly ScheduledFault[], injectedBug: InjectedBu
     clientCount: 6,
     schedule,
     forMs: 0,
-    patienceMs: HUNG_MS,
+    longTimeoutMs: HUNG_MS,
     minCalls: 100,
     memoryCheckMs: 0,
     injectedBug,

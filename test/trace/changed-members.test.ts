@@ -18,7 +18,7 @@ it('every step of real servers is legal while a member moves and another one is 
   // The leader must not resign because a busy machine delays the responses of the others.
   const timers = { electionTimeoutMs: 4000 };
   const nodes = await Promise.all(
-    names.map((name, place) => cluster.open(name, { core: (traces[place] as NodeTrace).core, timers })),
+    names.map((name, position) => cluster.open(name, { core: (traces[position] as NodeTrace).core, timers })),
   );
   const isConnected = (node: RaftNode, id: string) => names.every((to) => to === id || node.isReachable(to));
   await eventually('all are connected', () =>
@@ -26,7 +26,7 @@ it('every step of real servers is legal while a member moves and another one is 
   );
   const leads = (node: RaftNode) => node.status().role.startsWith('leader');
   const leader = await eventually('there is a leader', () => nodes.find(leads));
-  const [moving, leaving] = names.filter((_, place) => nodes[place] !== leader) as [string, string];
+  const [moving, leaving] = names.filter((_, position) => nodes[position] !== leader) as [string, string];
   await proposeText(leader, 'the first configuration is committed');
 
   const address = cluster.peers[moving]?.replace('127.0.0.1', 'localhost') ?? '';

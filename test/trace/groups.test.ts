@@ -57,17 +57,17 @@ describe('the trace of a group', () => {
     const node = await hosts()
       .host('h1')
       .openGroup('stock', { members: ['h1'], core: live.core });
-    const pieces: Uint8Array[] = [];
-    const write = (piece: Uint8Array) => pieces.push(piece) > 0;
+    const chunks: Uint8Array[] = [];
+    const write = (chunk: Uint8Array) => chunks.push(chunk) > 0;
 
     live.watch(Object.assign(new EventEmitter(), { write, end: () => {} }), {
       timers: node.status().timers,
       entries: 0,
     });
-    await eventually('a line', () => pieces.length > 0);
+    await eventually('a line', () => chunks.length > 0);
     live.close();
 
-    expect(Buffer.concat(pieces).toString()).toContain('"server":"h1","group":"stock",');
+    expect(Buffer.concat(chunks).toString()).toContain('"server":"h1","group":"stock",');
   });
 
   it('is of one group', async () => {

@@ -43,14 +43,14 @@ export const ordering = (type: string) => (step: StepText) => step.orders.some((
 
 export const on = (type: string) => (step: StepText) => step.event.type === type;
 
-export function removeOrder(step: StepText, type: string): void {
+export function removeEffect(step: StepText, type: string): void {
   step.orders.splice(
     step.orders.findIndex(([name]) => name === type),
     1,
   );
 }
 
-export function swapOrders(step: StepText, type: string, otherType: string): void {
+export function swapEffects(step: StepText, type: string, otherType: string): void {
   const one = step.orders.findIndex(([name]) => name === type);
   const other = step.orders.findIndex(([name]) => name === otherType);
   const [first, second] = [step.orders[one], step.orders[other]];

@@ -36,9 +36,9 @@ it('proposals, messages, the log and snapshots in a trace have no secrets, and t
   await cluster.node('n3').stop();
 
   const all = [...commands, encodeRequest(put('a', 'visible'))];
-  const answers = ['n1', 'n2'].flatMap((id) => all.map((command) => cluster.node(id).propose(command)));
+  const responses = ['n1', 'n2'].flatMap((id) => all.map((command) => cluster.node(id).propose(command)));
   await cluster.advance(60);
-  await Promise.all(answers);
+  await Promise.all(responses);
   cluster.node('n1').trigger({ type: 'CompactionRequested' });
   await cluster.settle();
   await cluster.node('n2').stop();

@@ -13,7 +13,7 @@ interface ValidatedSeed {
   readonly steps: number;
   readonly lives: number;
   /** The first difference, with the line of the trace. Null if every step is legal. */
-  readonly complaint: string | null;
+  readonly report: string | null;
 }
 
 /**
@@ -40,17 +40,17 @@ async function validatedSeed(
   };
   await simulate(drawPlan(seed, ticks), { ...options, trace });
   const { steps, lives } = validator.figures;
-  if (problem === null) return { steps, lives, complaint: null };
+  if (problem === null) return { steps, lives, report: null };
   if (!(problem instanceof IllegalTrace)) throw problem;
-  const complaint = [`${path}:${lines}: ${problem.message}`, ...problem.details].join('\n  ');
-  return { steps, lives, complaint };
+  const report = [`${path}:${lines}: ${problem.message}`, ...problem.details].join('\n  ');
+  return { steps, lives, report };
 }
 
 describe('simulated servers', () => {
   it('take no step that the chart does not take', async () => {
     const seeds = await Promise.all([2, 5, 6, 7, 8, 9].map((seed) => validatedSeed(seed, 1000)));
 
-    expect(seeds.map(({ complaint }) => complaint).filter((complaint) => complaint !== null)).toEqual([]);
+    expect(seeds.map(({ report }) => report).filter((report) => report !== null)).toEqual([]);
     expect(seeds.reduce((sum, { steps }) => sum + steps, 0)).toBeGreaterThan(5000);
     expect(seeds.reduce((sum, { lives }) => sum + lives, 0)).toBeGreaterThan(40);
   });
@@ -64,9 +64,9 @@ describe('simulated servers', () => {
       },
     };
 
-    const { complaint } = await validatedSeed(1, 500, { makeCore: () => forgetful });
+    const { report } = await validatedSeed(1, 500, { makeCore: () => forgetful });
 
-    expect(complaint).toMatch(/^seed 1:\d+: step \d+ of n\d in life \d+, .* × AppendEntriesRequest\n/);
-    expect(complaint).toMatch(/votedFor: the chart has "n\d", the trace null/);
+    expect(report).toMatch(/^seed 1:\d+: step \d+ of n\d in life \d+, .* × AppendEntriesRequest\n/);
+    expect(report).toMatch(/votedFor: the chart has "n\d", the trace null/);
   });
 });

@@ -12,7 +12,7 @@ import { toBase64 } from '../../tools/trace/base64.ts';
 import { EXIT_ILLEGAL, EXIT_LEGAL, EXIT_UNKNOWN, validateTraces } from '../../tools/trace/validate-traces.ts';
 import { newDirectory } from '../new-directory.ts';
 import { bytesOf, NodeCluster } from '../runtime/node-cluster.ts';
-import { on, ordering, plant, removeOrder, type StepText } from './planted-steps.ts';
+import { on, ordering, plant, removeEffect, type StepText } from './planted-steps.ts';
 import { recordedLife } from './traced-cluster.ts';
 
 function newPath(): string {
@@ -29,9 +29,9 @@ async function liveOnce(
   const trace = await openTrace(path, bufferCharacters === undefined ? {} : { bufferCharacters });
   await cluster.startNode('n1', { core: trace.core });
   await cluster.elect('n1');
-  const answer = cluster.node('n1').propose(bytesOf('a command'));
+  const response = cluster.node('n1').propose(bytesOf('a command'));
   await cluster.settle();
-  await answer;
+  await response;
   for (let beat = 0; beat < 20; beat += 1) cluster.node('n1').trigger({ type: 'HeartbeatRequested' });
   await cluster.stop();
   await trace.close();
@@ -282,7 +282,7 @@ describe('validation', () => {
 
     it.each([
       ['another state', on('ElectionRequested'), (step: StepText) => (step.after.currentTerm = 7)],
-      ['another effect', ordering('saveEntries'), (step: StepText) => removeOrder(step, 'saveEntries')],
+      ['another effect', ordering('saveEntries'), (step: StepText) => removeEffect(step, 'saveEntries')],
       ['an unknown field', on('EntriesSaved'), (step: StepText) => (step.event.bytes = 7)],
       ['another timer', on('ElectionRequested'), (step: StepText) => (step.event = heartbeatTimeout)],
     ])('leaves open whether a step with %s was legal', async (_, fits, change) => {

@@ -55,9 +55,9 @@ export class TracedCluster {
   }
 
   async propose(id: string, ...commands: readonly string[]): Promise<void> {
-    const answers = commands.map((command) => this.cluster.node(id).propose(bytesOf(command)));
+    const responses = commands.map((command) => this.cluster.node(id).propose(bytesOf(command)));
     await this.cluster.settle();
-    await Promise.all(answers);
+    await Promise.all(responses);
   }
 }
 

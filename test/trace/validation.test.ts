@@ -6,7 +6,15 @@ import { generatedCore } from '../../runtime/raft/server-core.ts';
 import { tracedNames, viewOf } from '../../runtime/raft/trace/trace-view.ts';
 import { simpleConfiguration } from '../../spec/rules/membership.ts';
 import { ClusterCheck } from '../../tools/trace/cluster-check.ts';
-import { on, ordering, plant, removeOrder, type StepText, swapOrders, withoutStep } from './planted-steps.ts';
+import {
+  on,
+  ordering,
+  plant,
+  removeEffect,
+  type StepText,
+  swapEffects,
+  withoutStep,
+} from './planted-steps.ts';
 import { recordedLife, recordedWholeLife, TracedCluster, verdictOn } from './traced-cluster.ts';
 
 let recorded: TracedCluster;
@@ -35,8 +43,15 @@ describe('a trace', () => {
 
     expect(verdicts.map(({ text }) => text)).toEqual(['', '', '']);
     const text = [...whole.traces.values()].flatMap(({ lines }) => lines).join('\n');
-    for (const order of ['takeSnapshot', 'saveLogStart', 'sendPiece', 'savePiece', 'saveSnapshot', 'restore'])
-      expect(text).toContain(`["${order}",`);
+    for (const effect of [
+      'takeSnapshot',
+      'saveLogStart',
+      'sendPiece',
+      'savePiece',
+      'saveSnapshot',
+      'restore',
+    ])
+      expect(text).toContain(`["${effect}",`);
     for (const event of [
       'SnapshotSaved',
       'ReconfigurationRequested',
@@ -116,7 +131,7 @@ const planted: readonly Plant[] = [
     fault: 'a send that is missing',
     server: 'n2',
     fits: isVote,
-    change: (step) => removeOrder(step, 'send'),
+    change: (step) => removeEffect(step, 'send'),
     words: /the chart orders send\("n1", .*RequestVoteResponse.*\n.*the trace has nothing$/m,
   },
   {
@@ -130,14 +145,14 @@ const planted: readonly Plant[] = [
     fault: 'effects in another order',
     server: 'n2',
     fits: isVote,
-    change: (step) => swapOrders(step, 'saveTermAndVote', 'send'),
+    change: (step) => swapEffects(step, 'saveTermAndVote', 'send'),
     words: /the chart orders saveTermAndVote\(.*\n.*the trace has send\(/m,
   },
   {
     fault: 'a timer that is not started again',
     server: 'n2',
     fits: on('AppendEntriesRequest'),
-    change: (step) => removeOrder(step, 'startTimer'),
+    change: (step) => removeEffect(step, 'startTimer'),
     words: /the chart orders startTimer\("electionTimeout"\)\n.*the trace has nothing$/m,
   },
   {

@@ -49,7 +49,8 @@ export class ChartOracle {
     this.#observe = observe;
     limitMicrosteps(machine);
     this.#scope = recordingScope(machine, {
-      onAction: (action) => this.#trace.push(...effectCallsOf(action).map((order) => this.#numbered(order))),
+      onAction: (action) =>
+        this.#trace.push(...effectCallsOf(action).map((effect) => this.#numbered(effect))),
       onInspection: (inspected) => this.#inspect(inspected),
     });
   }
@@ -58,8 +59,8 @@ export class ChartOracle {
   boot(input: unknown): ChartStep {
     this.#before = undefined;
     const [entered] = getInitialMicrosteps(this.machine, input as never);
-    const entryOrders = entered?.[1].flatMap(effectCallsOf).length ?? 0;
-    return this.#record(entryOrders, () => this.machine.getInitialSnapshot(this.#scope, input));
+    const entryEffects = entered?.[1].flatMap(effectCallsOf).length ?? 0;
+    return this.#record(entryEffects, () => this.machine.getInitialSnapshot(this.#scope, input));
   }
 
   /**

@@ -8,7 +8,7 @@ export interface EffectCall {
 }
 
 /** Creates an effects object for any machine, which passes every method call to `record`. */
-export function recordEffectCalls<Effects extends object>(record: (order: EffectCall) => void): Effects {
+export function recordEffectCalls<Effects extends object>(record: (effect: EffectCall) => void): Effects {
   const methods = new Map<string | symbol, (...given: unknown[]) => void>();
   const find = (connected: object, name: string | symbol) => {
     // Generated code stores the child charts of a server in a property of the effects.

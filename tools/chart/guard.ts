@@ -13,7 +13,7 @@ export function readGuard(guard: unknown): Guard | undefined {
   const { check, guards = [] } = guard as { readonly check?: unknown; readonly guards?: readonly unknown[] };
   const kind = combinators.find((combinator) => combinator.check === check)?.kind;
   if (kind === undefined) throw new TypeError('Cannot read a guard: it is neither a name nor and, or, not.');
-  return { kind, parts: guards.map((part) => readGuard(part) as Guard) };
+  return { kind, parts: guards.map((operand) => readGuard(operand) as Guard) };
 }
 
 /**
@@ -39,10 +39,10 @@ export function atomsOf(guard: Guard | undefined): readonly string[] {
 /** Formats a guard: 'termIsCurrent && !(logMatches || diskIsFull)'. `atom` formats each name. */
 export function guardText(guard: Guard, atom: (name: string) => string = (name) => name): string {
   if (guard.kind === 'atom') return atom(guard.name);
-  const texts = guard.parts.map((part) => {
-    const text = guardText(part, atom);
-    const isList = (part.kind === 'and' || part.kind === 'or') && part.parts.length > 1;
-    return isList && part.kind !== guard.kind ? `(${text})` : text;
+  const texts = guard.parts.map((operand) => {
+    const text = guardText(operand, atom);
+    const isList = (operand.kind === 'and' || operand.kind === 'or') && operand.parts.length > 1;
+    return isList && operand.kind !== guard.kind ? `(${text})` : text;
   });
   if (guard.kind === 'not') return `!${texts.join('')}`;
   if (texts.length === 0) return guard.kind === 'and' ? 'true' : 'false';
@@ -51,8 +51,8 @@ export function guardText(guard: Guard, atom: (name: string) => string = (name) 
 
 export function holds(guard: Guard, atoms: ReadonlyMap<string, boolean>): boolean {
   if (guard.kind === 'atom') return atoms.get(guard.name) === true;
-  if (guard.kind === 'or') return guard.parts.some((part) => holds(part, atoms));
-  const all = guard.parts.every((part) => holds(part, atoms));
+  if (guard.kind === 'or') return guard.parts.some((operand) => holds(operand, atoms));
+  const all = guard.parts.every((operand) => holds(operand, atoms));
   return guard.kind === 'and' ? all : !all;
 }
 

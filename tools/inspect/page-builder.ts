@@ -10,7 +10,7 @@ const LOADED_LATER =
   'event-fields|node/|tour|guide|task|script-lines|machines|messages/|.*branches|rules/well-formed|state.ts|.*svg|.*raw';
 
 /** The modules of page/ that the first render needs. */
-const FIRST_PAGE_PARTS =
+const FIRST_PAGE_MODULES =
   'app|button|top-bar|sources/(open|simulation)|view-state|controls/(perform|cut-off|marked)|playback|' +
   'now/(?!client|message)';
 
@@ -24,7 +24,7 @@ const groups = [
   },
   {
     name: 'page',
-    test: new RegExp(`preact|inspect/(timeline/(?!time-scale|moment)|page/(${FIRST_PAGE_PARTS}))`),
+    test: new RegExp(`preact|inspect/(timeline/(?!time-scale|moment)|page/(${FIRST_PAGE_MODULES}))`),
   },
 ];
 

@@ -37,11 +37,11 @@ export interface NoResponse {
   /** A short reason, without a full stop. */
   readonly reason: string;
   /** True if the server is up, but authentication is required, was rejected, or needs a leader. */
-  readonly isRefusal?: true;
+  readonly isRejected?: true;
 }
 
 /** Never rejects. */
-export type AskServer = (endpoint: string) => Promise<MemberResponse | NoResponse>;
+export type FetchStatus = (endpoint: string) => Promise<MemberResponse | NoResponse>;
 
 /** The JSON gateway sends 64-bit numbers as strings, and omits zeros. */
 const long = z.union([z.string().regex(/^\d+$/), z.number()]).default('0');
@@ -69,7 +69,7 @@ const memberList = z.object({
 });
 
 /** If authentication is enabled, `client` may authenticate as any user. */
-export function askServer(timeoutMs: number, client = new ClusterClient()): AskServer {
+export function statusFetcher(timeoutMs: number, client = new ClusterClient()): FetchStatus {
   return async (endpoint) => {
     const signal = AbortSignal.timeout(timeoutMs);
     const call = { body: {}, signal };
@@ -84,13 +84,13 @@ export function askServer(timeoutMs: number, client = new ClusterClient()): AskS
       const list = await client.json(endpoint, '/v3/cluster/member/list', call);
       return responseOf(own, memberList.parse(list), await metrics);
     } catch (thrown) {
-      const isRefusal = thrown instanceof ServerRefusalError && [400, 401, 403].includes(thrown.status);
-      if (!isRefusal && (await metrics).get('etcd_server_has_leader')?.[0]?.value === 0)
+      const isRejected = thrown instanceof ServerRefusalError && [400, 401, 403].includes(thrown.status);
+      if (!isRejected && (await metrics).get('etcd_server_has_leader')?.[0]?.value === 0)
         return {
           reason: `${endpoint} runs but has no leader, and a login needs one; start a majority of the servers`,
-          isRefusal: true,
+          isRejected: true,
         };
-      return { reason: reasonOf(thrown, timeoutMs), ...(isRefusal ? { isRefusal } : {}) };
+      return { reason: reasonOf(thrown, timeoutMs), ...(isRejected ? { isRejected } : {}) };
     }
   };
 }

@@ -1,6 +1,6 @@
 /** Polls the servers of a cluster. It remembers their endpoints and the times of their last responses. */
 
-import type { AskServer, ListedMember, MemberResponse, NoResponse } from './ask-server.ts';
+import type { FetchStatus, ListedMember, MemberResponse, NoResponse } from './ask-server.ts';
 import type {
   ClusterStatus,
   FollowerProgress,
@@ -14,7 +14,7 @@ export interface WatcherOptions {
   readonly endpoints: readonly string[];
   /** True if the endpoints are defaults. An endpoint at which no server responds then causes no warning. */
   readonly areGuessed: boolean;
-  readonly ask: AskServer;
+  readonly fetchStatus: FetchStatus;
   readonly nowMs: () => number;
 }
 
@@ -78,7 +78,7 @@ export class ClusterWatcher {
   async #pollAll(): Promise<Results> {
     const results = new Map<string, MemberResponse | NoResponse>();
     for (let pending = this.#knownEndpoints(); pending.length > 0; pending = this.#newEndpoints(results)) {
-      const responses = await Promise.all(pending.map((endpoint) => this.#options.ask(endpoint)));
+      const responses = await Promise.all(pending.map((endpoint) => this.#options.fetchStatus(endpoint)));
       for (const [i, response] of responses.entries()) results.set(pending[i] as string, response);
     }
     return results;

@@ -65,7 +65,7 @@ export class Lockstep<State extends object, Event, Effects extends object, Image
 
   #take(live: Run<State>['live'], event: WalkEvent<Image>): Run<State> {
     const trace: EffectCall[] = [];
-    const effects = recordEffectCalls<Effects>((order) => trace.push(order));
+    const effects = recordEffectCalls<Effects>((effect) => trace.push(effect));
     if (isBooted(event)) return { live: this.#subject.start(this.#kind.boot(event.image), effects), trace };
     if (live === null) return { live, trace };
     this.#subject.step(live, eventForCode<Event>(event), effects);
@@ -116,8 +116,8 @@ function traceDifference(chart: readonly EffectCall[], generated: readonly Effec
   return null;
 }
 
-function showCall(order: EffectCall | undefined): string {
-  return order === undefined ? 'nothing' : `${order.type}(${order.given.map(show).join(', ')})`;
+function showCall(effect: EffectCall | undefined): string {
+  return effect === undefined ? 'nothing' : `${effect.type}(${effect.given.map(show).join(', ')})`;
 }
 
 function describe<Image>({ before, event, after }: Edge<Image>, found: string): string {

@@ -12,7 +12,7 @@ import { refusePeerMessage } from '../../generated/messages/refuse-messages.ts';
 import type { Timeout } from '../../generated/server/role.ts';
 import type { ServerEvent } from '../../generated/vocabulary.ts';
 import { revive } from './decode-line.ts';
-import { fieldComplaint, MalformedTrace } from './malformed.ts';
+import { fieldError, MalformedTrace } from './malformed.ts';
 
 /** The first event after a server starts. */
 export interface Booted {
@@ -35,10 +35,10 @@ export function decodeEvent(given: { readonly type: string }): ServerEvent | Tim
   if (schema !== undefined) {
     const { success, error } = schema.safeParse(event);
     if (success) return event as ServerEvent | Timeout | Booted;
-    throw invalidEvent(`${given.type}: ${fieldComplaint(error, event)}`);
+    throw invalidEvent(`${given.type}: ${fieldError(error, event)}`);
   }
-  const refusal = refusePeerMessage(event);
-  if (refusal !== null) throw invalidEvent(`${given.type}: ${refusal.field} ${refusal.detail}`);
+  const rejection = refusePeerMessage(event);
+  if (rejection !== null) throw invalidEvent(`${given.type}: ${rejection.field} ${rejection.detail}`);
   return event as ServerEvent;
 }
 

@@ -6,7 +6,7 @@ import type { SerializedEffect } from '../../runtime/raft/trace/traced-values.ts
 
 /** Longer values are truncated. */
 const maxCharacters = 400;
-const maxOrders = 6;
+const maxEffects = 6;
 
 /** One line per field that differs. */
 export function viewDifferences(
@@ -26,7 +26,7 @@ export function viewDifferences(
  * Describes the effects (`orders` in a trace) that differ, ignoring the common prefix and suffix of the two
  * lists. If one effect of the same type remains on each side, its differing fields are listed as well.
  */
-export function orderDifferences(
+export function effectDifferences(
   chart: readonly SerializedEffect[],
   trace: readonly SerializedEffect[],
   titleOfBranch: (given: readonly unknown[]) => string,
@@ -40,7 +40,7 @@ export function orderDifferences(
   const expected = chart.slice(begin, chart.length - end);
   const found = trace.slice(begin, trace.length - end);
   if (expected.length === 0 && found.length === 0) return [];
-  const format = (orders: readonly SerializedEffect[]) => listed(orders, titleOfBranch);
+  const format = (effects: readonly SerializedEffect[]) => listed(effects, titleOfBranch);
   const lines = [
     `order ${begin + 1}: the chart orders ${format(expected)}`,
     `order ${begin + 1}: the trace has ${format(found)}`,
@@ -51,15 +51,15 @@ export function orderDifferences(
 }
 
 function listed(
-  orders: readonly SerializedEffect[],
+  effects: readonly SerializedEffect[],
   titleOfBranch: (given: readonly unknown[]) => string,
 ): string {
-  if (orders.length === 0) return 'nothing';
-  const texts = orders.slice(0, maxOrders).map(([type, ...given]) => {
+  if (effects.length === 0) return 'nothing';
+  const texts = effects.slice(0, maxEffects).map(([type, ...given]) => {
     const title = type === 'took' ? ` (${titleOfBranch(given)})` : '';
     return `${type}(${given.map(shown).join(', ')})${title}`;
   });
-  const more = orders.length - texts.length;
+  const more = effects.length - texts.length;
   return `${texts.join(', then ')}${more > 0 ? `, and ${more} more` : ''}`;
 }
 
@@ -70,7 +70,7 @@ function fieldDifferences(chart: unknown, trace: unknown, path: string): readonl
   const names = [...new Set([...Object.keys(chart), ...Object.keys(trace)])];
   return names
     .flatMap((name) => fieldDifferences(chart[name], trace[name], `${path}.${name}`))
-    .slice(0, maxOrders);
+    .slice(0, maxEffects);
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

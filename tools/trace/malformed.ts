@@ -34,7 +34,7 @@ const maxCharacters = 60;
 /**
  * `value` is the parsed value. Only the first issue is described, because the others often follow from it.
  */
-export function fieldComplaint(error: z.ZodError, value: unknown): string {
+export function fieldError(error: z.ZodError, value: unknown): string {
   const [issue] = error.issues;
   if (issue === undefined) return 'the line is invalid';
   const path = issue.path.length === 0 ? 'the line' : issue.path.join('.');

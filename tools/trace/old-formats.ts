@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { type ClusterLine, type IncidentLine, TRACE_VERSION } from '../../runtime/raft/trace/trace-lines.ts';
-import { fieldComplaint, MalformedTrace } from './malformed.ts';
+import { fieldError, MalformedTrace } from './malformed.ts';
 
 /** Converts one line, as JSON.parse returns it. Throws MalformedTrace. */
 export type ConvertLine = (line: unknown) => readonly ConvertedLine[];
@@ -54,7 +54,7 @@ function withHeader(header: Pick<ClusterLine, 'writer' | 'clock'>, convert: Conv
 function read<Shape extends z.ZodType>(shape: Shape, line: unknown, writer: string): z.infer<Shape> {
   const { success, data, error } = shape.safeParse(line);
   if (success) return data;
-  throw new MalformedTrace(`this is not a valid line of ${writer}'s trace (${fieldComplaint(error, line)}).`);
+  throw new MalformedTrace(`this is not a valid line of ${writer}'s trace (${fieldError(error, line)}).`);
 }
 
 const simulatorLine = z.looseObject({ tick: z.number(), what: z.string() });

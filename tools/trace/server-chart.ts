@@ -30,7 +30,7 @@ export interface ChartMove {
   readonly role: string;
   readonly state: ServerState;
   /** Branches, effects and timers, in order. */
-  readonly orders: readonly EffectCall[];
+  readonly effects: readonly EffectCall[];
 }
 
 export const titleOfBranch = (given: readonly unknown[]) => serverTable.titleOfCall(given);
@@ -79,12 +79,12 @@ export class ServerChart {
     return this.#moved(trace);
   }
 
-  #moved(orders: readonly EffectCall[]): ChartMove {
-    for (const { type, given } of orders) {
+  #moved(effects: readonly EffectCall[]): ChartMove {
+    for (const { type, given } of effects) {
       if (type === 'startTimer') this.timers.add(timerKey(given));
       else if (type === 'cancelTimer') this.timers.delete(timerKey(given));
     }
-    return { role: this.role, state: this.state, orders };
+    return { role: this.role, state: this.state, effects };
   }
 }
 

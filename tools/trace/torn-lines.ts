@@ -29,8 +29,8 @@ function excessOfBrackets(text: string): number {
 export function senderIn(line: unknown): string | null {
   const { orders } = (line ?? {}) as { readonly orders?: unknown };
   if (!Array.isArray(orders)) return null;
-  for (const [order, , message] of orders) {
-    const from = String(order).startsWith('send') && (message as { readonly from?: unknown })?.from;
+  for (const [effect, , message] of orders) {
+    const from = String(effect).startsWith('send') && (message as { readonly from?: unknown })?.from;
     if (typeof from === 'string') return from;
   }
   return null;

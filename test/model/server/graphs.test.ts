@@ -44,7 +44,7 @@ describe('the graphs together', () => {
   });
 
   test('show that every condition of every guard is decisive in both directions', () => {
-    expect(survey.guards.complaints(impossibleDecisions)).toEqual([]);
+    expect(survey.guards.problems(impossibleDecisions)).toEqual([]);
   });
 
   test('have at least 25,000 edges', () => {
@@ -77,7 +77,7 @@ describe('the paths that are derived from the graphs', () => {
   });
 
   test('are reported step by step where generated code and chart differ', () => {
-    const forgetful = breakStep((orders) => orders.filter((order) => order.type !== 'apply'));
+    const forgetful = breakStep((effects) => effects.filter((effect) => effect.type !== 'apply'));
     const replayAll = () => {
       for (const path of paths) replay(path, forgetful);
     };

@@ -68,6 +68,6 @@ test.each([
     /The nearest are: follower AppendEntriesRequest 1, .*AppendEntriesRequest 5/,
   ],
   ['halted Coup', /^halted has no transition "Coup". Its events are: /],
-])('an unknown name is rejected with suggestions: %s', (name, complaint) => {
-  expect(() => pathToTarget(name)).toThrow(complaint);
+])('an unknown name is rejected with suggestions: %s', (name, problem) => {
+  expect(() => pathToTarget(name)).toThrow(problem);
 });

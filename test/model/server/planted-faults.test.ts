@@ -25,17 +25,17 @@ const edgesOfThree = () => explore(serverModel(3), serverBounds(2, 2, 30));
 function breakState(
   change: (live: Parameters<ServerSubject['step']>[0] & { role: string }) => void,
 ): ServerSubject {
-  return breakStep((orders, live) => {
+  return breakStep((effects, live) => {
     change(live);
-    return orders;
+    return effects;
   });
 }
 
 /** Changes prevLogIndex in a sent message. */
-function withOtherPrevLogIndex(order: EffectCall): EffectCall {
-  const [to, message] = order.given as [unknown, { readonly prevLogIndex?: number }];
-  if (order.type !== 'send' || message.prevLogIndex !== 1) return order;
-  return { type: order.type, given: [to, { ...message, prevLogIndex: 0 }] };
+function withOtherPrevLogIndex(effect: EffectCall): EffectCall {
+  const [to, message] = effect.given as [unknown, { readonly prevLogIndex?: number }];
+  if (effect.type !== 'send' || message.prevLogIndex !== 1) return effect;
+  return { type: effect.type, given: [to, { ...message, prevLogIndex: 0 }] };
 }
 
 /** The number of the branch by which a follower becomes a pre-candidate. */
@@ -48,38 +48,40 @@ const differs = ' in the chart, .* in generated code';
 const faults: readonly (readonly [string, ServerSubject, RegExp])[] = [
   [
     'an effect that is missing',
-    breakStep((orders) => withoutFirst(orders, 'saveTermAndVote')),
+    breakStep((effects) => withoutFirst(effects, 'saveTermAndVote')),
     new RegExp(`^follower.silent × \\w+: effect \\d+: saveTermAndVote\\(.*\\)${differs}`),
   ],
   [
     'an effect that is duplicated',
-    breakStep((orders) => orders.flatMap((order) => (order.type === 'answer' ? [order, order] : [order]))),
+    breakStep((effects) =>
+      effects.flatMap((effect) => (effect.type === 'answer' ? [effect, effect] : [effect])),
+    ),
     /^follower.silent × ClientProposal: effect 3: nothing in the chart, answer\(.*\)/,
   ],
   [
     'a vote that is sent before it is saved',
-    breakStep((orders) => exchanged(orders, 'saveTermAndVote', 'send')),
+    breakStep((effects) => exchanged(effects, 'saveTermAndVote', 'send')),
     /^follower.silent × \w+: effect \d+: saveTermAndVote\(.*\) in the chart, send\(/,
   ],
   [
     'a timer that is not started',
-    breakStep((orders) => withoutFirst(orders, 'startTimer')),
+    breakStep((effects) => withoutFirst(effects, 'startTimer')),
     new RegExp(`^follower.silent × \\w+: effect \\d+: startTimer\\("electionTimeout"\\)${differs}`),
   ],
   [
     'a timer that is not stopped',
-    breakStep((orders) => withoutFirst(orders, 'cancelTimer')),
+    breakStep((effects) => withoutFirst(effects, 'cancelTimer')),
     new RegExp(`^follower.silent × \\w+: effect \\d+: cancelTimer\\("\\w+"\\)${differs}`),
   ],
   [
     'a timer that is not started at the boot',
-    breakStart((orders) => withoutFirst(orders, 'startTimer')),
+    breakStart((effects) => withoutFirst(effects, 'startTimer')),
     new RegExp(`^before boot × Booted: effect 1: startTimer\\("electionTimeout"\\)${differs}`),
   ],
   [
     'a branch with a wrong number',
-    breakStep((orders) =>
-      orders.map((order) => (order.given[0] === stands ? { ...order, given: [stands + 1] } : order)),
+    breakStep((effects) =>
+      effects.map((effect) => (effect.given[0] === stands ? { ...effect, given: [stands + 1] } : effect)),
     ),
     new RegExp(
       `^follower.silent × after electionTimeout: effect 1: took\\(${stands}\\) in the chart, took\\(${stands + 1}\\) in generated code`,
@@ -99,7 +101,7 @@ const faults: readonly (readonly [string, ServerSubject, RegExp])[] = [
   ],
   [
     'a wrong field in a message',
-    breakStep((orders) => orders.map(withOtherPrevLogIndex)),
+    breakStep((effects) => effects.map(withOtherPrevLogIndex)),
     new RegExp(`^\\S+ × \\w+: effect \\d+: send\\(.*"prevLogIndex":1.*\\)${differs}`),
   ],
   [
@@ -173,16 +175,16 @@ describe('the coverage report', () => {
     for (const { after } of explore(serverModel(3), serverBounds(2, 2, 1))) coverage.record(after.trace);
 
     const title = 'preCandidate × ElectionRequested (server chart: preCandidate.on.ElectionRequested[1])';
-    const complaints = coverage.complaints([{ title, reason: 'its own pre-vote is a majority' }]);
-    expect(complaints).toContain(`happened: ${title}, although its own pre-vote is a majority`);
+    const problems = coverage.complaints([{ title, reason: 'its own pre-vote is a majority' }]);
+    expect(problems).toContain(`happened: ${title}, although its own pre-vote is a majority`);
   });
 
   test('names an exception for a transition that the chart does not have', () => {
     const coverage = new BranchCoverage(serverTransitions);
 
-    const complaints = coverage.complaints([{ title: 'leader × Coup', reason: 'not part of Raft' }]);
+    const problems = coverage.complaints([{ title: 'leader × Coup', reason: 'not part of Raft' }]);
 
-    expect(complaints).toContain('declared impossible, but not in the chart: leader × Coup');
+    expect(problems).toContain('declared impossible, but not in the chart: leader × Coup');
   });
 
   test('names a transition that the generated table lacks', () => {
@@ -203,7 +205,7 @@ describe('the coverage report', () => {
     for (const edge of explore(serverModel(3), serverBounds(2, 2, 2), guards.observe))
       if (!isEarly(edge)) break;
 
-    expect(guards.complaints([])).toContain(
+    expect(guards.problems([])).toContain(
       'never: voteIsGranted fails and decides candidate × RequestVoteResponse ' +
         '[termIsCurrent && voteIsGranted] (server chart: candidate.on.RequestVoteResponse[0])',
     );

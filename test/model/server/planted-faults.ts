@@ -6,7 +6,7 @@ import { generatedServer, type ServerSubject } from '../../../tools/paths/server
 
 /** Takes each step correctly, and then changes its effects. */
 export function breakStep(
-  tamper: (orders: readonly EffectCall[], live: Server) => readonly EffectCall[],
+  tamper: (effects: readonly EffectCall[], live: Server) => readonly EffectCall[],
 ): ServerSubject {
   return {
     start: generatedServer.start,
@@ -15,23 +15,23 @@ export function breakStep(
       generatedServer.step(
         live,
         event,
-        recordEffectCalls<StepEffects>((order) => orders.push(order)),
+        recordEffectCalls<StepEffects>((effect) => orders.push(effect)),
       );
-      for (const order of tamper(orders, live as Server)) execute(order, effects);
+      for (const effect of tamper(orders, live as Server)) execute(effect, effects);
     },
   };
 }
 
 /** The same for the start of the machine. */
-export function breakStart(tamper: (orders: readonly EffectCall[]) => readonly EffectCall[]): ServerSubject {
+export function breakStart(tamper: (effects: readonly EffectCall[]) => readonly EffectCall[]): ServerSubject {
   return {
     start: (state, effects) => {
       const orders: EffectCall[] = [];
       const live = generatedServer.start(
         state,
-        recordEffectCalls<StepEffects>((order) => orders.push(order)),
+        recordEffectCalls<StepEffects>((effect) => orders.push(effect)),
       );
-      for (const order of tamper(orders)) execute(order, effects);
+      for (const effect of tamper(orders)) execute(effect, effects);
       return live;
     },
     step: generatedServer.step,
@@ -43,19 +43,19 @@ function execute({ type, given }: EffectCall, effects: StepEffects): void {
   methods[type]?.(...given);
 }
 
-export function withoutFirst(orders: readonly EffectCall[], type: string): readonly EffectCall[] {
-  const position = orders.findIndex((order) => order.type === type);
-  return position === -1 ? orders : orders.toSpliced(position, 1);
+export function withoutFirst(effects: readonly EffectCall[], type: string): readonly EffectCall[] {
+  const position = effects.findIndex((effect) => effect.type === type);
+  return position === -1 ? effects : effects.toSpliced(position, 1);
 }
 
 /** Swaps the first effect of one type with the first of another. */
 export function exchanged(
-  orders: readonly EffectCall[],
+  effects: readonly EffectCall[],
   type: string,
   otherType: string,
 ): readonly EffectCall[] {
-  const one = orders.find((order) => order.type === type);
-  const other = orders.find((order) => order.type === otherType);
-  if (one === undefined || other === undefined) return orders;
-  return orders.map((order) => (order === one ? other : order === other ? one : order));
+  const one = effects.find((effect) => effect.type === type);
+  const other = effects.find((effect) => effect.type === otherType);
+  if (one === undefined || other === undefined) return effects;
+  return effects.map((effect) => (effect === one ? other : effect === other ? one : effect));
 }

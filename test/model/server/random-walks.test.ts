@@ -49,7 +49,7 @@ test('random walks reach leaders with committed entries, and longer logs than th
 
 test('a failing random walk is shrunk, and the report ends with a replay command', () => {
   const plan: WalkPlan = { ...usual, path: undefined };
-  const silent = breakStep((orders) => orders.filter((order) => order.type !== 'answer'));
+  const silent = breakStep((effects) => effects.filter((effect) => effect.type !== 'answer'));
   const compare = compareWith(silent, serverModel(3));
 
   const failure = findFailingWalk(plan, compare);

@@ -16,7 +16,7 @@ import { timerOf } from '../../../tools/chart/chart-oracle.ts';
  */
 export function isRoutine(role: string, state: ServerState, event: EventObject): boolean {
   if (timerOf(event.type) !== undefined) return timerIsRoutine(role, state, event.type);
-  if (isRefusal(event)) return false;
+  if (isRejection(event)) return false;
   if (event.type === 'PreVoteResponse') return role === 'preCandidate';
   if ('term' in event && 'from' in event && event.term !== state.currentTerm) return false;
   const leads = role.startsWith('leader');
@@ -50,7 +50,7 @@ export function isRoutine(role: string, state: ServerState, event: EventObject):
   }
 }
 
-function isRefusal(event: EventObject): boolean {
+function isRejection(event: EventObject): boolean {
   return ('voteGranted' in event && event.voteGranted === false) || ('success' in event && !event.success);
 }
 

@@ -183,14 +183,14 @@ function endOfLog(memory: MemoryFileSystem): number {
 
 function drawEntries(
   random: SeededRandom,
-  order: { readonly first: number; readonly term: number; readonly isNewTerm: boolean },
+  options: { readonly first: number; readonly term: number; readonly isNewTerm: boolean },
 ): LogEntry[] {
-  const count = order.isNewTerm ? 1 : random.between(1, 4);
+  const count = options.isNewTerm ? 1 : random.between(1, 4);
   return Array.from({ length: count }, (_, position) => {
-    const index = order.first + position;
-    const place = { term: order.term as Term, index: index as LogIndex };
-    if (order.isNewTerm) return { ...place, kind: 'noop', command: new Uint8Array(0), configuration: null };
-    return { ...place, kind: 'command', command: drawCommand(random, index), configuration: null };
+    const index = options.first + position;
+    const entry = { term: options.term as Term, index: index as LogIndex };
+    if (options.isNewTerm) return { ...entry, kind: 'noop', command: new Uint8Array(0), configuration: null };
+    return { ...entry, kind: 'command', command: drawCommand(random, index), configuration: null };
   });
 }
 
@@ -208,14 +208,14 @@ export type Recovery =
       /** The bytes of the snapshot; null if there is none. */
       readonly snapshotData: Uint8Array | null;
       readonly files: Files;
-      readonly refusal: null;
+      readonly rejection: null;
     }
   | {
       readonly image: null;
-      readonly refusal: Refusal;
+      readonly rejection: Rejection;
     };
 
-export type Refusal = DamagedStorageError | ForeignStorageError | OutdatedStorageError | StorageLockedError;
+export type Rejection = DamagedStorageError | ForeignStorageError | OutdatedStorageError | StorageLockedError;
 
 /**
  * Opens a server's directory with the production code. Throws unless the result is a consistent image, or an
@@ -237,12 +237,12 @@ export async function recover(files: Files, segmentBytes: number): Promise<Recov
     await storage.close();
     checkImage(image);
     mustHold(memory.openCount === 0, `${memory.openCount} files were left open.`);
-    return { image, snapshotData, files: memory.files(), refusal: null };
+    return { image, snapshotData, files: memory.files(), rejection: null };
   } catch (cause) {
-    const refusal = typedRefusal(cause);
+    const rejection = typedRejection(cause);
     mustHold(writes === 0, 'Recovery failed, but modified the directory.');
     mustHold(memory.openCount === 0, `${memory.openCount} files were left open.`);
-    return { image: null, refusal };
+    return { image: null, rejection };
   }
 }
 
@@ -253,7 +253,7 @@ function readSnapshot(storage: FileStorage, byteLength: number): Uint8Array {
   return Buffer.concat(chunks);
 }
 
-function typedRefusal(cause: unknown): Refusal {
+function typedRejection(cause: unknown): Rejection {
   if (cause instanceof ForeignStorageError || cause instanceof StorageLockedError) return cause;
   if (cause instanceof OutdatedStorageError) return cause;
   if (!(cause instanceof DamagedStorageError)) throw cause;

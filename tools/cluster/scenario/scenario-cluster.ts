@@ -12,7 +12,7 @@ import { type InFlight, ScenarioNetwork } from './scenario-network.ts';
 import { defaultObserver, type ScenarioObserver } from './scenario-observer.ts';
 import { ScenarioServer } from './scenario-server.ts';
 import { ImpossibleCommand, type Limits, type Selection, usualLimits } from './script.ts';
-import { captureBefore, formatChanges, formatLog, formatOrders, Requests } from './trace.ts';
+import { captureBefore, formatChanges, formatEffects, formatLog, Requests } from './trace.ts';
 
 /** `settle` throws after this many steps, so that an endless message exchange does not hang the scenario. */
 const settlingLimit = 2000;
@@ -277,8 +277,8 @@ export class ScenarioCluster {
     const before = captureBefore(one.running ? one.server : { ...one.server, role: 'down' });
     act();
     if (one.running) this.#recordStep(one, before, event);
-    const sent = one.orders.flatMap((order) => (order.kind === 'left' ? [order] : []));
-    const applied = one.orders.flatMap((order) => (order.kind === 'applied' ? order.entries : []));
+    const sent = one.effects.flatMap((effect) => (effect.kind === 'left' ? [effect] : []));
+    const applied = one.effects.flatMap((effect) => (effect.kind === 'applied' ? effect.entries : []));
     this.#checkInvariants({ server: one.id, event, sent, applied, touchedTimers: one.touchedTimers });
     for (const { to, message } of sent) this.#dispatch({ from: one.id, to, message });
   }
@@ -294,7 +294,7 @@ export class ScenarioCluster {
       this.trace.push(`${one.id} has applied all through ${one.server.lastApplied}`);
     const known = before.role === 'down' ? { ...before, ...captureBefore(one.server), role: 'down' } : before;
     this.trace.push(...formatChanges(one.id, known, one.server));
-    this.trace.push(...formatOrders(one.id, one.orders));
+    this.trace.push(...formatEffects(one.id, one.effects));
   }
 
   #checkInvariants(step: StepView): void {

@@ -60,21 +60,21 @@ export class ScenarioDisk implements DiskView {
     return state;
   }
 
-  write(order: Write): void {
-    switch (order.kind) {
+  write(change: Write): void {
+    switch (change.kind) {
       case 'saveTermAndVote':
-        this.currentTerm = order.currentTerm;
-        this.votedFor = order.votedFor;
+        this.currentTerm = change.currentTerm;
+        this.votedFor = change.votedFor;
         return;
       case 'saveEntries': {
-        const [first] = order.entries;
+        const [first] = change.entries;
         if (first !== undefined) this.log.length = first.index - this.logStart.index - 1;
-        this.log.push(...order.entries);
+        this.log.push(...change.entries);
         return;
       }
       case 'saveLogStart':
-        this.log = order.keepsRest ? this.log.filter(({ index }) => index > order.start.index) : [];
-        this.logStart = order.start;
+        this.log = change.keepsRest ? this.log.filter(({ index }) => index > change.start.index) : [];
+        this.logStart = change.start;
     }
   }
 

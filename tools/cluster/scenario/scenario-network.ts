@@ -63,14 +63,14 @@ const without = (all: readonly InFlight[], taken: readonly InFlight[]) =>
   all.filter((one) => !taken.includes(one));
 
 function choose(all: readonly InFlight[], selection: Selection, where: string): readonly InFlight[] {
-  const { from, to, type, place = 1 } = selection;
+  const { from, to, type, position = 1 } = selection;
   const matching = all.filter(
     (one) =>
       (from === '*' || one.from === from) &&
       (to === '*' || one.to === to) &&
       (type === null || one.message.type === type),
   );
-  const chosen = from === '*' || to === '*' ? matching : matching.slice(place - 1, place);
+  const chosen = from === '*' || to === '*' ? matching : matching.slice(position - 1, position);
   if (chosen.length > 0) return chosen;
   const others = all.map((one) => `${one.from}->${one.to} ${one.message.type}`);
   throw new ImpossibleCommand(`No such message is ${where}. There are: ${others.join(', ') || 'none'}.`);

@@ -13,7 +13,7 @@ export interface ScenarioObserver {
    * Called for the first broken internal invariant and for the first safety violation (see
    * `Invariant.isHarm`). May throw to end the scenario.
    */
-  onViolation(violation: Violation, isHarm: boolean): void;
+  onViolation(violation: Violation, isSafetyViolation: boolean): void;
 }
 
 /** A scenario has violated a safety property. */
@@ -25,7 +25,8 @@ export class SafetyViolationError extends Error {
 export const defaultObserver: ScenarioObserver = {
   coreOf: () => generatedCore,
   onLost: () => undefined,
-  onViolation({ id, name, server, seen }, isHarm) {
-    if (isHarm) throw new SafetyViolationError(`${id} (${name}) is violated by ${server}: ${seen}`);
+  onViolation({ id, name, server, seen }, isSafetyViolation) {
+    if (isSafetyViolation)
+      throw new SafetyViolationError(`${id} (${name}) is violated by ${server}: ${seen}`);
   },
 };

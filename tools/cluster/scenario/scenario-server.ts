@@ -26,7 +26,7 @@ import { type Beginning, ScenarioDisk, type Write } from './scenario-disk.ts';
 import type { Limits } from './script.ts';
 
 /** An effect of the server, as the transcript shows it. */
-export type Order =
+export type Effect =
   | Write
   | { readonly kind: 'takeSnapshot' | 'saveSnapshot' | 'restore'; readonly mark: SnapshotMetadata }
   | {
@@ -46,7 +46,7 @@ export type Order =
 type TimerArguments = [timer: TimerName] | [timer: FollowerTimer, follower: NodeId];
 
 /** Waits for the disk: a write, or a message that must not be sent before earlier writes are durable. */
-type Waiting = Write | Extract<Order, { readonly kind: 'held' }>;
+type Waiting = Write | Extract<Effect, { readonly kind: 'held' }>;
 
 /** A snapshot that is not durable yet. */
 interface Unsaved {
@@ -73,7 +73,7 @@ export class ScenarioServer implements StepEffects {
   /** The commands that the state machine has applied. */
   machine: string[] = [];
   /** The effects of the current or the last step. */
-  orders: Order[] = [];
+  effects: Effect[] = [];
   touchedTimers = false;
   /** The snapshot that is being written. */
   unsaved: Unsaved | null = null;
@@ -118,7 +118,7 @@ export class ScenarioServer implements StepEffects {
     const index = lastIndexOf(later) as LogIndex;
     const { currentTerm } = later;
     for (const one of this.waiting) {
-      if (one.kind === 'held') this.orders.push({ ...one, kind: 'left' });
+      if (one.kind === 'held') this.effects.push({ ...one, kind: 'left' });
       else this.disk.write(one);
     }
     this.waiting = [];
@@ -186,7 +186,7 @@ export class ScenarioServer implements StepEffects {
   }
 
   #begin(): void {
-    this.orders = [];
+    this.effects = [];
     this.touchedTimers = false;
   }
 
@@ -206,25 +206,25 @@ export class ScenarioServer implements StepEffects {
     const content = writeMachine(this.machine);
     this.#chunks = null;
     this.unsaved = { mark: { ...mark, bytes: content.length }, content };
-    this.orders.push({ kind: 'takeSnapshot', mark });
+    this.effects.push({ kind: 'takeSnapshot', mark });
   }
 
   savePiece(mark: SnapshotMetadata, offset: number, data: Uint8Array): void {
     const before = offset === 0 || this.#chunks === null ? new Uint8Array(0) : this.#chunks.content;
     this.unsaved = null;
     this.#chunks = { mark, content: Uint8Array.of(...before, ...data) };
-    this.orders.push({ kind: 'savePiece', mark, offset, byteCount: data.length });
+    this.effects.push({ kind: 'savePiece', mark, offset, byteCount: data.length });
   }
 
   saveSnapshot(mark: SnapshotMetadata): void {
     this.unsaved = this.#chunks;
-    this.orders.push({ kind: 'saveSnapshot', mark });
+    this.effects.push({ kind: 'saveSnapshot', mark });
   }
 
   restore(mark: SnapshotMetadata): void {
     this.machine = readMachine(this.disk.content);
     this.#unapplied = [];
-    this.orders.push({ kind: 'restore', mark });
+    this.effects.push({ kind: 'restore', mark });
   }
 
   sendPiece(to: NodeId, request: InstallSnapshotRequest, byteCount: number): void {
@@ -233,7 +233,7 @@ export class ScenarioServer implements StepEffects {
   }
 
   useConfiguration(configuration: Configuration): void {
-    this.orders.push({ kind: 'useConfiguration', configuration });
+    this.effects.push({ kind: 'useConfiguration', configuration });
   }
 
   send(to: NodeId, message: ServerMessage): void {
@@ -242,27 +242,27 @@ export class ScenarioServer implements StepEffects {
   }
 
   sendAhead(to: NodeId, message: ServerMessage): void {
-    this.orders.push({ kind: 'left', to, message });
+    this.effects.push({ kind: 'left', to, message });
   }
 
   apply(entries: readonly LogEntry[]): void {
     this.#unapplied.push(...entries);
-    this.orders.push({ kind: 'applied', entries });
+    this.effects.push({ kind: 'applied', entries });
   }
 
   answer(answer: Answer): void {
-    this.orders.push({ kind: 'answered', answer });
+    this.effects.push({ kind: 'answered', answer });
   }
 
   halt(brokenInvariant: BrokenInvariant): void {
-    this.orders.push({ kind: 'halted', brokenInvariant });
+    this.effects.push({ kind: 'halted', brokenInvariant });
   }
 
   startTimer(...given: TimerArguments): void {
     const timer = timerKey(given);
     this.touchedTimers = true;
     this.timers.add(timer);
-    if (given.length === 1) this.orders.push({ kind: 'startedTimer', timer });
+    if (given.length === 1) this.effects.push({ kind: 'startedTimer', timer });
   }
 
   cancelTimer(...given: TimerArguments): void {
@@ -272,9 +272,9 @@ export class ScenarioServer implements StepEffects {
 
   took(): void {}
 
-  #wait(order: Waiting): void {
-    this.waiting = [...this.waiting, order];
-    this.orders.push(order);
+  #wait(effect: Waiting): void {
+    this.waiting = [...this.waiting, effect];
+    this.effects.push(effect);
   }
 }
 

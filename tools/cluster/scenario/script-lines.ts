@@ -9,8 +9,8 @@ import { type Command, parseCommand, ScenarioError } from './script.ts';
 export type ScriptLine =
   | { readonly kind: 'blank' }
   | { readonly kind: 'story'; readonly text: string }
-  | { readonly kind: 'guide'; readonly text: string; readonly place: string; readonly guide: Guide }
-  | { readonly kind: 'command'; readonly text: string; readonly place: string; readonly command: Command };
+  | { readonly kind: 'guide'; readonly text: string; readonly location: string; readonly guide: Guide }
+  | { readonly kind: 'command'; readonly text: string; readonly location: string; readonly command: Command };
 
 /** Throws ScenarioError. Transcript lines are skipped, because they are compared as text after the run. */
 export function parseScript(text: string, file: string): readonly ScriptLine[] {
@@ -37,7 +37,7 @@ export function parseScript(text: string, file: string): readonly ScriptLine[] {
 const parseCommandLine = (text: string, location: string): ScriptLine => ({
   kind: 'command',
   text,
-  place: location,
+  location,
   command: parseCommand(text, location, guideVerbs),
 });
 
@@ -45,5 +45,5 @@ const parseCommandLine = (text: string, location: string): ScriptLine => ({
 function parseGuide(text: string, location: string): ScriptLine | null {
   const guide = readGuide(text);
   if (typeof guide === 'string') throw new ScenarioError(location, `Usage: ${guide}`);
-  return guide === null ? null : { kind: 'guide', text, place: location, guide };
+  return guide === null ? null : { kind: 'guide', text, location, guide };
 }

@@ -17,7 +17,7 @@ export interface Selection {
   readonly to: string;
   readonly type: string | null;
   /** Selects the nth oldest matching message, from 1. */
-  readonly place?: number;
+  readonly position?: number;
 }
 
 /** The options of the `cluster` command. By default, batches are large and compaction is rare. */
@@ -262,12 +262,12 @@ function oneServer(verb: OneServerVerb, [server, ...more]: readonly string[]): C
 function selecting(verb: SelectingVerb, words: readonly string[]): Command | string {
   const [link = '', type, index, ...more] = words;
   const ends = /^(\w+|\*)->(\w+|\*)$/.exec(link);
-  const isPlace = index === undefined || (/^[1-9]\d*$/.test(index) && !link.includes('*'));
-  if (ends === null || !isPlace || more.length > 0)
+  const isPosition = index === undefined || (/^[1-9]\d*$/.test(index) && !link.includes('*'));
+  if (ends === null || !isPosition || more.length > 0)
     return `${verb} n1->n2 [AppendEntriesRequest [2]]; * stands for any server`;
   const [, from, to] = ends as unknown as [string, string, string];
   const selection = { from, to, type: type ?? null };
-  return { verb, selection: index === undefined ? selection : { ...selection, place: Number(index) } };
+  return { verb, selection: index === undefined ? selection : { ...selection, position: Number(index) } };
 }
 
 function oneLink(verb: LinkVerb, [link = '', ...more]: readonly string[]): Command | string {

@@ -11,7 +11,7 @@ import {
   formatMessage,
   formatSnapshot,
 } from '../../trace/format-message.ts';
-import type { Order } from './scenario-server.ts';
+import type { Effect } from './scenario-server.ts';
 
 /** Example: `..3@1,4@2` is a log that begins after 3@1. */
 export function formatLog({ logStart, log }: LogView): string {
@@ -34,49 +34,51 @@ function formatRequest({ token, count }: Answer): string {
   return count === 1 ? `proposal ${token}` : `proposals ${token} to ${token + count - 1}`;
 }
 
-function formatAnswer(answer: Answer): string {
-  const which = formatRequest(answer);
-  if (answer.outcome === 'done') return `${which}: done at ${answer.index}`;
-  if (answer.outcome !== 'refused') return `${which}: ${answer.outcome}`;
-  const { reason, leaderId } = answer;
+function formatResponse(response: Answer): string {
+  const which = formatRequest(response);
+  if (response.outcome === 'done') return `${which}: done at ${response.index}`;
+  if (response.outcome !== 'refused') return `${which}: ${response.outcome}`;
+  const { reason, leaderId } = response;
   return `${which}: refused, ${reason === 'notLeader' ? `ask ${leaderId ?? 'another'}` : reason}`;
 }
 
 /** Formats the effects in order, except that all started timers share one final line. */
-export function formatOrders(id: string, orders: readonly Order[]): readonly string[] {
-  const lines = orders.flatMap((order) => (order.kind === 'startedTimer' ? [] : [formatOrder(id, order)]));
-  const timers = new Set(orders.flatMap((order) => (order.kind === 'startedTimer' ? [order.timer] : [])));
+export function formatEffects(id: string, effects: readonly Effect[]): readonly string[] {
+  const lines = effects.flatMap((effect) =>
+    effect.kind === 'startedTimer' ? [] : [formatEffect(id, effect)],
+  );
+  const timers = new Set(effects.flatMap((effect) => (effect.kind === 'startedTimer' ? [effect.timer] : [])));
   return timers.size === 0 ? lines : [...lines, `${id} starts ${[...timers].join(', ')}`];
 }
 
-function formatOrder(id: string, order: Exclude<Order, { readonly kind: 'startedTimer' }>): string {
-  switch (order.kind) {
+function formatEffect(id: string, effect: Exclude<Effect, { readonly kind: 'startedTimer' }>): string {
+  switch (effect.kind) {
     case 'saveTermAndVote':
-      return `${id} writes term ${order.currentTerm}, vote ${order.votedFor ?? 'none'}`;
+      return `${id} writes term ${effect.currentTerm}, vote ${effect.votedFor ?? 'none'}`;
     case 'saveEntries':
-      return `${id} writes ${order.entries.map(formatEntry).join(', ')}`;
+      return `${id} writes ${effect.entries.map(formatEntry).join(', ')}`;
     case 'saveLogStart':
-      return `${id} writes a log that begins after ${formatPosition(order.start)}${order.keepsRest ? '' : ', empty'}`;
+      return `${id} writes a log that begins after ${formatPosition(effect.start)}${effect.keepsRest ? '' : ', empty'}`;
     case 'takeSnapshot':
-      return `${id} takes a snapshot through ${formatSnapshot(order.mark)}`;
+      return `${id} takes a snapshot through ${formatSnapshot(effect.mark)}`;
     case 'savePiece':
-      return `${id} keeps ${order.byteCount} bytes from ${order.offset} on`;
+      return `${id} keeps ${effect.byteCount} bytes from ${effect.offset} on`;
     case 'saveSnapshot':
-      return `${id} has all of the snapshot through ${formatSnapshot(order.mark)}`;
+      return `${id} has all of the snapshot through ${formatSnapshot(effect.mark)}`;
     case 'restore':
-      return `${id} restores the snapshot through ${formatSnapshot(order.mark)}`;
+      return `${id} restores the snapshot through ${formatSnapshot(effect.mark)}`;
     case 'useConfiguration':
-      return `${id}: members ${formatConfiguration(order.configuration)}`;
+      return `${id}: members ${formatConfiguration(effect.configuration)}`;
     case 'left':
-      return `${id} -> ${order.to} ${formatMessage(order.message)}`;
+      return `${id} -> ${effect.to} ${formatMessage(effect.message)}`;
     case 'held':
-      return `${id} .. ${order.to} ${formatMessage(order.message)} (waits for the disk)`;
+      return `${id} .. ${effect.to} ${formatMessage(effect.message)} (waits for the disk)`;
     case 'applied':
-      return `${id} applies ${order.entries.map(formatEntry).join(', ')}`;
+      return `${id} applies ${effect.entries.map(formatEntry).join(', ')}`;
     case 'answered':
-      return `${id} answers ${formatAnswer(order.answer)}`;
+      return `${id} answers ${formatResponse(effect.answer)}`;
     case 'halted':
-      return `${id} halts: ${order.brokenInvariant}`;
+      return `${id} halts: ${effect.brokenInvariant}`;
   }
 }
 

@@ -5,7 +5,7 @@ import { jsonLine, visibleText } from '../../../runtime/raft/trace/visible-text.
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import { CommandRefusedError } from '../../../runtime/server/command-line/command-errors.ts';
-import { askServer } from '../../members/ask-server.ts';
+import { statusFetcher } from '../../members/ask-server.ts';
 import type { ClusterStatus } from '../../members/cluster-status.ts';
 import { ClusterWatcher, type NoServer } from '../../members/cluster-watcher.ts';
 import { Output } from '../../terminal/output.ts';
@@ -29,11 +29,11 @@ const defaultWidth = 200;
  */
 export async function top(settings: TopSettings): Promise<void> {
   const { endpoints, areGuessed, timeoutMs, once, json } = settings;
-  const ask = askServer(timeoutMs, new ClusterClient(settings));
+  const fetchStatus = statusFetcher(timeoutMs, new ClusterClient(settings));
   // Warm up `fetch`. Its first call loads Node's HTTP client, and that time would otherwise count against a
   // server's timeout.
   await fetch('data:,');
-  const watcher = new ClusterWatcher({ endpoints, areGuessed, ask, nowMs: Date.now });
+  const watcher = new ClusterWatcher({ endpoints, areGuessed, fetchStatus, nowMs: Date.now });
   const first = await watcher.poll();
   if ('reasons' in first) throw noServerError(first, areGuessed);
   const output = new Output(process.stdout);
@@ -106,8 +106,9 @@ function linesOf(status: ClusterStatus, { json }: TopSettings): readonly string[
 }
 
 function noServerError({ reasons }: NoServer, areGuessed: boolean): CommandRefusedError {
-  const refusal = [...reasons.values()].find(({ isRefusal }) => isRefusal);
-  if (refusal !== undefined) return new CommandRefusedError(`Cannot show the cluster: ${refusal.reason}.`);
+  const rejection = [...reasons.values()].find(({ isRejected }) => isRejected);
+  if (rejection !== undefined)
+    return new CommandRefusedError(`Cannot show the cluster: ${rejection.reason}.`);
   const endpoints = [...reasons].map(([endpoint, { reason }]) => `${endpoint} (${reason})`).join(', ');
   const next = areGuessed
     ? 'Start a cluster with `raftchart start`, or pass the client URLs of its servers with --endpoints.'

@@ -29,8 +29,8 @@ export interface ControlledServer {
 }
 
 export async function requestFault(server: ControlledServer, fault: FaultRequest): Promise<void> {
-  const order = withIds(fault, server.ids);
-  await post(server, '/faults', order, fault.order === 'cut' ? CUT_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
+  const body = withIds(fault, server.ids);
+  await post(server, '/faults', body, fault.order === 'cut' ? CUT_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
 }
 
 function withIds(fault: FaultRequest, ids: ReadonlyMap<string, string> = new Map()): FaultRequest {
@@ -45,8 +45,8 @@ export async function put(server: ControlledServer, key: string, value: string):
 
 /** Null: the key does not exist. */
 export async function read(server: ControlledServer, key: string): Promise<string | null> {
-  const answer = await post(server, '/v3/kv/range', { key: base64(key) });
-  const [found] = (answer as { kvs?: readonly { value?: string }[] }).kvs ?? [];
+  const response = await post(server, '/v3/kv/range', { key: base64(key) });
+  const [found] = (response as { kvs?: readonly { value?: string }[] }).kvs ?? [];
   return found === undefined ? null : Buffer.from(found.value ?? '', 'base64').toString();
 }
 

@@ -13,7 +13,7 @@ export class Certificates {
   readonly #checkedMs = new Map<string, number>();
 
   /** Starts the handshakes without waiting for them. Skips endpoints without TLS. */
-  ask(endpoints: readonly string[]): void {
+  fetch(endpoints: readonly string[]): void {
     const nowMs = performance.now();
     for (const endpoint of endpoints) {
       const checkedMs = this.#checkedMs.get(endpoint) ?? Number.NEGATIVE_INFINITY;

@@ -69,20 +69,20 @@ function changesOfMembers(before: HealthSample, after: HealthSample): readonly C
 
 /** A member is declared down only after a few seconds. The event is dated to its first missed poll. */
 function stopsAt(samples: readonly HealthSample[], at: number): readonly HealthEvent[] {
-  const isDown = (name: string, place: number) => memberOf(samples[place], name)?.role === 'down';
+  const isDown = (name: string, position: number) => memberOf(samples[position], name)?.role === 'down';
   const stopped = (samples[at]?.members ?? []).filter(
     ({ name }) => isDown(name, at) && memberOf(samples[at - 1], name) !== undefined && !isDown(name, at - 1),
   );
   return stopped.map(({ name }) => {
-    const answered = samples.slice(0, at).findLastIndex((sample) => !isSilent(memberOf(sample, name)));
-    const wasLeader = memberOf(samples[answered], name)?.role === 'leader';
+    const lastSeen = samples.slice(0, at).findLastIndex((sample) => !isSilent(memberOf(sample, name)));
+    const wasLeader = memberOf(samples[lastSeen], name)?.role === 'leader';
     // A timeout may also mean that the member is slow, or unreachable from the inspector.
     const isLate = memberOf(samples[at], name)?.reason?.startsWith('no answer') === true;
-    const verb = answered === -1 ? 'was down already' : isLate ? 'stopped responding' : 'stopped';
+    const verb = lastSeen === -1 ? 'was down already' : isLate ? 'stopped responding' : 'stopped';
     return {
-      timeMs: (samples[answered + 1] as HealthSample).timeMs,
+      timeMs: (samples[lastSeen + 1] as HealthSample).timeMs,
       text: wasLeader ? `${name}, the leader, ${verb}` : `${name} ${verb}`,
-      effect: effectOnGroups(samples, answered, at) ?? effectBetween(samples, answered + 1, at),
+      effect: effectOnGroups(samples, lastSeen, at) ?? effectBetween(samples, lastSeen + 1, at),
     };
   });
 }

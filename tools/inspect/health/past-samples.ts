@@ -63,7 +63,7 @@ function sampleFrom(first: HealthSample, views: readonly View[], timeMs: number)
   const leaderId = views.find(({ role }) => role.term === term && role.leaderId !== null)?.role.leaderId;
   const sum = (read: (values: PastValues) => number) =>
     views.reduce((total, { values }) => total + read(values), 0);
-  const answers = views.flatMap(({ values }) => values.answerMs ?? []);
+  const responses = views.flatMap(({ values }) => values.answerMs ?? []);
   return {
     ...first,
     timeMs,
@@ -71,7 +71,7 @@ function sampleFrom(first: HealthSample, views: readonly View[], timeMs: number)
     leader: first.members.find(({ id }) => id === leaderId)?.name ?? null,
     doneWrites: sum(({ doneWrites }) => doneWrites),
     failedWrites: sum(({ failedWrites }) => failedWrites),
-    answerMs: answers.length === 0 ? null : Math.max(...answers),
+    answerMs: responses.length === 0 ? null : Math.max(...responses),
     members: first.members.map((member) => memberFrom(member, views, leaderId ?? null)),
     resources: [],
     isStoreFull: views.some(({ values }) => values.isStoreFull),

@@ -19,7 +19,7 @@ interface LogEnd {
 export interface Poll {
   readonly status: ClusterStatus;
   /** By member ID. */
-  readonly answers: ReadonlyMap<string, MemberResponse>;
+  readonly responses: ReadonlyMap<string, MemberResponse>;
   readonly isStoreFull: boolean;
   /** Expiry times, by endpoint. */
   readonly certificates: ReadonlyMap<string, number>;
@@ -39,11 +39,11 @@ export class Sampler {
   /** The last round-trip time to each member. Servers measure it less often than it is polled. */
   readonly #networkMs = new Map<string, number>();
 
-  take({ status, answers, isStoreFull, certificates }: Poll): HealthSample {
+  take({ status, responses, isStoreFull, certificates }: Poll): HealthSample {
     const { timeMs, members } = status;
     const seconds = Math.max(0.001, (timeMs - this.#beforeMs) / 1000);
     const isFirst = this.#beforeMs === 0;
-    const readings = [...answers].map(([id, { metrics }]) => ({
+    const readings = [...responses].map(([id, { metrics }]) => ({
       id,
       before: this.#before.get(id),
       after: metrics,
@@ -60,7 +60,7 @@ export class Sampler {
           ),
         0,
       ) / seconds;
-    this.#noteLog(status, answers);
+    this.#noteLog(status, responses);
     const sample = {
       timeMs,
       term: status.term,
@@ -71,32 +71,32 @@ export class Sampler {
         joinedBuckets(written.map((reading) => bucketsOf(reading, 'grpc_server_handling_seconds', isWrite))),
       ),
       members: members.map((member) =>
-        this.#memberSample(member, { status, answers, certificates, seconds }),
+        this.#memberSample(member, { status, responses, certificates, seconds }),
       ),
-      resources: resourcesOf(members.map(({ id, name }) => [name, answers.get(id)?.metrics ?? new Map()])),
+      resources: resourcesOf(members.map(({ id, name }) => [name, responses.get(id)?.metrics ?? new Map()])),
       isStoreFull,
-      ...revisionIn(answers),
+      ...revisionIn(responses),
     };
-    this.#before = new Map([...answers].map(([id, { metrics }]) => [id, metrics]));
+    this.#before = new Map([...responses].map(([id, { metrics }]) => [id, metrics]));
     this.#beforeMs = timeMs;
     return sample;
   }
 
   #memberSample(
     member: MemberStatus,
-    { status, answers, certificates, seconds }: Omit<Poll, 'isStoreFull'> & { readonly seconds: number },
+    { status, responses, certificates, seconds }: Omit<Poll, 'isStoreFull'> & { readonly seconds: number },
   ): MemberSample {
     const { id, own, silence, isLearner, lag } = member;
     const last = this.#logEnds.at(-1)?.index ?? 0;
-    const after = answers.get(id)?.metrics;
+    const after = responses.get(id)?.metrics;
     const before = this.#before.get(id);
     const readings = after === undefined || before === undefined ? null : { before, after };
     const leaderId = status.members.find((each) => each.name === status.leader)?.id ?? '';
     // A new learner has no client URL until it has caught up, so only the leader knows whether it is up.
-    const peers = answers.get(leaderId)?.metrics.get('raftchart_peer_reachable') ?? [];
+    const peers = responses.get(leaderId)?.metrics.get('raftchart_peer_reachable') ?? [];
     const isLearning = isLearner && peers.some(({ labels, value }) => labels.member === id && value === 1);
     return {
-      name: nameOf(member, answers),
+      name: nameOf(member, responses),
       id,
       address: member.endpoint?.replace(/^https?:\/\//, '') ?? '',
       role: this.#isDown(member) && !isLearning ? 'down' : roleOf(member, status.leader),
@@ -108,7 +108,7 @@ export class Sampler {
       diskMs: readings && estimateP99Ms(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')),
       networkMs: this.#networkTo(id, {
         before: this.#before.get(leaderId),
-        after: answers.get(leaderId)?.metrics,
+        after: responses.get(leaderId)?.metrics,
       }),
       processor: readings && increase(readings, 'process_cpu_seconds_total') / seconds,
       isDiskFull: own?.diskIsFull === true,
@@ -134,9 +134,9 @@ export class Sampler {
     return this.#networkMs.get(id) ?? null;
   }
 
-  #noteLog({ timeMs, members, leader }: ClusterStatus, answers: ReadonlyMap<string, MemberResponse>): void {
+  #noteLog({ timeMs, members, leader }: ClusterStatus, responses: ReadonlyMap<string, MemberResponse>): void {
     const id = members.find(({ name }) => name === leader)?.id ?? '';
-    const index = numberIn(answers.get(id)?.metrics ?? new Map(), 'raftchart_last_log_index');
+    const index = numberIn(responses.get(id)?.metrics ?? new Map(), 'raftchart_last_log_index');
     if (index !== null) this.#logEnds.push({ timeMs, index });
     this.#logEnds = this.#logEnds.filter((end) => timeMs - end.timeMs < REMEMBERED_MS);
   }
@@ -156,15 +156,15 @@ export class Sampler {
   }
 }
 
-function revisionIn(answers: Poll['answers']): Pick<HealthSample, 'revision'> {
-  const all = [...answers.values()].flatMap(({ revision }) => revision ?? []);
+function revisionIn(responses: Poll['responses']): Pick<HealthSample, 'revision'> {
+  const all = [...responses.values()].flatMap(({ revision }) => revision ?? []);
   return all.length === 0 ? {} : { revision: Math.max(...all) };
 }
 
 /** The member's name. A member that has never started has no name yet, so its peer address is used. */
-function nameOf({ id, name }: MemberStatus, answers: Poll['answers']): string {
+function nameOf({ id, name }: MemberStatus, responses: Poll['responses']): string {
   if (name !== id) return name;
-  const listed = [...answers.values()].flatMap(({ members }) => members).find((each) => each.id === id);
+  const listed = [...responses.values()].flatMap(({ members }) => members).find((each) => each.id === id);
   return listed?.peerUrls?.[0]?.replace(/^https?:\/\//, '') ?? id;
 }
 

@@ -1,7 +1,7 @@
 /** Polls the status and metrics of a cluster's servers. */
 
 import { ClusterClient } from '../../../runtime/server/command-line/client/cluster-client.ts';
-import { askServer, type MemberResponse } from '../../members/ask-server.ts';
+import { type MemberResponse, statusFetcher } from '../../members/ask-server.ts';
 import type { ClusterStatus } from '../../members/cluster-status.ts';
 import { ClusterWatcher } from '../../members/cluster-watcher.ts';
 import { Certificates } from './certificates.ts';
@@ -15,7 +15,7 @@ export class ServerPoller implements Poller {
   readonly #watcher: ClusterWatcher;
   readonly #sampler = new Sampler();
   readonly #certificates = new Certificates();
-  readonly #answers = new Map<string, MemberResponse>();
+  readonly #responses = new Map<string, MemberResponse>();
   /** The endpoint of a member that responded to the latest poll. */
   #endpoint: string | undefined;
   #isFirst = true;
@@ -24,21 +24,21 @@ export class ServerPoller implements Poller {
 
   constructor(endpoints: readonly string[], client = new ClusterClient()) {
     this.#client = client;
-    const ask = askServer(POLL_TIMEOUT_MS, client);
+    const fetchStatus = statusFetcher(POLL_TIMEOUT_MS, client);
     this.#watcher = new ClusterWatcher({
       endpoints,
       areGuessed: false,
       nowMs: Date.now,
-      ask: async (endpoint) => {
-        const answer = await ask(endpoint);
-        if ('memberId' in answer) this.#answers.set(answer.memberId, answer);
-        return answer;
+      fetchStatus: async (endpoint) => {
+        const response = await fetchStatus(endpoint);
+        if ('memberId' in response) this.#responses.set(response.memberId, response);
+        return response;
       },
     });
   }
 
   async poll(): Promise<readonly HealthSample[]> {
-    this.#answers.clear();
+    this.#responses.clear();
     const alarm = this.#endpoint === undefined ? null : hasNoSpace(this.#client, this.#endpoint);
     const status = await this.#watcher.poll();
     if (!('members' in status)) return [];
@@ -46,9 +46,9 @@ export class ServerPoller implements Poller {
     this.#endpoint = endpoints[0];
     const isStoreFull = (await alarm) ?? this.#isStoreFull;
     this.#isStoreFull = isStoreFull;
-    this.#certificates.ask(endpoints);
+    this.#certificates.fetch(endpoints);
     const certificates = this.#certificates.endsMs;
-    const sample = this.#sampler.take({ status, answers: this.#answers, isStoreFull, certificates });
+    const sample = this.#sampler.take({ status, responses: this.#responses, isStoreFull, certificates });
     const before = this.#isFirst ? await backfill(this.#client, sample, status) : [];
     this.#isFirst = false;
     return [...before, sample];

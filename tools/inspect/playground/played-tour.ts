@@ -9,7 +9,7 @@ import type { Tour } from './tours.ts';
 
 /** A tour step with a caption, after its commands have run. All numbers are moment numbers: see `Moment`. */
 export interface PlayedStep {
-  readonly sentence: string;
+  readonly caption: string;
   /** The last moment before the step. */
   readonly begin: number;
   readonly end: number;
@@ -21,13 +21,13 @@ export interface PlayedStep {
 /** Returns the steps that have a caption. The playground must be feeding `timeline`. */
 export function playTour({ steps }: Tour, playground: Playground, timeline: Timeline): readonly PlayedStep[] {
   const played: PlayedStep[] = [];
-  for (const { sentence, commands, targets, shownAfter } of steps) {
+  for (const { caption, commands, targets, shownAfter } of steps) {
     const begin = timeline.last;
-    if (sentence !== '') playground.addStory(sentence);
+    if (caption !== '') playground.addStory(caption);
     for (const command of commands.slice(0, shownAfter ?? 0)) playground.perform(command);
     const shown = shownAfter === null ? null : timeline.last;
     for (const command of commands.slice(shownAfter ?? 0)) playground.perform(command);
-    if (sentence !== '') played.push({ sentence, begin, shown, end: timeline.last, targets });
+    if (caption !== '') played.push({ caption, begin, shown, end: timeline.last, targets });
   }
   return played;
 }

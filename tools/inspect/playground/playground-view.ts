@@ -3,7 +3,7 @@
 import type { ServerMessage } from '../../../spec/messages.ts';
 import type { ScenarioCluster } from '../../cluster/scenario/scenario-cluster.ts';
 import type { InFlight, ScenarioNetwork } from '../../cluster/scenario/scenario-network.ts';
-import { formatOrders } from '../../cluster/scenario/trace.ts';
+import { formatEffects } from '../../cluster/scenario/trace.ts';
 import { formatMessage } from '../../trace/format-message.ts';
 import type { Schedule } from './schedule.ts';
 
@@ -56,7 +56,7 @@ export function serversOf(
     timers: [...schedule.timersOf(one.id)]
       .map(([timer, atMs]) => ({ timer, remainingMs: Math.max(0, atMs - nowMs) }))
       .sort((first, second) => first.remainingMs - second.remainingMs),
-    unsaved: formatOrders(one.id, one.waiting),
+    unsaved: formatEffects(one.id, one.waiting),
     machine: one.machine.slice(),
   }));
 }

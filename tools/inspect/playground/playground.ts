@@ -125,9 +125,9 @@ export class Playground {
   }
 
   /** Adds a sentence that explains the next commands. */
-  addStory(sentence: string): void {
-    this.#history.add({ kind: 'story', text: sentence, atMs: this.#now });
-    this.options.onMoment?.(this.#noteOf({ kind: 'story', text: sentence }));
+  addStory(caption: string): void {
+    this.#history.add({ kind: 'story', text: caption, atMs: this.#now });
+    this.options.onMoment?.(this.#noteOf({ kind: 'story', text: caption }));
   }
 
   /** Runs the next scheduled event at its time. Returns its command, or null if there is none. */

@@ -64,10 +64,10 @@ export class Schedule {
     this.#timers.set(server, timers);
     if (event.type === 'EntriesSaved') this.#writes.delete(server);
     timers.delete(timerKeyOf(event) ?? '');
-    for (const [order, ...given] of line.orders as readonly (readonly string[])[]) {
+    for (const [effect, ...given] of line.orders as readonly (readonly string[])[]) {
       const [timer, follower] = given;
       const key = timerKey(given);
-      if (order === 'startTimer') {
+      if (effect === 'startTimer') {
         const random = this.#stream(server);
         const known: Readonly<Record<string, number>> =
           follower === undefined ? delays.server : delays.followerProgress;
@@ -75,7 +75,7 @@ export class Schedule {
         const lengthMs = timerLengthMs(name, known[name] ?? 0, lengths, () => random.fraction());
         timers.set(key, nowMs + Math.round(lengthMs));
       }
-      if (order === 'cancelTimer') timers.delete(key);
+      if (effect === 'cancelTimer') timers.delete(key);
     }
   }
 

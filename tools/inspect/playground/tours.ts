@@ -16,7 +16,7 @@ export interface Tour {
 
 export interface TourStep {
   /** The caption. Empty if the commands only set up the cluster. */
-  readonly sentence: string;
+  readonly caption: string;
   readonly commands: readonly string[];
   /** The elements to highlight. */
   readonly targets: readonly Target[];
@@ -29,7 +29,7 @@ export interface TourStep {
 
 /** An exercise for the user at the end of a tour. */
 export interface TourTask {
-  readonly sentence: string;
+  readonly caption: string;
   readonly conditions: readonly Condition[];
   /** The first hint whose conditions hold is shown. */
   readonly hints: readonly Hint[];
@@ -43,18 +43,18 @@ export interface TourTask {
 export function readTour(path: string, text: string): Tour {
   const name = path.replace(/^.*\//, '').replace(/\.scenario\.txt$/, '');
   const [first, ...rest] = parseScript(text, path);
-  const title = first?.kind === 'story' ? sentenceIn(first.text) : name;
+  const title = first?.kind === 'story' ? captionIn(first.text) : name;
   const lines = first?.kind === 'command' ? [first, ...rest] : rest;
   const isTask = (line: ScriptLine) => line.kind === 'guide' && line.guide.verb === 'task';
   const taskAt = lines.findIndex(isTask);
   const steps = stepsIn(taskAt === -1 ? lines : lines.slice(0, taskAt));
   if (taskAt === -1) return { name, title, steps, task: null };
-  const { sentence = '' } = steps.at(-1) ?? {};
-  return { name, title, steps: steps.slice(0, -1), task: taskIn(sentence, lines.slice(taskAt)) };
+  const { caption = '' } = steps.at(-1) ?? {};
+  return { name, title, steps: steps.slice(0, -1), task: taskIn(caption, lines.slice(taskAt)) };
 }
 
 interface OpenStep extends TourStep {
-  sentence: string;
+  caption: string;
   readonly commands: string[];
   readonly targets: Target[];
   shownAfter: number | null;
@@ -62,12 +62,12 @@ interface OpenStep extends TourStep {
 
 function stepsIn(lines: readonly ScriptLine[]): readonly TourStep[] {
   const steps: OpenStep[] = [];
-  const begin = (sentence: string) => steps.push({ sentence, commands: [], targets: [], shownAfter: null });
+  const begin = (caption: string) => steps.push({ caption, commands: [], targets: [], shownAfter: null });
   let before: ScriptLine['kind'] = 'blank';
   for (const line of withoutNotes(lines)) {
     if (line.kind === 'story') {
-      if (before === 'story') (steps.at(-1) as OpenStep).sentence += ` ${sentenceIn(line.text)}`;
-      else begin(sentenceIn(line.text));
+      if (before === 'story') (steps.at(-1) as OpenStep).caption += ` ${captionIn(line.text)}`;
+      else begin(captionIn(line.text));
     } else if (line.kind !== 'blank' && steps.length === 0) begin('');
     if (line.kind === 'command') steps.at(-1)?.commands.push(line.text);
     if (line.kind === 'guide' && line.guide.verb === 'point') pointAt(steps.at(-1), line.guide.targets);
@@ -95,10 +95,10 @@ function withoutNotes(lines: readonly ScriptLine[]): readonly ScriptLine[] {
   });
 }
 
-function taskIn(sentence: string, lines: readonly ScriptLine[]): TourTask {
+function taskIn(caption: string, lines: readonly ScriptLine[]): TourTask {
   const guides = lines.flatMap((line) => (line.kind === 'guide' ? [line.guide] : []));
   return {
-    sentence,
+    caption,
     conditions: guides.flatMap((one) => (one.verb === 'task' ? one.conditions : [])),
     hints: guides.filter((one) => one.verb === 'hint'),
     because: guides.flatMap((one) => (one.verb === 'because' ? [one.text] : [])).join(' '),
@@ -106,4 +106,4 @@ function taskIn(sentence: string, lines: readonly ScriptLine[]): TourTask {
   };
 }
 
-const sentenceIn = (story: string) => story.replace(/^#\s*/, '');
+const captionIn = (story: string) => story.replace(/^#\s*/, '');

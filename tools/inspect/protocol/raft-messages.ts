@@ -80,9 +80,9 @@ export class RaftMessages {
   #ownEvents({ lines }: TracedStep): ReadonlyMap<string, StepEvent> {
     const line = lines.at(-1);
     const events = new Map<string, StepEvent>();
-    for (const [order, child, id, number] of line?.kind === 'step' ? line.orders : []) {
+    for (const [effect, child, id, number] of line?.kind === 'step' ? line.orders : []) {
       const type = this.#definitions.followerEvents[Number(number)];
-      if (order === 'took' && child === 'follower' && type !== undefined && type !== 'always')
+      if (effect === 'took' && child === 'follower' && type !== undefined && type !== 'always')
         events.set(String(id), { type });
     }
     return events;

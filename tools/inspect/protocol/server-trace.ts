@@ -95,10 +95,10 @@ export class ServerTrace {
 
   /** The `saveEntries` effects contain every entry, so the log can be rebuilt from them. */
   #followLog({ orders }: StepLine): void {
-    for (const order of orders) {
-      if (order[0] === 'saveEntries')
-        for (const entry of order[1] as readonly TracedPosition[]) this.#log.add(entry);
-      if (order[0] === 'saveLogStart' && order[2] === false) this.#log.begin(order[1] as TracedPosition);
+    for (const effect of orders) {
+      if (effect[0] === 'saveEntries')
+        for (const entry of effect[1] as readonly TracedPosition[]) this.#log.add(entry);
+      if (effect[0] === 'saveLogStart' && effect[2] === false) this.#log.begin(effect[1] as TracedPosition);
     }
   }
 

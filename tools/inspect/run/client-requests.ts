@@ -39,8 +39,8 @@ export class ClientRequests {
         server,
         kind,
         text: kind === 'put' ? commandText(base64) : text,
-        askedIn: moment,
-        answeredIn: null,
+        arrivedIn: moment,
+        respondedIn: null,
         outcome: null,
         index: entry?.index ?? null,
         term: entry?.term ?? null,
@@ -51,35 +51,35 @@ export class ClientRequests {
     });
   }
 
-  answer(server: string, answers: readonly StepResponse[], moment: number): readonly ClientRequest[] {
+  respond(server: string, responses: readonly StepResponse[], moment: number): readonly ClientRequest[] {
     const open = this.#open.get(server);
-    if (answers.length === 0 || open === undefined) return none;
-    const answered: ClientRequest[] = [];
-    for (const { token, count, outcome, index = null } of answers)
+    if (responses.length === 0 || open === undefined) return none;
+    const completed: ClientRequest[] = [];
+    for (const { token, count, outcome, index = null } of responses)
       for (let each = token; each < token + count; each += 1) {
         const request = open.get(each);
         if (request === undefined) continue;
         open.delete(each);
-        request.answeredIn = moment;
+        request.respondedIn = moment;
         request.outcome = outcome === 'readable' ? 'done' : outcome;
         if (outcome === 'readable') request.index = index;
-        answered.push(request);
+        completed.push(request);
       }
-    return answered;
+    return completed;
   }
 
   /** The server is down, so the outcome of its pending requests is unknown. */
   abandon(server: string, moment: number): void {
     for (const request of this.#open.get(server)?.values() ?? []) {
-      request.answeredIn = moment;
+      request.respondedIn = moment;
       request.outcome = 'unknown';
     }
     this.#open.delete(server);
   }
 
   forgetBefore(moment: number): void {
-    this.#all = this.#all.slice(firstFrom(this.#all, moment, ({ askedIn }) => askedIn));
+    this.#all = this.#all.slice(firstFrom(this.#all, moment, ({ arrivedIn }) => arrivedIn));
     for (const open of this.#open.values())
-      for (const [token, { askedIn }] of open) if (askedIn < moment) open.delete(token);
+      for (const [token, { arrivedIn }] of open) if (arrivedIn < moment) open.delete(token);
   }
 }

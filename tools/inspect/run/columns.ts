@@ -21,7 +21,7 @@ export function columnsOf(
 ): Columns {
   const columns = [...servers].map((record) => [record.server, serverColumns(record, edges)] as const);
   const taken = requests.filter(({ outcome }) => outcome !== 'refused');
-  return { edges, requests: countIn(taken, edges, ({ askedIn }) => askedIn), servers: new Map(columns) };
+  return { edges, requests: countIn(taken, edges, ({ arrivedIn }) => arrivedIn), servers: new Map(columns) };
 }
 
 function serverColumns({ log, contacts, periods }: ServerRecord, edges: ArrayLike<number>): ServerColumns {

@@ -203,7 +203,7 @@ function drawnMessage(flight: Flight, log: LogHistory | null): DrawnMessage {
     flight,
     kind: message.hasEntries ? 'entries' : kind,
     isResponse: message.type.endsWith('Response'),
-    isRefusal: message.isRefusal,
+    isRejection: message.isRejection,
     entries: entryTexts(flight, log),
   };
 }

@@ -47,8 +47,8 @@ export class RunRecorder {
   forgetBefore(moment: number): void {
     for (const record of this.servers.values()) record.forgetBefore(moment);
     const { requests, commits, leaderships, leaderChanges, cutOffs, clock } = this;
-    for (const part of [requests, commits, leaderships, leaderChanges, cutOffs, clock])
-      part.forgetBefore(moment);
+    for (const tracker of [requests, commits, leaderships, leaderChanges, cutOffs, clock])
+      tracker.forgetBefore(moment);
   }
 
   #recordOf(server: string): ServerRecord {
@@ -73,8 +73,8 @@ export class RunRecorder {
     const { heardMs, isBack } = record;
     const log = record.log.follow(this.#timeline.logAt(actor, number), view, number);
     const newlyCommitted = this.commits.follow(log.committed, number);
-    const asked = this.requests.arrive(actor, facts?.requests ?? [], log.appended, number);
-    const answered = this.requests.answer(actor, facts?.answers ?? [], number);
+    const arrived = this.requests.arrive(actor, facts?.requests ?? [], log.appended, number);
+    const completed = this.requests.respond(actor, facts?.responses ?? [], number);
     const silenceMs = heardMs === null ? null : timeMs - heardMs;
     const step: Step = {
       id: actor,
@@ -83,8 +83,8 @@ export class RunRecorder {
       after: view,
       log,
       newlyCommitted,
-      asked,
-      answered,
+      arrived,
+      completed,
       silenceMs,
       isBack,
     };
@@ -116,7 +116,7 @@ export class RunRecorder {
 
   /** A leadership transfer explains the next leader change, but the leader stays in place until then. */
   #handOver(server: string, event: RunEvent, { facts }: Moment): void {
-    if (this.leaderships.of(server) !== null && facts?.answers.length === 0)
+    if (this.leaderships.of(server) !== null && facts?.responses.length === 0)
       this.leaderChanges.disruption(server, event, null);
   }
 

@@ -46,7 +46,7 @@ export interface DrawnMessage {
   readonly kind: MessageKind;
   readonly isResponse: boolean;
   /** True for a vote that was not granted, and for a rejected AppendEntries. */
-  readonly isRefusal: boolean;
+  readonly isRejection: boolean;
   /** The entries that it carries: 'x=1'. */
   readonly entries: readonly string[];
 }
@@ -56,9 +56,9 @@ export interface ClientRequest {
   readonly server: string;
   readonly kind: 'put' | 'read' | 'other';
   readonly text: string;
-  readonly askedIn: number;
+  readonly arrivedIn: number;
   /** Null while the request is pending. */
-  readonly answeredIn: number | null;
+  readonly respondedIn: number | null;
   readonly outcome: 'done' | 'refused' | 'unknown' | null;
   /** The index of its entry, or the read index of a completed read. Null if it has neither. */
   readonly index: number | null;

@@ -23,7 +23,7 @@ export class InspectionHub {
   readonly #pages = new Set<PageConnection>();
   readonly #sources = new Set<InspectionSource>();
   readonly #gone: InspectionSource[] = [];
-  #order = 0;
+  #sequence = 0;
 
   constructor({ nowMs, bounds = defaultBounds }: HubOptions) {
     this.#nowMs = nowMs;
@@ -34,7 +34,7 @@ export class InspectionHub {
   open(renew?: () => void): InspectionSource {
     const source = new InspectionSource({
       pages: this.#pages,
-      nextOrder: () => (this.#order += 1),
+      nextSequence: () => (this.#sequence += 1),
       bounds: this.#bounds,
       ...(renew === undefined ? {} : { renew }),
     });
@@ -60,7 +60,7 @@ export class InspectionHub {
   addPage(socket: PageSocket, wants: 'everything' | 'essentials' = 'everything'): PageConnection {
     const messages = [...this.#sources]
       .flatMap(({ buffer }) => (wants === 'everything' ? buffer.all : buffer.essentials()))
-      .sort((one, other) => one.order - other.order);
+      .sort((one, other) => one.sequence - other.sequence);
     const allowance = messages.reduce((sum, { text }) => sum + text.length, 0);
     const page = new PageConnection(socket, this.#nowMs, allowance);
     for (const { text } of messages) socket.send(text);

@@ -6,7 +6,7 @@ import type { PageConnection } from './page-connection.ts';
 
 export interface SourceDependencies {
   readonly pages: ReadonlySet<PageConnection>;
-  readonly nextOrder: () => number;
+  readonly nextSequence: () => number;
   readonly bounds: BufferLimits;
   /** Asks the source to resend its whole state. Absent if it cannot. */
   readonly renew?: () => void;
@@ -63,7 +63,7 @@ export class InspectionSource {
 
   #keep(message: Inspection): string {
     const text = JSON.stringify(message);
-    this.#buffer.add(bufferedMessage(message, text, this.#dependencies.nextOrder()));
+    this.#buffer.add(bufferedMessage(message, text, this.#dependencies.nextSequence()));
     return text;
   }
 
@@ -86,9 +86,9 @@ export class InspectionSource {
   }
 }
 
-function bufferedMessage(message: Inspection, text: string, order: number): BufferedMessage {
+function bufferedMessage(message: Inspection, text: string, sequence: number): BufferedMessage {
   const { type } = message;
-  if (type === '@raftchart.note') return { order, text, type, sessionId: '', isLast: false };
+  if (type === '@raftchart.note') return { sequence, text, type, sessionId: '', isLast: false };
   const status = type === '@xstate.snapshot' ? message.snapshot.status : 'active';
-  return { order, text, type, sessionId: message.sessionId, isLast: status === 'stopped' };
+  return { sequence, text, type, sessionId: message.sessionId, isLast: status === 'stopped' };
 }

@@ -4,7 +4,7 @@ import type { Inspection } from '../protocol/inspection.ts';
 
 export interface BufferedMessage {
   /** The position among the messages of all sources. */
-  readonly order: number;
+  readonly sequence: number;
   readonly text: string;
   readonly type: Inspection['type'];
   /** Empty: the message belongs to no actor. */
@@ -61,7 +61,9 @@ export class MessageBuffer {
       if (message.isLast) registrations.delete(sessionId);
       else if (type === '@xstate.snapshot') snapshots.set(sessionId, message);
     }
-    return [...registrations.values(), ...snapshots.values()].sort((one, other) => one.order - other.order);
+    return [...registrations.values(), ...snapshots.values()].sort(
+      (one, other) => one.sequence - other.sequence,
+    );
   }
 
   /**

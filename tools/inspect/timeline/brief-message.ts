@@ -12,7 +12,7 @@ export interface BriefMessage {
   readonly term: number | null;
   readonly hasEntries: boolean;
   /** True for a vote that was not granted, and for a rejected AppendEntries. */
-  readonly isRefusal: boolean;
+  readonly isRejection: boolean;
 }
 
 export interface EntryRange {
@@ -24,11 +24,11 @@ const briefs = new Map<string, BriefMessage>();
 
 function briefOf({ type, term, entries, voteGranted, success }: TracedMessage): BriefMessage {
   const hasEntries = Array.isArray(entries) && entries.length > 0;
-  const isRefusal = voteGranted === false || success === false;
-  const key = `${type} ${String(term)} ${hasEntries} ${isRefusal}`;
+  const isRejection = voteGranted === false || success === false;
+  const key = `${type} ${String(term)} ${hasEntries} ${isRejection}`;
   const known = briefs.get(key);
   if (known !== undefined) return known;
-  const brief = { type, term: typeof term === 'number' ? term : null, hasEntries, isRefusal };
+  const brief = { type, term: typeof term === 'number' ? term : null, hasEntries, isRejection };
   briefs.set(key, brief);
   return brief;
 }

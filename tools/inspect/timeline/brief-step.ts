@@ -51,7 +51,7 @@ export function briefStep(line: StepLine, server: string): BriefStep {
 }
 
 function sendingsIn({ orders }: StepLine): BriefStep['sent'] {
-  const sent = orders.filter(([order]) => order.startsWith('send'));
+  const sent = orders.filter(([effect]) => effect.startsWith('send'));
   if (sent.length === 0) return none;
   return sent.map(([, to, message]) => ({
     to: to as string,

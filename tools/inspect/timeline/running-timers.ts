@@ -75,8 +75,8 @@ export function timerChangesIn({ event, orders }: StepLine): readonly TimerChang
   const changes = new Map<string, boolean>();
   const expired = timerKeyOf(event as { readonly type: string });
   if (expired !== undefined) changes.set(expired, false);
-  for (const [order, ...given] of orders)
-    if (order === 'startTimer' || order === 'cancelTimer')
-      changes.set(timerKey(given), order === 'startTimer');
+  for (const [effect, ...given] of orders)
+    if (effect === 'startTimer' || effect === 'cancelTimer')
+      changes.set(timerKey(given), effect === 'startTimer');
   return changes.size === 0 ? none : [...changes];
 }

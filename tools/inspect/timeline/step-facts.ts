@@ -6,7 +6,7 @@ import { beginOf, bytesIn } from './traced-log.ts';
 export interface StepFacts {
   /** The requests of clients that arrived in this step. */
   readonly requests: readonly ArrivedRequest[];
-  readonly answers: readonly StepResponse[];
+  readonly responses: readonly StepResponse[];
   /** The response to a vote request. Null if the step sent none. */
   readonly vote: VoteResponse | null;
 }
@@ -50,15 +50,15 @@ const none: readonly never[] = [];
 export function factsOf({ event, orders }: StepLine): StepFacts | null {
   const requests = requestsIn(event as TracedEvent);
   let vote: VoteResponse | null = null;
-  let answers: StepResponse[] | null = null;
-  for (const order of orders) {
-    if (order[0] === 'answer') {
-      answers ??= [];
-      answers.push(order[1] as StepResponse);
-    } else if (order[0] === 'send') vote = voteIn(event as TracedEvent, order[2] as TracedEvent) ?? vote;
+  let responses: StepResponse[] | null = null;
+  for (const effect of orders) {
+    if (effect[0] === 'answer') {
+      responses ??= [];
+      responses.push(effect[1] as StepResponse);
+    } else if (effect[0] === 'send') vote = voteIn(event as TracedEvent, effect[2] as TracedEvent) ?? vote;
   }
-  if (requests === none && answers === null && vote === null) return null;
-  return { requests, answers: answers ?? none, vote };
+  if (requests === none && responses === null && vote === null) return null;
+  return { requests, responses: responses ?? none, vote };
 }
 
 function voteIn(event: TracedEvent, { type, voteGranted }: TracedEvent): VoteResponse | null {

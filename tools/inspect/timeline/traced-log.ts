@@ -92,12 +92,12 @@ const none: readonly never[] = [];
 
 export function logChangesIn({ event, orders }: StepLine): readonly LogChange[] {
   let changes: LogChange[] | null = null;
-  for (const order of orders) {
-    if (order[0] === 'saveLogStart' && order[2] === false) {
+  for (const effect of orders) {
+    if (effect[0] === 'saveLogStart' && effect[2] === false) {
       changes ??= [];
-      changes.push({ start: order[1] as LogPosition });
+      changes.push({ start: effect[1] as LogPosition });
     }
-    const saved = order[0] === 'saveEntries' ? (order[1] as readonly EntryInTrace[]) : none;
+    const saved = effect[0] === 'saveEntries' ? (effect[1] as readonly EntryInTrace[]) : none;
     if (saved.length === 0) continue;
     const byteStrings = bytesIn(event);
     changes ??= [];

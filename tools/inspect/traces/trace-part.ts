@@ -4,7 +4,7 @@ import type { LineStamps } from '../timeline/recorded-snapshot.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import type { TraceItem } from './trace-reader.ts';
 
-export interface TracePart {
+export interface TraceBatch {
   /** In time order. Equal steps are the same object, so they are cloned only once. */
   readonly items: readonly TraceItem[];
   readonly timesMs: Float64Array;
@@ -22,7 +22,7 @@ export interface TracePart {
   readonly warning: string | null;
 }
 
-export function takePart(timeline: Timeline, { items, timesMs, stamps }: TracePart): void {
+export function takePart(timeline: Timeline, { items, timesMs, stamps }: TraceBatch): void {
   for (const [index, item] of items.entries())
     if ('type' in item) timeline.take(item);
     else timeline.takeStep(item.brief, timesMs[index] as number, { text: item.text, stamps, index });

@@ -117,7 +117,7 @@ function conditionsOf({ guard, outcome }: Candidate): readonly Condition[] {
 
 /** Flattens a guard into the conditions that must all hold. */
 export function conditionsIn(guard: GuardResult): readonly Condition[] {
-  if (guard.kind === 'and') return guard.parts.flatMap(conditionsIn);
+  if (guard.kind === 'and') return guard.operands.flatMap(conditionsIn);
   const conditions = guard.kind === 'atom' ? [guard] : decidingConditions(guard);
   const reads: readonly Read[] = conditions.flatMap((condition) => condition.reads);
   const rules = conditions.map(({ name }) => name);
@@ -126,6 +126,10 @@ export function conditionsIn(guard: GuardResult): readonly Condition[] {
 
 function textOf(guard: GuardResult): string {
   if (guard.kind === 'atom') return guard.name;
-  const parts = guard.parts.map((part) => (part.kind === 'atom' ? part.name : `(${textOf(part)})`));
-  return guard.kind === 'not' ? `not ${parts.join('')}` : parts.join(guard.kind === 'or' ? ' or ' : ' and ');
+  const operands = guard.operands.map((operand) =>
+    operand.kind === 'atom' ? operand.name : `(${textOf(operand)})`,
+  );
+  return guard.kind === 'not'
+    ? `not ${operands.join('')}`
+    : operands.join(guard.kind === 'or' ? ' or ' : ' and ');
 }

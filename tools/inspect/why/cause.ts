@@ -24,7 +24,7 @@ interface StoredStep {
   readonly life: number;
   readonly line: StepLine;
   /** Counts the steps of all servers in the order in which they arrived. */
-  readonly order: number;
+  readonly sequence: number;
 }
 
 interface ServerHistory {
@@ -60,7 +60,7 @@ export class CauseIndex {
     this.#histories.set(server, history);
     if (line.kind === 'life') history.life += 1;
     if (line.kind !== 'step') return;
-    history.steps.push({ life: history.life, line, order: this.#stepCount });
+    history.steps.push({ life: history.life, line, sequence: this.#stepCount });
     this.#stepCount += 1;
     if (history.steps.length > this.#keptSteps * 1.25) history.steps = history.steps.slice(-this.#keptSteps);
   }
@@ -96,10 +96,11 @@ export class CauseIndex {
    * The sender's steps in search order: first those before the receiver's step, latest first. Then its later
    * steps, because with clock skew a send can appear to follow its arrival.
    */
-  *#sentBefore(sender: string, { line, order }: StoredStep): Iterable<StoredStep> {
+  *#sentBefore(sender: string, { line, sequence }: StoredStep): Iterable<StoredStep> {
     const steps = this.#histories.get(sender)?.steps ?? [];
     const last = steps.findLastIndex(
-      (stored) => stored.line.time < line.time || (stored.line.time === line.time && stored.order <= order),
+      (stored) =>
+        stored.line.time < line.time || (stored.line.time === line.time && stored.sequence <= sequence),
     );
     yield* backwardsFrom(steps, last);
     for (let position = last + 1; position < steps.length; position += 1) yield steps[position] as StoredStep;
@@ -123,7 +124,7 @@ function lastEffect(
   server: string,
   steps: Iterable<StoredStep>,
   kind: 'message' | 'timer' | 'write' | 'application',
-  fits: (order: TracedEffect) => boolean,
+  fits: (effect: TracedEffect) => boolean,
 ): Cause {
   for (const { life, line } of steps)
     if (line.orders.some(fits)) return { kind, server, life, step: line.step };
@@ -142,7 +143,7 @@ const startsTimer =
 const isApply = ([type]: TracedEffect) => type === 'apply';
 
 /** Matches the effect whose completion this event reports. */
-function requestsWrite(event: { readonly type: string } & Fields): (order: TracedEffect) => boolean {
+function requestsWrite(event: { readonly type: string } & Fields): (effect: TracedEffect) => boolean {
   if (event.type !== 'EntriesSaved') {
     const mark = (event.snapshot ?? event) as Fields;
     return ([type, given]) =>
@@ -163,7 +164,7 @@ function requestsWrite(event: { readonly type: string } & Fields): (order: Trace
  * Matches the effect that sent this message. It ignores the payload, which sender and receiver may trace
  * differently.
  */
-function sends(to: string, message: TracedMessage): (order: TracedEffect) => boolean {
+function sends(to: string, message: TracedMessage): (effect: TracedEffect) => boolean {
   const key = keyOf(message);
   return ([type, receiver, sent]) =>
     sendEffects.has(type) && receiver === to && keyOf(sent as TracedMessage) === key;

@@ -15,7 +15,7 @@ export type GuardResult =
   | {
       readonly kind: 'and' | 'or' | 'not';
       readonly holds: boolean;
-      readonly parts: readonly GuardResult[];
+      readonly operands: readonly GuardResult[];
     };
 
 export type ConditionResult = Extract<GuardResult, { readonly kind: 'atom' }>;
@@ -29,10 +29,10 @@ export function evaluateGuard(
   event: EventObject | null,
 ): GuardResult {
   if (guard.kind === 'atom') return evaluateCondition(guard.name, snapshot, event);
-  const parts = guard.parts.map((part) => evaluateGuard(part, snapshot, event));
-  if (guard.kind === 'or') return { kind: 'or', holds: parts.some((part) => part.holds), parts };
-  const all = parts.every((part) => part.holds);
-  return { kind: guard.kind, holds: guard.kind === 'and' ? all : !all, parts };
+  const operands = guard.parts.map((operand) => evaluateGuard(operand, snapshot, event));
+  if (guard.kind === 'or') return { kind: 'or', holds: operands.some((operand) => operand.holds), operands };
+  const all = operands.every((operand) => operand.holds);
+  return { kind: guard.kind, holds: guard.kind === 'and' ? all : !all, operands };
 }
 
 function evaluateCondition(
@@ -60,9 +60,10 @@ function recorded(context: object, reads: RecordedReads): object {
 /** The conditions that decided the result of a guard. */
 export function decidingConditions(truth: GuardResult): readonly ConditionResult[] {
   if (truth.kind === 'atom') return [truth];
-  if (truth.kind === 'not') return truth.parts.flatMap(decidingConditions);
+  if (truth.kind === 'not') return truth.operands.flatMap(decidingConditions);
   // One false part makes an `and` false, and one true part makes an `or` true. Otherwise all parts decided.
   const alone = truth.kind === 'or';
-  const parts = truth.holds === alone ? truth.parts.filter(({ holds }) => holds === alone) : truth.parts;
-  return parts.flatMap(decidingConditions);
+  const operands =
+    truth.holds === alone ? truth.operands.filter(({ holds }) => holds === alone) : truth.operands;
+  return operands.flatMap(decidingConditions);
 }

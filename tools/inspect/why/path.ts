@@ -98,7 +98,7 @@ interface RelatedStep {
   readonly server: string;
   readonly moment: number;
   /** Whether it rejected a vote request. Null if the step cast no vote. */
-  readonly isRefusal: boolean | null;
+  readonly isRejection: boolean | null;
 }
 
 /** The steps in which other servers received the latest broadcast on the path. */
@@ -114,14 +114,16 @@ export function relatedSteps(timeline: Timeline, path: Path): readonly RelatedSt
       .filter((flight) => flight.sentIn === own.sentIn && flight.from === from && flight.to !== actor)
       .filter((flight) => flight.message.type === own.message.type && !flight.isLost)
       .flatMap(({ to, endedIn }) =>
-        endedIn === null ? [] : [{ server: to, moment: endedIn, isRefusal: isRefusalAt(timeline, endedIn) }],
+        endedIn === null
+          ? []
+          : [{ server: to, moment: endedIn, isRejection: isRejectionAt(timeline, endedIn) }],
       );
   }
   return [];
 }
 
 /** Whether the step rejected a vote request. Null if it cast no vote. */
-function isRefusalAt(timeline: Timeline, moment: number): boolean | null {
+function isRejectionAt(timeline: Timeline, moment: number): boolean | null {
   const vote = timeline.moment(moment)?.facts?.vote ?? null;
   return vote === null ? null : !vote.isGranted;
 }

@@ -38,6 +38,6 @@ function summaryOf(source: string): string {
 
 function citationIn(source: string): string {
   return [...source.matchAll(/@(paper|thesis) ((?:Figure \d+|§[\d.]*\d)(?:, (?:Figure \d+|§[\d.]*\d))*)/g)]
-    .map(([, work, places]) => (work === 'thesis' ? `thesis ${places}` : places))
+    .map(([, work, positions]) => (work === 'thesis' ? `thesis ${positions}` : positions))
     .join(', ');
 }

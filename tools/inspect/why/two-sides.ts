@@ -29,7 +29,7 @@ function valuesIn(reads: readonly Read[]): readonly Value[] {
   const isPassed = ({ name, of }: Value, position: number) =>
     of === '' &&
     name.endsWith('Index') &&
-    values.some((other, place) => place > position && other.name === name);
+    values.some((other, later) => later > position && other.name === name);
   const read = values.filter((value, position) => value.isRead && !isPassed(value, position));
   return ofFollowers(read.length === 0 ? values.slice(0, 1) : read);
 }

@@ -110,10 +110,10 @@ export class ComparedCluster {
   async measure(options: LoadOptions, operation: Operation): Promise<MeasuredLoad> {
     const leader = await this.leader();
     const servers = [leader, ...this.#endpoints.filter((endpoint) => endpoint !== leader)];
-    const processorMicroseconds = () =>
+    const cpuMicroseconds = () =>
       Promise.all(servers.map(async (server) => 1e6 * (await metricOf(server, 'process_cpu_seconds_total'))));
     const load = new GrpcLoad(leader, options.clients, operation);
-    const figures = await measureLoad(options, (phase) => load.run(phase), processorMicroseconds);
+    const figures = await measureLoad(options, (phase) => load.run(phase), cpuMicroseconds);
     load.close();
     if (operation === 'put') await this.compact();
     return figures;

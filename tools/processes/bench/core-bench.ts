@@ -142,8 +142,8 @@ class InstantEffects extends NoEffects {
   override sendAhead(to: NodeId, message: ServerMessage): void {
     this.#queue.push({ to, message });
   }
-  override answer(answer: Answer): void {
-    this.answered += answer.count;
+  override answer(response: Answer): void {
+    this.answered += response.count;
   }
   override halt(brokenInvariant: BrokenInvariant): void {
     throw new Error(`The benchmark violated ${brokenInvariant}.`);

@@ -79,13 +79,13 @@ export interface MeasuredLoad extends LoadFigures {
 export async function measureLoad(
   options: LoadOptions,
   run: (options: LoadOptions) => Promise<LoadFigures>,
-  processorMicroseconds: () => Promise<readonly number[]>,
+  cpuMicroseconds: () => Promise<readonly number[]>,
 ): Promise<MeasuredLoad> {
   const { clients, warmupMs, durationMs } = options;
   await run({ clients, warmupMs: 0, durationMs: warmupMs });
-  const before = await processorMicroseconds();
+  const before = await cpuMicroseconds();
   const figures = await run({ clients, warmupMs: 0, durationMs });
-  const after = await processorMicroseconds();
+  const after = await cpuMicroseconds();
   // Each client's last request completes after the measured interval. The throughput omits it, but the CPU
   // time includes it.
   const requests = (figures.putsPerSecond * durationMs) / 1000 + clients;

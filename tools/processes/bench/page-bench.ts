@@ -30,7 +30,7 @@ export async function benchPage(steps: number) {
   try {
     const { page, firstLoadBytes } = await loadedPage(await browser.newPage(), site.address);
     progress('opening the trace');
-    const spentMs = await processorTime(page);
+    const spentMs = await cpuTime(page);
     const { openMs, wholeMs } = await open(page, files);
     const processorMs = await spentMs();
     progress('scrubbing and zooming');
@@ -88,7 +88,7 @@ async function open(page: Page, files: readonly string[]) {
 }
 
 /** Returns a function that gives the CPU time since this call. */
-async function processorTime(page: Page): Promise<() => Promise<number>> {
+async function cpuTime(page: Page): Promise<() => Promise<number>> {
   const chromium = await page.context().newCDPSession(page);
   await chromium.send('Performance.enable', { timeDomain: 'threadTicks' });
   const now = async () => {
@@ -111,7 +111,7 @@ async function benchFrames(page: Page) {
 
 /** Runs the action before each frame, for five seconds. */
 async function framesWhile(page: Page, action: string): Promise<Frames> {
-  const spentMs = await processorTime(page);
+  const spentMs = await cpuTime(page);
   const { frames, seconds } = await page.evaluate<{ frames: number; seconds: number }>(FRAMES_SCRIPT(action));
   return { perSecond: frames / seconds, processorMs: (await spentMs()) / frames };
 }

@@ -36,7 +36,7 @@ export interface WithRevision {
 }
 
 /** The errors of etcd's servers for requests that had no effect. */
-const REFUSALS: readonly string[] = [
+const REJECTIONS: readonly string[] = [
   'etcdserver: no leader',
   'etcdserver: too many requests',
   'etcdserver: mvcc: database space exceeded',
@@ -101,13 +101,13 @@ export class Gateway {
 
   async put(endpoint: string, key: string, value: string): Promise<Outcome<WithRevision>> {
     const outcome = await this.call(endpoint, 'kv/put', { key: base64(key), value: base64(value) });
-    return mapped(outcome, (answer) => ({ revision: revisionOf(answer) }));
+    return mapped(outcome, (response) => ({ revision: revisionOf(response) }));
   }
 
   async remove(endpoint: string, key: string): Promise<Outcome<WithRevision & { readonly deleted: number }>> {
     const outcome = await this.call(endpoint, 'kv/deleterange', { key: base64(key) });
-    return mapped(outcome, (answer) => {
-      return { revision: revisionOf(answer), deleted: Number(answer.deleted ?? 0) };
+    return mapped(outcome, (response) => {
+      return { revision: revisionOf(response), deleted: Number(response.deleted ?? 0) };
     });
   }
 
@@ -127,9 +127,9 @@ export class Gateway {
     });
     const compare = expected === undefined ? [] : [hasValue(keys.at(-1) as string, expected)];
     const outcome = await this.call(endpoint, 'kv/txn', { compare, success });
-    return mapped(outcome, (answer) => ({
-      revision: revisionOf(answer),
-      succeeded: answer.succeeded === true,
+    return mapped(outcome, (response) => ({
+      revision: revisionOf(response),
+      succeeded: response.succeeded === true,
     }));
   }
 
@@ -139,10 +139,10 @@ export class Gateway {
     prefix: string,
   ): Promise<Outcome<WithRevision & { readonly removed: readonly string[] }>> {
     const outcome = await this.call(endpoint, 'kv/deleterange', { ...prefixRange(prefix), prev_kv: true });
-    return mapped(outcome, (answer) => {
+    return mapped(outcome, (response) => {
       return {
-        revision: revisionOf(answer),
-        removed: (answer.prev_kvs ?? []).map(({ key }) => fromBase64(key)),
+        revision: revisionOf(response),
+        removed: (response.prev_kvs ?? []).map(({ key }) => fromBase64(key)),
       };
     });
   }
@@ -175,8 +175,8 @@ export class Gateway {
       range_end: base64(to),
       serializable,
     });
-    return mapped(outcome, (answer) => {
-      return { revision: revisionOf(answer), stored: (answer.kvs ?? []).map(storedKey) };
+    return mapped(outcome, (response) => {
+      return { revision: revisionOf(response), stored: (response.kvs ?? []).map(storedKey) };
     });
   }
 
@@ -207,7 +207,7 @@ export class Gateway {
       const isDenied = DENIAL.test(reason);
       if (isDenied && options.token === undefined)
         this.#access.onDenied?.(`${endpoint} denied root the call ${path}: ${reason}.`);
-      return { kind: isDenied || REFUSALS.includes(reason) ? 'refused' : 'unknown', reason };
+      return { kind: isDenied || REJECTIONS.includes(reason) ? 'refused' : 'unknown', reason };
     } catch (thrown) {
       const reason = reasonOf(thrown);
       return { kind: reason === 'ECONNREFUSED' ? 'refused' : 'unknown', reason };
@@ -271,7 +271,7 @@ function hasValue(key: string, value: string | null) {
   return { key: base64(key), result: 'EQUAL', ...compared };
 }
 
-export function mapped<From, To>(outcome: Outcome<From>, map: (answer: From) => To): Outcome<To> {
+export function mapped<From, To>(outcome: Outcome<From>, map: (response: From) => To): Outcome<To> {
   return outcome.kind === 'ok' ? { kind: 'ok', answer: map(outcome.answer) } : outcome;
 }
 

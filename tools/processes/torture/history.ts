@@ -115,7 +115,7 @@ export class History<State, Input, Output> {
     client: string,
     input: Input,
     send: () => Promise<Outcome<Result>>,
-    outputOf: (answer: Result) => Output,
+    outputOf: (response: Result) => Output,
   ): Promise<Outcome<Result>> {
     const call = performance.now();
     const outcome = await send();

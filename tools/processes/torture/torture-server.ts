@@ -73,7 +73,7 @@ export class TortureServer extends LocalServer {
   /** How often the server stopped itself because of its disk, with a clear message. */
   stops = 0;
   /** How often the other servers rejected this one because its disk was empty or stale. */
-  refusals = 0;
+  rejections = 0;
   /** Counts the server's disk changes. Each starts a new trace file. */
   #disks = 1;
   readonly #tracePaths = new Set<string>();
@@ -258,7 +258,7 @@ export class TortureServer extends LocalServer {
     const isClear = code === 1 && /ENOSPC|EIO/.test(startupOutput) && !/\n\s+at /.test(startupOutput);
     const isRefused = code === 1 && /older copy|empty directory/.test(startupOutput);
     if (isClear && this.#hadDiskFault) this.stops += 1;
-    else if (isRefused && this.#hasOtherDisk) this.refusals += 1;
+    else if (isRefused && this.#hasOtherDisk) this.rejections += 1;
     else if (!this.#options.joinsLater || !/has been removed|Cannot join/.test(startupOutput))
       this.#options.onUnexpectedExit(
         `${this.name} exited by itself with ${code ?? signal}: ${startupOutput || 'no output'}`,

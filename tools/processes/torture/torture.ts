@@ -48,7 +48,7 @@ export interface TortureOptions {
    * A longer timeout, for machines that may be slow. Overrides the deadline for recovering from a fault, and
    * the timeout of expensive calls, which would otherwise be aborted and retried forever.
    */
-  readonly patienceMs?: number;
+  readonly longTimeoutMs?: number;
   /** The number of successful calls before the first fault, and again after the last one. */
   readonly minCalls: number;
   /** The duration of the memory check, or 0 for none. */
@@ -136,7 +136,7 @@ class Run {
     this.#options = options;
     this.#cluster = cluster;
     this.#onViolation = onViolation;
-    this.#progressMs = options.patienceMs ?? PROGRESS_MS;
+    this.#progressMs = options.longTimeoutMs ?? PROGRESS_MS;
     // In rounds, calls to a server that is known to be down or paused would only delay the others.
     const isUp = (endpoint: string) =>
       servers.some((server) => server.endpoint === endpoint && server.isServing);
@@ -158,7 +158,7 @@ class Run {
       lostShare: options.injectedBug === 'lost-events' ? 0.05 : 0,
     });
     this.#nemesis = new Nemesis(cluster, this.#clients.gateway, options.signal);
-    this.#longGateway = new Gateway(options.patienceMs ?? LONG_TIMEOUT_MS, access);
+    this.#longGateway = new Gateway(options.longTimeoutMs ?? LONG_TIMEOUT_MS, access);
     const stores = servers.map((server) => etcdStore(this.#longGateway, server));
     const data = { stores, guarantees: etcdGuarantees, count: DATA_CLIENTS, onViolation };
     const random = new SeededRandom(seed, 'data');
@@ -168,7 +168,7 @@ class Run {
       ? new AuthClients({
           servers,
           access,
-          timeoutMs: options.patienceMs ?? AUTH_TIMEOUT_MS,
+          timeoutMs: options.longTimeoutMs ?? AUTH_TIMEOUT_MS,
           random: random.fork('auth'),
           onViolation,
         })
@@ -221,7 +221,7 @@ class Run {
       /** How often a server stopped itself because of its disk, as expected. */
       diskStops: this.#cluster.servers.reduce((sum, { stops }) => sum + stops, 0),
       /** How often a server with an empty disk or an older copy was rejected, as expected. */
-      refusedDisks: this.#cluster.servers.reduce((sum, { refusals }) => sum + refusals, 0),
+      refusedDisks: this.#cluster.servers.reduce((sum, { rejections }) => sum + rejections, 0),
       /**
        * The time from the end of the faults until a put had succeeded through every server. Null if that
        * timed out.

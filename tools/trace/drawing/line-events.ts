@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { TRACE_VERSION } from '../../../runtime/raft/trace/trace-lines.ts';
 import { type DecodedLine, type DecodedStep, decodeLine } from '../decode-line.ts';
-import { fieldComplaint, MalformedTrace } from '../malformed.ts';
+import { fieldError, MalformedTrace } from '../malformed.ts';
 import {
   type DiagramEvent,
   eventWithoutMessages,
@@ -12,7 +12,7 @@ import {
 } from './diagram-event.ts';
 import { describeEvent } from './traced-event.ts';
 
-const sendOrders = new Set(['send', 'sendAhead', 'sendPiece']);
+const sendEffects = new Set(['send', 'sendAhead', 'sendPiece']);
 
 const view = z.object({
   role: z.string().optional(),
@@ -161,7 +161,7 @@ function stepEvents(
   { time, event, orders, after, threw }: DecodedStep,
 ): readonly DiagramEvent[] {
   const { type, from, text, key } = describeEvent(event, bytesIn);
-  const sent = orders.filter(([order]) => sendOrders.has(order)).map(sentBy);
+  const sent = orders.filter(([effect]) => sendEffects.has(effect)).map(sentBy);
   const state = stateIn(after);
   const fields = { time, server, sent, state };
   const failure =
@@ -172,17 +172,17 @@ function stepEvents(
   return [eventWithoutMessages({ ...fields, kind, from, text, key }), ...failure];
 }
 
-function sentBy([order, to, message, byteCount]: DecodedStep['orders'][number]): SentMessage {
-  if (typeof to !== 'string') throw new MalformedTrace(`${order} has no receiver.`);
+function sentBy([effect, to, message, byteCount]: DecodedStep['orders'][number]): SentMessage {
+  if (typeof to !== 'string') throw new MalformedTrace(`${effect} has no receiver.`);
   // `sendPiece` has only the number of bytes, because they are read from the disk later.
-  const length = order === 'sendPiece' ? () => Number(byteCount) : bytesIn;
+  const length = effect === 'sendPiece' ? () => Number(byteCount) : bytesIn;
   const { text, key } = describeEvent(message, length);
   return { to, text, key };
 }
 
 function stateIn(after: DecodedStep['after']): TracedState {
   const { success, data, error } = view.safeParse(after);
-  if (!success) throw new MalformedTrace(`after.${fieldComplaint(error, after)}.`);
+  if (!success) throw new MalformedTrace(`after.${fieldError(error, after)}.`);
   const { role, currentTerm: term, votedFor: vote, lastLogIndex: last, commitIndex: commit } = data;
   return {
     ...(role === undefined ? {} : { role }),

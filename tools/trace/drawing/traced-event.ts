@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { ServerEvent } from '../../../generated/vocabulary.ts';
 import { formatEvent } from '../format-message.ts';
-import { fieldComplaint, MalformedTrace } from '../malformed.ts';
+import { fieldError, MalformedTrace } from '../malformed.ts';
 
 const count = z.number();
 const name = z.string();
@@ -85,8 +85,8 @@ export function describeEvent(value: unknown, byteCountOf: (data: unknown) => nu
   const { type, text } = read(otherEvent, value, 'event');
   const shape = text === undefined && Object.hasOwn(shapes, type) ? (shapes[type] as z.ZodType) : otherEvent;
   const fields = read(shape, value, type) as { readonly from?: unknown; readonly data?: unknown };
-  const piece = type === 'InstallSnapshotRequest' ? { data: { length: byteCountOf(fields.data) } } : {};
-  const event = { ...fields, type, ...piece } as unknown as ServerEvent;
+  const chunk = type === 'InstallSnapshotRequest' ? { data: { length: byteCountOf(fields.data) } } : {};
+  const event = { ...fields, type, ...chunk } as unknown as ServerEvent;
   const from = typeof fields.from === 'string' ? fields.from : null;
   return { type, from, text: text ?? formatEvent(event), key: from === null ? '' : keyOf(event) };
 }
@@ -106,5 +106,5 @@ function keyOf(message: object): string {
 function read<Shape extends z.ZodType>(shape: Shape, value: unknown, what: string): z.infer<Shape> {
   const { success, data, error } = shape.safeParse(value);
   if (success) return data;
-  throw new MalformedTrace(`the ${what} is incomplete (${fieldComplaint(error, value)}).`);
+  throw new MalformedTrace(`the ${what} is incomplete (${fieldError(error, value)}).`);
 }

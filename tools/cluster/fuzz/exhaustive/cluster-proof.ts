@@ -40,7 +40,7 @@ interface Member {
   readonly node: RaftNode;
   readonly journal: Journal;
   /** The error with which recovery failed, or null. */
-  readonly refusal: RaftError | null;
+  readonly rejection: RaftError | null;
 }
 
 const ELECTIONS = 30;
@@ -68,16 +68,16 @@ class Cluster {
       stateMachine: journal,
       onFailure: (reason) => this.failures.push(reason),
     });
-    let refusal: RaftError | null = null;
+    let rejection: RaftError | null = null;
     await node.start().catch((cause: unknown) => {
       if (!(cause instanceof RaftError)) throw cause;
-      refusal = cause;
+      rejection = cause;
     });
-    this.members.push({ id, node, journal, refusal });
+    this.members.push({ id, node, journal, rejection });
   }
 
   get running(): readonly Member[] {
-    return this.members.filter(({ refusal }) => refusal === null);
+    return this.members.filter(({ rejection }) => rejection === null);
   }
 
   /**
@@ -122,29 +122,29 @@ export async function proveCluster({ segmentBytes, disks, commands }: ClusterDis
   const cluster = new Cluster();
   for (const [position, id] of voters.entries())
     await cluster.start(id, disks[position] ?? new Map(), segmentBytes);
-  const [victim, ...others] = cluster.members;
+  const [target, ...others] = cluster.members;
   try {
     mustHold(
-      others.every(({ refusal }) => refusal === null),
+      others.every(({ rejection }) => rejection === null),
       'A server with an intact disk did not start.',
     );
-    if (victim?.refusal === null) victim.node.trigger({ type: 'ElectionRequested' });
+    if (target?.rejection === null) target.node.trigger({ type: 'ElectionRequested' });
     await cluster.pass(0);
     const newest = encodeRequest(put('after the damage', new Uint8Array(1)));
     const expected = [...commands, newest].map((command) => Buffer.from(command).toString('hex'));
     mustHold(await cluster.until(commands.length), missing(cluster, commands.length));
-    const answer = others[0]?.node
+    const response = others[0]?.node
       .propose(newest)
       .then(null, (cause: unknown) => cluster.failures.push(cause));
     mustHold(await cluster.until(expected.length), missing(cluster, expected.length));
-    await answer;
+    await response;
     for (const { id, journal } of cluster.running)
       mustHold(
         isDeepStrictEqual(journal.commands, expected),
         `${id} has applied other commands than were acknowledged.`,
       );
     mustHold(cluster.failures.length === 0, `A server failed: ${cluster.failures[0]}`);
-    return victim?.refusal !== null;
+    return target?.rejection !== null;
   } finally {
     await cluster.stop();
   }

@@ -59,13 +59,13 @@ export async function survey(subject: Subject, { from, to, step = 1, onDamage }:
 export async function outcomeOf(subject: Subject, damage: number): Promise<string> {
   const { log, file } = subject;
   const recovery = await recover(damaged(subject, damage), log.segmentBytes);
-  if (recovery.refusal !== null) {
-    const { name, message, path } = recovery.refusal;
+  if (recovery.rejection !== null) {
+    const { name, message, path } = recovery.rejection;
     mustHold(
       path.endsWith(file) || name === 'ForeignStorageError',
       `The error names another file, ${path}: ${message}`,
     );
-    return `${name}: ${'actual' in recovery.refusal ? withoutNumbers(recovery.refusal.actual) : ''}`;
+    return `${name}: ${'actual' in recovery.rejection ? withoutNumbers(recovery.rejection.actual) : ''}`;
   }
   const { image, files, snapshotData } = recovery;
   const isSnapshot = Buffer.from(snapshotData ?? []).equals(log.snapshotData ?? new Uint8Array(0));
@@ -78,7 +78,7 @@ export async function outcomeOf(subject: Subject, damage: number): Promise<strin
   const kept = log.logs.findLastIndex((each) => isSameLog(each, image.log));
   mustHold(kept >= 0, 'The recovered log does not match the log after any batch.');
   const again = await recover(files, log.segmentBytes);
-  const isFound = again.refusal === null && isSameLog(again.image.log, image.log);
+  const isFound = again.rejection === null && isSameLog(again.image.log, image.log);
   mustHold(isFound, 'A second recovery returned a different log.');
   const batches = log.logs.length - 1;
   return kept === batches ? 'whole' : `kept ${kept} of ${batches} batches`;

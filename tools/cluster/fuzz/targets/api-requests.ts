@@ -21,7 +21,7 @@ import { type FuzzTarget, mustHold, type Verdict } from '../target.ts';
 const MAX_REQUEST_BYTES = 64 * 1024;
 
 /** A complete response. */
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly body: Buffer;
 }
@@ -31,7 +31,7 @@ class Response extends EventEmitter {
   readonly headersSent = false;
   readonly destroyed = false;
   writableEnded = false;
-  answer: Answer | null = null;
+  reply: Reply | null = null;
   #status = 0;
 
   setHeader(): void {}
@@ -44,7 +44,7 @@ class Response extends EventEmitter {
 
   end(body: Buffer): void {
     this.writableEnded = true;
-    this.answer = { status: this.#status, body };
+    this.reply = { status: this.#status, body };
   }
 }
 
@@ -95,7 +95,7 @@ async function call(
   input: Uint8Array,
   headers: Readonly<Record<string, string>>,
   handle: (services: Services, request: CallRequest, response: CallResponse) => Promise<void>,
-): Promise<Answer> {
+): Promise<Reply> {
   const failures: unknown[] = [];
   const onFailure = (cause: unknown) => failures.push(cause);
   const limits = { maxRequestBytes: MAX_REQUEST_BYTES, maxLearners: 1 };
@@ -105,10 +105,10 @@ async function call(
   const response = new Response();
   await handle(services, request as never, response as never);
   mustHold(failures.length === 0, `An unexpected error: ${failures[0]}`);
-  mustHold(response.answer !== null, 'No response was sent.');
-  const { status, body: text } = response.answer;
+  mustHold(response.reply !== null, 'No response was sent.');
+  const { status, body: text } = response.reply;
   mustHold(status !== 500 || text.includes(UNREADABLE), `Internal error: ${text}`);
-  return response.answer;
+  return response.reply;
 }
 
 /**

@@ -33,10 +33,10 @@ async function bytesOf(nameOf: (log: WrittenLog) => string): Promise<Uint8Array[
 /** Recovers with one file replaced. A second recovery must find the same image. */
 async function recoverWith(name: string, input: Uint8Array, base: WrittenLog) {
   const recovery = await recover(new Map([...base.files, [name, Buffer.from(input)]]), segmentBytes);
-  if (recovery.refusal !== null) return null;
+  if (recovery.rejection !== null) return null;
   const { image } = recovery;
   const again = await recover(recovery.files, segmentBytes);
-  const isFound = again.refusal === null && isSameLog(again.image.log, image.log);
+  const isFound = again.rejection === null && isSameLog(again.image.log, image.log);
   mustHold(isFound, 'A second recovery returned a different log.');
   return image;
 }

@@ -35,7 +35,7 @@ const queries: readonly KvRequest[] = [
 const history = { createRevision: 2, modRevision: 3, version: 2 };
 const pair: KeyValue = { key: keyOf('k\xff'), ...history, value, lease: 7n };
 
-const answers: readonly KvAnswer[] = [
+const responses: readonly KvAnswer[] = [
   { kind: 'put', revision: 3, prevKv: undefined },
   { kind: 'put', revision: 3, prevKv: pair },
   { kind: 'deleteRange', revision: 9, deleted: 2, prevKvs: [pair, pair] },
@@ -73,11 +73,11 @@ export const targets: readonly FuzzTarget[] = [
   {
     name: 'key-value-answers',
     promise: 'A response round-trips or is rejected.',
-    seeds: () => answers.map(encodeAnswer),
+    seeds: () => responses.map(encodeAnswer),
     check: (input) => {
-      const answer = decodeAnswer(input);
-      if (answer === undefined) return 'refused';
-      mustEqualBytes(encodeAnswer(answer), input, 'The input does not round-trip.');
+      const response = decodeAnswer(input);
+      if (response === undefined) return 'refused';
+      mustEqualBytes(encodeAnswer(response), input, 'The input does not round-trip.');
       return 'accepted';
     },
   },

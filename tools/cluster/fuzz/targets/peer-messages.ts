@@ -31,8 +31,8 @@ function encoded(message: PeerMessage): Uint8Array {
 function checkMessage(input: Uint8Array): Verdict {
   const message = codec.decodePeerMessage(input, 0, input.length);
   if (isMessageRefusal(message)) return 'refused';
-  const complaint = refusePeerMessage(message);
-  mustHold(complaint === null, `The decoded message is malformed: ${complaint?.detail}`);
+  const problem = refusePeerMessage(message);
+  mustHold(problem === null, `The decoded message is malformed: ${problem?.detail}`);
   // Clone the message: decoded entries cache their encoded bytes, which would bypass the encoder.
   mustEqualBytes(encoded(structuredClone(message)), input, 'The input does not round-trip.');
   return 'accepted';
@@ -78,21 +78,21 @@ function checkFrames(input: Uint8Array): Verdict {
   let refused = false;
   const take = (bytes: Uint8Array, start: number, end: number) => {
     const read: PeerMessage[] = [];
-    const refusal = reader.read(bytes, start, end, (message) => read.push(message));
+    const rejection = reader.read(bytes, start, end, (message) => read.push(message));
     mustHold(
-      refusal !== null || read.every((message) => message.from === sampleSender),
+      rejection !== null || read.every((message) => message.from === sampleSender),
       'A message with another sender was accepted.',
     );
-    refused ||= refusal !== null;
-    if (refusal !== null || read.length === 0) return refusal === null;
+    refused ||= rejection !== null;
+    if (rejection !== null || read.length === 0) return rejection === null;
     const again = framesOf([structuredClone(read)]).subarray(4);
     mustEqualBytes(again, bytes.subarray(start, end), 'The frame does not round-trip.');
     return true;
   };
   const middle = input.length >> 1;
-  for (const piece of [input.subarray(0, middle), input.subarray(middle)]) {
+  for (const chunk of [input.subarray(0, middle), input.subarray(middle)]) {
     if (refused) break;
-    const tooLarge = assembler.push(piece, take);
+    const tooLarge = assembler.push(chunk, take);
     mustHold(tooLarge === null || tooLarge > MAX_FRAME_BYTES, 'A frame within the limit was rejected.');
     refused ||= tooLarge !== null;
   }

@@ -24,7 +24,7 @@ async function recoverWith(start: string, input: Uint8Array) {
     new Map([...log.files, [fileOf(log, start), Buffer.from(input)]]),
     segmentBytes,
   );
-  return recovery.refusal === null ? recovery : null;
+  return recovery.rejection === null ? recovery : null;
 }
 
 /** Checksums cover the header and each block, so recovery can never read bytes that were not written. */

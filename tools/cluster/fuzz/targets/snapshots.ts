@@ -38,10 +38,10 @@ const histories: readonly (readonly KvRequest[])[] = [
 
 function snapshotOf(machine: KeyValueMachine): Uint8Array {
   const source = machine.snapshot();
-  const pieces: Uint8Array[] = [];
-  for (let piece = source.next(); piece !== null; piece = source.next()) pieces.push(piece);
+  const chunks: Uint8Array[] = [];
+  for (let chunk = source.next(); chunk !== null; chunk = source.next()) chunks.push(chunk);
   source.close();
-  return Uint8Array.from(Buffer.concat(pieces));
+  return Uint8Array.from(Buffer.concat(chunks));
 }
 
 function snapshotAfter(history: readonly KvRequest[]): Uint8Array {

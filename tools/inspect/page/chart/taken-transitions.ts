@@ -59,4 +59,4 @@ export const takenIn = (snapshot: Snapshot | null, child: string): readonly numb
   (snapshot?.lines ?? [])
     .flatMap((line) => (line.kind === 'step' ? line.orders : []))
     .filter(([type, ...address]) => type === 'took' && address.slice(0, -1).join(':') === child)
-    .map((order) => order.at(-1) as number);
+    .map((effect) => effect.at(-1) as number);

@@ -74,13 +74,13 @@ async function sendCommands(commands: readonly string[]): Promise<void> {
   errorMessage.value = null;
   goTo(timeline.value.last);
   for (const command of commands) {
-    errorMessage.value = await refusalOf(command);
+    errorMessage.value = await rejectionOf(command);
     if (errorMessage.value !== null) return;
   }
 }
 
 /** Sends a command to the inspector's server. Resolves with the error message, or with null on success. */
-async function refusalOf(command: string): Promise<string | null> {
+async function rejectionOf(command: string): Promise<string | null> {
   return await fetch('commands', { method: 'POST', body: command }).then(
     async (response) => (response.ok ? null : await response.text()),
     () => 'The inspector does not respond. Check that its process is running.',

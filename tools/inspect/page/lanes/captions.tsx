@@ -56,15 +56,15 @@ const isValue = /^[^\s=]+=/;
 export function Requests() {
   useTabStop('requests');
   const { frame, history, isZoomedOut } = shownDrawing.value;
-  const requests = (isZoomedOut ? [] : frame.visible(history.requests, ({ askedIn }) => askedIn))
-    .filter((request) => frame.isVisible(request.askedIn) && nextAttempt(request) === null)
-    .map((request) => ({ request, along: frame.of(request.askedIn), rank: 0 }));
+  const requests = (isZoomedOut ? [] : frame.visible(history.requests, ({ arrivedIn }) => arrivedIn))
+    .filter((request) => frame.isVisible(request.arrivedIn) && nextAttempt(request) === null)
+    .map((request) => ({ request, along: frame.of(request.arrivedIn), rank: 0 }));
   return withoutOverlap(requests, REQUEST_SPACE, frame.width).map(({ request, along, width }) => {
-    const { askedIn, outcome } = request;
+    const { arrivedIn, outcome } = request;
     const text = isValue.test(request.text) ? `put ${request.text}` : request.text;
     return (
       <Button
-        key={askedIn}
+        key={arrivedIn}
         class="client-request"
         style={pixels({ left: along, maxWidth: width })}
         aria-pressed={request === followed.value}
@@ -72,7 +72,7 @@ export function Requests() {
         title="Follow this request to the log of every server"
         onClick={() => {
           toggleFollowed(request);
-          if (followed.value !== null) selectStep(askedIn);
+          if (followed.value !== null) selectStep(arrivedIn);
         }}
         {...roving('requests')}
       >

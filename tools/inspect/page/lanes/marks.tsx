@@ -60,10 +60,10 @@ function Folds({ frame, isZoomedOut }: Drawing) {
 function addMessages(lines: Lines, drawing: Drawing): void {
   const { frame, layout, history } = drawing;
   for (const message of withoutRoutine(history.messagesBetween(frame.firstMoment, frame.lastMoment))) {
-    const { kind, isResponse, isRefusal, flight } = message;
-    if (layout.log === 0 && (kind !== 'vote' || isRefusal || flight.isLost)) continue;
+    const { kind, isResponse, isRejection, flight } = message;
+    if (layout.log === 0 && (kind !== 'vote' || isRejection || flight.isLost)) continue;
     const content = kind === 'entries' || kind === 'heartbeat' ? 'entries' : 'election';
-    const style = `${content} ${isResponse ? 'response' : 'request'}${isRefusal ? ' refusal' : ''}`;
+    const style = `${content} ${isResponse ? 'response' : 'request'}${isRejection ? ' rejection' : ''}`;
     const path = flightPath(drawing, flight, kind === 'entries');
     lines.add(style, flight.message.term ?? 0, path);
     // The cross goes at the end of the path.
@@ -142,9 +142,9 @@ function addRequests(lines: Lines, { frame, layout, history, isZoomedOut }: Draw
   const { client } = layout;
   if (client === null) return;
   const last = new Map<string, number>();
-  for (const request of frame.visible(history.requests, ({ askedIn }) => askedIn)) {
+  for (const request of frame.visible(history.requests, ({ arrivedIn }) => arrivedIn)) {
     const [along, style, lane] = [
-      frame.of(request.askedIn),
+      frame.of(request.arrivedIn),
       classOf(request),
       laneOf(layout, request.server),
     ];
@@ -156,9 +156,9 @@ function addRequests(lines: Lines, { frame, layout, history, isZoomedOut }: Draw
       0,
       isTick ? line([along, client - 5], [along, client + 5]) : line([along, client], [along, lane]),
     );
-    if (isTick || request.answeredIn === null) continue;
-    const answered = frame.of(request.answeredIn);
-    lines.add(style, 0, line([answered, lane], [answered + 9, client]));
+    if (isTick || request.respondedIn === null) continue;
+    const respondedAt = frame.of(request.respondedIn);
+    lines.add(style, 0, line([respondedAt, lane], [respondedAt + 9, client]));
   }
 }
 
@@ -193,8 +193,8 @@ function withoutRoutine(messages: readonly DrawnMessage[]): readonly DrawnMessag
     const link = `${flight.to} ${flight.from}`;
     waiting.set(link, [...(waiting.get(link) ?? []), flight.endedIn]);
   }
-  return messages.filter(({ kind, isResponse, isRefusal, flight }) => {
-    if (kind !== 'heartbeat' || isRefusal) return true;
+  return messages.filter(({ kind, isResponse, isRejection, flight }) => {
+    if (kind !== 'heartbeat' || isRejection) return true;
     const arrivals = waiting.get(`${flight.from} ${flight.to}`) ?? [];
     const [arrival = Number.POSITIVE_INFINITY] = arrivals;
     if (!isResponse || (flight.sentIn ?? -1) < arrival) return false;

@@ -76,7 +76,7 @@ function CausePath({ drawing }: { readonly drawing: Drawing }) {
 function requestPath(drawing: Drawing, request: ClientRequest): string {
   const { frame, layout, history, timeline } = drawing;
   const [client, lane] = [layout.client ?? layout.height, laneOf(layout, request.server) ?? 0];
-  const visits = [request.askedIn, request.answeredIn].map((moment) =>
+  const visits = [request.arrivedIn, request.respondedIn].map((moment) =>
     moment === null ? '' : line([frame.of(moment), client], [frame.of(moment), lane]),
   );
   const copies = history.copiesOf(request).map(({ server, appendedIn }) => {

@@ -39,14 +39,14 @@ const shownMs = { simulated: 400, real: 5000 };
  */
 export const clientNow = computed(() => {
   const moment = shownMoment.value;
-  const request = run.value.requests.findLast(({ askedIn }) => askedIn <= moment);
+  const request = run.value.requests.findLast(({ arrivedIn }) => arrivedIn <= moment);
   if (request === undefined) return null;
-  const { server, answeredIn } = request;
-  if (answeredIn === null || answeredIn > moment) {
+  const { server, respondedIn } = request;
+  if (respondedIn === null || respondedIn > moment) {
     const isWaiting = timeline.value.isRunningAt(server, moment);
     return { server, text: `${requestText(request)}, ${isWaiting ? 'waits' : 'no response'}`, isWaiting };
   }
-  const ageMs = run.value.timeAt(moment) - run.value.timeAt(answeredIn);
+  const ageMs = run.value.timeAt(moment) - run.value.timeAt(respondedIn);
   if (ageMs > (source.value?.playground == null ? shownMs.real : shownMs.simulated)) return null;
   return { server, text: responseText(request), isWaiting: false };
 });
@@ -56,12 +56,12 @@ const requestText = ({ kind, text }: ClientRequest) =>
 
 const MAX_KEYS = 3;
 
-function responseText({ server, kind, outcome, text, answeredIn }: ClientRequest): string {
+function responseText({ server, kind, outcome, text, respondedIn }: ClientRequest): string {
   const name = kind === 'read' ? 'the read' : text;
   if (outcome === 'refused') return `${name} is refused`;
   if (outcome === 'unknown') return `${name}: the outcome is unknown`;
   if (kind !== 'read') return `${name}: done`;
-  const values = appliedValues(server, answeredIn ?? 0).slice(0, MAX_KEYS);
+  const values = appliedValues(server, respondedIn ?? 0).slice(0, MAX_KEYS);
   return values.length === 0 ? 'has read: no values yet' : `has read ${values.reverse().join(' ')}`;
 }
 

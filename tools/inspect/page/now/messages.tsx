@@ -55,7 +55,7 @@ function arrivalIn(layout: MessageLayout) {
         <path d={pathOf(curve)} stroke="var(--accent)" stroke-width="2" />
       </svg>
       <span class={`arrival ${kindOf(event?.type ?? '')}`} style={styleAt(arrow)}>
-        <Sign angle={arrow.angle} text="" isRefusal={false} />
+        <Sign angle={arrow.angle} text="" isRejection={false} />
       </span>
     </>
   );
@@ -75,7 +75,7 @@ function liveArrowOf(flight: MessageNow) {
       data-flight={`${from}->${to} ${message.type}`}
       style={{ offsetPath: `path('${pathOf(curve)}')`, ...termStyle(message.term ?? 0) }}
     >
-      <Sign angle={pointOn(curve, 0.5).angle} text={text} isRefusal={message.isRefusal} />
+      <Sign angle={pointOn(curve, 0.5).angle} text={text} isRejection={message.isRejection} />
     </span>
   );
 }
@@ -93,7 +93,7 @@ const actions = { deliver: 'Deliver now', drop: 'Drop', hold: 'Hold', duplicate:
 function Message({ flight, arrow, hasText }: MessageProps) {
   const menu = useId();
   const { from, to, message, selection, isHeld } = flight;
-  const { type, term, isRefusal } = message;
+  const { type, term, isRejection } = message;
   const name = `${type} from ${from} to ${to}`;
   const carried = carriedText(flight);
   // While a simulation plays, each frame has the exact position.
@@ -110,7 +110,7 @@ function Message({ flight, arrow, hasText }: MessageProps) {
         onClick={setting(isPlaying, false)}
         {...roving('messages')}
       >
-        <Sign angle={arrow.angle} text={hasText ? carried : ''} isRefusal={isRefusal} />
+        <Sign angle={arrow.angle} text={hasText ? carried : ''} isRejection={isRejection} />
       </Button>
       <div id={menu} class="menu message-actions" role="dialog" aria-label={name} popover="auto">
         <p>{name}</p>
@@ -134,12 +134,12 @@ function act(menu: string, command: string): void {
 }
 
 /** An arrow, and behind it the entries that it carries. */
-const Sign = ({ angle, text, isRefusal }: { angle: number; text: string; isRefusal: boolean }) => (
+const Sign = ({ angle, text, isRejection }: { angle: number; text: string; isRejection: boolean }) => (
   <>
     <svg viewBox="-13 -13 26 26" style={{ rotate: `${angle}rad` }} aria-hidden="true">
       <path class="tail" d="M-38 0H-6" />
       <path class="head" d="M8 0l-14 -7.5v15z" />
-      {isRefusal ? <path d="M-18 -4.5l9 9m0 -9l-9 9" stroke="var(--ink)" /> : null}
+      {isRejection ? <path d="M-18 -4.5l9 9m0 -9l-9 9" stroke="var(--ink)" /> : null}
     </svg>
     {text === '' ? null : (
       <span class="carried" style={styleAt(boxBehind(text, angle))}>

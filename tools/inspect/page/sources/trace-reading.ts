@@ -1,13 +1,13 @@
 /** Receives the steps of trace files from a worker, in batches. */
 
-import type { TracePart } from '../../traces/trace-part.ts';
+import type { TraceBatch } from '../../traces/trace-part.ts';
 import type { TraceReply, TraceRequest } from './trace-worker.ts';
 
 /** The first batch is small, so that it is shown early. */
 const FIRST_STEPS = 1_000;
 const STEPS = 4_000;
 /** The worker reads ahead while the main thread processes and renders a batch. */
-const PARTS_AHEAD = 8;
+const BATCHES_AHEAD = 8;
 
 export type TraceReading = ReturnType<typeof readInWorker>;
 
@@ -19,17 +19,17 @@ export function readInWorker(files: readonly File[]) {
       worker.onmessage = ({ data }) => queue.enqueue(data);
       worker.onerror = ({ message }) =>
         queue.enqueue({
-          refusal: `Cannot read the files: ${message}. Reload the page, and open them again.`,
+          openError: `Cannot read the files: ${message}. Reload the page, and open them again.`,
         });
     },
   }).getReader();
   post(files);
-  for (let part = 0; part < PARTS_AHEAD; part += 1) post(part === 0 ? FIRST_STEPS : STEPS);
+  for (let batch = 0; batch < BATCHES_AHEAD; batch += 1) post(batch === 0 ? FIRST_STEPS : STEPS);
   return {
     /** Rejects with an error that names the offending file and the fix. */
-    async next(): Promise<TracePart> {
+    async next(): Promise<TraceBatch> {
       const reply = (await replies.read()).value as TraceReply;
-      if ('refusal' in reply) throw new Error(reply.refusal);
+      if ('openError' in reply) throw new Error(reply.openError);
       post(STEPS);
       return reply;
     },

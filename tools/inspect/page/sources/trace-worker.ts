@@ -1,11 +1,11 @@
 /** Reads trace files in a worker, so that the main thread stays free to render. */
 
 import { MergedTraces } from '../../traces/merged-traces.ts';
-import type { TracePart } from '../../traces/trace-part.ts';
+import type { TraceBatch } from '../../traces/trace-part.ts';
 
 /** The first request has the files. Each later one asks for a batch of that many steps. */
 export type TraceRequest = readonly File[] | number;
-export type TraceReply = TracePart | { readonly refusal: string };
+export type TraceReply = TraceBatch | { readonly openError: string };
 
 /** Bounds a batch, because several may be queued in memory. */
 const MAX_CHARACTERS = 8 * 1_048_576;
@@ -18,6 +18,6 @@ addEventListener('message', ({ data }: MessageEvent<TraceRequest>) => {
   else
     traces?.then(
       (opened) => send(opened.next(data, MAX_CHARACTERS)),
-      (cause) => send({ refusal: cause instanceof Error ? cause.message : String(cause) }),
+      (cause) => send({ openError: cause instanceof Error ? cause.message : String(cause) }),
     );
 });

@@ -24,7 +24,7 @@ export function toggleFollowed(request: ClientRequest): void {
 export function requestInView(): ClientRequest | null {
   const moment = shownMoment.value;
   const { requests } = run.value;
-  const own = requests.find(({ askedIn, answeredIn }) => askedIn === moment || answeredIn === moment);
+  const own = requests.find(({ arrivedIn, respondedIn }) => arrivedIn === moment || respondedIn === moment);
   if (own !== undefined) return own;
   const server = timeline.value.moment(moment)?.actor ?? '';
   const entry = run.value
@@ -45,10 +45,10 @@ export function requestOf({ index, term }: Pick<LoggedEntry, 'index' | 'term'>):
 const NEXT_REQUESTS = 50;
 
 /** The retry of a rejected request, or null. */
-export function nextAttempt({ text, outcome, answeredIn }: ClientRequest): ClientRequest | null {
+export function nextAttempt({ text, outcome, respondedIn }: ClientRequest): ClientRequest | null {
   // The client of a simulation does not retry.
-  if (outcome !== 'refused' || answeredIn === null || source.value?.playground != null) return null;
+  if (outcome !== 'refused' || respondedIn === null || source.value?.playground != null) return null;
   const { requests } = run.value;
-  const start = firstFrom(requests, answeredIn, ({ askedIn }) => askedIn);
+  const start = firstFrom(requests, respondedIn, ({ arrivedIn }) => arrivedIn);
   return requests.slice(start, start + NEXT_REQUESTS).find((other) => other.text === text) ?? null;
 }

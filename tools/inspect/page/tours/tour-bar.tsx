@@ -74,13 +74,13 @@ const reference = / \(((?:thesis )?(?:§|Figure )[^)]*)\)/;
 
 function Step({ tour }: { readonly tour: Tour }) {
   const number = currentStep.value;
-  const { sentence = tour.title, targets = [] } = tourSteps.value[number] ?? {};
+  const { caption = tour.title, targets = [] } = tourSteps.value[number] ?? {};
   usePointing(targets);
   useQuestion(targets);
   const count = tourSteps.value.length + (tour.task === null ? 0 : 1);
   // Moves the reference to the paper to the end of the caption.
-  const cited = reference.exec(sentence)?.[1]?.replace(/^(?!thesis)/, 'paper ');
-  const story = [sentence.replace(reference, ''), cited && <small> {cited}</small>];
+  const cited = reference.exec(caption)?.[1]?.replace(/^(?!thesis)/, 'paper ');
+  const story = [caption.replace(reference, ''), cited && <small> {cited}</small>];
   return (
     <Bar story={story} data-playing={playedStep.value ?? undefined}>
       <span>{`${number + 1} of ${count}`}</span>
@@ -98,7 +98,7 @@ function Task({ name, task }: { readonly name: string; readonly task: TourTask }
   const [isSolved, count] = [isTaskSolved.value, tourSteps.value.length];
   const isHinted = hintedTour.value === name && !isSolved;
   const next = guidedTours[guidedTours.indexOf(name) + 1];
-  const story = isSolved ? `✓ Solved. ${task.because}` : [task.sentence, isHinted && <Hint task={task} />];
+  const story = isSolved ? `✓ Solved. ${task.because}` : [task.caption, isHinted && <Hint task={task} />];
   return (
     <Bar story={story} data-task={isSolved ? 'solved' : 'open'}>
       <span>{`${count + 1} of ${count + 1}`}</span>

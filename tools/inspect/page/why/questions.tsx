@@ -119,10 +119,10 @@ function aboutLeader(path: Path) {
 }
 
 function aboutOthers(path: Path) {
-  return relatedSteps(timeline.value, path).flatMap(({ server, moment, isRefusal }) => {
-    if (isRefusal === null) return [];
+  return relatedSteps(timeline.value, path).flatMap(({ server, moment, isRejection }) => {
+    if (isRejection === null) return [];
     const { from, message } = timeline.value.moment(moment) ?? {};
     const agrees = message?.type === 'PreVoteRequest' ? `would ${server} vote` : `does ${server} vote`;
-    return [{ text: isRefusal ? `Why does ${server} refuse?` : `Why ${agrees} for ${from}?`, moment }];
+    return [{ text: isRejection ? `Why does ${server} refuse?` : `Why ${agrees} for ${from}?`, moment }];
   });
 }

@@ -59,14 +59,14 @@ export function voteWords(step: Step): Words | null {
     if (facts?.vote == null) return [`${id} ignores the request of ${from}: ${hearing(step)}`, 'step'];
     if (facts.vote.isGranted) return [`${id} ${isPreVote ? 'would vote' : 'votes'} for ${from}`, 'step'];
     const refused = isPreVote ? 'its pre-vote' : 'its vote';
-    return [`${id} refuses ${refused}: ${refusalReason(facts.vote, step)}`, 'step'];
+    return [`${id} refuses ${refused}: ${rejectionReason(facts.vote, step)}`, 'step'];
   }
   if (message?.type !== 'RequestVoteResponse' && message?.type !== 'PreVoteResponse') return null;
   const vote = isPreVote ? 'pre-vote' : 'vote';
-  return [`${id} ${message.isRefusal ? 'does not get' : 'gets'} the ${vote} of ${from}`, 'routine'];
+  return [`${id} ${message.isRejection ? 'does not get' : 'gets'} the ${vote} of ${from}`, 'routine'];
 }
 
-function refusalReason(vote: VoteResponse, step: Step): string {
+function rejectionReason(vote: VoteResponse, step: Step): string {
   const { after, moment } = step;
   const { from } = moment;
   if (vote.term < after.currentTerm) return `term ${vote.term} is over`;

@@ -16,23 +16,23 @@ const reasons: Readonly<Record<string, string>> = {
   backlogFull: 'too many entries are uncommitted',
 };
 
-export function requestWords({ id, asked, answered, moment }: Step): Words | null {
-  const [answer] = moment.facts?.answers ?? [];
-  if (answer !== undefined && answered.length > 0) return answerWords(id, answered, answer);
-  const [first] = asked;
+export function requestWords({ id, arrived, completed, moment }: Step): Words | null {
+  const [response] = moment.facts?.responses ?? [];
+  if (response !== undefined && completed.length > 0) return responseWords(id, completed, response);
+  const [first] = arrived;
   if (first === undefined) return null;
-  if (first.kind === 'other') return [`${id} is asked to ${textsOf(asked)}`, 'step'];
-  return [`${id} gets ${namesOf(asked)} from a client`, 'step'];
+  if (first.kind === 'other') return [`${id} is asked to ${textsOf(arrived)}`, 'step'];
+  return [`${id} gets ${namesOf(arrived)} from a client`, 'step'];
 }
 
-function answerWords(id: string, answered: readonly ClientRequest[], answer: StepResponse): Words {
-  const names = namesOf(answered);
-  const verb = answered.length === 1 ? 'is' : 'are';
-  if (answer.outcome === 'unknown') return [`${id} cannot tell whether ${names} ${verb} done`, 'step'];
-  if (answer.outcome !== 'refused') return [`${id} responds to the client: ${names} ${verb} done`, 'step'];
+function responseWords(id: string, completed: readonly ClientRequest[], response: StepResponse): Words {
+  const names = namesOf(completed);
+  const verb = completed.length === 1 ? 'is' : 'are';
+  if (response.outcome === 'unknown') return [`${id} cannot tell whether ${names} ${verb} done`, 'step'];
+  if (response.outcome !== 'refused') return [`${id} responds to the client: ${names} ${verb} done`, 'step'];
   // On a live cluster, a rejected read is routine: the server then forwards it to the leader.
-  const isRead = answered[0]?.kind === 'read';
-  return [`${id} refuses ${names}: ${reasonOf(answer)}`, isRead ? 'routine' : 'step'];
+  const isRead = completed[0]?.kind === 'read';
+  return [`${id} refuses ${names}: ${reasonOf(response)}`, isRead ? 'routine' : 'step'];
 }
 
 function reasonOf({ reason = '', leaderId = null }: StepResponse): string {

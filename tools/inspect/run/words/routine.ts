@@ -26,7 +26,7 @@ function messageWords({ id, moment, before, after }: Step): Words {
     case 'AppendEntriesResponse': {
       if (roleOf(after.role) !== 'leader')
         return [`${id} ignores the response from ${from}: it no longer leads`, 'routine'];
-      if (message.isRefusal) return [`${id} learns that the log of ${from} differs`, 'step'];
+      if (message.isRejection) return [`${id} learns that the log of ${from} differs`, 'step'];
       const [was, is] = [before, after].map((view) => view?.followers?.[from as string]?.matchIndex ?? 0);
       const news =
         is === was ? `gets a response from ${from}` : `learns that ${from} has its log up to ${is}`;

@@ -16,8 +16,8 @@ export interface Step {
   readonly log: LogChange;
   /** Of `log.committed`, the entries that no other server knew to be committed. */
   readonly newlyCommitted: readonly LoggedEntry[];
-  readonly asked: readonly ClientRequest[];
-  readonly answered: readonly ClientRequest[];
+  readonly arrived: readonly ClientRequest[];
+  readonly completed: readonly ClientRequest[];
   /**
    * Milliseconds since the server last heard from a leader or was one. Null if neither has happened since it
    * started.

@@ -14,13 +14,13 @@ const GUARD = 'oldestReadIsReady';
 
 export function whyNoAnswer(cluster: AskedCluster, asked: Extract<Question, { kind: 'client' }>): Answer {
   const { run, moment, timeline } = cluster.asked;
-  const { server, askedIn } = asked;
-  const request = run.requests.find((one) => one.askedIn === askedIn && one.server === server);
+  const { server, arrivedIn } = asked;
+  const request = run.requests.find((one) => one.arrivedIn === arrivedIn && one.server === server);
   if (request === undefined) return plainAnswer('This request is no longer in the timeline.');
-  const { answeredIn } = request;
+  const { respondedIn } = request;
   if (!cluster.isRunning(server))
     return plainAnswer(`${server} is down, so the client must try another server.`);
-  if (answeredIn !== null && answeredIn <= moment)
+  if (respondedIn !== null && respondedIn <= moment)
     return plainAnswer(`${server} has responded to the client.`);
   if (timeline.isPausedAt(server, moment)) return plainAnswer(`${server} is paused.`);
   return request.kind === 'read' ? whyNoRead(cluster, server) : whyNotDone(cluster, request);

@@ -16,9 +16,9 @@ export function openQuestions(timeline: Timeline, run: RunHistory, moment: numbe
   const inRole = (...roles: readonly string[]) =>
     servers.filter(({ view }) => roles.includes(view?.role.split('.')[0] ?? '')).map(({ id }) => id);
   const questions: Question[] = [];
-  const request = run.requests.findLast(({ askedIn }) => askedIn <= moment);
-  if (request !== undefined && (request.answeredIn ?? Number.POSITIVE_INFINITY) > moment)
-    questions.push({ kind: 'client', server: request.server, askedIn: request.askedIn });
+  const request = run.requests.findLast(({ arrivedIn }) => arrivedIn <= moment);
+  if (request !== undefined && (request.respondedIn ?? Number.POSITIVE_INFINITY) > moment)
+    questions.push({ kind: 'client', server: request.server, arrivedIn: request.arrivedIn });
   const ids = servers.map(({ id }) => id);
   const entry = openEntry(timeline, ids, moment);
   if (entry !== null) questions.push({ kind: 'entry', ...entry });

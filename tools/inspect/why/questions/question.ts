@@ -11,8 +11,8 @@ export type Question =
   | ({ readonly kind: 'entry' } & AskedEntry)
   | { readonly kind: 'noLeader' }
   | { readonly kind: 'candidate'; readonly server: string }
-  /** `askedIn` is the moment at which the request arrived at the server. */
-  | { readonly kind: 'client'; readonly server: string; readonly askedIn: number };
+  /** `arrivedIn` is the moment at which the request arrived at the server. */
+  | { readonly kind: 'client'; readonly server: string; readonly arrivedIn: number };
 
 export interface Answer {
   /** One or two sentences. */

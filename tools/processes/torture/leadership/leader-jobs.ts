@@ -57,7 +57,7 @@ class LeaderJobsRun {
   readonly #checks: Readonly<Record<Holding, JobCheck>>;
   readonly #leaders = new Map<string, string | null>();
   /** The target of the current fault. Null if there is none. */
-  #victim: WorkerProcess | null = null;
+  #target: WorkerProcess | null = null;
   /** How long each worker has been able to run since the current wait began. */
   readonly #ranMs = new Map<WorkerProcess, number>();
   /** Called after each report of a worker. */
@@ -128,7 +128,7 @@ class LeaderJobsRun {
     // restart. After other faults, it may have reported the new leader already and would not do so again.
     if (fault === 'kill') this.#leaders.delete(worker.id);
     const beganMs = performance.now();
-    this.#victim = worker;
+    this.#target = worker;
     const heal = await this.#inject(fault, worker);
     await this.#until(`another process continues after ${fault} of ${worker.id}`, () => {
       return check.holder !== null && check.holder.token > token && check.holder.worker !== worker;
@@ -136,7 +136,7 @@ class LeaderJobsRun {
     const delayMs = performance.now() - beganMs;
     await this.#untilWorkIsDone([check]);
     heal();
-    this.#victim = null;
+    this.#target = null;
     await this.#until('all workers have a leader, and it works', () => this.#isSettled());
     await this.#untilWorkIsDone(Object.values(this.#checks));
     return delayMs;
@@ -190,7 +190,7 @@ class LeaderJobsRun {
   #countTick(worker: WorkerProcess): void {
     this.#ranMs.set(worker, (this.#ranMs.get(worker) ?? 0) + TICK_MS);
     const { takeOverMs = TAKE_OVER_MS } = this.#options;
-    const others = this.#workers.filter((each) => each !== this.#victim);
+    const others = this.#workers.filter((each) => each !== this.#target);
     if (others.every((each) => (this.#ranMs.get(each) ?? 0) >= takeOverMs))
       this.#onFailure(`the processes could run for ${takeOverMs} ms`);
   }

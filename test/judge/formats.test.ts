@@ -107,7 +107,7 @@ describe('a history file', () => {
     [log('0 :invoke :write 1', '0 :invoke :write 2'), 2, 'its operation in line 1 is not completed'],
     [log('0 :ok :write 1'), 1, 'has not invoked'],
     [log('0 :invoke :write'), 1, 'not followed by an action and a value'],
-    [log('0 :invoke :enqueue 1'), 1, 'none of'],
+    [log('0 :invoke :enqueue 1'), 1, 'unknown operation'],
     ['{:process 0, :type :invoke, :f :get, :ke', 1, 'it is not EDN'],
     ['{:process 0, :type :invoke}', 1, 'lacks :f'],
     [ndjson({ ...put, return: 0 }), 2, 'before its call'],

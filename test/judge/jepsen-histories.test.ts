@@ -223,7 +223,7 @@ describe('a Jepsen history', () => {
       2,
       'line 1 has the same :index 4',
     ],
-    [edn([0, 'invoke', 'txn', '[[:r 1 nil]]']), 1, ':txn is none of'],
+    [edn([0, 'invoke', 'txn', '[[:r 1 nil]]']), 1, ':txn is an unknown operation'],
     [edn([0, 'done', 'write', '1']), 1, ':type is :done. Make it :invoke, :ok, :fail or :info'],
     [edn([0, 'invoke', 'append', '[1 2]', ', :key 1']), 1, 'only strings can be appended to'],
     [`\n\n[${edn(...written)}\n`, 3, 'the [ is not closed'],

@@ -51,12 +51,12 @@ function kindOf(invocations: readonly RecordedEvent[]): 'register' | 'store' | '
   const stored = invocations.find(({ action }) => storeActions.has(action));
   for (const { action, line } of invocations) {
     if (!registerActions.has(action) && !storeActions.has(action)) {
-      const fact = `${action} is none of :read, :write and :cas, nor of :get, :put and :append`;
+      const fact = `${action} is an unknown operation; expected :read, :write, :cas, :get, :put or :append`;
       throw new MalformedHistory(line, fact, 'Record the operations of a register or a store');
     }
     if (stored === undefined || storeActions.has(action)) continue;
     const fact = `${action} is for a register, but ${stored.action} in line ${stored.line} is for a store`;
-    throw new MalformedHistory(line, fact, 'Judge one kind at a time');
+    throw new MalformedHistory(line, fact, 'Put the operations of each model into a separate file');
   }
   if (stored === undefined) return 'register';
   return invocations.some(({ action }) => action === ':append') ? 'appended strings' : 'store';

@@ -50,7 +50,10 @@ function check(input: Uint8Array): Verdict {
   try {
     const history = readHistory(Buffer.from(input).toString('utf8'));
     for (const { call, return: end } of history.operations)
-      mustHold(Number.isFinite(call) && (end === null || end >= call), `A call from ${call} to ${end}.`);
+      mustHold(
+        Number.isFinite(call) && (end === null || end >= call),
+        `An operation has invalid times: it is called at ${call} and returns at ${end}.`,
+      );
     history.judge(limits);
     return 'accepted';
   } catch (cause) {

@@ -12,8 +12,8 @@ beforeAll(async () => {
 });
 
 /** Does not play the events between two sentences: drawing them takes a third of the processor time. */
-const openStill = (position: string) =>
-  openPage(pages.browser, `${pages.address}${position}`, { reducedMotion: 'reduce' });
+const openStill = (fragment: string) =>
+  openPage(pages.browser, `${pages.address}${fragment}`, { reducedMotion: 'reduce' });
 
 const fractionOf = (page: Page) => page.locator('.tour .turn span').textContent();
 const captionIn = (page: Page) => page.locator('.tour .story').textContent();

@@ -20,12 +20,12 @@ describe('scenarios', () => {
   });
 
   for (const file of files) {
-    const position = fileURLToPath(new URL(file, folder));
+    const path = fileURLToPath(new URL(file, folder));
 
-    test(`${titleOf(readTextFile(position))} [${file}]`, () => {
+    test(`${titleOf(readTextFile(path))} [${file}]`, () => {
       const name = `test/scenarios/${file}`;
-      if (mayUpdate) writeFileSync(position, play(readTextFile(position), name));
-      const written = readTextFile(position);
+      if (mayUpdate) writeFileSync(path, play(readTextFile(path), name));
+      const written = readTextFile(path);
 
       const revised = revise(written, name);
 

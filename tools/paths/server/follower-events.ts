@@ -106,10 +106,10 @@ function responses(state: ServerState): readonly Draft[] {
   const { nextIndex, matchIndex } = progress;
   const base = appendResponse(state, other, 0);
   const successes = Array.from({ length: lastLogIndex(state) + 2 }, (_, index) => index as LogIndex);
-  const positions = [matchIndex, nextIndex - 1, nextIndex] as LogIndex[];
+  const indexes = [matchIndex, nextIndex - 1, nextIndex] as LogIndex[];
   return [
     ...successes.map((index) => ({ ...base, success: true, prevLogIndex: index, matchIndex: index })),
-    ...positions.flatMap((prevLogIndex) =>
+    ...indexes.flatMap((prevLogIndex) =>
       [0, 1, nextIndex - 1].map((conflictIndex) => ({
         ...base,
         success: false,

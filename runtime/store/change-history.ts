@@ -1,5 +1,6 @@
 /** The history of which keys changed at which revision, used by compactions and watchers. */
 import type { KeyRecord } from './key-record.ts';
+import type { ListedChange } from './listed-revisions.ts';
 
 const BLOCK_CHANGES = 1024;
 /**
@@ -151,8 +152,8 @@ export class ChangeCursor {
     this.#at += 1;
   }
 
-  /** Seeks to the block's first change at or after `revision`, or to the end of the block. */
-  skipBefore(revision: number): void {
+  /** Seeks to the block's first change at or after `revision`, or to its end. Returns that position. */
+  skipBefore(revision: number): number {
     ensureSorted(this.#block);
     this.#at = 0;
     for (let high = this.#block.records.length; this.#at < high; ) {
@@ -160,7 +161,33 @@ export class ChangeCursor {
       if (revisionAt(this.#block, middle) < revision) this.#at = middle + 1;
       else high = middle;
     }
+    return this.#at;
   }
+}
+
+/**
+ * Puts the changes of a revision, which are in key order, into the listed order. Returns false if the list
+ * has other changes; the block is then unusable.
+ */
+export function reorderChanges(block: ChangeBlock, revision: number, list: readonly ListedChange[]): boolean {
+  const cursor = new ChangeCursor(block);
+  const start = cursor.skipBefore(revision);
+  if (cursor.skipBefore(revision + 1) !== start + list.length) return false;
+  const records = block.records.slice(start, start + list.length);
+  const numbers = block.numbers.slice(CHANGE_NUMBERS * start, CHANGE_NUMBERS * (start + list.length));
+  // The sort is stable, so several changes of one key keep their order, as they do in the block.
+  const inKeyOrder = list.map((change, at) => ({ change, to: start + at }));
+  inKeyOrder.sort(({ change: one }, { change: other }) =>
+    one.key < other.key ? -1 : +(one.key > other.key),
+  );
+  for (const [from, { change, to }] of inKeyOrder.entries()) {
+    const record = records[from] as KeyRecord;
+    const moved = numbers.subarray(CHANGE_NUMBERS * from, CHANGE_NUMBERS * (from + 1));
+    if (record.key !== change.key || moved[0] !== (change.isDeletion ? -revision : revision)) return false;
+    block.records[to] = record;
+    block.numbers.set(moved, CHANGE_NUMBERS * to);
+  }
+  return true;
 }
 
 const revisionAt = (block: ChangeBlock, at: number) => Math.abs(block.numbers[CHANGE_NUMBERS * at] as number);

@@ -11,6 +11,7 @@ import type { Caller } from './auth/caller.ts';
 import { callerEnd, mayWrite } from './auth/caller-of-put.ts';
 import { refusalOfLease } from './auth/request-permissions.ts';
 import { byteString } from './byte-string.ts';
+import { WITH_LISTED_REVISIONS } from './command-version.ts';
 import type { ValueFiles } from './disk-values.ts';
 import type { KeyValueStore, ReadableStore } from './key-value-store.ts';
 import type { LeaseObserver, LeaseTable } from './lease-table.ts';
@@ -140,6 +141,7 @@ export class KeyValueMachine implements StateMachine {
 
   onVersion(version: number): void {
     this.#version = version;
+    this.#state.store.listed.isEnabled = version >= WITH_LISTED_REVISIONS;
   }
 
   apply(command: Uint8Array): Uint8Array {
@@ -293,6 +295,7 @@ export class KeyValueMachine implements StateMachine {
   }
 
   #useStore(): void {
+    this.#state.store.listed.isEnabled = this.#version >= WITH_LISTED_REVISIONS;
     const [files, later, checksum] = [this.#files, this.#later, this.#checksum];
     if (files === undefined || later === undefined) return;
     this.#mover = new OlderValueMover(this.#state.store.olderValues, { files, checksum }, later);

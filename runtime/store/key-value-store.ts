@@ -8,6 +8,7 @@ import type { ChangeCursor, ChangeHistory } from './change-history.ts';
 import { type KeyRecord, type KeyVersion, newRecord } from './key-record.ts';
 import type { KeyTable } from './key-table.ts';
 import type { LeaseTable } from './lease-table.ts';
+import type { ListedRevisions } from './listed-revisions.ts';
 import type { OlderValues } from './older-value-mover.ts';
 import type { OlderVersions } from './older-versions.ts';
 import { mergeKeys, type OrderedKeys } from './ordered-keys.ts';
@@ -29,6 +30,7 @@ export type ReadableStore = Pick<KeyValueStore, 'revision' | 'latest' | 'valueOf
 export class KeyValueStore {
   /** The leases. The store itself attaches and detaches keys as they are put and deleted. */
   readonly leases: LeaseTable;
+  readonly listed: ListedRevisions;
   #revision: number;
   #compactRevision: number;
   /** Whether the current command has already allocated its revision. */
@@ -62,6 +64,7 @@ export class KeyValueStore {
     this.#older = contents.older;
     this.#arena = contents.arena;
     this.leases = contents.leases;
+    this.listed = contents.listed;
   }
 
   get revision(): number {
@@ -180,6 +183,7 @@ export class KeyValueStore {
   compact(revision: number): void {
     this.#compactRevision = revision;
     this.#hasCompactedChanges = true;
+    this.listed.onCompaction(revision, this.#changes.from(revision));
   }
 
   /**
@@ -197,10 +201,10 @@ export class KeyValueStore {
   }
 
   /**
-   * Whether a new watcher may start at the compacted revision after a restore. Snapshots omit the deletions
-   * of that revision. The watcher is accepted if the revision has puts. If it has none, it consisted only of
-   * deletions, and the client must relist to learn of them. The latest revision is always accepted, because a
-   * client that relists would start there again, and loop forever.
+   * Whether a new watcher may start at the compacted revision after a restore from a snapshot that omits
+   * the deletions of that revision. The watcher is accepted if the revision has puts. If it has none, it
+   * consisted only of deletions, and the client must relist to learn of them. The latest revision is always
+   * accepted, because a client that relists would start there again, and loop forever.
    */
   mayStartAt(revision: number): boolean {
     if (revision !== this.#compactRevision) return false;
@@ -334,6 +338,7 @@ export class KeyValueStore {
       record.createRevision = revision;
     }
     this.#changes.add(record, revision, false);
+    this.listed.onChange(key, revision);
     record.modRevision = revision;
     record.version += 1;
     return record;
@@ -350,6 +355,7 @@ export class KeyValueStore {
   #markDeleted(record: KeyRecord, revision: number): void {
     this.#supersede(record);
     this.#changes.add(record, revision, true);
+    this.listed.onChange(record.key, revision);
     record.modRevision = revision;
     record.createRevision = 0;
     record.version = 0;

@@ -4,6 +4,7 @@ import { type ItemReader, readAuth } from './auth/auth-items.ts';
 import type { ByteString } from './byte-string.ts';
 import { ContentReader, type Waiting } from './content-reader.ts';
 import type { LeaseTable } from './lease-table.ts';
+import type { ListedChange } from './listed-revisions.ts';
 import type { Announced, MachineState } from './machine-state.ts';
 import type { ValueDisk } from './older-value-writer.ts';
 import { ITEM } from './snapshot-format.ts';
@@ -63,7 +64,8 @@ export class SnapshotContent {
     const afterAlarms = yield* this.#readAlarms(yield* this.#readAnnouncements());
     const afterLeases = yield* this.#readLeases(afterAlarms, store.leases);
     const [auth, firstKey] = yield* readAuth(this.#items, afterLeases);
-    yield* this.#readKeys(firstKey, store, bounds);
+    const afterKeys = yield* this.#readKeys(firstKey, store, bounds);
+    yield* this.#readEnd(yield* this.#readListedRevisions(afterKeys, store, bounds));
     this.#state = { store: store.finish(), announced: this.#announced, alarms: this.#alarms, auth };
   }
 
@@ -132,7 +134,8 @@ export class SnapshotContent {
     return item;
   }
 
-  *#readKeys(firstItem: number, store: StoreBuilder, bounds: Bounds): Waiting {
+  /** Returns the kind of the next item. */
+  *#readKeys(firstItem: number, store: StoreBuilder, bounds: Bounds): Waiting<number> {
     const input = this.#input;
     let last = '' as ByteString;
     let item = firstItem;
@@ -145,6 +148,30 @@ export class SnapshotContent {
       item = yield* this.#readVersions(store, bounds);
       this.#expect(store.hasLease, 'a lease that exists', 'another lease of the last version');
     }
+    return item;
+  }
+
+  /** Returns the kind of the next item. */
+  *#readListedRevisions(firstItem: number, store: StoreBuilder, bounds: Bounds): Waiting<number> {
+    const input = this.#input;
+    let item = firstItem;
+    for (let first = Math.max(2, bounds.compactRevision); item === ITEM.listedRevision; ) {
+      yield* input.wait(8);
+      const revision = input.double();
+      const isInOrder = Number.isSafeInteger(revision) && revision >= first && revision <= bounds.revision;
+      this.#expect(isInOrder, `a revision from ${first} to ${bounds.revision}`, revision);
+      first = revision + 1;
+      const changes: ListedChange[] = [];
+      item = yield* this.#item();
+      for (; item === ITEM.listedPut || item === ITEM.listedDeletion; item = yield* this.#item())
+        changes.push({ key: yield* input.key(), isDeletion: item === ITEM.listedDeletion });
+      this.#expect(store.list(revision, changes), `the changes of revision ${revision}`, 'others');
+    }
+    return item;
+  }
+
+  *#readEnd(item: number): Waiting {
+    const input = this.#input;
     if (item !== ITEM.end) throw this.#wrongItem('a key or the end', item);
     yield* input.wait(16);
     for (const count of [this.#keyCount, this.#versionCount]) {

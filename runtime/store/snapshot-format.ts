@@ -8,8 +8,16 @@ export const PREFACE_WITH_ALARMS = PREFACE.with(6, 2);
 export const PREFACE_WITH_LEASES = PREFACE.with(6, 3);
 /** "RAFTKV" and format 4, which adds users and roles. */
 const PREFACE_WITH_USERS = PREFACE.with(6, 4);
+/** "RAFTKV" and format 5, which adds listed revisions. */
+const PREFACE_WITH_LISTS = PREFACE.with(6, 5);
 /** All known prefaces. Format n is at index n - 1. */
-export const PREFACES = [PREFACE, PREFACE_WITH_ALARMS, PREFACE_WITH_LEASES, PREFACE_WITH_USERS] as const;
+export const PREFACES = [
+  PREFACE,
+  PREFACE_WITH_ALARMS,
+  PREFACE_WITH_LEASES,
+  PREFACE_WITH_USERS,
+  PREFACE_WITH_LISTS,
+] as const;
 /** The length of "RAFTKV" in the preface. */
 export const NAME_BYTES = 6;
 
@@ -36,6 +44,9 @@ export const ITEM = {
   auth: 11,
   role: 12,
   user: 13,
+  listedRevision: 14,
+  listedPut: 15,
+  listedDeletion: 16,
 } as const;
 
 /** Converts an offset in the content to an offset in the snapshot. */

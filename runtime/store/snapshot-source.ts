@@ -58,6 +58,7 @@ export class KeyValueSnapshot implements SnapshotSource {
       alarms,
       leases,
       auth: auth.isUsed ? auth.contents() : undefined,
+      listed: store.listed.upTo(store.readView.revision),
       sections,
       visited: 0,
     };
@@ -95,6 +96,8 @@ interface SnapshotState {
   readonly leases: HeldLeases | undefined;
   /** Undefined if there was never a user or role. */
   readonly auth: AuthContents | undefined;
+  /** The revisions whose changes are listed. */
+  readonly listed: readonly number[];
   readonly sections: SectionWriter;
   /** The number of keys and leases visited for the current chunk. */
   visited: number;
@@ -118,6 +121,7 @@ function* write(state: SnapshotState): Generator<void, void> {
     state.visited += 1;
     if (state.visited >= RECORDS_PER_CHUNK) yield;
   }
+  for (const revision of state.listed) yield* writeChanges(state, revision);
   sections.byte(ITEM.end);
   sections.integer(written.keys);
   sections.integer(written.versions);
@@ -157,6 +161,17 @@ function* writeLeases(state: SnapshotState): Generator<void, void> {
     }
     state.visited += LEASES_AT_A_TIME;
     if (state.visited >= RECORDS_PER_CHUNK) yield;
+    while (sections.isFull) yield;
+  }
+}
+
+/** The hold keeps the changes in the history, even if their revision is compacted meanwhile. */
+function* writeChanges({ sections, store }: SnapshotState, revision: number): Generator<void, void> {
+  sections.byte(ITEM.listedRevision);
+  sections.integer(revision);
+  for (const changes = store.changesFrom(revision); changes.revision === revision; changes.advance()) {
+    sections.byte(changes.isDeletion ? ITEM.listedDeletion : ITEM.listedPut);
+    sections.key(changes.record.key);
     while (sections.isFull) yield;
   }
 }

@@ -1,9 +1,16 @@
 /** Builds a store from the versions of its keys, which must arrive in key order. */
 import type { ByteString } from './byte-string.ts';
-import { addChange, type ChangeBlock, ChangeHistory, newChangeBlock } from './change-history.ts';
+import {
+  addChange,
+  type ChangeBlock,
+  ChangeHistory,
+  newChangeBlock,
+  reorderChanges,
+} from './change-history.ts';
 import { type KeyRecord, newRecord } from './key-record.ts';
 import { KEY_BYTES, KeyValueStore } from './key-value-store.ts';
 import type { LeaseTable } from './lease-table.ts';
+import { type ListedChange, ListedRevisions } from './listed-revisions.ts';
 import { RestoredValueMover } from './older-value-mover.ts';
 import type { ValueDisk } from './older-value-writer.ts';
 import { emptyContents, type StoreContents } from './store-contents.ts';
@@ -20,8 +27,9 @@ export class StoreBuilder {
   readonly #contents: StoreContents = emptyContents();
   readonly #blocks: (ChangeBlock | undefined)[];
   readonly #revisionsPerBlock: number;
-  /** The puts at `compactRevision`. Snapshots omit the tombstones at that revision. */
-  readonly #compacted: ChangeBlock;
+  /** The changes at `compactRevision`: only its puts, unless that revision is listed. */
+  #compacted: ChangeBlock;
+  readonly #listed: number[] = [];
   #record: KeyRecord | undefined;
   readonly #mover: RestoredValueMover | undefined;
 
@@ -71,17 +79,38 @@ export class StoreBuilder {
     record.lease = 0n;
   }
 
+  /**
+   * Sets the changes of a revision, in the order in which they were made. Call it after the last key, with
+   * ascending revisions. Returns false if the changes contradict the versions.
+   */
+  list(revision: number, changes: readonly ListedChange[]): boolean {
+    if (changes.length === 0) return false;
+    this.#listed.push(revision);
+    if (revision > this.#contents.compactRevision)
+      return reorderChanges(this.#blockOf(revision), revision, changes);
+    const unlisted = new Set(this.#compacted.records);
+    this.#compacted = newChangeBlock(revision, true);
+    for (const { key, isDeletion } of changes) {
+      // A key that this revision deleted is gone from the store. Its event needs only the key.
+      const record = this.#contents.records.get(key) ?? newRecord(key);
+      if (!isDeletion) unlisted.delete(record);
+      addChange(this.#compacted, record, isDeletion ? -revision : revision);
+    }
+    return unlisted.size === 0;
+  }
+
   /** Returns the store. Do not use the builder afterwards. */
   finish(): KeyValueStore {
     this.#endKey();
     this.#mover?.end();
+    const { compactRevision } = this.#contents;
     const blocks = this.#blocks.filter((block) => block !== undefined);
     return new KeyValueStore({
       ...this.#contents,
       changes: new ChangeHistory(blocks, this.#compacted),
-      // A snapshot omits the deletions of the compacted revision. Revision 1 is the empty store and has no
-      // deletions, so nothing is missing if the compacted revision is at most 1.
-      hasCompactedChanges: this.#contents.compactRevision <= 1,
+      listed: new ListedRevisions(this.#listed),
+      // Only a list has the deletions of the compacted revision. Revision 1 is the empty store and has none.
+      hasCompactedChanges: compactRevision <= 1 || this.#listed[0] === compactRevision,
     });
   }
 

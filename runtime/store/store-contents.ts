@@ -3,6 +3,7 @@ import { ChangeHistory } from './change-history.ts';
 import type { KeyRecord } from './key-record.ts';
 import { KeyTable } from './key-table.ts';
 import { LeaseTable } from './lease-table.ts';
+import { ListedRevisions } from './listed-revisions.ts';
 import { OlderVersions } from './older-versions.ts';
 import { OrderedKeys } from './ordered-keys.ts';
 import { ValueArena } from './value-arena.ts';
@@ -19,9 +20,10 @@ export interface StoreContents {
   /** Deleted keys that still have versions. */
   readonly deleted: OrderedKeys;
   readonly changes: ChangeHistory;
+  readonly listed: ListedRevisions;
   /**
-   * False if changes of the compacted revision may be missing, because a snapshot does not contain its
-   * deletions.
+   * False if changes of the compacted revision may be missing, because the snapshot did not list that
+   * revision.
    */
   readonly hasCompactedChanges: boolean;
   readonly older: OlderVersions;
@@ -40,6 +42,7 @@ export function emptyContents(): StoreContents {
     live: new OrderedKeys(),
     deleted: new OrderedKeys(),
     changes: new ChangeHistory(),
+    listed: new ListedRevisions(),
     hasCompactedChanges: true,
     older,
     arena: new ValueArena(older),

@@ -7,6 +7,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { NoLeaderError } from '../../runtime/raft/errors.ts';
 import { Election } from '../../runtime/server/api/protocol/election_pb.ts';
 import { KV, Watch, type WatchResponse } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { WITH_LISTED_REVISIONS } from '../../runtime/store/command-version.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';
 import { compact, del, key, put, txn } from '../kv/kv-driver.ts';
@@ -91,17 +92,30 @@ describe('a watcher', () => {
     expect(await stream.events(2)).toEqual(['delete a @4', 'put a=3 @5']);
   });
 
-  it.each(['', 'after a restart '])(
-    '%sgets the changes of one revision in the order of their keys',
-    async (isRestarted) => {
-      await apply(put('b', '1'), txn([], [put('d', '2'), put('a', '2'), del('b'), put('c', '2')]));
-      if (isRestarted !== '') served.node.restart();
-      const stream = watch({ key: 'a', rangeEnd: 'e', startRevision: 3n });
-      await stream.next();
+  it.each([
+    ['in the order of the operations', 1, false, 'dabc'],
+    ['in that order after a restart, too', WITH_LISTED_REVISIONS, true, 'dabc'],
+    ['in key order from a snapshot that older releases must be able to read', 2, true, 'abcd'],
+  ])('gets the changes of one revision %s', async (_, version, isRestarted, order) => {
+    await served.node.requireVersion(version);
+    await apply(put('b', '1'), txn([], [put('d', '2'), put('a', '2'), del('b'), put('c', '2')]));
+    if (isRestarted) served.node.restart();
+    const stream = watch({ key: 'a', rangeEnd: 'e', startRevision: 3n });
+    await stream.next();
 
-      expect(await stream.events(4)).toEqual(['put a=2 @3', 'delete b @3', 'put c=2 @3', 'put d=2 @3']);
-    },
-  );
+    const events = [...order].map((key) => (key === 'b' ? 'delete b @3' : `put ${key}=2 @3`));
+    expect(await stream.events(4)).toEqual(events);
+  });
+
+  it('gets the deletions of the compacted revision after a restart, from store version 3 on', async () => {
+    await served.node.requireVersion(WITH_LISTED_REVISIONS);
+    await apply(put('a', '1'), txn([], [del('a'), put('b', '1')]), put('a', '2'), compact(3));
+    served.node.restart();
+    const stream = watch({ key: 'a', rangeEnd: 'c', startRevision: 3n });
+    await stream.next();
+
+    expect(await stream.events(3)).toEqual(['delete a @3', 'put b=1 @3', 'put a=2 @4']);
+  });
 
   it.each([
     ['has the puts of that revision', [put('a', '1'), put('a', '2'), compact(3)], 'put a=2 @3'],

@@ -38,6 +38,8 @@ export interface WatchedRange extends KeyRange {
   readonly withoutDeletions: boolean;
   /** Allows starting at the compacted revision, even though this server may not have its deletions. */
   readonly mayMissDeletions?: boolean;
+  /** Delivers the events of a revision in the order of its operations, as etcd does. Default: key order. */
+  readonly inOperationOrder?: boolean;
 }
 
 /** What a watcher reads next. */
@@ -51,7 +53,7 @@ export interface NextEvents {
 }
 
 export interface EventBatch {
-  /** Ordered by revision, then by key. A revision is never split across batches. */
+  /** Ordered by revision. A revision is never split across batches. */
   readonly events: readonly KeyEvent[];
   /** Every event up to this revision is in this batch or in an earlier one. */
   readonly through: number;
@@ -115,10 +117,10 @@ class BatchBuilder {
 
   /**
    * Sorts the current revision's events by key, stably. A transaction may change keys in any order, but
-   * snapshots do not record it, so key order is the only one on which all servers agree.
+   * snapshots record it only from store version 3 on. Before that, servers agree only on key order.
    */
   *sortRevision(meter: WorkMeter): Steps {
-    if (this.#isSorted) return;
+    if (this.#isSorted || this.#range.inOperationOrder === true) return;
     const events = this.#events.splice(this.#eventsBefore);
     const comparator = byKey((position) => (events[position] as KeyEvent).pair.key);
     for (const position of yield* sortInSlices(events.length, comparator, meter))

@@ -11,7 +11,7 @@ type Program = keyof typeof packages;
 
 const prefix = join(import.meta.dirname, '../.cache/programs');
 
-const isInstalled = (program: string) =>
+export const isInstalled = (program: string) =>
   (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, program)));
 
 /** Ends the test and reports it as skipped if the program is missing. */

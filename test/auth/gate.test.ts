@@ -136,7 +136,7 @@ it('the table covers every method of every service', () => {
   const protocols = readdirSync('runtime/server/api/protocol').filter((file) => file.endsWith('.proto'));
 
   expect(protocols).toEqual(
-    ['election', 'health', 'kv', 'lease', 'lock', 'rpc'].map((each) => `${each}.proto`),
+    ['election', 'health', 'kv', 'lease', 'lock', 'rpc', 'storage'].map((each) => `${each}.proto`),
   );
   expect(new Set(Object.keys(CALLS).map((title) => title.split(',')[0]))).toEqual(new Set(methods.keys()));
 });

@@ -358,11 +358,11 @@ describe('addresses', () => {
 });
 
 describe('an etcd data directory', () => {
-  it('is rejected, with instructions for copying it', () => {
+  it('is rejected, with instructions for converting it', () => {
     const dataDir = newDirectory();
     mkdirSync(join(dataDir, 'member/wal'), { recursive: true });
 
-    expect(() => refuseEtcdData(dataDir)).toThrow('etcdctl --endpoints=http://ETCD:2379 make-mirror http://');
+    expect(() => refuseEtcdData(dataDir)).toThrow('raftchart snapshot restore FILE --data-dir NEW_DIRECTORY');
   });
 
   it('is not confused with a raftchart directory or an empty one', () => {

@@ -1,12 +1,16 @@
-/** Kubernetes works with raftchart instead of etcd, even while servers are killed. */
+/** Kubernetes moves from etcd to raftchart, works there even while servers are killed, and moves back. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { serverNames } from '../../runtime/server/command-line/start/members.ts';
+import { exportSnapshot } from '../../runtime/server/snapshot-files/etcd/export-store.ts';
 import { repository } from '../../tools/build/repository.ts';
+import { newDirectory } from '../new-directory.ts';
 import { requireProgram } from '../programs.ts';
+import { EtcdProcess, etcdctl } from './etcd-process.ts';
+import { whenAvailable } from './eventually.ts';
 import { type KubernetesObject, KubernetesServer } from './kubernetes-server.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
@@ -14,14 +18,59 @@ const OBJECTS = 60;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
 const cluster = await ProcessCluster.prepare(serverNames(3), afterAll);
-const kubernetes = new KubernetesServer();
-let started: Promise<void> | undefined;
+const directory = newDirectory(afterAll);
+let kubernetes = new KubernetesServer();
+let started: Promise<Inventory> | undefined;
+let onEtcd: Inventory;
 beforeEach(async (context) => {
   requireProgram(context, 'kube-apiserver');
-  started ??= cluster.start().then(() => kubernetes.start(cluster.endpoints));
-  await started;
+  requireProgram(context, 'etcd');
+  started ??= moveFromEtcd();
+  onEtcd = await started;
 });
 afterAll(() => kubernetes.end());
+
+/** The resourceVersion of each object, by its path. */
+type Inventory = Readonly<Record<string, string | undefined>>;
+
+/** Kinds that the API server does not update by itself. */
+const COLLECTIONS = [
+  '/api/v1/namespaces',
+  '/api/v1/namespaces/default/services',
+  '/apis/apps/v1/namespaces/default/statefulsets',
+  '/apis/scheduling.k8s.io/v1/priorityclasses',
+  '/apis/rbac.authorization.k8s.io/v1/clusterroles',
+  CONFIG_MAPS,
+];
+
+async function inventory(): Promise<Inventory> {
+  const versions: Record<string, string | undefined> = {};
+  for (const path of COLLECTIONS) {
+    const items: KubernetesObject[] = JSON.parse((await kubernetes.insist('GET', path)).body).items;
+    for (const { metadata } of items) versions[`${path}/${metadata.name}`] = metadata.resourceVersion;
+  }
+  return versions;
+}
+
+async function restartKubernetes(endpoints: readonly string[]): Promise<void> {
+  await kubernetes.end();
+  kubernetes = new KubernetesServer();
+  await kubernetes.start(endpoints);
+}
+
+/** Backs up a running Kubernetes on etcd, and continues on raftchart. Returns the objects in the backup. */
+async function moveFromEtcd(): Promise<Inventory> {
+  const etcd = await EtcdProcess.start();
+  await kubernetes.start([etcd.url]);
+  for (const name of ['from-etcd-1', 'from-etcd-2']) await create(CONFIG_MAPS, configMap(name));
+  const objects = await inventory();
+  await etcdctl(etcd.url, 'snapshot', 'save', join(directory, 'etcd.db'));
+  await etcd.stop('SIGKILL');
+  await cluster.restore(join(directory, 'etcd.db'));
+  await cluster.start();
+  await restartKubernetes(cluster.endpoints);
+  return objects;
+}
 
 const configMap = (name: string, data = '0', resourceVersion = '') => ({
   ...{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, resourceVersion }, data: { data } },
@@ -36,6 +85,11 @@ async function firstNames(changes: AsyncIterable<KubernetesObject>, count: numbe
   }
   return names;
 }
+
+test('after a restore from etcd, all objects have their resourceVersion', async () => {
+  expect(Object.keys(onEtcd)).toContain(`${CONFIG_MAPS}/from-etcd-1`);
+  expect(await inventory()).toMatchObject(onEtcd);
+});
 
 test('Kubernetes keeps its objects and watches their changes while leaders are killed', async () => {
   const list = async () => JSON.parse((await kubernetes.insist('GET', CONFIG_MAPS)).body);
@@ -100,4 +154,22 @@ test('Kubernetes accepts the manifests, and reads lists from its cache', async (
   await expect
     .poll(metricsAfterList)
     .toMatch(/apiserver_watch_cache_consistent_read_total\{.*resource="configmaps".*success="true"/);
+});
+
+test('after an export, Kubernetes continues on etcd, and all objects have their resourceVersion', async () => {
+  const objects = await inventory();
+  const [from, to] = [join(directory, 'raftchart.db'), join(directory, 'exported.db')];
+  // The leader has applied every object that was acknowledged.
+  await whenAvailable(async () =>
+    etcdctl(cluster.endpointOf(await cluster.leader()), 'snapshot', 'save', from),
+  );
+  await cluster.kill(...cluster.names);
+
+  await exportSnapshot({ from, to, passwordFile: undefined });
+  await restartKubernetes([(await EtcdProcess.start({ path: to })).url]);
+
+  expect(await inventory()).toMatchObject({ ...onEtcd, ...objects });
+  const path = `${CONFIG_MAPS}/from-etcd-1`;
+  const update = await kubernetes.insist('PUT', path, configMap('from-etcd-1', '1', onEtcd[path]));
+  expect(update.code, update.body).toBe(200);
 });

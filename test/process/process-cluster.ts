@@ -7,14 +7,15 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import { urlOf } from '../../runtime/node/endpoint.ts';
+import { hostAndPort, urlOf } from '../../runtime/node/endpoint.ts';
 import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
 import { type Member, membersFrom, serverNames } from '../../runtime/server/command-line/start/members.ts';
 import type { ServerExit } from '../../runtime/server/command-line/start/server-process.ts';
+import { restoreDirectory } from '../../runtime/server/snapshot-files/restored-directory.ts';
 import { type AtEnd, newDirectory } from '../new-directory.ts';
 import { eventually, HUNG_MS, whenAvailable } from './eventually.ts';
 import { responseTo } from './gateway-client.ts';
-import { ServerProcess } from './server-process.ts';
+import { ServerProcess, TOKEN } from './server-process.ts';
 
 /** A member in the gateway's JSON format. */
 interface GatewayMember {
@@ -111,6 +112,14 @@ export class ProcessCluster {
     });
     this.#servers.set(name, server);
     return server;
+  }
+
+  /** Creates the data of all servers from a snapshot file. */
+  async restore(path: string): Promise<void> {
+    const members = new Map(this.#members.map(({ name, peer }) => [name, hostAndPort(peer)]));
+    const restoration = { path, members, token: TOKEN, skipsHashCheck: false, skippedRevisions: 0 };
+    for (const name of this.names)
+      await restoreDirectory({ ...restoration, name, dataDir: this.dataDirOf(name) });
   }
 
   /** Deletes the data of a server. */

@@ -23,12 +23,14 @@ export interface ServerOptions {
   readonly flags?: readonly string[];
 }
 
+export const TOKEN = 'process-test';
+
 export class ServerProcess extends LocalProcess {
   readonly name: string;
   #isPaused = false;
 
   constructor({ member, listed, directory, clusterState = 'new', flags = [] }: ServerOptions) {
-    const ofCluster = { 'initial-cluster-state': clusterState, 'initial-cluster-token': 'process-test' };
+    const ofCluster = { 'initial-cluster-state': clusterState, 'initial-cluster-token': TOKEN };
     super({
       entryPoint: PROGRAM,
       flags: [...wordsOf({ ...memberFlags(member, listed, directory), ...ofCluster }), ...flags],

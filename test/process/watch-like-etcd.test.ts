@@ -1,46 +1,13 @@
 /** The same calls to raftchart and to a real etcd get the same responses. */
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
-import { expect, onTestFinished, test } from 'vitest';
-import { urlOf } from '../../runtime/node/endpoint.ts';
+import { expect, test } from 'vitest';
 import { KV } from '../../runtime/server/api/protocol/rpc_pb.ts';
-import { freePortRun } from '../../runtime/server/command-line/start/cluster-ports.ts';
-import {
-  type Member,
-  memberFlags,
-  membersFrom,
-  wordsOf,
-} from '../../runtime/server/command-line/start/members.ts';
 import { serve } from '../api/served.ts';
 import { type Create, openWatch, shownResponse } from '../api/watch-client.ts';
-import { newDirectory } from '../new-directory.ts';
 import { requireProgram } from '../programs.ts';
-import { pollPause } from './eventually.ts';
-
-/** Starts etcd with an empty store, for one test. Returns its URL. */
-async function startEtcd(): Promise<string> {
-  const directory = newDirectory();
-  const members = membersFrom(await freePortRun(2), ['default']);
-  const [member] = members as [Member];
-  const client = urlOf(member.client);
-  const flags = wordsOf(memberFlags(member, members, directory));
-  const child = spawn('/usr/bin/env', ['etcd', ...flags], { stdio: 'ignore' });
-  onTestFinished(async () => {
-    child.kill('SIGKILL');
-    await once(child, 'close');
-  });
-  while (!(await isHealthy(client))) await pollPause();
-  return client;
-}
-
-const isHealthy = (url: string) =>
-  fetch(`${url}/health`).then(
-    ({ ok }) => ok,
-    () => false,
-  );
+import { EtcdProcess } from './etcd-process.ts';
 
 /** The responses to each watcher, until there are `count`. */
 async function responsesTo(url: string, creates: readonly Create[], count: number): Promise<object[]> {
@@ -81,8 +48,8 @@ async function conversation(url: string): Promise<object[][]> {
 
 test('watchers get the responses that etcd sends', async (context) => {
   requireProgram(context, 'etcd');
-  const etcd = await startEtcd();
+  const etcd = await EtcdProcess.start();
   const { url } = await serve();
 
-  expect(await conversation(url)).toEqual(await conversation(etcd));
+  expect(await conversation(url)).toEqual(await conversation(etcd.url));
 });

@@ -34,7 +34,7 @@ const MAX_REVISIONS = 999_999_999_999_999;
 
 export function restoreCommand(): Command {
   return new Command('restore')
-    .argument('<file>')
+    .argument('<file>', 'a snapshot of raftchart, or of etcd 3.4 to 3.6')
     .description(
       'Create the data directory for one server of a new cluster. Run it for each server, with the same ' +
         'file.',

@@ -1,14 +1,9 @@
 /** Saves a snapshot from the data directory of a stopped server. */
-import { rmSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import type { LogEntry, LogIndex, LogPosition, NodeId, Term } from '../../../generated/vocabulary.ts';
-import {
-  createPrivateFile,
-  nodeFileSystem as files,
-  VOTE_FILE,
-  writeAllSync,
-} from '../../node/storage/file-system.ts';
+import { VOTE_FILE } from '../../node/storage/file-system.ts';
 import { readDirectory, type StoredData } from '../../node/storage/read-directory.ts';
 import { systemClock } from '../../node/system-clock.ts';
 import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
@@ -27,6 +22,7 @@ import { newSecret } from '../api/etcd/auth/signing-key.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
 import { dataDirError } from '../command-line/serve/start-failure.ts';
+import { replaceFile } from './replace-file.ts';
 
 const MALFORMED = Buffer.from(encodeAnswer({ kind: 'refused', refusal: 'malformed' }));
 
@@ -79,35 +75,14 @@ function endOf({ snapshot, log }: DiskImage): LogPosition {
   return { index, term };
 }
 
-/** Writes to a temporary file and renames it after fsync, so that a crash cannot leave a truncated backup. */
-async function writeSnapshot(machine: KeyValueMachine, path: string): Promise<void> {
-  const part = `${path}.part`;
-  try {
-    // Do not reuse a leftover file: it may be readable by other users.
-    rmSync(part, { force: true });
-    const file = createPrivateFile(part);
-    try {
-      let position = 0;
-      for await (const { blob } of snapshotBlobs(machine.backup(newSecret()))) {
-        const bytes = Buffer.from(blob.buffer, blob.byteOffset, blob.length);
-        writeAllSync(files, { file, bytes, from: 0, to: bytes.length, position });
-        position += bytes.length;
-      }
-      files.flushSync(file);
-    } finally {
-      files.close(file);
+function writeSnapshot(machine: KeyValueMachine, path: string): Promise<void> {
+  return replaceFile(path, async (write) => {
+    let position = 0;
+    for await (const { blob } of snapshotBlobs(machine.backup(newSecret()))) {
+      write(position, blob);
+      position += blob.length;
     }
-    files.rename(part, path);
-    files.flushDirectorySync(dirname(resolve(path)));
-  } catch (cause) {
-    rmSync(part, { force: true });
-    throw new CommandRefusedError(
-      `Cannot write ${path}: ${messageOf(cause)}. Correct that, or name another file.`,
-      {
-        cause,
-      },
-    );
-  }
+  });
 }
 
 /**

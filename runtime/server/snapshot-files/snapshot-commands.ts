@@ -1,8 +1,10 @@
 /** `raftchart snapshot`: files like those of `etcdctl snapshot save`. */
 import { Command, Option } from 'commander';
 import { type UserFlags, userOf, withUserFlags } from '../command-line/client/client-settings.ts';
+import { say } from '../command-line/command-errors.ts';
 import { loadForCommand } from '../command-line/load-command.ts';
 import { readSetting, wholeNumber } from '../command-line/settings/setting-type.ts';
+import { shellWord } from '../command-line/shell-word.ts';
 import { restoreCommand } from './restore-command.ts';
 import type { StatusForm } from './snapshot-status.ts';
 
@@ -10,13 +12,15 @@ import type { StatusForm } from './snapshot-status.ts';
 export function addSnapshotCommands(program: Command, entryPoint: string): void {
   const snapshot = new Command('snapshot')
     .description(
-      'Save, check, restore or rehearse snapshots. To back up a running server, use etcdctl snapshot save.',
+      'Save, check, restore, rehearse or export snapshots. To back up a running server, use etcdctl ' +
+        'snapshot save.',
     )
     .exitOverride();
   snapshot.addCommand(statusCommand());
   snapshot.addCommand(restoreCommand());
   snapshot.addCommand(saveCommand());
   snapshot.addCommand(rehearseCommand(entryPoint));
+  snapshot.addCommand(exportCommand());
   program.addCommand(snapshot);
 }
 
@@ -50,6 +54,24 @@ function saveCommand(): Command {
           `${last.term} and index ${last.index}.\n` +
           'If several servers are left, save each of them, and continue with the one whose term is ' +
           'highest; if terms are equal, the one with the highest index.\n',
+      );
+    });
+}
+
+function exportCommand(): Command {
+  return new Command('export')
+    .argument('<file>', 'a snapshot of raftchart')
+    .argument('<output>', 'the file to write')
+    .description('Convert a snapshot to a file for etcdutl snapshot restore.')
+    .option('--password-file <path>', 'lines of user:password, for the users whose password raftchart hashed')
+    .exitOverride()
+    .action(async (from: string, to: string, { passwordFile }: { readonly passwordFile?: string }) => {
+      const { exportSnapshot } = await loadForCommand(() => import('./etcd/export-store.ts'));
+      const { revision, warnings } = await exportSnapshot({ from, to, passwordFile });
+      for (const warning of warnings) say(warning);
+      process.stdout.write(
+        `Exported revision ${revision} to ${to}. Restore it for each server of etcd:\n` +
+          `etcdutl snapshot restore ${shellWord(to)} --name … --data-dir … --initial-cluster …\n`,
       );
     });
 }

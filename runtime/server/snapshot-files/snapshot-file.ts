@@ -1,13 +1,19 @@
 /**
- * Reads files that `etcdctl snapshot save` has written from a raftchart server: a snapshot of the key-value
- * store, zeros up to a multiple of 512 bytes, and the SHA-256 of both.
+ * Reads files that `etcdctl snapshot save` has written. From a raftchart server, that is a snapshot of the
+ * key-value store with zeros up to a multiple of 512 bytes; from etcd, a bbolt database. Both end with their
+ * SHA-256.
  */
-import { createHash, type Hash } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync } from 'node:fs';
+import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
 import { DamagedSnapshotError } from '../../raft/errors.ts';
-import type { SnapshotSink } from '../../raft/state-machine.ts';
-import { messageOf } from '../../raft/value-kinds.ts';
+import { codeOf, messageOf } from '../../raft/value-kinds.ts';
+import type { MachineState } from '../../store/machine-state.ts';
+import { KeyValueRestoration } from '../../store/snapshot-sink.ts';
 import { CommandRefusedError } from '../command-line/command-errors.ts';
+import { isBoltFile } from './bolt/bolt-format.ts';
+import { readEtcdDatabase } from './etcd/import-store.ts';
+import { DamagedFileError, FileReader } from './file-reader.ts';
+import { progressOf } from './progress.ts';
 
 const SECTOR_BYTES = 512;
 const DIGEST_BYTES = 32;
@@ -19,9 +25,6 @@ const PREFACE = 'RAFTKV';
  */
 const SECTION_BYTES = 12;
 const MAX_CONTENT_BYTES = 65_536;
-/** etcd uses a bbolt database, whose first page contains this number. */
-const BOLT_MAGIC = 0xed0cdaed;
-const BOLT_MAGIC_AT = 16;
 
 export interface SnapshotFile {
   readonly path: string;
@@ -29,87 +32,58 @@ export interface SnapshotFile {
   readonly skipsHashCheck: boolean;
 }
 
-/**
- * Writes the snapshot in the file to `sink`, and finishes it. Throws CommandRefusedError, which describes the
- * problem with the file.
- */
-export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile, sink: SnapshotSink) {
+export interface SnapshotContents {
+  readonly state: MachineState;
+  /** What could not be taken over from etcd, as sentences for the operator. */
+  readonly warnings: readonly string[];
+  readonly fileBytes: number;
+  /** The SHA-256 of the snapshot in hexadecimal digits. */
+  readonly digest: string;
+}
+
+/** Throws CommandRefusedError, which describes the problem with the file. */
+export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile): SnapshotContents {
   const file = openedFile(path);
   try {
     const fileBytes = fstatSync(file).size;
     const hasDigest = fileBytes % SECTOR_BYTES === DIGEST_BYTES;
     const reader = new FileReader(file, fileBytes - (hasDigest ? DIGEST_BYTES : 0));
-    checkFileType(path, reader.peek(0, BOLT_MAGIC_AT + 4));
+    const start = reader.read(0, SECTOR_BYTES);
+    const isOwn = start.toString('latin1', 0, PREFACE.length) === PREFACE;
+    if (!isOwn && !isBoltFile(start)) throw unknownFormat(path);
     if (!hasDigest && !skipsHashCheck) throw incomplete(path, fileBytes);
-    readSections(reader, sink);
-    /** The SHA-256 of the snapshot in hexadecimal digits. */
-    const digest = reader.digest();
-    if (
-      !skipsHashCheck &&
-      digest !== new FileReader(file, fileBytes).peek(reader.end, DIGEST_BYTES).toString('hex')
-    )
-      throw damaged(path, 'its SHA-256 does not match the one at its end');
-    sink.finish();
-    return { fileBytes, digest };
+    // Our sections have checksums, which locate any damage. etcd's pages have none, so its hash comes first.
+    const own = isOwn ? { state: readSections(reader), warnings: [] } : undefined;
+    const digest = reader.sha256();
+    if (!skipsHashCheck && !digest.equals(new FileReader(file, fileBytes).read(reader.end, DIGEST_BYTES)))
+      throw new DamagedFileError('its SHA-256 does not match the one at its end');
+    return { ...(own ?? readEtcdDatabase(reader)), fileBytes, digest: digest.toString('hex') };
   } catch (thrown) {
     if (thrown instanceof DamagedSnapshotError) throw damaged(path, damageOf(thrown), thrown);
-    if (thrown instanceof CommandRefusedError) throw thrown;
-    throw unreadable(path, thrown);
+    if (thrown instanceof DamagedFileError) throw damaged(path, thrown.message, thrown);
+    // Anything but a system error is a refusal or a bug.
+    throw /^E[A-Z]+$/.test(codeOf(thrown)) ? unreadable(path, thrown) : thrown;
   } finally {
     closeSync(file);
   }
 }
 
 /** Reads everything except the zeros at the end. No section is empty, so a length of zero marks the end. */
-function readSections(reader: FileReader, sink: SnapshotSink): void {
-  sink.write(reader.take(PREFACE_BYTES));
-  while (reader.left >= SECTION_BYTES) {
-    const length = reader.peek(reader.position, 4).readUInt32LE();
+function readSections(reader: FileReader): MachineState {
+  const restored: MachineState[] = [];
+  const sink = new KeyValueRestoration(zlibChecksum, (state) => restored.push(state));
+  const progress = progressOf('Reading the snapshot', reader.end);
+  sink.write(reader.read(0, PREFACE_BYTES));
+  for (let position = PREFACE_BYTES; position + SECTION_BYTES <= reader.end; ) {
+    progress(position);
+    const length = reader.read(position, 4).readUInt32LE();
     if (length === 0) break;
-    sink.write(reader.take(Math.min(length, MAX_CONTENT_BYTES) + SECTION_BYTES));
+    const section = reader.read(position, Math.min(length, MAX_CONTENT_BYTES) + SECTION_BYTES);
+    sink.write(section);
+    position += section.length;
   }
-  while (reader.left > 0) reader.take(SECTOR_BYTES);
-}
-
-class FileReader {
-  readonly #file: number;
-  readonly #hash: Hash = createHash('sha256');
-  /** The offset at which the snapshot ends. */
-  readonly end: number;
-  position = 0;
-
-  constructor(file: number, end: number) {
-    this.#file = file;
-    this.end = end;
-  }
-
-  get left(): number {
-    return this.end - this.position;
-  }
-
-  /** Returns up to `length` bytes, and fewer at the end. */
-  peek(position: number, length: number): Buffer {
-    const bytes = Buffer.alloc(Math.max(0, Math.min(length, this.end - position)));
-    let read = 0;
-    while (read < bytes.length) {
-      const count = readSync(this.#file, bytes, read, bytes.length - read, position + read);
-      if (count === 0) break;
-      read += count;
-    }
-    return bytes.subarray(0, read);
-  }
-
-  take(length: number): Buffer {
-    const bytes = this.peek(this.position, length);
-    if (bytes.length === 0) throw new Error('it became shorter while it was read');
-    this.#hash.update(bytes);
-    this.position += bytes.length;
-    return bytes;
-  }
-
-  digest(): string {
-    return this.#hash.digest('hex');
-  }
+  sink.finish();
+  return restored[0] as MachineState;
 }
 
 function openedFile(path: string): number {
@@ -120,25 +94,18 @@ function openedFile(path: string): number {
   }
 }
 
-function checkFileType(path: string, start: Buffer): void {
-  if (start.toString('latin1', 0, PREFACE.length) === PREFACE) return;
-  if (start.length >= BOLT_MAGIC_AT + 4 && start.readUInt32LE(BOLT_MAGIC_AT) === BOLT_MAGIC) {
-    throw new CommandRefusedError(
-      `Cannot read ${path}: it is an etcd snapshot (a bbolt database), which raftchart cannot read.\n` +
-        'To move the data, restore the file with etcdctl, start etcd with it, and copy its keys to a ' +
-        'running raftchart server: etcdctl make-mirror --endpoints=ETCD RAFTCHART',
-    );
-  }
-  throw new CommandRefusedError(
-    `Cannot read ${path}: it is not a raftchart snapshot. ` +
-      'Use a file that etcdctl snapshot save has taken from a raftchart server.',
+function unknownFormat(path: string): CommandRefusedError {
+  return new CommandRefusedError(
+    `Cannot read ${path}: it is not a raftchart snapshot, nor one of etcd. ` +
+      'Use a file that etcdctl snapshot save has written.',
   );
 }
 
 function incomplete(path: string, bytes: number): CommandRefusedError {
   return new CommandRefusedError(
     `Cannot read ${path}: its ${bytes} bytes do not end with a checksum, so it may be truncated. Save ` +
-      'the snapshot again, or pass --skip-hash-check if the checksum was removed on purpose.',
+      'the snapshot again, or pass --skip-hash-check if the file is a copy of member/snap/db from a ' +
+      'stopped etcd, or if the checksum was removed on purpose.',
   );
 }
 

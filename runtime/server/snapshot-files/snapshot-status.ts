@@ -1,13 +1,11 @@
 /** The output of `raftchart snapshot status`, in the formats of etcdctl. */
 
 import { zlibChecksum } from '../../node/transport/zlib-checksum.ts';
-import { decodeAnswer } from '../../store/answer-encoding.ts';
-import type { KvAnswer } from '../../store/answers.ts';
-import { type ByteString, byteString } from '../../store/byte-string.ts';
-import { KeyValueMachine } from '../../store/key-value-machine.ts';
-import { encodeRequest } from '../../store/request-encoding.ts';
-import type { KvRequest } from '../../store/requests.ts';
-import { healthQuery } from '../api/etcd/health-read.ts';
+import type { HashResult } from '../../store/answers.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import type { KeyValueStore } from '../../store/key-value-store.ts';
+import { hashPage } from '../../store/store-hash.ts';
+import { WorkMeter } from '../../store/work-meter.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 
 /** The fields are named as in etcdctl's JSON output. */
@@ -24,32 +22,27 @@ export type StatusForm = 'simple' | 'table' | 'json' | 'fields';
 
 /** Reads and checks the whole file. Throws CommandRefusedError. */
 export function snapshotStatus(path: string): SnapshotStatus {
-  const machine = new KeyValueMachine({ checksum: zlibChecksum });
-  const { fileBytes } = readSnapshotFile({ path, skipsHashCheck: false }, machine.restore());
-  const start = byteString(Buffer.alloc(1));
-  const everyKey = { ...healthQuery, key: start, rangeEnd: start, limit: 0 };
+  const { state, fileBytes } = readSnapshotFile({ path, skipsHashCheck: false });
+  const { store } = state;
+  const zero = '\0' as ByteString;
   return {
-    hash: hashOf(machine),
-    revision: ask(machine, 'size', { kind: 'size' }).revision,
-    totalKey: ask(machine, 'range', everyKey).count,
+    hash: hashOf(store),
+    revision: store.revision,
+    totalKey: store.count({ key: zero, rangeEnd: zero }),
     totalSize: fileBytes,
   };
 }
 
-function hashOf(machine: KeyValueMachine): number {
-  const first = { kind: 'hash', revision: 0, from: '' as ByteString, seed: 0 } as const;
-  let result = ask(machine, 'hash', first);
-  while (result.next !== '') {
-    const page = { ...first, revision: result.hashRevision, from: result.next, seed: result.hash };
-    result = ask(machine, 'hash', page);
-  }
-  return result.hash;
-}
-
-function ask<Kind extends KvAnswer['kind']>(machine: KeyValueMachine, kind: Kind, request: KvRequest) {
-  const result = decodeAnswer(machine.query(encodeRequest(request)));
-  if (result?.kind !== kind) throw new Error(`The store returned ${result?.kind} for ${request.kind}.`);
-  return result as Extract<KvAnswer, { kind: Kind }>;
+function hashOf(store: KeyValueStore): number {
+  // Without a limit on the work, a page never yields, and is complete after one step.
+  const meter = new WorkMeter(Number.POSITIVE_INFINITY);
+  meter.refill();
+  const hashed = { store, now: store.readView, checksum: zlibChecksum, meter };
+  const pageAt = (from: ByteString, seed: number) =>
+    hashPage(hashed, { kind: 'hash', revision: 0, from, seed }).next().value as HashResult;
+  let page = pageAt('' as ByteString, 0);
+  while (page.next !== '') page = pageAt(page.next, page.hash);
+  return page.hash;
 }
 
 export function statusText(status: SnapshotStatus, form: StatusForm): string {

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { CommandRefusedError } from '../command-errors.ts';
 
 /**
- * Throws CommandRefusedError, with instructions for copying the keys, if the data directory belongs to etcd.
+ * Throws CommandRefusedError, with instructions for moving the data, if the data directory belongs to etcd.
  */
 export function refuseEtcdData(dataDir: string): void {
-  if (isOfEtcd(dataDir)) throw etcdDataError(dataDir, 'another --data-dir');
+  if (isOfEtcd(dataDir)) throw etcdDataError(dataDir, 'NEW_DIRECTORY');
 }
 
 /**
@@ -18,18 +18,18 @@ export function refuseEtcdData(dataDir: string): void {
 export function refuseToReplaceEtcd(name: string, dataDir: string): void {
   const ofEtcd = `${name}.etcd`;
   if (dataDir !== `${name}.raftchart` || existsSync(dataDir) || !isOfEtcd(ofEtcd)) return;
-  throw etcdDataError(ofEtcd, `--data-dir ${dataDir}`);
+  throw etcdDataError(ofEtcd, dataDir);
 }
 
 function isOfEtcd(path: string): boolean {
   return existsSync(join(path, 'member')) && !existsSync(join(path, 'identity.json'));
 }
 
-function etcdDataError(path: string, choice: string): CommandRefusedError {
+function etcdDataError(path: string, target: string): CommandRefusedError {
   return new CommandRefusedError(
     `Cannot serve the data in ${path}: etcd wrote it (${join(path, 'member')}), in an incompatible ` +
       'format.\n' +
-      `Keep etcd running, start raftchart next to it with ${choice} and other ports, and copy the keys:\n` +
-      'etcdctl --endpoints=http://ETCD:2379 make-mirror http://RAFTCHART:PORT',
+      'Take a snapshot of the running etcd with etcdctl snapshot save FILE, and convert it on each server:\n' +
+      `raftchart snapshot restore FILE --data-dir ${target} --name … --initial-cluster …`,
   );
 }

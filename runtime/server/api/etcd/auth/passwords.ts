@@ -32,6 +32,7 @@ export const LOCKED = Uint8Array.of(0);
 const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|1[0-4])\$[./A-Za-z0-9]{53}$/;
 /** bcrypt uses only this many bytes of a password. */
 const BCRYPT_BYTES = 72;
+const ETCD_BCRYPT_COST = 10;
 
 /** scrypt and bcrypt pad with zeros, so a password of only NULs matches the hash of the empty password. */
 export const isBlank = (password: string): boolean => !/[^\0]/.test(password);
@@ -105,7 +106,7 @@ export class Passwords {
 }
 
 async function matchesScrypt(password: string, hash: Uint8Array): Promise<boolean> {
-  const isKnown = hash[0] === SCRYPT_14 && hash.length === HASH_BYTES;
+  const isKnown = isScrypt(hash);
   const compared = isKnown ? hash : NO_HASH;
   const key = await deriveKey(password, compared.subarray(1, 1 + SALT_BYTES));
   return timingSafeEqual(key, compared.subarray(1 + SALT_BYTES)) && isKnown;
@@ -118,6 +119,15 @@ function deriveKey(password: string, salt: Uint8Array): Promise<Buffer> {
 }
 
 export const isBcrypt = (hash: Uint8Array) => BCRYPT_HASH.test(Buffer.from(hash).toString('latin1'));
+
+export const isScrypt = (hash: Uint8Array) => hash[0] === SCRYPT_14 && hash.length === HASH_BYTES;
+
+/** Hashes a password for etcd. It blocks for about 100 ms, so a server must not call it. */
+export function bcryptHashOf(password: string): Uint8Array {
+  const library = bcryptLibrary();
+  const { hashSync } = module.createRequire(library)(library) as typeof import('bcryptjs');
+  return Buffer.from(hashSync(password, ETCD_BCRYPT_COST));
+}
 
 /** The path of bcryptjs. Throws a ConnectError in a bundle that has no packages beside it. */
 function bcryptLibrary(): string {

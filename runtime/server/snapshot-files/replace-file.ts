@@ -1,0 +1,39 @@
+/** Writes an output file of the snapshot commands. */
+import { rmSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { createPrivateFile, nodeFileSystem as files, writeAllSync } from '../../node/storage/file-system.ts';
+import { messageOf } from '../../raft/value-kinds.ts';
+import { CommandRefusedError } from '../command-line/command-errors.ts';
+
+/**
+ * Lets `fill` write a temporary file, and renames it after fsync, so that a crash cannot leave a truncated
+ * backup. Rejects with CommandRefusedError.
+ */
+export async function replaceFile(
+  path: string,
+  fill: (write: (position: number, bytes: Uint8Array) => void, file: number) => void | Promise<void>,
+): Promise<void> {
+  const part = `${path}.part`;
+  try {
+    // Do not reuse a leftover file: it may be readable by other users.
+    rmSync(part, { force: true });
+    const file = createPrivateFile(part);
+    try {
+      await fill((position, { buffer, byteOffset, length }) => {
+        const bytes = Buffer.from(buffer, byteOffset, length);
+        writeAllSync(files, { file, bytes, from: 0, to: length, position });
+      }, file);
+      files.flushSync(file);
+    } finally {
+      files.close(file);
+    }
+    files.rename(part, path);
+    files.flushDirectorySync(dirname(resolve(path)));
+  } catch (cause) {
+    rmSync(part, { force: true });
+    throw new CommandRefusedError(
+      `Cannot write ${path}: ${messageOf(cause)}. Correct that, or name another file.`,
+      { cause },
+    );
+  }
+}

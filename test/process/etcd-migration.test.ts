@@ -35,7 +35,8 @@ import { type Choose, oneOf, printedSeed, seededRandom } from './seeded-random.t
 const seed = printedSeed('Migration');
 const directory = newDirectory(afterAll);
 const ofEtcd = join(directory, 'etcd.db');
-const LEASES = [7n, 2n ** 62n + 1n, -5n];
+/** etcd 3.4, which has no etcdutl, forgets leases with a negative id whenever it starts. */
+const LEASES = [7n, 2n ** 62n + 1n, isInstalled('etcdutl') ? -5n : 5n];
 const REVOKED_LEASE = 9n;
 const EVERY_KEY = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 const AS_ROOT = '--user=root:first';

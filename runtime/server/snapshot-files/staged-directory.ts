@@ -69,7 +69,8 @@ function moveFiles(staging: string, dataDir: string): void {
   }
 }
 
-function throwIfNotEmpty(dataDir: string): void {
+/** Throws CommandRefusedError if the path may hold data. */
+export function throwIfNotEmpty(dataDir: string): void {
   if (!existsSync(dataDir)) return;
   const found = statSync(dataDir).isDirectory()
     ? readdirSync(dataDir).find((name) => name !== STAGING && !volumeEntry.test(name))

@@ -1,6 +1,6 @@
 /**
- * The file format of bbolt, etcd's storage engine: pages that form one B+tree per bucket. Two meta pages point
- * to the root bucket, whose values point to the other buckets. Integers are little-endian.
+ * The file format of bbolt, etcd's storage engine: pages that form one B+tree per bucket. Two meta pages
+ * point to the root bucket, whose values point to the other buckets. Integers are little-endian.
  */
 
 /** A page begins with its id (8 bytes), its kind (2), its element count (2) and its overflow pages (4). */

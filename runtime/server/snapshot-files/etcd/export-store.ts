@@ -91,7 +91,7 @@ function* changeEntries(store: KeyValueStore): Generator<Entry> {
   }
 }
 
-/** In revision order: the older versions that were current at the compacted revision, and then the history. */
+/** In revision order: the older versions that were current at the compacted revision, then the history. */
 function* changesOf(store: KeyValueStore): Generator<Change> {
   const { compactRevision } = store;
   const older = store.keysFrom(FIRST_KEY, undefined).flatMap((key) => {

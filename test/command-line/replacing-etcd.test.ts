@@ -117,6 +117,28 @@ describe('a flag', () => {
     for (const flag of Object.keys(flags)) expect(notes).toContain(`No effect here: --${flag}. Reason: `);
   });
 
+  it.each([
+    ['max-txn-ops', '1024', 'warn'],
+    ['max-txn-ops', '128', 'info'],
+    ['experimental-enable-lease-checkpoint', 'true', 'warn'],
+    ['max-wals', '0', 'warn'],
+    ['strict-reconfig-check', 'false', 'warn'],
+    ['initial-corrupt-check', 'true', 'info'],
+    ['tls-min-version', 'TLS1.3', 'warn'],
+  ])('--%s %s, which has no effect, is logged at the level %s', (flag, value, level) => {
+    expect(settingsFrom({ [flag]: value }).notes).toEqual([
+      { level, text: expect.stringContaining(`--${flag}`) },
+    ]);
+  });
+
+  it('of etcd that asks for anything unusual is never ignored without a warning', () => {
+    const isSilent = (flag: string) =>
+      settingsFrom({ [flag]: '77' }).notes.every(({ level }) => level !== 'warn');
+    const accepted = etcdFlagGroups.flatMap(({ fate, flags }) => (fate === 'refused' ? [] : flags));
+
+    expect(accepted.filter(isSilent)).toEqual(['log-rotation-config-json']);
+  });
+
   it('of etcd that is misspelt is rejected with the closest name, in the file as well', () => {
     const errors: string[] = [];
     const command = serveCommand().configureOutput({ writeErr: (text) => errors.push(text) });
@@ -136,8 +158,7 @@ describe('a flag', () => {
   });
 
   it.each([
-    ['client-cert-allowed-cn', 'root', 'raftchart accepts any certificate from the trusted CA'],
-    ['tls-min-version', 'TLS1.3', 'TLS 1.2 or later'],
+    ['client-cert-allowed-cn', 'root', 'no URL in --listen-client-urls begins with https://'],
     ['peer-client-cert-file', '/tls/client.crt', 'raftchart uses the same certificate'],
     ['host-whitelist', 'kv.example', 'raftchart does not check the Host header'],
     ['discovery', 'https://discovery.example/1', 'List the initial voters with --initial-cluster.'],
@@ -334,6 +355,21 @@ describe('addresses', () => {
 
     expect(own('http://10.0.0.1:2480')).toEqual({ host: '10.0.0.1', port: 2480 });
     expect(own('http://0.0.0.0:2480')).toEqual({ host: '127.0.0.1', port: 2480 });
+  });
+
+  it.each([
+    ['http://localhost:2380,http://10.0.0.1:2380', 'http://kv:2380', 'http://localhost:2380'],
+    ['http://10.0.1.1:2380,http://10.0.0.1:2380', 'http://10.0.0.1:2380', 'http://10.0.1.1:2380'],
+  ])('%s for peers are reduced to the one that receives %s, with a warning', (urls, own, unused) => {
+    const { listenPeers, notes } = settingsFrom({
+      'listen-peer-urls': urls,
+      'initial-advertise-peer-urls': own,
+    });
+
+    expect(listenPeers).toEqual({ host: '10.0.0.1', port: 2380 });
+    expect(notes).toEqual([
+      { level: 'warn', text: expect.stringContaining(`${unused} in --listen-peer-urls`) },
+    ]);
   });
 
   it('that are wildcards are not advertised to peers', () => {

@@ -5,6 +5,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { InvalidOptionsError } from '../../raft/errors.ts';
 import { messageOf } from '../../raft/value-kinds.ts';
 import { decodeAs, encodingOf } from '../decode-text.ts';
+import { revokedSerialNumbers } from './revocation-list.ts';
 import type { TlsFiles } from './tls-options.ts';
 
 export interface Certificates {
@@ -12,17 +13,23 @@ export interface Certificates {
   readonly key: string;
   /** If undefined, the public CAs are trusted. */
   readonly ca?: string;
+  /** The serial numbers of revoked certificates. */
+  readonly revoked?: ReadonlySet<bigint>;
 }
 
 /** Throws InvalidOptionsError, which names the file, the problem and the fix. */
-export function readCertificates({ certFile, keyFile, trustedCaFile }: TlsFiles): Certificates {
+export function readCertificates({ certFile, keyFile, trustedCaFile, crlFile }: TlsFiles): Certificates {
   const cert = readPem(certFile, 'certificate');
   const key = readPem(keyFile, 'private key');
   const certificate = certificateIn(cert, cert.text);
   const privateKey = keyIn(key);
   if (!certificate.checkPrivateKey(privateKey)) throw mismatch(cert, key, privateKey);
   checkValidityPeriod(cert, certificate);
-  const own = { cert: cert.text, key: key.text };
+  const own = {
+    cert: cert.text,
+    key: key.text,
+    ...(crlFile !== undefined && { revoked: readRevoked(crlFile) }),
+  };
   return trustedCaFile === undefined ? own : { ...own, ca: readTrustedAuthority(trustedCaFile) };
 }
 
@@ -34,9 +41,20 @@ export function readTrustedAuthority(path: string): string {
   return ca.text;
 }
 
+function readRevoked(path: string): ReadonlySet<bigint> {
+  try {
+    return revokedSerialNumbers(readFileSync(path));
+  } catch (cause) {
+    throw new InvalidOptionsError(
+      `Cannot use the revocation list ${path}: ${messageOf(cause)}. Name a readable CRL in PEM or DER.`,
+      { cause },
+    );
+  }
+}
+
 /** Returns a fingerprint that changes when a file is modified or replaced. */
-export function versionOfFiles({ certFile, keyFile, trustedCaFile }: TlsFiles): string {
-  const paths = [certFile, keyFile, ...(trustedCaFile === undefined ? [] : [trustedCaFile])];
+export function versionOfFiles({ certFile, keyFile, trustedCaFile, crlFile }: TlsFiles): string {
+  const paths = [certFile, keyFile, trustedCaFile, crlFile].filter((path) => path !== undefined);
   const versions = paths.map((path) => {
     const stats = statSync(path, { bigint: true, throwIfNoEntry: false });
     return stats === undefined ? 'missing' : `${stats.ino} ${stats.size} ${stats.mtimeNs} ${stats.ctimeNs}`;

@@ -20,7 +20,7 @@ export interface TlsAcceptorOptions {
   /** Called if the handshake has failed. The connection is closed. `address` may be unknown by then. */
   readonly onFailure?: (failure: TlsFailure, address: string | undefined) => void;
   /**
-   * Called if the client has no certificate from a trusted CA. The callback must close the connection.
+   * Called if the client has no acceptable certificate. The callback must close the connection.
    * Default: the handshake fails.
    */
   readonly onUntrusted?: (socket: TLSSocket, failure: TlsFailure) => void;
@@ -39,7 +39,7 @@ export class TlsAcceptor {
     this.#certificates = credentials.certificates;
     const isMutual = this.#certificates.ca !== undefined;
     this.#server = createServer({
-      ...this.#certificates,
+      ...credentials.contextFor(this.#certificates),
       ...(protocols === undefined ? {} : { ALPNProtocols: [...protocols] }),
       handshakeTimeout: handshakeMs,
       requestCert: isMutual,
@@ -84,8 +84,10 @@ export class TlsAcceptor {
   }
 
   #begin(socket: Socket): void {
-    const { certificates } = this.#options.credentials;
-    if (certificates !== this.#certificates) this.#server.setSecureContext(certificates);
+    const { credentials } = this.#options;
+    const { certificates } = credentials;
+    if (certificates !== this.#certificates)
+      this.#server.setSecureContext(credentials.contextFor(certificates));
     this.#certificates = certificates;
     this.#server.emit('connection', socket);
   }
@@ -96,8 +98,15 @@ export class TlsAcceptor {
     // The lookup fails if the connection was closed meanwhile, because a closed socket has no addresses.
     if (accepted === undefined) return void socket.destroy();
     this.#pending.delete(key);
-    if (!isMutual || socket.authorized) this.#options.onSecure(socket, accepted);
-    else this.#options.onUntrusted?.(socket, explainTlsFailure(null, socket));
+    const { credentials, onSecure, onUntrusted, onFailure } = this.#options;
+    const failure =
+      isMutual && !socket.authorized
+        ? explainTlsFailure(null, socket)
+        : credentials.check(() => socket.getPeerCertificate(true));
+    if (failure === null) return onSecure(socket, accepted);
+    if (onUntrusted !== undefined) return onUntrusted(socket, failure);
+    onFailure?.(failure, socket.remoteAddress);
+    socket.destroy();
   }
 }
 

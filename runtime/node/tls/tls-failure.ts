@@ -49,7 +49,7 @@ const causes: Readonly<Record<string, readonly [reason: string | null, next: str
     'it does not use TLS, and this server does',
     'Use TLS on both sides, or on neither',
   ],
-  ERR_SSL_UNSUPPORTED_PROTOCOL: ['it does not support TLS 1.2 or later', 'Update it'],
+  ERR_SSL_UNSUPPORTED_PROTOCOL: ['it supports no TLS version that this server accepts', 'Update it'],
   ERR_SSL_NO_SHARED_CIPHER: ['it has no cipher that this server accepts', 'Update it'],
   ERR_SSL_NO_APPLICATION_PROTOCOL: [
     'it speaks neither HTTP/2 nor HTTP/1.1',

@@ -4,8 +4,20 @@ import type { TypesOf } from '../../raft/option-checks.ts';
 
 export type TlsOptions = TlsFiles | SelfSignedTls;
 
+/** What the two ends may negotiate. */
+export interface TlsProtocol {
+  /** Default: TLS 1.2. */
+  readonly minVersion?: TlsVersion | undefined;
+  /** Default: TLS 1.3. */
+  readonly maxVersion?: TlsVersion | undefined;
+  /** A list in OpenSSL's format, as for `tls.createSecureContext`. Default: that of Node.js. */
+  readonly ciphers?: string | undefined;
+}
+
+export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
+
 /** Paths of PEM files. The files are reloaded when they change. */
-export interface TlsFiles {
+export interface TlsFiles extends TlsProtocol {
   /** The certificate of this server, followed by any intermediate CA certificates. */
   readonly certFile: string;
   /** The private key of the certificate. */
@@ -16,13 +28,19 @@ export interface TlsFiles {
    * require a server certificate from a public CA.
    */
   readonly trustedCaFile?: string | undefined;
+  /** Certificate revocation lists, in PEM or DER. Like the next two options, it requires `trustedCaFile`. */
+  readonly crlFile?: string | undefined;
+  /** The certificate of the remote end must have one of these common names. Default: any. */
+  readonly allowedCommonNames?: readonly string[] | undefined;
+  /** It must be valid for one of these host names or IP addresses. Default: any. */
+  readonly allowedHosts?: readonly string[] | undefined;
 }
 
 /**
  * The server generates a self-signed certificate on each start. Connections are encrypted, but neither side
  * is authenticated.
  */
-export interface SelfSignedTls {
+export interface SelfSignedTls extends TlsProtocol {
   readonly selfSigned: true;
 }
 
@@ -30,7 +48,13 @@ export const tlsOptions: TypesOf<TlsFiles & SelfSignedTls> = {
   certFile: 'text',
   keyFile: 'text',
   trustedCaFile: 'text',
+  crlFile: 'text',
+  allowedCommonNames: 'list',
+  allowedHosts: 'list',
   selfSigned: 'flag',
+  minVersion: 'text',
+  maxVersion: 'text',
+  ciphers: 'text',
 };
 
 export const isSelfSigned = (options: TlsOptions): options is SelfSignedTls =>

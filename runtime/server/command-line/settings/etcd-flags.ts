@@ -6,14 +6,14 @@
 /** How raftchart treats a group of flags that it does not have. */
 export interface EtcdFlagGroup {
   /**
-   * `noEffect`: ignored. `missing`: ignored with a warning. `refused`: fatal, because the server would be
-   * less safe than configured.
+   * `noEffect`: ignored, with a warning unless the value is etcd's default. `missing`: ignored, with a warning
+   * unless the value is harmless. `refused`: fatal, because the server would be less safe than configured.
    */
   readonly fate: 'noEffect' | 'missing' | 'refused';
   readonly reason: string;
   /** What to do instead, for a refused flag. */
   readonly next?: string;
-  /** Values that leave the feature off. With `noEffect`, all values are harmless. */
+  /** Values that ask for nothing other than what raftchart does. */
   readonly harmless?: readonly string[];
   readonly flags: readonly string[];
 }
@@ -36,6 +36,7 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   {
     fate: 'noEffect',
     reason: 'this is always on, or done in a safer way',
+    harmless: ['true'],
     flags: names(`
       compact-hash-check-enabled compact-hash-check-time corrupt-check-time enable-grpc-gateway
       initial-corrupt-check initial-election-tick-advance pre-vote strict-reconfig-check
@@ -43,7 +44,7 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   },
   {
     fate: 'noEffect',
-    reason: 'these limits and socket options are fixed',
+    reason: 'these limits and socket options are fixed; a transaction has at most 128 operations',
     flags: names(`
       grpc-keepalive-min-time max-concurrent-streams max-txn-ops raft-read-timeout raft-write-timeout
       socket-reuse-address socket-reuse-port
@@ -94,22 +95,6 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
     flags: ['enable-distributed-tracing', 'enable-v2', 'enable-v2v3'],
   },
   {
-    fate: 'missing',
-    reason: 'raftchart accepts TLS 1.2 and 1.3, with the default ciphers of Node.js',
-    harmless: ['', 'tls1.3'],
-    flags: ['cipher-suites', 'tls-max-version'],
-  },
-  {
-    fate: 'refused',
-    reason: 'raftchart accepts any certificate from the trusted CA, and TLS 1.2 or later',
-    next: 'Use a CA dedicated to this cluster, and remove this setting',
-    harmless: ['', 'tls1.2'],
-    flags: names(`
-      client-cert-allowed-cn client-cert-allowed-hostname client-crl-file peer-cert-allowed-cn
-      peer-cert-allowed-hostname peer-crl-file tls-min-version
-    `),
-  },
-  {
     fate: 'refused',
     reason: 'raftchart uses the same certificate for incoming and outgoing connections',
     next: 'Issue it for both server and client authentication, and remove this setting',
@@ -149,6 +134,22 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   },
 ];
 
+/**
+ * The defaults of the `noEffect` flags in etcd 3.4 to 3.6, where they are not empty, zero or false. A file that
+ * spells out a default has not chosen anything, so it causes no warning.
+ */
+const etcdDefaults = names(`
+  backend-bbolt-freelist-type=array backend-bbolt-freelist-type=map bcrypt-cost=10 compact-hash-check-time=1m
+  compaction-batch-limit=1000 compaction-sleep-interval=10ms discovery-fallback=proxy
+  distributed-tracing-address=localhost:4317 distributed-tracing-service-name=etcd downgrade-check-time=5s
+  enable-grpc-gateway=true grpc-keepalive-min-time=5s initial-election-tick-advance=true logger=capnslog
+  logger=zap max-concurrent-streams=4294967295 max-snapshots=5 max-txn-ops=128 max-wals=5 metrics=basic
+  pre-vote=false proxy-dial-timeout=1000 proxy-failure-wait=5000 proxy-refresh-interval=30000
+  proxy-write-timeout=5000 raft-read-timeout=5s raft-write-timeout=5s self-signed-cert-validity=1
+  strict-reconfig-check=true txn-mode-write-with-shared-buffer=true v2-deprecation=not-yet
+  warning-apply-duration=100ms warning-unary-request-duration=300ms
+`);
+
 /** Flags that mean `true` without a value. */
 const switches: ReadonlySet<string> = new Set(
   names(`
@@ -181,7 +182,14 @@ export function etcdFlagGroupOf(name: string): EtcdFlagGroup | undefined {
 
 export const isSwitch = (name: string) => switches.has(withoutExperimental(name));
 
-/** True if the value requests a feature that raftchart does not have. */
-export function requestsFeature({ fate, harmless = [] }: EtcdFlagGroup, text: string): boolean {
-  return fate !== 'noEffect' && text.split(',').some((part) => !harmless.includes(part.trim().toLowerCase()));
+/** True if the value requests something that raftchart does not do. */
+export function requestsFeature(name: string, { fate, harmless = [] }: EtcdFlagGroup, text: string): boolean {
+  const value = text.trim().toLowerCase();
+  if (value.split(',').every((part) => harmless.includes(part.trim()))) return false;
+  if (fate !== 'noEffect') return true;
+  // It configures --enable-log-rotation, which has its own warning.
+  if (name === 'log-rotation-config-json') return false;
+  const prefix = `${withoutExperimental(name)}=`;
+  const defaults = etcdDefaults.filter((each) => each.startsWith(prefix));
+  return defaults.length > 0 ? !defaults.includes(prefix + value) : ![...off, '0s'].includes(value);
 }

@@ -6,7 +6,7 @@
 import { CommandRefusedError } from '../command-errors.ts';
 import { hasUnusedDocuments, readConfiguration, textsInFile } from './configuration-file.ts';
 import { type Environment, settingsInEnvironment } from './environment-settings.ts';
-import { type EtcdFlagGroup, etcdFlagGroupOf, requestsFeature } from './etcd-flags.ts';
+import { etcdFlagGroupOf, requestsFeature } from './etcd-flags.ts';
 import { closestSetting, isSettingName, nameOfKey, settingNamed } from './setting-names.ts';
 import { ENVIRONMENT_PREFIX, type SettingName, settingNames } from './setting-table.ts';
 import type { SettingNote, SettingValue } from './setting-value.ts';
@@ -90,16 +90,15 @@ export function settingsInFile(path: string, text: string): readonly [string, Se
  * Throws CommandRefusedError if ignoring one of the settings would make the server less safe than configured.
  */
 function notesOnEtcdFlags(given: readonly (readonly [string, SettingValue])[]): readonly SettingNote[] {
-  const unused = new Map<EtcdFlagGroup, string[]>();
-  for (const [name, { text, source }] of given) {
+  return given.flatMap(([name, { text, source }]): SettingNote[] => {
     const group = etcdFlagGroupOf(name);
-    if (group === undefined || (group.fate !== 'noEffect' && !requestsFeature(group, text))) continue;
+    if (group === undefined) return [];
+    const isRequested = requestsFeature(name, group, text);
+    if (!isRequested && group.fate !== 'noEffect') return [];
     if (group.fate === 'refused')
       throw new CommandRefusedError(`Cannot use ${source}: ${group.reason}. ${group.next}.`);
-    unused.set(group, [...(unused.get(group) ?? []), source]);
-  }
-  return [...unused].map(([{ fate, reason }, sources]) => ({
-    level: fate === 'missing' ? 'warn' : 'info',
-    text: `No effect here: ${sources.join(', ')}. Reason: ${reason}.`,
-  }));
+    return [
+      { level: isRequested ? 'warn' : 'info', text: `No effect here: ${source}. Reason: ${group.reason}.` },
+    ];
+  });
 }

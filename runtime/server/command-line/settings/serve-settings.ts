@@ -11,7 +11,7 @@ import { type ParsedSettings, type Setting, settingNames, settingTable } from '.
 import { readSetting } from './setting-type.ts';
 import { InvalidValueError, type SettingNote } from './setting-value.ts';
 import { electionTimeoutFor, validateTimers } from './timer-settings.ts';
-import { tlsSettings } from './tls-settings.ts';
+import { notesOnTls, tlsSettings } from './tls-settings.ts';
 
 /** As in etcd. */
 const MIN_WATCH_PROGRESS_MS = 100;
@@ -26,13 +26,19 @@ export function serveSettings(gathered: GatheredSettings) {
   const parsed = parsedSettings(gathered);
   const addresses = addressesOf(gathered, parsed);
   if (parsed['allow-faults']) requireLoopbackClients(addresses.listenClients);
+  const tls = tlsSettings(gathered, parsed, addresses);
   return {
     ...addresses,
-    ...tlsSettings(gathered, parsed, addresses),
+    ...tls,
     ...timersOf(gathered, parsed),
     ...othersOf(gathered, parsed),
     /** Messages to log at startup. */
-    notes: [...gathered.notes, ...notesOnOwnAddress(addresses.ownAddress)],
+    notes: [
+      ...gathered.notes,
+      ...notesOnOwnAddress(addresses.ownAddress),
+      ...notesOnPeerUrls(parsed, addresses.listenPeers),
+      ...notesOnTls(gathered, parsed, (tls.clientTls ?? tls.peerTls) !== null),
+    ],
   };
 }
 
@@ -65,6 +71,15 @@ function notesOnOwnAddress(ownAddress: Endpoint): readonly SettingNote[] {
     `Other servers cannot connect to ${urlOf(ownAddress)}. Write an address of this machine in ` +
     '--initial-advertise-peer-urls and --initial-cluster.';
   return [{ level: 'warn', text }];
+}
+
+function notesOnPeerUrls(parsed: ParsedSettings, used: Endpoint): readonly SettingNote[] {
+  const unused = (parsed['listen-peer-urls'] ?? []).filter((url) => url !== used);
+  const reason = `raftchart listens for peers on one address, ${urlOf(used)}`;
+  return unused.map((url) => ({
+    level: 'warn',
+    text: `${urlOf(url)} in --listen-peer-urls has no effect: ${reason}.`,
+  }));
 }
 
 function timersOf(gathered: GatheredSettings, parsed: ParsedSettings) {

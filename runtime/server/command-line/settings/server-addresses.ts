@@ -31,7 +31,7 @@ export function addressesOf(gathered: GatheredSettings, parsed: ParsedSettings) 
   if (cluster !== undefined && listed === undefined) throw notListed(gathered, name, cluster);
   const advertised = parsed['initial-advertise-peer-urls'];
   checkSameAddress(name, advertised, listed);
-  const listens = parsed['listen-peer-urls'];
+  const listens = chooseListenUrl(parsed['listen-peer-urls'] ?? [], listed ?? advertised);
   const ownAddress = listed ?? advertised ?? reachable(listens) ?? { host: '127.0.0.1', port: 2380 };
   const listenPeers = listens ?? ownAddress;
   const listenClients = [...parsed['listen-client-urls'], ...(parsed['listen-client-http-urls'] ?? [])];
@@ -45,6 +45,21 @@ export function addressesOf(gathered: GatheredSettings, parsed: ParsedSettings) 
     /** The address of this server for other servers. */
     ownAddress,
   };
+}
+
+/**
+ * Peers dial only the advertised address, so one URL is enough. etcd is often given a loopback URL beside it.
+ * Throws CommandRefusedError if it is not clear which URL receives the connections to that address.
+ */
+function chooseListenUrl(urls: readonly Endpoint[], own: Endpoint | undefined): Endpoint | undefined {
+  if (urls.length <= 1) return urls[0];
+  const exact = own && urls.find((url) => sameEndpoint(url, own));
+  const [external, ...others] = urls.filter(({ host }) => !isThisMachine(host));
+  if (exact !== undefined || (external !== undefined && others.length === 0)) return exact ?? external;
+  throw new CommandRefusedError(
+    'Cannot use --listen-peer-urls: it lists several URLs, but only one peer URL is supported. Keep the one ' +
+      'at which the other servers reach this one.',
+  );
 }
 
 function reachable(listens: Endpoint | undefined): Endpoint | undefined {

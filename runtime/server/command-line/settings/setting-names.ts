@@ -47,6 +47,7 @@ export function nameOfKey(key: string): string {
   if (section === 'socket-options') return `socket-${name}`;
   if (section === 'discovery-config') return `discovery-${name}`;
   const side = section === 'peer-transport-security' ? 'peer-' : '';
+  if (name === 'crl-file') return `${side || 'client-'}${name}`;
   if (name.startsWith('allowed-')) return `${side || 'client-'}cert-${name}`;
   return `${side}${name}`;
 }

@@ -3,8 +3,10 @@
  */
 
 import {
+  allowedNames,
   anySwitch,
   authToken,
+  cipherSuites,
   clusterList,
   duration,
   name,
@@ -14,10 +16,12 @@ import {
   origins,
   path,
   peerUrl,
+  peerUrls,
   priorityList,
   quota,
   type SettingType,
   text,
+  tlsVersion,
   urls,
   wholeNumber,
   yesOrNo,
@@ -66,8 +70,8 @@ export const settingTable = {
     text: 'the client URLs to publish in the member list (default: --listen-client-urls)',
   },
   'listen-peer-urls': {
-    type: peerUrl,
-    text: 'the address for other servers (default: the one in --initial-cluster)',
+    type: peerUrls,
+    text: 'the address for other servers (default: the one in --initial-cluster); one of a list is used',
   },
   'initial-advertise-peer-urls': {
     type: peerUrl,
@@ -108,6 +112,12 @@ export const settingTable = {
     initial: 'no',
     text: 'without --cert-file: generate a self-signed certificate, which clients cannot verify',
   },
+  'client-crl-file': { type: optionalPath, text: 'a list of revoked client certificates, in PEM or DER' },
+  'client-cert-allowed-cn': { type: allowedNames, text: 'the common names that clients may have' },
+  'client-cert-allowed-hostname': {
+    type: allowedNames,
+    text: 'a client certificate must be valid for one of these hosts',
+  },
   'peer-cert-file': {
     type: optionalPath,
     text: 'the TLS certificate for incoming and outgoing peer connections',
@@ -126,6 +136,18 @@ export const settingTable = {
     type: yesOrNo,
     initial: 'no',
     text: 'without --peer-cert-file: generate a self-signed certificate, which peers cannot verify',
+  },
+  'peer-crl-file': { type: optionalPath, text: 'a list of revoked peer certificates, in PEM or DER' },
+  'peer-cert-allowed-cn': { type: allowedNames, text: 'the common names that peers may have' },
+  'peer-cert-allowed-hostname': {
+    type: allowedNames,
+    text: 'a peer certificate must be valid for one of these hosts',
+  },
+  'tls-min-version': { type: tlsVersion, text: 'TLS1.2 (default) or TLS1.3, for clients and peers' },
+  'tls-max-version': { type: tlsVersion, text: 'TLS1.2 or TLS1.3 (default), for clients and peers' },
+  'cipher-suites': {
+    type: cipherSuites,
+    text: 'the cipher suites of TLS 1.2, by their IANA names, for clients and peers',
   },
   'election-timeout': {
     type: wholeNumber('ms', 1, DAY_MS),

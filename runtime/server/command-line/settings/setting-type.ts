@@ -1,9 +1,11 @@
 /** Setting types. Each parses a string or explains why it is invalid. */
 
 import type { Endpoint } from '../../../node/endpoint.ts';
+import type { TlsVersion } from '../../../node/tls/tls-options.ts';
 import { MAX_PRIORITY } from '../../../raft/option-ranges.ts';
 import { DEFAULT_TOKEN_EXPIRY, type TokenExpiry } from '../../api/etcd/auth/tokens.ts';
 import { CommandRefusedError } from '../command-errors.ts';
+import { ciphersOf } from './cipher-suites.ts';
 import { type ClusterList, clusterListOf, nameOf, peerUrlOf, urlOfText } from './cluster-list.ts';
 import { msOfDuration } from './go-duration.ts';
 import { InvalidValueError } from './setting-value.ts';
@@ -127,6 +129,28 @@ export const peerUrl: SettingType<Endpoint> = {
     );
   },
 };
+
+export const peerUrls = listOf({ placeholder: 'urls', read: peerUrlOf });
+
+/** A list of names. Undefined if it is empty, which allows all. */
+export const allowedNames: SettingType<readonly string[] | undefined> = {
+  placeholder: 'names',
+  read(given) {
+    const names = listOf(text('name'), (part) => part !== '').read(given);
+    return names.length === 0 ? undefined : names;
+  },
+};
+
+export const tlsVersion: SettingType<TlsVersion | undefined> = {
+  placeholder: 'version',
+  read(given) {
+    if (given === '') return undefined;
+    if (/^TLS1\.[23]$/i.test(given)) return given.endsWith('2') ? 'TLSv1.2' : 'TLSv1.3';
+    throw new InvalidValueError(`"${given}" is not one of TLS1.2, TLS1.3`);
+  },
+};
+
+export const cipherSuites: SettingType<string | undefined> = { placeholder: 'suites', read: ciphersOf };
 
 export const origins = listOf({
   placeholder: 'origins',

@@ -1,17 +1,24 @@
 /** The settings for TLS: which ports have it, and with which certificates. */
 
 import { type Endpoint, urlOf } from '../../../node/endpoint.ts';
-import type { TlsOptions } from '../../../node/tls/tls-options.ts';
+import type { TlsOptions, TlsProtocol } from '../../../node/tls/tls-options.ts';
 import { isThisMachine } from '../../api/pages/local-request.ts';
 import { CommandRefusedError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
 import type { ServerAddresses } from './server-addresses.ts';
 import type { ParsedSettings } from './setting-table.ts';
+import type { SettingNote } from './setting-value.ts';
 
 /** The names of the settings for peers begin with `peer-`. */
 type Side = '' | 'peer-';
 
 const urlSettings = { '': 'listen-client-urls', 'peer-': 'listen-peer-urls' } as const;
+
+/** The settings that restrict which certificates of the trusted CA are accepted. */
+const restrictionSettings = {
+  '': ['client-crl-file', 'client-cert-allowed-cn', 'client-cert-allowed-hostname'],
+  'peer-': ['peer-crl-file', 'peer-cert-allowed-cn', 'peer-cert-allowed-hostname'],
+} as const;
 
 /** Throws CommandRefusedError if the URL schemes and certificates are inconsistent. */
 export function tlsSettings(
@@ -26,6 +33,27 @@ export function tlsSettings(
     /** Null if the servers connect to each other without TLS. */
     peerTls: tlsOf('peer-', gathered, parsed, [listenPeers]),
   };
+}
+
+/** Warns about settings for the protocol that no connection uses. */
+export function notesOnTls(
+  gathered: GatheredSettings,
+  parsed: ParsedSettings,
+  hasTls: boolean,
+): SettingNote[] {
+  const isOnlyLatest = parsed['tls-min-version'] === 'TLSv1.3';
+  const unused = [
+    ...(!hasTls && isOnlyLatest ? (['tls-min-version'] as const) : []),
+    ...(!hasTls && parsed['tls-max-version'] === 'TLSv1.2' ? (['tls-max-version'] as const) : []),
+    ...((!hasTls || isOnlyLatest) && parsed['cipher-suites'] !== undefined
+      ? (['cipher-suites'] as const)
+      : []),
+  ];
+  const reason = hasTls ? 'the suites of TLS 1.3 are not configurable' : 'no URL begins with https://';
+  return unused.map((name) => ({
+    level: 'warn',
+    text: `${gathered.get(name)?.source} has no effect: ${reason}.`,
+  }));
 }
 
 /** Returns a warning if other machines may reach a port without TLS; null if there is no such port. */
@@ -49,19 +77,28 @@ function tlsOf(
   const certFile = parsed[`${side}cert-file`];
   const keyFile = parsed[`${side}key-file`];
   const trustedCaFile = parsed[`${side}trusted-ca-file`];
-  const needsCertificates = parsed[`${side}client-cert-auth`];
   const selfSigned = parsed[`${side}auto-tls`];
   const secure = endpoints.find(({ isTls }) => isTls === true);
   if (secure === undefined) {
     throwIfTlsUnused(side, gathered, parsed);
     return null;
   }
-  if (needsCertificates && trustedCaFile === undefined)
+  const needsCa = [`${side}client-cert-auth` as const, ...restrictionSettings[side]].find(
+    (name) => parsed[name],
+  );
+  if (needsCa !== undefined && trustedCaFile === undefined)
     throw new CommandRefusedError(
-      `Cannot use --${side}client-cert-auth: it requires a CA, but none is configured. ` +
+      `Cannot use --${needsCa}: it requires a CA, but none is configured. ` +
         `Give the CA certificate with --${side}trusted-ca-file.`,
     );
-  if (certFile !== undefined && keyFile !== undefined) return { certFile, keyFile, trustedCaFile };
+  const [crl, commonNames, hosts] = restrictionSettings[side];
+  const restrictions = {
+    crlFile: parsed[crl],
+    allowedCommonNames: parsed[commonNames],
+    allowedHosts: parsed[hosts],
+  };
+  if (certFile !== undefined && keyFile !== undefined)
+    return { certFile, keyFile, trustedCaFile, ...restrictions, ...protocolOf(parsed) };
   if (certFile !== undefined || keyFile !== undefined)
     throw new CommandRefusedError(
       `Cannot use --${side}${certFile === undefined ? 'key' : 'cert'}-file alone: a certificate and its ` +
@@ -72,11 +109,20 @@ function tlsOf(
       `Cannot listen on ${urlOf(secure)}: https:// needs a certificate. Give its files with ` +
         `--${side}cert-file and --${side}key-file, or generate one with --${side}auto-tls.`,
     );
-  if (trustedCaFile === undefined) return { selfSigned };
+  if (trustedCaFile === undefined) return { selfSigned, ...protocolOf(parsed) };
   throw new CommandRefusedError(
     `Cannot use --${side}trusted-ca-file with --${side}auto-tls: a self-signed certificate has no CA. ` +
       `Give a CA-issued one with --${side}cert-file and --${side}key-file.`,
   );
+}
+
+function protocolOf(parsed: ParsedSettings): TlsProtocol {
+  const { 'tls-min-version': minVersion, 'tls-max-version': maxVersion, 'cipher-suites': ciphers } = parsed;
+  if (minVersion === 'TLSv1.3' && maxVersion === 'TLSv1.2')
+    throw new CommandRefusedError(
+      'Cannot use --tls-min-version TLS1.3 with --tls-max-version TLS1.2: no version is left. Remove one.',
+    );
+  return { minVersion, maxVersion, ciphers };
 }
 
 /**
@@ -84,7 +130,9 @@ function tlsOf(
  */
 function throwIfTlsUnused(side: Side, gathered: GatheredSettings, parsed: ParsedSettings): void {
   const names = ['cert-file', 'key-file', 'trusted-ca-file', 'client-cert-auth', 'auto-tls'] as const;
-  const given = names.map((name) => `${side}${name}` as const).find((name) => parsed[name]);
+  const given = [...names.map((name) => `${side}${name}` as const), ...restrictionSettings[side]].find(
+    (name) => parsed[name],
+  );
   if (given === undefined) return;
   throw new CommandRefusedError(
     `Cannot use ${gathered.get(given)?.source ?? `--${given}`}: ` +

@@ -41,6 +41,7 @@ const projects = [
     name: 'system:runtime',
     include: [
       'test/fuzz/**/*.test.ts',
+      'test/api/{etcd-fixes,paged-range}.test.ts',
       'test/auth/{new-passwords,signing-key}.test.ts',
       'test/groups/{hosts,migration,quiescer,snapshot-throttle,table-limits,tables}.test.ts',
       'test/storage/{format-5,lock-namespaces,released-cluster,shared-log-sizes,writer-limits}.test.ts',

@@ -20,7 +20,7 @@ async function page(path: string): Promise<[number, unknown]> {
 
 describe('the HTTP endpoints', () => {
   it('/version reports the emulated etcd version as major.minor.patch', async () => {
-    expect(await page('/version')).toEqual([200, { etcdserver: '3.5.13', etcdcluster: '3.5.0' }]);
+    expect(await page('/version')).toEqual([200, { etcdserver: '3.5.30', etcdcluster: '3.5.0' }]);
   });
 
   it('/health is true when a linearizable read succeeds', async () => {

@@ -94,7 +94,7 @@ describe('a snapshot', () => {
     const blobs: Uint8Array[] = [];
     const remaining: bigint[] = [];
     for await (const { blob, remainingBytes, header, version } of maintenance.snapshot({})) {
-      expect([header?.revision, version]).toEqual([61n, '3.5.13']);
+      expect([header?.revision, version]).toEqual([61n, '3.5.30']);
       blobs.push(blob);
       remaining.push(remainingBytes);
     }

@@ -96,7 +96,7 @@ describe('the status', () => {
     const status = await maintenance.status({});
 
     expect(status).toMatchObject({
-      version: '3.5.13',
+      version: '3.5.30',
       leader: 10276657743932975437n,
       raftIndex: 7n,
       raftAppliedIndex: 6n,

@@ -72,10 +72,11 @@ const CALLS: Readonly<Record<string, readonly [Need, object?]>> = {
   'Maintenance/MoveLeader': ['root', { targetID: 2n }],
   'Auth/UserAdd': ['root', { name: 'other', options: { noPassword: true } }],
   'Auth/Authenticate': ['nothing'],
+  'Auth/AuthStatus': ['nothing'],
   'Auth/UserGet, of the caller': ['user', { name: 'eve' }],
   ...Object.fromEntries(
     [
-      ...['AuthEnable', 'AuthDisable', 'AuthStatus', 'RotateSigningKey', 'UserGet', 'UserList'],
+      ...['AuthEnable', 'AuthDisable', 'RotateSigningKey', 'UserGet', 'UserList'],
       ...['UserDelete', 'UserChangePassword', 'UserGrantRole', 'UserRevokeRole', 'RoleAdd', 'RoleGet'],
       ...['RoleList', 'RoleDelete', 'RoleGrantPermission', 'RoleRevokePermission'],
     ].map((method) => [`Auth/${method}`, ['root']]),

@@ -83,7 +83,7 @@ const methods: readonly (readonly [DescService, Readonly<Record<string, readonly
     Auth,
     {
       authEnable: [ROOT],
-      authStatus: [ROOT],
+      authStatus: [OPEN],
       authenticate: [OPEN, { name: 'ann', password: 'ann' }],
       userAdd: [ROOT, { name: 'new' }],
       userGet: [ROOT, { name: 'ann' }],

@@ -1,9 +1,9 @@
 /**
- * The version of etcd that this API follows. Clients parse each part as a number. Kubernetes reads from its
- * cache only if the version is 3.5.13 or later, because earlier versions could send a watch progress
- * notification before the events that it covers.
+ * The version of etcd that this API follows. Clients parse each part as a number, and rely on the fixes up to
+ * it: kubeadm requires 3.5.24, and Kubernetes reads from its cache only from 3.5.13 on. Before raising it, go
+ * through etcd's changelog, and extend test/api/etcd-fixes.test.ts.
  */
-export const ETCD_VERSION = '3.5.13';
+export const ETCD_VERSION = '3.5.30';
 
 /**
  * The etcd version reported as `etcdcluster` in `/version`. It is unrelated to raftchart's cluster version.

@@ -36,7 +36,9 @@ function checkAddition(
   const isSingle = voters.length === 1 && startedOf(voters) === 1;
   const tooFew = isLearner || isSingle ? undefined : startedMajority(voters, { members: 1, started: 0 });
   if (tooFew !== undefined) return tooFew;
-  if (!voters.every(({ isReachable }) => isReachable)) return etcdError('unhealthy');
+  // The reachable voters must stay a majority even if the new member becomes a voter and then fails.
+  const reachable = voters.filter(({ isReachable }) => isReachable).length;
+  if (voters.length > 1 && reachable < majorityOf(voters.length + 1)) return etcdError('unhealthy');
   const taken = checkPeerUrl(peerUrl, members);
   if (taken !== undefined) return taken;
   const learners = members.filter((member) => member.isLearner && !member.isFutureVoter);

@@ -91,7 +91,7 @@ const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
     authenticate: 'anyone',
     authEnable: ADMINISTRATION,
     authDisable: ADMINISTRATION,
-    authStatus: ADMINISTRATION,
+    authStatus: 'anyone',
     rotateSigningKey: ADMINISTRATION,
     userAdd: ADMINISTRATION,
     userGet,

@@ -17,15 +17,13 @@ const IN_TXN = {
 } as const;
 
 export class JsonWriter implements ResultSink {
-  readonly #result: Buffer;
   readonly #header: ResponseHeader;
   readonly #nameOf: (name: string) => string;
   readonly #output: ChunkBuffer;
   /** The number of elements written so far in each open response. */
   readonly #written: number[] = [];
 
-  constructor(result: Uint8Array, header: ResponseHeader, names: JsonNames, output: ChunkBuffer) {
-    this.#result = Buffer.from(result.buffer, result.byteOffset, result.length);
+  constructor(header: ResponseHeader, names: JsonNames, output: ChunkBuffer) {
     this.#header = header;
     this.#nameOf = names === 'protobuf' ? (name) => name : camelCase;
     this.#output = output;
@@ -48,11 +46,11 @@ export class JsonWriter implements ResultSink {
 
   pair(pair: PairView): void {
     const fields =
-      this.#base64('key', pair.keyStart, pair.keyEnd) +
+      this.#base64('key', pair.source, pair.keyStart, pair.keyEnd) +
       this.#integer('create_revision', pair.createRevision) +
       this.#integer('mod_revision', pair.modRevision) +
       this.#integer('version', pair.version) +
-      this.#base64('value', pair.valueStart, pair.valueEnd) +
+      this.#base64('value', pair.source, pair.valueStart, pair.valueEnd) +
       this.#integer('lease', pair.lease);
     this.#output.text(`${this.#comma()}{${fields.slice(1)}}`);
   }
@@ -92,8 +90,9 @@ export class JsonWriter implements ResultSink {
     return value === 0 || value === 0n ? '' : `,"${this.#nameOf(name)}":"${value}"`;
   }
 
-  #base64(name: string, start: number, end: number): string {
-    return start === end ? '' : `,"${name}":"${this.#result.toString('base64', start, end)}"`;
+  #base64(name: string, source: Uint8Array, start: number, end: number): string {
+    if (start === end) return '';
+    return `,"${name}":"${Buffer.from(source.buffer, source.byteOffset + start, end - start).toString('base64')}"`;
   }
 }
 

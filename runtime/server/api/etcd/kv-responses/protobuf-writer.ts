@@ -19,7 +19,6 @@ const FIELDS = {
 } as const;
 
 export class ProtobufWriter implements ResultSink {
-  readonly #result: Uint8Array;
   readonly #header: Uint8Array;
   readonly #output: ChunkBuffer;
   readonly #sizes: readonly number[];
@@ -27,8 +26,7 @@ export class ProtobufWriter implements ResultSink {
   readonly #kinds: ResultHead['kind'][] = [];
 
   /** `header` is the encoded top-level header. `sizes` must already have walked the response. */
-  constructor(result: Uint8Array, header: Uint8Array, { sizes }: ProtobufSizes, output: ChunkBuffer) {
-    this.#result = result;
+  constructor(header: Uint8Array, { sizes }: ProtobufSizes, output: ChunkBuffer) {
     this.#header = header;
     this.#sizes = sizes;
     this.#output = output;
@@ -64,11 +62,11 @@ export class ProtobufWriter implements ResultSink {
     const kind = this.#kinds.at(-1) as ResultHead['kind'];
     output.byte(long(FIELDS[kind].elements));
     output.varint(pairBytes(pair));
-    this.#bytes(1, pair.keyStart, pair.keyEnd);
+    this.#bytes(1, pair.source, pair.keyStart, pair.keyEnd);
     this.#integer(2, pair.createRevision);
     this.#integer(3, pair.modRevision);
     this.#integer(4, pair.version);
-    this.#bytes(5, pair.valueStart, pair.valueEnd);
+    this.#bytes(5, pair.source, pair.valueStart, pair.valueEnd);
     if (pair.lease !== 0n) this.#lease(pair.lease);
   }
 
@@ -86,11 +84,11 @@ export class ProtobufWriter implements ResultSink {
     this.#integer(FIELDS[kind].count, count);
   }
 
-  #bytes(field: number, start: number, end: number): void {
+  #bytes(field: number, source: Uint8Array, start: number, end: number): void {
     if (start === end) return;
     this.#output.byte(long(field));
     this.#output.varint(end - start);
-    this.#output.bytes(this.#result, start, end);
+    this.#output.bytes(source, start, end);
   }
 
   #integer(field: number, value: number): void {

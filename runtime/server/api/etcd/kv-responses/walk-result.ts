@@ -1,6 +1,8 @@
 /** Walks an encoded store response one key-value pair at a time, without allocating an object per pair. */
 import { RESULT_TAG } from '../../../../store/answer-encoding.ts';
 
+const NOTHING = new Uint8Array(0);
+
 /** The fixed fields of a response, or of a nested response in a transaction. */
 export interface ResultHead {
   readonly kind: 'range' | 'put' | 'deleteRange' | 'txn';
@@ -16,10 +18,11 @@ export interface ResultHead {
 }
 
 /**
- * A pair, whose key and value are given by their offsets in the response. The same object is reused for all
+ * A pair, whose key and value are given by their offsets in `source`. The same object is reused for all
  * pairs.
  */
 export interface PairView {
+  source: Uint8Array;
   keyStart: number;
   keyEnd: number;
   createRevision: number;
@@ -53,6 +56,7 @@ class ResultWalker {
   // The object is written out in full, because building it with spreads would cost more than walking a short
   // response.
   readonly #pair: PairView = {
+    source: NOTHING,
     keyStart: 0,
     keyEnd: 0,
     createRevision: 0,
@@ -66,6 +70,7 @@ class ResultWalker {
   constructor(bytes: Uint8Array, sink: ResultSink) {
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#sink = sink;
+    this.#pair.source = bytes;
   }
 
   get isAtEnd(): boolean {

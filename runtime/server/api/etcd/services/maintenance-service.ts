@@ -54,6 +54,7 @@ export class MaintenanceService {
       version: ETCD_VERSION,
       dbSize: BigInt(size.bytes),
       dbSizeInUse: BigInt(size.bytesInUse),
+      dbSizeQuota: BigInt(this.#backend.quotaBytes),
       leader: leaderId ?? 0n,
       raftIndex: BigInt(commitIndex),
       raftAppliedIndex: BigInt(lastApplied),

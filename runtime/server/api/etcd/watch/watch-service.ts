@@ -6,7 +6,7 @@ import type { Watchers } from '../../../../store/watch/watchers.ts';
 import type { ResponseHeader, WatchCreateRequest, WatchRequest } from '../../protocol/rpc_pb.ts';
 import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
-import { connectErrorOf, etcdError, isTemporary } from '../etcd-errors.ts';
+import { connectErrorOf, etcdError, isTemporary, toGrpcError } from '../etcd-errors.ts';
 import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
 import { cancelReasonOf, type WatchResult } from './watch-result.ts';
@@ -126,6 +126,7 @@ export class WatchService {
   async #create(request: WatchCreateRequest, stream: WatchStream, call: Call): Promise<void> {
     const options = watchOptionsOf(request);
     if (options === undefined) return stream.rejectCreate('raftchart: the watch has an unknown filter');
+    if (options.startRevision < 0) return stream.rejectCreate(toGrpcError('compacted').rawMessage);
     // A start revision beyond this server's means that the client may have seen that revision on another
     // server. Some clients resume from the revision in the create response, so this server tries to catch up
     // before it sends that response.

@@ -71,7 +71,9 @@ export class JsonGateway {
       if (call !== undefined) await sendResponse(response, await call(body, { signal, client }));
     } catch (thrown) {
       request.resume();
-      sendError(response, thrown);
+      // A compaction can overtake a paged range. The client must not wait for the rest of the response.
+      if (response.headersSent && !response.writableEnded) response.destroy();
+      else sendError(response, thrown);
     }
   }
 }

@@ -11,7 +11,7 @@ import {
   fromBinary,
   type MessageShape,
 } from '@bufbuild/protobuf';
-import { createContextKey, type HandlerContext } from '@connectrpc/connect';
+import { Code, ConnectError, createContextKey, type HandlerContext } from '@connectrpc/connect';
 import type { UniversalServerResponse } from '@connectrpc/connect/protocol';
 import type { KvResponse, MessageChunks } from '../../etcd/kv-responses/kv-response.ts';
 import { type CallResponse, hold } from '../call.ts';
@@ -71,6 +71,10 @@ export async function sendLargeResponse(
       }
     };
     await sendRouterStream({ ...router, header, body: body() }, response);
+  } catch (thrown) {
+    if (!(thrown instanceof ConnectError)) throw thrown;
+    // A compaction can overtake a paged range. No status can follow half a message.
+    cancel(response);
   } finally {
     clearTimeout(timer);
   }
@@ -93,14 +97,15 @@ async function messageOf(
 
 /** The header of an uncompressed gRPC message. */
 function envelopeHead(length: number): Uint8Array {
+  if (length >= 2 ** 32) throw new ConnectError('the message exceeds 4 GiB', Code.ResourceExhausted);
   const head = Buffer.alloc(5);
   head.writeUInt32BE(length, 1);
   return head;
 }
 
 /**
- * Aborts the response at the deadline. No gRPC status is sent, because the client's own deadline expires at
- * the same time.
+ * Aborts the response without a gRPC status. At the deadline none is needed, because the client's own
+ * deadline expires at the same time.
  */
 function cancel(response: CallResponse): void {
   if ('stream' in response) response.stream.close(constants.NGHTTP2_CANCEL);

@@ -6,7 +6,12 @@ import { delimiter, join } from 'node:path';
 import type { TestContext } from 'vitest';
 
 /** The conda-forge package of each program. */
-const packages = { etcd: 'etcd', etcdctl: 'etcd', 'kube-apiserver': 'kubernetes-server' } as const;
+const packages = {
+  etcd: 'etcd',
+  etcdctl: 'etcd',
+  'kube-apiserver': 'kubernetes-server',
+  kubeadm: 'kubernetes-server',
+} as const;
 type Program = keyof typeof packages;
 
 const prefix = join(import.meta.dirname, '../.cache/programs');

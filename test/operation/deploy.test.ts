@@ -1,6 +1,6 @@
 /** The files in `runtime/server/deploy/` are consistent with the server. */
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +13,7 @@ import { settingNames } from '../../runtime/server/command-line/settings/setting
 import { repository } from '../../tools/build/repository.ts';
 import { busyFollower, FakeNode, memberOf, n1 } from '../api/fake-node.ts';
 import { serve } from '../api/served.ts';
+import { newDirectory } from '../new-directory.ts';
 import { missingFor, type Rule, seriesOn } from './rule-series.ts';
 
 const folder = join(repository, 'runtime/server/deploy');
@@ -88,8 +89,13 @@ it('in Kubernetes, three servers bootstrap the cluster, and later ones add thems
   }
   const documents = parseAllDocuments(textOf('kubernetes.yaml')).map((document) => document.toJS());
   const { data } = documents.find(({ kind }) => kind === 'ConfigMap');
-  const run = (HOSTNAME: string) => {
-    const env = { PATH: `${work}:${process.env.PATH}`, HOSTNAME, RAFTCHART_DATA_DIR: join(work, 'data') };
+  const run = (HOSTNAME: string, settings = {}) => {
+    const env = {
+      ...settings,
+      PATH: `${work}:${process.env.PATH}`,
+      HOSTNAME,
+      RAFTCHART_DATA_DIR: join(work, 'data'),
+    };
     return execFileSync('sh', ['-c', data['start.sh']], { env, encoding: 'utf8' }).split('\n').slice(0, -1);
   };
   const peer = (number: number) => `raftchart-${number}=http://raftchart-${number}.raftchart-peers:2380`;
@@ -98,7 +104,25 @@ it('in Kubernetes, three servers bootstrap the cluster, and later ones add thems
   expect(run('raftchart-1')).toEqual([`raftchart serve ${three}`]);
   const joins = `raftchart serve existing ${three},${peer(3)}`;
   expect(run('raftchart-3')).toEqual([expect.stringMatching(/^node .*add-member\.mjs existing/), joins]);
+  // One of the first three replaces its lost volume in the same way.
+  expect(run('raftchart-0', { RAFTCHART_INITIAL_CLUSTER_STATE: 'existing' })).toEqual([
+    expect.stringMatching(/^node .*add-member\.mjs/),
+    `raftchart serve existing ${three}`,
+  ]);
   mkdirSync(join(work, 'data'));
   writeFileSync(join(work, 'data/identity.json'), '{}');
   expect(run('raftchart-3')).toEqual([joins]);
+});
+
+it.each([
+  ['is removed', `exit ${EXIT_REMOVED}`, 0],
+  ['fails', 'exit 1', 1],
+  ['is stopped by a signal to the container', "trap 'exit 7' TERM; kill $PPID; while :; do :; done", 7],
+])('in compose, the exit code of a server that %s decides about a restart', (_, body, code) => {
+  const work = newDirectory();
+  writeFileSync(join(work, 'raftchart'), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+  const [shell, flag, script] = parse(textOf('compose.yaml'))['x-server'].entrypoint;
+
+  const env = { PATH: `${work}:${process.env.PATH}` };
+  expect(spawnSync(shell, [flag, script.replaceAll('$$', () => '$')], { env }).status).toBe(code);
 });

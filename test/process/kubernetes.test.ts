@@ -132,6 +132,18 @@ async function create(path: string, object: object): Promise<void> {
   expect(isRepeated ? [201, 409] : [201], body).toContain(code);
 }
 
+async function createRestrictedPod(spec: { readonly volumes: readonly object[] }): Promise<void> {
+  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+  await create('/api/v1/namespaces', { metadata: { name: 'restricted', labels } });
+  // No controller runs that would create the service account and the volume.
+  await create('/api/v1/namespaces/restricted/serviceaccounts', { metadata: { name: 'default' } });
+  const volumes = [...spec.volumes, { name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+  await create('/api/v1/namespaces/restricted/pods', {
+    metadata: { name: 'pod' },
+    spec: { ...spec, volumes },
+  });
+}
+
 test('Kubernetes accepts the manifests, and reads lists from its cache', async () => {
   const manifests = readFileSync(join(repository, 'runtime/server/deploy/kubernetes.yaml'), 'utf8');
   const paths: Readonly<Record<string, string>> = {
@@ -144,6 +156,7 @@ test('Kubernetes accepts the manifests, and reads lists from its cache', async (
   for (const document of parseAllDocuments(manifests)) {
     const object = document.toJS();
     await create(`${paths[object.kind]}?fieldValidation=Strict`, object);
+    if (object.kind === 'StatefulSet') await createRestrictedPod(object.spec.template.spec);
   }
 
   // Kubernetes falls back to the store if its cache does not catch up within three seconds.

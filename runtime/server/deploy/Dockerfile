@@ -4,14 +4,22 @@ WORKDIR /build
 COPY . .
 RUN npm ci && npx tsc -b tools && npm prune --omit=dev
 
-FROM node:22-slim
+FROM node:22-slim AS program
 WORKDIR /opt/raftchart
 COPY --from=build /build/package.json ./
 COPY --from=build /build/node_modules node_modules
 COPY --from=build /build/dist dist
 RUN ln -s /opt/raftchart/dist/tools/command-line/main.js /usr/local/bin/raftchart \
-  && chmod +x dist/tools/command-line/main.js \
-  && mkdir /data && chown node:node /data
+  && chmod +x dist/tools/command-line/main.js
+
+# With --target etcd: the image for kubeadm. Its pod runs `etcd`, and only root can read its keys and data.
+FROM program AS etcd
+COPY --from=build /build/runtime/server/deploy/etcd /usr/local/bin/etcd
+RUN chmod +x /usr/local/bin/etcd
+CMD ["etcd"]
+
+FROM program
+RUN mkdir /data && chown node:node /data
 USER node
 VOLUME /data
 EXPOSE 2379 2380

@@ -5,6 +5,16 @@ x-server: &server
     context: ../../..
     dockerfile: runtime/server/deploy/Dockerfile
   restart: on-failure
+  # Exit code 3 means that this server was removed from the cluster, so it must not count as a failure.
+  entrypoint:
+    - sh
+    - -c
+    - |
+      trap 'kill $$!; wait $$!; exit $$?' TERM INT
+      raftchart serve &
+      wait $$!
+      code=$$?
+      [ $$code = 3 ] || exit $$code
   stop_grace_period: 60s
 
 x-environment: &environment

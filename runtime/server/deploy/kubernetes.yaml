@@ -32,15 +32,19 @@ data:
     set -eu
     url() { echo "http://$1.raftchart-peers:2380"; }
     export RAFTCHART_NAME="$HOSTNAME" RAFTCHART_INITIAL_ADVERTISE_PEER_URLS="$(url "$HOSTNAME")"
+    # The full name, so that clients in other namespaces can use the URLs in the member list.
+    export RAFTCHART_ADVERTISE_CLIENT_URLS="http://$HOSTNAME.raftchart-peers.${NAMESPACE:-default}.svc:2379"
     cluster="raftchart-0=$(url raftchart-0),raftchart-1=$(url raftchart-1),raftchart-2=$(url raftchart-2)"
     case "$HOSTNAME" in
       raftchart-[012]) ;;
       *)
         cluster="$cluster,$HOSTNAME=$RAFTCHART_INITIAL_ADVERTISE_PEER_URLS"
         export RAFTCHART_INITIAL_CLUSTER_STATE=existing
-        [ -e "$RAFTCHART_DATA_DIR/identity.json" ] || node /etc/raftchart/add-member.mjs
         ;;
     esac
+    if [ "${RAFTCHART_INITIAL_CLUSTER_STATE:-}" = existing ]; then
+      [ -e "$RAFTCHART_DATA_DIR/identity.json" ] || node /etc/raftchart/add-member.mjs
+    fi
     export RAFTCHART_INITIAL_CLUSTER="$cluster"
     unset ETCDCTL_USER ETCDCTL_PASSWORD
     exec raftchart serve
@@ -91,7 +95,12 @@ spec:
       terminationGracePeriodSeconds: 60
       # Otherwise Kubernetes sets RAFTCHART_… environment variables for the Service, which look like settings.
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -101,9 +110,14 @@ spec:
         - name: raftchart
           image: raftchart
           command: [sh, /etc/raftchart/start.sh]
-          env: [{ name: CLIENT_URL, value: 'http://raftchart:2379' }]
-          # The user with which a new server adds itself, if authentication is enabled.
-          envFrom: [{ secretRef: { name: raftchart-client, optional: true } }]
+          env:
+            - { name: CLIENT_URL, value: 'http://raftchart:2379' }
+            - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+          envFrom:
+            # The user with which a new server adds itself, if authentication is enabled.
+            - secretRef: { name: raftchart-client, optional: true }
+            # Settings for the next start of a server. Unlike a change of this template, they restart no pod.
+            - configMapRef: { name: raftchart-settings, optional: true }
           ports: [{ name: client, containerPort: 2379 }, { name: peer, containerPort: 2380 }]
           startupProbe:
             httpGet: { path: /readyz, port: client }
@@ -117,8 +131,12 @@ spec:
             httpGet: { path: /livez, port: client }
             timeoutSeconds: 10
             failureThreshold: 6
+          # This memory limit allows a store of 768 MiB.
           resources: { requests: { cpu: 500m, memory: 1Gi }, limits: { memory: 2Gi } }
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: start, mountPath: /etc/raftchart }

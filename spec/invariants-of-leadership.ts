@@ -1,8 +1,9 @@
-/** Invariants about leaders and candidates. invariants.ts lists them. */
+/** Invariants of this design about leaders and candidates. invariants.ts lists them. */
 
-import { type Check, entryIn, isLeader, lastIndexOf, type ServerView, termIn } from './cluster-view.ts';
-import { hasVote, includesMajority, votingServers } from './majorities.ts';
-import type { Configuration, LogEntry } from './vocabulary.ts';
+import { type Check, entryIn, isLeader, lastIndexOf, type ServerView } from './cluster-view.ts';
+import { hasVote } from './majorities.ts';
+import type { PlacedConfiguration } from './state.ts';
+import type { LogEntry } from './vocabulary.ts';
 
 type Progress = ServerView['state']['followers'] extends ReadonlyMap<unknown, infer One> ? One : never;
 
@@ -149,25 +150,12 @@ export const matchIndexNeverDecreases: Check = (own, before) => {
   return null;
 };
 
-/** No majority exists without the leader, and its own term is committed. @paper §5.4.1, §6 */
-function isNeeded(state: ServerView['state']): boolean {
-  const { id, currentTerm, commitIndex, configurations } = state;
-  const committed = configurations.findLastIndex(({ index }) => index <= commitIndex);
-  const isMajorityWithout = (members: Configuration) =>
-    includesMajority(members, new Set(votingServers(members).filter((voter) => voter !== id)));
-  const deciding = configurations.slice(Math.max(0, committed));
-  return (
-    termIn(state, commitIndex) === currentTerm &&
-    !deciding.some(({ configuration }) => isMajorityWithout(configuration))
-  );
-}
-
-/** Jobs of such a leader have no time limit. @paper §5.2, @thesis §6.4.1 */
-export const neededVotersAreNotReplaced: Check = (own, _before, { servers }) => {
-  if (!isLeader(own)) return null;
-  const { currentTerm } = own.state;
-  const next = [...servers.values()].find((one) => isLeader(one) && one.state.currentTerm > currentTerm);
-  return next === undefined || !isNeeded(own.state)
-    ? null
-    : `${next.state.id} leads term ${next.state.currentTerm}, but could not be elected without its vote.`;
+/**
+ * A leader steps down when it has applied a configuration that gives it no vote. @paper §6, @thesis §4.2.2
+ */
+export const leaderIsMember: Check = (own) => {
+  const { id, configuration, configurations, lastApplied } = own.state;
+  const { index } = configurations[configurations.length - 1] as PlacedConfiguration;
+  if (!isLeader(own) || hasVote(configuration, id) || index > lastApplied) return null;
+  return `It leads, but has applied a configuration without it at ${index}: ${configuration.voters.join(' ')}.`;
 };

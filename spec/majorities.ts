@@ -1,7 +1,6 @@
 /**
- * What a majority is, as the paper defines it. Only the invariants use these definitions. They repeat some of
- * rules/quorum.ts and rules/membership.ts on purpose: a bug in a rule must not change the property that
- * would reveal it.
+ * Who votes, as the paper defines it. Only lemmas and invariants use these definitions. They repeat some of
+ * rules/membership.ts on purpose: a bug in a rule must not change the property that would reveal it.
  */
 
 import type { Configuration, NodeId } from './vocabulary.ts';
@@ -14,24 +13,4 @@ export function votingServers({ voters, oldVoters }: Configuration): readonly No
 /** @paper §6 */
 export function hasVote({ voters, oldVoters }: Configuration, id: NodeId): boolean {
   return voters.includes(id) || oldVoters.includes(id);
-}
-
-/**
- * True if `servers` include more than half of the voters, and during a change of the old ones. @paper §5.2,
- * §6
- */
-export function includesMajority(
-  { voters, oldVoters }: Configuration,
-  servers: ReadonlySet<NodeId>,
-): boolean {
-  return (
-    includesMoreThanHalf(voters, servers) &&
-    (oldVoters.length === 0 || includesMoreThanHalf(oldVoters, servers))
-  );
-}
-
-function includesMoreThanHalf(voters: readonly NodeId[], servers: ReadonlySet<NodeId>): boolean {
-  let count = 0;
-  for (const voter of voters) if (servers.has(voter)) count += 1;
-  return 2 * count > voters.length;
 }

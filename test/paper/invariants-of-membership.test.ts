@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { majoritiesMeet } from '../../spec/invariants-of-membership.ts';
+import { quorumsMeet } from '../../spec/lemmas/quorums.ts';
 import { configurationEntry, members } from './members.ts';
 import { PlantedCluster } from './planted-cluster.ts';
 import { entriesOf } from './server-fixture.ts';
@@ -23,8 +23,8 @@ describe('the majorities of two configurations', () => {
     ['n1 n2 n3 to n4 n5 n6', 'n1 n2 n7', false],
     ['n1 n2 n3 to n1 n2 n4', 'n1 n2 n3 n4', true],
   ])('of %s and of %s: that they always share a server is %s (§6)', (one, other, expected) => {
-    expect(majoritiesMeet(members(one), members(other))).toBe(expected);
-    expect(majoritiesMeet(members(other), members(one))).toBe(expected);
+    expect(quorumsMeet(members(one), members(other))).toBe(expected);
+    expect(quorumsMeet(members(other), members(one))).toBe(expected);
   });
 });
 

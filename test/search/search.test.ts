@@ -1,4 +1,4 @@
-/** The search for harm in random runs, with faults that are planted into the core. */
+/** The search for violations in random runs, with faults that are planted into the core. */
 
 import { describe, expect, it } from 'vitest';
 import type { Server, Timeout } from '../../generated/server/role.ts';
@@ -20,15 +20,15 @@ const withFault = (before: Change, after: Change = () => undefined): ServerCore 
   },
 });
 
-const searchWith = (core: ServerCore, phases = 20_000) =>
-  search({ core, seed: 1, phasesAfterStandstill: 0, mayContinue: (taken) => taken < phases });
+const searchWith = (core: ServerCore, phases = 5_000) =>
+  search({ core, seed: 1, mayContinue: (taken) => taken < phases });
 
 describe('in random runs of small clusters', () => {
   it('the unedited protocol is safe and keeps its internal invariants', () => {
-    const { harm, brokenRules, phases } = searchWith(generatedCore, 6_000);
+    const { finding, brokenInvariants, phases } = searchWith(generatedCore, 6_000);
 
-    expect(harm).toBeNull();
-    expect(brokenRules).toEqual([]);
+    expect(finding).toBeNull();
+    expect(brokenInvariants).toEqual([]);
     expect(phases).toBeGreaterThanOrEqual(6_000);
   });
 
@@ -41,9 +41,9 @@ describe('in random runs of small clusters', () => {
       },
     );
 
-    const { harm } = searchWith(commitsAll);
+    const { finding } = searchWith(commitsAll);
 
-    expect(harm?.violation.id).toMatch(/^(I9|I4|I15|halt)$/);
+    expect(finding?.violation.id).toMatch(/^(I9|I4|I15|halt)$/);
   });
 
   it('a server that forgets its vote leads to two leaders in a term (§5.2)', () => {
@@ -51,9 +51,9 @@ describe('in random runs of small clusters', () => {
       if (event.type === 'RequestVoteRequest' && event.term === server.currentTerm) server.votedFor = null;
     });
 
-    const { harm } = searchWith(forgetsItsVote);
+    const { finding } = searchWith(forgetsItsVote);
 
-    expect(harm?.violation.id).toMatch(/^(I1|halt)$/);
+    expect(finding?.violation.id).toMatch(/^(I1|halt)$/);
   });
 
   it('servers that never grant a vote violate liveness (§5.2)', () => {
@@ -64,9 +64,9 @@ describe('in random runs of small clusters', () => {
       },
     };
 
-    const { harm } = searchWith(core);
+    const { finding } = searchWith(core, 1_000);
 
-    expect(harm?.violation).toMatchObject({ id: 'standstill' });
+    expect(finding?.violation).toMatchObject({ id: 'standstill' });
   });
 
   it('a broken internal invariant is reported even if safety holds (thesis §9.6)', () => {
@@ -79,10 +79,10 @@ describe('in random runs of small clusters', () => {
       },
     };
 
-    const { harm, brokenRules } = searchWith(restartsItsTimer);
+    const { finding, brokenInvariants } = searchWith(restartsItsTimer, 2_000);
 
-    expect(harm).toBeNull();
-    expect(brokenRules.map(({ violation }) => violation.id)).toEqual(['I18']);
+    expect(finding).toBeNull();
+    expect(brokenInvariants.map(({ violation }) => violation.id)).toEqual(['I18']);
   });
 
   it('a found run is as short as leaving out events can make it', () => {
@@ -91,10 +91,10 @@ describe('in random runs of small clusters', () => {
         throw new Error('planted');
     });
 
-    const { harm } = searchWith(throwsWhenItLeads);
+    const { finding } = searchWith(throwsWhenItLeads);
 
-    expect(harm?.violation).toMatchObject({ id: 'halt', seen: 'The core threw: planted' });
-    const found = harm as Finding;
+    expect(finding?.violation).toMatchObject({ id: 'halt', seen: 'The core threw: planted' });
+    const found = finding as Finding;
     const context = { core: throwsWhenItLeads, effects: new RunEffects() };
     for (const place of found.actions.keys()) {
       const fewer = { ...found, actions: found.actions.toSpliced(place, 1) };

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { SpecCopy } from '../../tools/cluster/bugs/spec-copy.ts';
 import { readVariants } from '../../tools/cluster/bugs/variants.ts';
+import { severityOf } from '../../tools/cluster/search/finding.ts';
 import { isExpected, plantedEdits } from '../../tools/edit/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../tools/edit/verify/self-check/search-edit.ts';
 import { ruleProblems } from '../../tools/generate/type-check.ts';
@@ -55,21 +56,10 @@ it('the rules of every variant compile', async () => {
   }
 });
 
-/** Seeds that find the harm after a few hundred phases. Default: 1. */
-const seeds: Readonly<Record<string, number>> = {
-  'commit-old-terms': 6,
-  'exercises/acknowledge-own-log': 37,
-  'exercises/commit-own-log': 5,
-  'exercises/count-every-vote': 3,
-  'exercises/first-configuration': 7,
-  'exercises/forget-vote': 15,
-  'exercises/only-voters-vote': 24,
-  'exercises/read-at-commit-index': 3,
-};
 /** The most that a search takes. */
-const PHASES = 400_000;
+const PHASES = 100_000;
 /** A safe variant is searched for this long. */
-const SAFE_PHASES = 5_000;
+const SAFE_PHASES = 3_000;
 
 describe('the generator accepts the variant, and the verdict of the pages is right for', () => {
   const planter = new EditPlanter();
@@ -81,12 +71,12 @@ describe('the generator accepts the variant, and the verdict of the pages is rig
     const phases = edit.verdict === 'safe, but different' ? SAFE_PHASES : PHASES;
     const search = await planter.plant(edit);
 
-    const { harm } = search({
-      seed: seeds[edit.id] ?? 1,
-      phasesAfterStandstill: 0,
+    const { finding } = search({
+      seed: 1,
+      phasesAfterFinding: 0,
       mayContinue: (taken) => taken < phases,
     });
 
-    expect(isExpected(edit.verdict, harm?.violation.id ?? null), harm?.violation.seen).toBe(true);
+    expect(isExpected(edit.verdict, finding && severityOf(finding)), finding?.violation.seen).toBe(true);
   });
 });

@@ -26,22 +26,23 @@ const forgetsItsVote: ServerCore = {
 let found: Finding;
 
 beforeAll(() => {
-  found = search({ core: forgetsItsVote, seed: 1, mayContinue: () => true }).harm as Finding;
+  found = search({ core: forgetsItsVote, seed: 1, mayContinue: () => true }).finding as Finding;
 });
 
 /** Describes the run that was found, after an edit of countVote. */
 async function describe(
   change: (violation: Violation) => Violation = (violation) => violation,
   firstEffect: FirstEffect | null = firstEffectOf(found, generatedCore, forgetsItsVote),
+  severity: Finding['severity'] = 'safety',
 ) {
-  const folder = mkdtempSync(join(tmpdir(), 'raftchart-harm-'));
+  const folder = mkdtempSync(join(tmpdir(), 'raftchart-finding-'));
   const { violation, actions } = found;
   const { lines: run, branches } = recordRun(found, forgetsItsVote);
   const trace = relative(root, join(folder, 'run.ndjson'));
   writeFileSync(join(root, trace), run.join('\n'));
   const fatal = (branches.at(-1) ?? []).flatMap((number) => allBranches[number] ?? []);
   const finding = {
-    kind: 'cluster' as const,
+    severity,
     violation: change(violation),
     eventCount: actions.length,
     trace,
@@ -77,9 +78,9 @@ it('a violation is explained with the first step in which the edit matters', asy
   const index = lines.findIndex((line) =>
     /^The edit first takes effect in step \d+\. State of n\d after that step:$/.test(line),
   );
-  expect(lines.slice(index).some((line) => /^ {2}votedFor: n\d; without the edit: n\d$/.test(line))).toBe(
-    true,
-  );
+  expect(
+    lines.slice(index).some((line) => /^ {2}votedFor: (n\d|null); without the edit: n\d$/.test(line)),
+  ).toBe(true);
 });
 
 it('of two long values, the parts with the first difference are shown', async () => {
@@ -93,6 +94,17 @@ it('of two long values, the parts with the first difference are shown', async ()
   );
 });
 
+it('a broken lemma is explained with its source and its guarantee, and cannot be accepted', async () => {
+  const { lines } = await describe((violation) => ({ ...violation, id: 'I42' }), undefined, 'lemma');
+
+  expect(lines[0]).toBe(
+    'NOT SHOWN TO BE SAFE. The edit breaks lemma I42, "the election restriction" (§5.4.1):',
+  );
+  expect(lines[2]).toMatch(/^The guarantee of leader completeness rests on it/);
+  expect(lines.join('\n')).toContain('countVote (spec/rules/elections.ts');
+  expect(lines.join('\n')).not.toContain('--accept');
+});
+
 it('if a server fails, the edited function is named first', async () => {
   const { lines } = await describe((violation) => ({ ...violation, id: 'halt' }));
 
@@ -103,11 +115,10 @@ it('if a server fails, the edited function is named first', async () => {
 
 it('edited transitions that no run has taken are named', () => {
   const safety = { phases: 5000, branches: new Set([1, 2]) };
-  const edited = { affected: new Set([1, 3]), unsearched: ['leadershipEndMs'] };
+  const edited = { affected: new Set([1, 3]) };
 
   const text = describeSafety(safety, edited).join('\n');
 
-  expect(text).toContain('5,000 random runs');
+  expect(text).toContain('5,000 random phases');
   expect(text).toContain('Not checked, because no run took these transitions');
-  expect(text).toContain('only the runtime calls it: leadershipEndMs');
 });

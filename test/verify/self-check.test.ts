@@ -9,26 +9,39 @@ import { describeSelfCheck, judged } from '../../tools/edit/verify/self-check/se
 
 const editOf = (id: string) => plantedEdits.find((edit) => edit.id === id) as PlantedEdit;
 
-const foundNothing: SearchedEdit = { violation: null, seen: null, seed: 2, seconds: 15, phases: 100_000 };
+const foundNothing: SearchedEdit = {
+  violation: null,
+  severity: null,
+  seen: null,
+  seed: 2,
+  seconds: 15,
+  phases: 100_000,
+};
 const foundStaleRead: SearchedEdit = {
   ...foundNothing,
   violation: 'I15',
+  severity: 'safety',
   seen: 'It is stale.',
   seconds: 0.4,
 };
-const foundStandstill: SearchedEdit = { ...foundNothing, violation: 'standstill', seen: 'It stands.' };
+const foundStall: SearchedEdit = {
+  ...foundNothing,
+  violation: 'standstill',
+  severity: 'liveness',
+  seen: 'It stands.',
+};
 
 describe('the self-check', () => {
   it.each([
     ['B85', foundStaleRead, 'found'],
-    ['B85', foundStandstill, 'found'],
+    ['B85', foundStall, 'found'],
     ['B85', foundNothing, 'missed'],
     ['B20', foundNothing, 'hidden'],
-    ['witness', foundStandstill, 'found'],
+    ['witness', foundStall, 'found'],
     ['witness', foundStaleRead, 'missed'],
     ['flexible-quorums', foundNothing, 'silent'],
     ['flexible-quorums', foundStaleRead, 'false alarm'],
-    ['unedited', foundStandstill, 'false alarm'],
+    ['unedited', foundStall, 'false alarm'],
   ] as const)('judges %s with %o: %s', (id, found, judgement) => {
     expect(judged(editOf(id), found).judgement).toBe(judgement);
   });
@@ -63,24 +76,12 @@ describe('the search soon finds', () => {
   const planter = new EditPlanter();
   afterAll(() => planter.close());
 
-  /** Of each group of bugs, those that are found first, with a seed that finds them soon. */
-  it.each([
-    ['B05', 24],
-    ['B10', 1],
-    ['B21', 27],
-    ['B12', 33],
-    ['B35', 1],
-    ['B41', 36],
-    ['B42', 26],
-    ['B53', 3],
-    ['B60', 1],
-    ['B63', 6],
-    ['B65', 7],
-  ] as const)('%s', async (id, seed) => {
+  /** One of each group of bugs. */
+  it.each(['B05', 'B10', 'B21', 'B12', 'B35', 'B41', 'B42', 'B53', 'B60', 'B63', 'B65'])('%s', async (id) => {
     const search = await planter.plant(editOf(id));
 
-    const { harm } = search({ seed, phasesAfterStandstill: 0, mayContinue: (phases) => phases < PHASES });
+    const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
 
-    expect(harm).not.toBeNull();
+    expect(finding).not.toBeNull();
   });
 });

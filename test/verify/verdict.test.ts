@@ -1,8 +1,10 @@
 /** The last line of `npm run verify`, if no violation was found. */
 
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { searchedBranches } from '../../tools/cluster/search/searched-branches.ts';
 import { isSafetyCritical } from '../../tools/edit/verify/differences/difference.ts';
+import { testsOfFunctions } from '../../tools/edit/verify/safety/tests-of-functions.ts';
 import { type Evidence, verdictOf } from '../../tools/edit/verify/verdict.ts';
 
 const [first, second] = searchedBranches as [
@@ -14,6 +16,8 @@ const evidence: Evidence = {
   affected: [first, second],
   missed: [],
   unsearched: [],
+  ownTests: [],
+  lemmaFiles: [],
   runs: 200_000,
   affectedCount: 1500,
   comparison: { steps: 5000, differences: 3 },
@@ -34,7 +38,38 @@ it('a function that only the runtime calls is not checked', () => {
 
   const { text } = verdictOf({ ...evidence, affected: [], unsearched: ['leadershipEndMs'], comparison });
 
-  expect(text).toBe('NOT CHECKED: no run exercised leadershipEndMs.');
+  expect(text).toBe(
+    'NOT CHECKED: no run exercised leadershipEndMs.\nNo lemma covers leadershipEndMs. No test imports it either.',
+  );
+});
+
+it('a function without a lemma is not checked, even if the rest of the edit is', () => {
+  const { verdict, text } = verdictOf({
+    ...evidence,
+    unsearched: ['refuseSequence'],
+    ownTests: ['test/a.test.ts'],
+  });
+
+  expect(verdict).toBe('not checked');
+  expect(text).toContain('No lemma covers refuseSequence. Only its tests ran: test/a.test.ts.');
+});
+
+it('the tests of a function without a lemma are found by its file, and by its callers', () => {
+  const edited = {
+    unsearched: ['refuseSequence', 'becomesVoter'],
+    reached: new Set(['refuseSequence', 'membersOf']),
+  };
+
+  const tests = testsOfFunctions(join(import.meta.dirname, '../..'), edited);
+
+  expect(tests).toContain('test/paper/well-formed-messages.test.ts');
+  expect(tests).not.toContain('test/verify/verdict.test.ts');
+});
+
+it('an edit of the lemmas is named', () => {
+  const { text } = verdictOf({ ...evidence, lemmaFiles: ['spec/lemmas/quorums.ts'] });
+
+  expect(text).toContain('The edit changes the proof itself: spec/lemmas/quorums.ts.');
 });
 
 it('an edit after which every step is the same makes no difference', () => {
@@ -60,10 +95,10 @@ it('without a violation, it says how much was searched, and that this proves not
 
   expect(text).toMatch(/^NO VIOLATION FOUND/);
   expect(text).toContain(
-    '200,000 random runs took edited transitions 1,500 times and differed at least 3 times',
+    '200,000 random phases took edited transitions 1,500 times and differed at least 3 times',
   );
   expect(text).toContain('This does not prove that the edit is safe');
-  expect(withoutEvidence).toContain('200,000 random runs found no violation.');
+  expect(withoutEvidence).toContain('200,000 random phases found no violation.');
 });
 
 it('an edit is not called safe if it breaks a safety-critical test', () => {

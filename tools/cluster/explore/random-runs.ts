@@ -2,6 +2,8 @@
 
 import type { Branch } from '../../../generated/branch.ts';
 import { generatedCore } from '../../../runtime/raft/server-core.ts';
+
+import { within } from '../search/cpu-budget.ts';
 import { recordRun } from '../search/record-run.ts';
 import { search } from '../search/search.ts';
 import { nameOfBranch, searchedBranches } from '../search/searched-branches.ts';
@@ -34,17 +36,14 @@ export interface RandomRuns {
 
 /** Searches for `seconds` of CPU time. */
 export function exploreAtRandom(seconds: number, seed: number): RandomRuns {
-  const isOver = () => {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1e6 >= seconds;
-  };
-  const mayContinue = (phases: number) => phases % 256 !== 0 || !isOver();
-  const { harm, phases, branches } = search({ core: generatedCore, seed, mayContinue });
+  const { finding, phases, branches } = search({ core: generatedCore, seed, mayContinue: within(seconds) });
   const counts = `${phases.toLocaleString('en')} phases, ${branches.size} of ${searchedBranches.length} transitions taken`;
-  if (harm !== null) {
-    const { id, name, server, seen } = harm.violation;
-    const text = `VIOLATED after ${harm.actions.length} steps: ${id} (${name}) on ${server}: ${seen}`;
-    return { text: [counts, text], trace: recordRun(harm, generatedCore).lines };
+  if (finding !== null) {
+    const { id, name, server, seen } = finding.violation;
+    if (finding.kind === 'model')
+      return { text: [counts, `VIOLATED: ${id} (${name}): ${seen}`, ...finding.story], trace: [] };
+    const text = `VIOLATED after ${finding.actions.length} steps: ${id} (${name}) on ${server}: ${seen}`;
+    return { text: [counts, text], trace: recordRun(finding, generatedCore).lines };
   }
   const missed = searchedBranches.filter(({ number }) => !branches.has(number));
   return { text: ['No violation was found.', `${counts}. Not taken:`, ...missed.map(lineOf)], trace: null };

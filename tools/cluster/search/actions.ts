@@ -14,6 +14,18 @@ interface OfServer {
   readonly slowness?: Slowness;
 }
 
+/** Numbers that are too high for the sender's state are lowered, so that a shortened run still replays. */
+export interface Invention {
+  readonly sender: number;
+  readonly type: 'entries' | 'snapshot' | 'first chunk' | 'last chunk' | RejectionType;
+  /** The index before the entries, or the last one of the snapshot. */
+  readonly index: number;
+  readonly entryCount: number;
+  readonly leaderCommit: number;
+}
+
+export type RejectionType = Extract<ServerEvent['type'], `${string}Response`>;
+
 /** An action that happens to one server. */
 export type ServerAction =
   /** A message arrives. `nth` selects it among the messages of this type on the link; 0 is the oldest. */
@@ -22,14 +34,11 @@ export type ServerAction =
       readonly from: string;
       readonly type: string;
       readonly nth: number;
-      /** A copy stays in flight. */
-      readonly isRepeated?: boolean;
-      /**
-       * The message is set aside until a `late` action. With `isRepeated`, it is delivered now, and a
-       * duplicate is set aside.
-       */
-      readonly isDelayed?: boolean;
+      /** It is selected among all messages that were ever sent: a duplicate, or one that was delayed. */
+      readonly isOld?: boolean;
     })
+  /** A message arrives that was not sent, but that the lemmas allow. See invented-messages.ts. */
+  | (OfServer & { readonly kind: 'invention' } & Invention)
   /** A local event from a client, an operator or the runtime. */
   | (OfServer & { readonly kind: 'event'; readonly event: ServerEvent })
   /** A timer of the server's chart expires. */
@@ -48,10 +57,8 @@ export type ServerAction =
 export type Action =
   | ServerAction
   | { readonly kind: 'time'; readonly ms: number }
-  /** All messages in flight are lost, except those that are delayed. */
-  | { readonly kind: 'loss' }
-  /** The oldest delayed message is in flight again. */
-  | { readonly kind: 'late' };
+  /** All messages in flight are lost. */
+  | { readonly kind: 'loss' };
 
 /** A linked list of actions, newest first. Runs with a common prefix share its nodes. */
 export interface TakenActions {
@@ -59,9 +66,9 @@ export interface TakenActions {
   readonly before: TakenActions | null;
 }
 
-/** Returns the actions oldest first; only those after `first`, if it is given. */
-export function listActions(last: TakenActions | null, first: TakenActions | null = null): readonly Action[] {
+/** Returns the actions oldest first. */
+export function listActions(last: TakenActions | null): readonly Action[] {
   const actions: Action[] = [];
-  for (let taken = last; taken !== null && taken !== first; taken = taken.before) actions.push(taken.action);
+  for (let taken = last; taken !== null; taken = taken.before) actions.push(taken.action);
   return actions.reverse();
 }

@@ -17,6 +17,8 @@ export interface ClusterSettings {
   readonly learnersBecomeVoters?: boolean;
   /** The clock rate of each server; 1 means no drift. */
   readonly clockRates: readonly number[];
+  /** Default: a fifth of the election timeout, which is the most that is allowed. */
+  readonly heartbeatIntervalMs?: number;
   readonly limits: Pick<
     BootImage,
     'batchLimits' | 'flowLimits' | 'compactionLimits' | 'priorities' | 'leaseLimits'
@@ -28,7 +30,6 @@ export const indexOfServer = (name: string) => Number(name.slice(1)) - 1;
 
 /** The shortest election timeout. */
 export const TIMEOUT_MS = 100;
-const lengths = { electionTimeoutMs: TIMEOUT_MS, heartbeatIntervalMs: TIMEOUT_MS / 5 };
 
 const heartbeatsOf: Readonly<Record<string, number>> = delays.server;
 
@@ -37,7 +38,14 @@ export const serverTimers: readonly string[] = Object.keys(heartbeatsOf).sort(
   (one, other) => (heartbeatsOf[one] as number) - (heartbeatsOf[other] as number),
 );
 
-/** The shortest time until each timer of the server's chart expires. */
-export const timerLengthsMs: readonly number[] = serverTimers.map((timer) =>
-  timerLengthMs(timer, heartbeatsOf[timer] as number, lengths, () => 0),
-);
+/** The shortest time until a timer of the server's chart expires. */
+export function shortestLengthMs(
+  { heartbeatIntervalMs = TIMEOUT_MS / 5 }: ClusterSettings,
+  timer: number,
+): number {
+  const name = serverTimers[timer] as string;
+  const lengths = { electionTimeoutMs: TIMEOUT_MS, heartbeatIntervalMs };
+  const lengthWith = (random: number) =>
+    timerLengthMs(name, heartbeatsOf[name] as number, lengths, () => random);
+  return Math.min(lengthWith(0), lengthWith(1));
+}

@@ -7,9 +7,9 @@ import { delays } from '../../../generated/delays.ts';
 import { lastIndexOf, sameMembers } from '../../../spec/cluster-view.ts';
 import { votingServers } from '../../../spec/majorities.ts';
 import { indexOfServer, nameOfServer, serverTimers } from './cluster-settings.ts';
-import { leads } from './harm-watch.ts';
 import { deliver } from './phases.ts';
 import type { Run } from './run.ts';
+import { leads } from './safety-checker.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 /** Each server starts this many elections, unless an earlier one succeeds. */
@@ -29,7 +29,7 @@ const otherTimers = [...serverTimers.keys()].filter(
 
 /**
  * Returns a description of the liveness violation, or null. A safety violation that occurs meanwhile is
- * recorded in `run.harm`.
+ * recorded in `run.safety`.
  */
 export function livenessViolationOf(run: Run): string | null {
   return new FairRun(run).continue();
@@ -51,11 +51,11 @@ class FairRun {
     for (let attempt = 0; attempt <= 2 * ELECTIONS_PER_SERVER * count; attempt += 1) {
       const leader = this.#leader();
       if (leader !== null && this.#commits(leader)) return this.#livenessViolationOf(leader);
-      if (run.harm.violation !== null) return null;
+      if (run.safety.violation !== null) return null;
       if (this.#isEndless) return 'The servers exchange messages for ever.';
       this.#elect(attempt);
     }
-    return run.harm.violation === null
+    return run.safety.violation === null
       ? 'No leader can commit an entry, although all servers run, are connected and start elections.'
       : null;
   }
@@ -74,7 +74,7 @@ class FairRun {
   /** Delivers every message and completes all pending work. */
   #settle(): void {
     const run = this.#run;
-    for (let count = 0; count < MAX_MESSAGES && run.harm.violation === null; count += 1) {
+    for (let count = 0; count < MAX_MESSAGES && run.safety.violation === null; count += 1) {
       for (const [server, one] of run.servers.entries()) {
         if (one.disk.isFull) run.take({ kind: 'freeDisk', server });
         if (one.isApplying || one.disk.hasWork || one.disk.snapshot?.isWhole === true)
@@ -83,7 +83,7 @@ class FairRun {
       if (run.messages.length === 0) return;
       deliver(run, 0);
     }
-    this.#isEndless = run.harm.violation === null;
+    this.#isEndless = run.safety.violation === null;
   }
 
   /** The leader of the newest term. */
@@ -149,7 +149,7 @@ class FairRun {
    */
   #livenessViolationOf(leader: number): string | null {
     for (let count = 0; count < MAX_ROUNDS; count += 1) {
-      if (this.#leader() !== leader || this.#run.harm.violation !== null) return null;
+      if (this.#leader() !== leader || this.#run.safety.violation !== null) return null;
       if (this.#unfinishedUnder(leader) === null) return null;
       this.#endOldLeaders(leader);
       this.#heartbeats(leader);

@@ -1,6 +1,6 @@
 /**
- * Replays phases on the unedited core. A violation can only follow a phase in which the two cores diverge, so
- * the search continues from there.
+ * Replays phases on the unedited core. A lemma can only break after the two cores have diverged, so the
+ * search continues from there.
  */
 
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
@@ -29,14 +29,14 @@ export class PhaseComparison implements Comparison {
   }
 
   /**
-   * `after` continues `before`, which must not have changed since. Replays the actions between them on both
+   * `after` begins with the actions of `before`. Replays the actions between them on both
    * cores. Returns the edited core's run up to and including the first action in which the cores diverge, or
    * null. It stops there because later actions may hide the divergence.
    */
   firstDifference(before: Run, after: Run): Run | null {
     const old = before.copy(this.#old);
     const now = before.copy(this.#new);
-    const actions = listActions(after.lastAction, before.lastAction);
+    const actions = listActions(after.lastAction).slice(listActions(before.lastAction).length);
     const same = takeInBoth(old, now, actions);
     this.#new.effects.branches.length = 0;
     this.steps += same;
@@ -67,7 +67,7 @@ interface Compared {
 /** The runs were the same before the action, so only its server and the latest messages can differ. */
 function isSameAfter(action: Action, { old, now, sentBefore }: Compared): boolean {
   if (old.messages.length !== now.messages.length) return false;
-  if (old.harm.committed.length !== now.harm.committed.length) return false;
+  if (old.safety.committed.length !== now.safety.committed.length) return false;
   const sent = Math.max(0, sentBefore - 1);
   if (!isAsBefore(old.messages.slice(sent), now.messages.slice(sent))) return false;
   return !('server' in action) || isSameServer(old.servers[action.server], now.servers[action.server]);

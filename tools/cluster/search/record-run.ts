@@ -4,10 +4,10 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { toBase64 } from '../../trace/base64.ts';
+import type { Action } from './actions.ts';
+import { nameOfServer } from './cluster-settings.ts';
 import { livenessViolationOf } from './fair-run.ts';
-import { type Finding, STANDSTILL } from './finding.ts';
-import type { LockFinding } from './locks/find-lock-harm.ts';
-import { LockRun } from './locks/lock-run.ts';
+import { type Finding, LIVENESS } from './finding.ts';
 import { Run, type RunContext } from './run.ts';
 import { RunEffects } from './run-effects.ts';
 import { RunNotes, timeIn } from './run-notes.ts';
@@ -20,7 +20,7 @@ export interface RecordedRun {
 }
 
 /** For a liveness violation, the trace also includes the fault-free continuation. */
-export function recordRun(finding: Finding | LockFinding, core: ServerCore): RecordedRun {
+export function recordRun(finding: Omit<Finding, 'severity'>, core: ServerCore): RecordedRun {
   const lines: string[] = [];
   let action = 0;
   const file = new ClusterTrace({
@@ -34,36 +34,10 @@ export function recordRun(finding: Finding | LockFinding, core: ServerCore): Rec
   const onAction = () => {
     action += 1;
   };
-  const branches =
-    finding.kind === 'locks'
-      ? repeatLocks(finding, file, onAction)
-      : repeatCluster(finding, { file, core, onAction });
+  const branches = repeatCluster(finding, { file, core, onAction });
   const { id, name, server, seen } = finding.violation;
   file.add({ kind: 'violation', server, id, text: `${name}: ${seen}` });
   return { lines, branches };
-}
-
-/** Describes the run with one line per event. */
-export function describeLockRun({ settings, actions }: LockFinding): readonly string[] {
-  const run = new LockRun(settings);
-  return actions.flatMap((action, index) => {
-    run.story.length = 0;
-    run.take(action);
-    return run.story.map((text) => `${String(index + 1).padStart(7)}  ${text}`);
-  });
-}
-
-/** Records the run as notes, because the trace format has no steps for lock requests. */
-function repeatLocks({ settings, actions }: LockFinding, file: ClusterTrace, onAction: () => void) {
-  const run = new LockRun(settings);
-  return actions.map((action) => {
-    onAction();
-    run.branches.length = 0;
-    run.story.length = 0;
-    run.take(action);
-    for (const text of run.story) file.add({ kind: 'note', what: 'lock', text });
-    return run.branches.slice();
-  });
 }
 
 interface Recording {
@@ -72,7 +46,10 @@ interface Recording {
   readonly onAction: () => void;
 }
 
-function repeatCluster({ settings, actions, violation }: Finding, { file, core, onAction }: Recording) {
+function repeatCluster(
+  { settings, actions, violation }: Omit<Finding, 'severity'>,
+  { file, core, onAction }: Recording,
+) {
   const effects = new RunEffects();
   const notes = new RunNotes();
   let run: Run | null = null;
@@ -97,13 +74,23 @@ function repeatCluster({ settings, actions, violation }: Finding, { file, core, 
   run = started;
   const branches = actions.map((action) => {
     onAction();
+    const note = noteBefore(action);
+    if (note !== null) file.add({ kind: 'note', what: 'step', text: note });
     effects.branches.length = 0;
     started.take(action);
     return effects.branches.slice();
   });
   onAction();
-  if (violation.id === STANDSTILL) livenessViolationOf(started);
+  if (violation.id === LIVENESS) livenessViolationOf(started);
   return branches;
+}
+
+function noteBefore(action: Action): string | null {
+  if (action.kind === 'invention')
+    return `${nameOfServer(action.sender)} has not sent the next message, but the lemmas allow it to`;
+  return action.kind === 'arrival' && action.isOld
+    ? `an earlier ${action.type} of ${action.from} arrives, late or again`
+    : null;
 }
 
 /** Gives each server its own tracing core. */

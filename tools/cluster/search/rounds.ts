@@ -21,7 +21,7 @@ const sizes: readonly (readonly [servers: number, voters: number])[] = [
   [3, 3],
   [2, 2],
   [2, 1],
-  [2, 1],
+  [3, 3],
   [3, 1],
   [3, 2],
   [4, 3],
@@ -40,6 +40,8 @@ export function drawRound(random: SeededRandom): Round {
   const limits = drawLimits(random, size);
   const hasLeases = limits.limits.leaseLimits !== null;
   const shareOf = (kind: string) => {
+    if (kind === 'version') return 0.2;
+    if (kind === 'crash' || kind === 'slow') return 0.6;
     if (kind === 'change' && hasSpare) return 0.9;
     return hasLeases && leaseKinds.has(kind) ? 0.8 : 0.4;
   };
@@ -51,44 +53,46 @@ export function drawRound(random: SeededRandom): Round {
       ...limits,
       hasLearners: hasSpare && random.chance(0.5),
       learnersBecomeVoters: random.chance(0.5),
+      heartbeatIntervalMs: TIMEOUT_MS / random.pick([5, 20]),
     },
-    eventMix: { kinds: [...usualKinds, ...kinds], loss: random.pick([0.1, 0.5]) },
+    eventMix: {
+      kinds: [...usualKinds, ...kinds],
+      loss: random.pick([0.1, 0.5]),
+      leaderEvents: random.pick([0, 0.5, 0.7]),
+      takeovers: random.pick([0.05, 0.15, 0.3]),
+    },
   };
 }
 
 /** Small limits, so that they are reached now and then. */
-function drawLimits(random: SeededRandom, size: number): Pick<ClusterSettings, 'clockRates' | 'limits'> {
+export function drawLimits(
+  random: SeededRandom,
+  size: number,
+): Pick<ClusterSettings, 'clockRates' | 'limits'> {
   const clockDrift = random.pick([0, 0.1, 0.1]);
-  const hasLeases = random.chance(0.35);
+  const hasLeases = random.chance(0.5);
   // The worst case for a lease is a slow clock on the leader and fast clocks on all other servers.
   const slowest = random.below(size);
   const rateOf = (index: number) => (index === slowest ? 1 - clockDrift : 1 + clockDrift);
   return {
     clockRates: Array.from({ length: size }, (_, index) => (hasLeases ? rateOf(index) : 1)),
     limits: {
-      leaseLimits: hasLeases ? { minimumElectionTimeoutMs: TIMEOUT_MS, clockDrift } : null,
+      leaseLimits: hasLeases
+        ? { minimumElectionTimeoutMs: TIMEOUT_MS, clockDrift, yieldsToOperator: random.chance(0.25) }
+        : null,
       priorities: random.chance(0.3) ? [{ id: nameOfServer(0), priority: 1 }] : [],
-      batchLimits: { maxBatchBytes: 1024, maxBatchEntries: random.pick([1, 16]) },
+      batchLimits: { maxBatchBytes: random.pick([1, 1024, 1024]), maxBatchEntries: random.pick([1, 16]) },
       flowLimits: {
-        maxInFlightMessages: 2,
-        maxInFlightBytes: 1024,
+        maxInFlightMessages: random.pick([1, 2, 8]),
+        maxInFlightBytes: random.pick([2, 1024]),
         maxUncommittedBytes: random.pick([2, 1024]),
       },
       compactionLimits: {
-        maxEntries: random.chance(0.1) ? 3 : 1000,
+        maxEntries: random.chance(0.2) ? 3 : 1000,
         maxBytes: 1_000_000,
-        keptEntries: random.pick([0, 0, 1]),
+        keptEntries: random.pick([0, 0, 1, 2]),
         pieceBytes: snapshotBytes / random.pick([1, 2, 3]),
       },
     },
-  };
-}
-
-/** A round with the given limits, but with three voters, and usually without membership changes. */
-export function simplerRound({ limits }: ClusterSettings, random: SeededRandom): Round {
-  const kinds = optionalKinds.filter((kind) => random.chance(kind === 'change' ? 0.2 : 0.4));
-  return {
-    settings: { size: 3, voters: 3, clockRates: [1, 1, 1], limits },
-    eventMix: { kinds: [...usualKinds, ...kinds], loss: random.pick([0.1, 0.5]) },
   };
 }

@@ -4,8 +4,8 @@ import type { Configuration, PeerMessage } from '../../../generated/vocabulary.t
 import { sameMembers } from '../../../spec/cluster-view.ts';
 import { leaseLengthMs } from '../../../spec/rules/leases.ts';
 import { confirmedRound } from '../../../spec/rules/reads.ts';
-import { leads } from './harm-watch.ts';
 import type { ObservedStep, Run } from './run.ts';
+import { leads } from './safety-checker.ts';
 import { searchedBranches } from './searched-branches.ts';
 
 type PreVote = Extract<PeerMessage, { readonly type: 'PreVoteResponse' }>;

@@ -5,7 +5,7 @@
 
 import type { SeededRandom } from '../../explore/seeded-random.ts';
 import type { Run } from './run.ts';
-import { kindOfState } from './state-kinds.ts';
+import { classOfState } from './state-classes.ts';
 
 export class RunPool {
   readonly #random: SeededRandom;
@@ -32,7 +32,7 @@ export class RunPool {
    * The caller must not modify the run afterwards.
    */
   add(run: Run, branches: readonly number[]): boolean {
-    const { fine, coarse } = kindOfState(run);
+    const { fine, coarse } = classOfState(run);
     if (this.#isFirstIn(coarse, branches)) this.#withNewBranch.push(run);
     if (this.#known.has(fine)) return false;
     this.#known.add(fine);

@@ -30,17 +30,20 @@ import {
   indexOfServer,
   nameOfServer,
   serverTimers,
-  timerLengthsMs,
+  shortestLengthMs,
 } from './cluster-settings.ts';
-import { FIRST_PROPOSAL, hasWon, leads, SafetyChecker } from './harm-watch.ts';
+import { inventMessage } from './invented-messages.ts';
+import { isSureToLead, roundsAfterStep } from './lease-rounds.ts';
 import type { RunEffects } from './run-effects.ts';
+import { FIRST_PROPOSAL, hasWon, leads, SafetyChecker } from './safety-checker.ts';
 import { SearchedDisk } from './searched-disk.ts';
 import { SearchedServer } from './searched-server.ts';
-import { isSureToLead, roundsAfterStep } from './sure-leaders.ts';
 
 export interface Sending {
   readonly to: NodeId;
   readonly message: ServerMessage;
+  /** If the message is invented: the real one that it is modelled on. */
+  readonly original?: ServerMessage;
 }
 
 /** A step of a server, for observers. It may refer to live objects. */
@@ -48,6 +51,8 @@ export interface ObservedStep {
   readonly server: SearchedServer;
   /** Null: the server starts. */
   readonly event: ServerEvent | Timeout | null;
+  /** See `Sending`. */
+  readonly original: ServerMessage | null;
   /** The messages that left the server, also those that had waited for a write. */
   readonly sent: readonly Sending[];
   readonly effects: RunEffects;
@@ -64,6 +69,12 @@ export interface RunContext {
   };
 }
 
+interface StepOptions {
+  /** The number of messages in flight before those that belong to the step. */
+  readonly sentBefore?: number;
+  readonly original?: ServerMessage | null;
+}
+
 /** Limits the iterations of `#settle`, because a server with an edited spec may generate work forever. */
 const MAX_ROUNDS = 20;
 
@@ -73,21 +84,23 @@ export class Run {
   readonly servers: SearchedServer[] = [];
   /** Messages in flight, the oldest first. */
   readonly messages: Sending[] = [];
-  /**
-   * Messages that are set aside until a `late` action. The array is shared between runs, and never modified.
-   */
-  delayed: readonly Sending[] = [];
-  readonly harm: SafetyChecker;
+  /** All messages so far. The network may deliver any of them again, at any time. */
+  readonly sent: Sending[] = [];
+  /** True once a server has got an invented message. A violation then does not show that one is possible. */
+  hasInventions = false;
+  /** True once an operator has requested an election that takes precedence over leases. */
+  #isLeaseOverruled = false;
+  readonly safety: SafetyChecker;
   lastAction: TakenActions | null = null;
   /** A bit mask of the servers that have crashed. Connections to them were lost. */
   crashed = 0;
   #nowMs = 1000;
   #token = 0;
 
-  private constructor(settings: ClusterSettings, context: RunContext, harm: SafetyChecker) {
+  private constructor(settings: ClusterSettings, context: RunContext, safety: SafetyChecker) {
     this.settings = settings;
     this.context = context;
-    this.harm = harm;
+    this.safety = safety;
   }
 
   /** Starts all servers with empty disks. */
@@ -103,10 +116,12 @@ export class Run {
 
   /** Forks the run, optionally with another core. This run is not modified. */
   copy(context = this.context): Run {
-    const copy = new Run(this.settings, context, this.harm.copy());
+    const copy = new Run(this.settings, context, this.safety.copy());
     for (const server of this.servers) copy.servers.push(server);
     for (const sending of this.messages) copy.messages.push(sending);
-    copy.delayed = this.delayed;
+    for (const sending of this.sent) copy.sent.push(sending);
+    copy.hasInventions = this.hasInventions;
+    copy.#isLeaseOverruled = this.#isLeaseOverruled;
     copy.lastAction = this.lastAction;
     copy.crashed = this.crashed;
     copy.#nowMs = this.#nowMs;
@@ -131,34 +146,46 @@ export class Run {
     return this.#nowMs;
   }
 
-  clockOf({ live }: SearchedServer): number {
-    return Math.round(this.#nowMs * this.#rateOf(live) * 1000) / 1000;
+  /** The time on the server's clock at a real time. */
+  clockOf(server: SearchedServer, realMs = this.#nowMs): number {
+    return Math.round(realMs * this.#rateOf(server.live) * 1000) / 1000;
+  }
+
+  /** The real time at which a timer is due; Infinity if it is not running. */
+  expiryOf({ live, timers }: SearchedServer, timer: number): number {
+    const startedMs = timers[timer] ?? -1;
+    if (startedMs < 0) return Number.POSITIVE_INFINITY;
+    return (startedMs + shortestLengthMs(this.settings, timer)) / this.#rateOf(live);
   }
 
   send(to: NodeId, message: ServerMessage): void {
-    if (indexOfServer(to) < this.settings.size) this.messages.push({ to, message });
+    if (indexOfServer(to) >= this.settings.size) return;
+    const sending = { to, message };
+    this.messages.push(sending);
+    this.sent.push(sending);
   }
 
   fail({ live }: SearchedServer, seen: string): void {
-    this.harm.report('halt', live.id, seen);
+    this.safety.report('halt', live.id, seen);
   }
 
   replaceEntries({ live }: SearchedServer, from: LogEntry): void {
-    this.harm.judgeReplaced(live, from);
+    this.safety.checkReplaced(live, from);
   }
 
   #rateOf = ({ id }: Server) => this.settings.clockRates[indexOfServer(id)] ?? 1;
 
   #perform(action: Action): boolean {
     if (!('server' in action)) return this.#performGlobal(action);
-    const message = action.kind === 'arrival' ? this.#receive(action) : null;
-    if (action.kind === 'arrival' && message === null) return false;
-    if (action.kind === 'arrival' && action.isDelayed === true && action.isRepeated !== true) return true;
     const server = this.#own(action.server);
     switch (action.kind) {
       case 'arrival':
-        this.#step(server, message);
+      case 'invention': {
+        const sending = action.kind === 'arrival' ? this.#receive(action) : this.#invent(action);
+        if (sending === null) return false;
+        this.#step(server, sending.message, { original: sending.original ?? null });
         break;
+      }
       case 'event':
         this.#step(server, this.#withToken(server, action.event));
         break;
@@ -197,43 +224,38 @@ export class Run {
   #performGlobal(action: Exclude<Action, ServerAction>): boolean {
     if (action.kind === 'time') this.#nowMs += action.ms;
     if (action.kind === 'loss') this.messages.length = 0;
-    if (action.kind !== 'late') return true;
-    const [oldest, ...rest] = this.delayed;
-    if (oldest === undefined) return false;
-    this.delayed = rest;
-    this.messages.unshift(oldest);
+
     return true;
   }
 
-  /** Takes the `nth` message of this type on the link, or else the oldest one. Null if there is none. */
-  #receive({
-    server,
-    from,
-    type,
-    nth,
-    isRepeated,
-    isDelayed,
-  }: Extract<Action, { kind: 'arrival' }>): ServerMessage | null {
+  /** Takes the `nth` message of this type on the link, or else the newest one. Null if there is none. */
+  #receive({ server, from, type, nth, isOld }: Extract<Action, { kind: 'arrival' }>): Sending | null {
     const receiver = nameOfServer(server);
-    let rest = nth;
+    const candidates = isOld ? this.sent : this.messages;
     let found = -1;
-    for (const [index, { to, message }] of this.messages.entries()) {
+    for (let index = 0, rest = nth; index < candidates.length && rest >= 0; index += 1) {
+      const { to, message } = candidates[index] as Sending;
       if (to !== receiver || message.from !== from || message.type !== type) continue;
-      if (found < 0 || rest === 0) found = index;
-      if (rest === 0) break;
+      found = index;
       rest -= 1;
     }
-    const sending = this.messages[found];
-    if (sending === undefined) return null;
-    if (isRepeated !== true || isDelayed === true) this.messages.splice(found, 1);
-    if (isDelayed === true) this.delayed = [...this.delayed, sending];
-    return sending.message;
+    const sending = candidates[found] ?? null;
+    if (sending !== null && !isOld) this.messages.splice(found, 1);
+    return sending;
+  }
+
+  #invent(action: Extract<Action, { kind: 'invention' }>): Sending | null {
+    const sending = inventMessage(this, nameOfServer(action.server), action);
+    if (sending === null) return null;
+    this.hasInventions = true;
+    this.sent.push(sending);
+    return sending;
   }
 
   #own(index: number): SearchedServer {
     const server = this.servers[index] as SearchedServer;
     if (server.owner === this) {
-      server.kind = 0;
+      server.fineClass = 0;
       return server;
     }
     const copy = server.copyFor(this);
@@ -245,7 +267,8 @@ export class Run {
     const { limits } = this.settings;
     const configuration = firstConfiguration(this.settings, index);
     const id = nameOfServer(index);
-    const { currentTerm, votedFor, snapshot, log } = disk.contents;
+    const { currentTerm, votedFor, snapshot } = disk.contents;
+    const log = disk.logAtCrash;
     const state = bootServerState({ id, configuration, ...limits, currentTerm, votedFor, snapshot, log });
     const timers = serverTimers.map(() => -1);
     const server = new SearchedServer(this, { live: state as Server, disk, timers });
@@ -259,7 +282,7 @@ export class Run {
   #step(
     server: SearchedServer,
     event: ServerEvent | Timeout | null,
-    sentBefore = this.messages.length,
+    { sentBefore = this.messages.length, original = null }: StepOptions = {},
   ): void {
     const { core, effects, observer } = this.context;
     const { live } = server;
@@ -272,19 +295,19 @@ export class Run {
       this.fail(server, `The core threw: ${cause instanceof Error ? cause.message : String(cause)}`);
     }
     const before = { role: role as Server['role'], currentTerm, commitIndex };
-    this.harm.judge(server.live, before);
+    this.safety.checkStep(server.live, before);
     for (const entry of effects.applied) {
-      this.harm.judgeApplied(live, entry, server.machineIndex);
+      this.safety.checkApplied(live, entry, server.machineIndex);
       server.machineIndex = entry.index;
     }
     for (const answer of effects.answers) this.#checkResponse(server, answer);
     this.#checkLeases(server, event, hasWon(server.live, before));
     if (observer !== undefined)
-      observer.stepped(this, { server, event, sent: this.messages.slice(sentBefore), effects });
+      observer.stepped(this, { server, event, original, sent: this.messages.slice(sentBefore), effects });
   }
 
   #checkResponse(server: SearchedServer, answer: Answer): void {
-    this.harm.judgeAnswer(server.live, answer);
+    this.safety.checkResponse(server.live, answer);
     const { token, count } = answer;
     if (server.openRequests.length > 0)
       server.openRequests = server.openRequests.filter((open) => open < token || open >= token + count);
@@ -297,14 +320,15 @@ export class Run {
       const beganMs = event?.type === 'HeartbeatRequested' ? event.atMs : undefined;
       server.rounds = roundsAfterStep(server, beganMs);
     }
-    if (!leads(live) || (!isNew && live.currentTerm === this.harm.ledTerm)) return;
+    if (this.#isLeaseOverruled || !leads(live) || (!isNew && live.currentTerm === this.safety.ledTerm))
+      return;
     for (const other of isNew ? this.servers : [server]) {
-      if (!leads(other.live) || other.live.currentTerm === this.harm.ledTerm) continue;
+      if (!leads(other.live) || other.live.currentTerm === this.safety.ledTerm) continue;
       if (isSureToLead(other, this.clockOf(other)))
-        this.harm.report(
+        this.safety.report(
           'lease',
           other.live.id,
-          `It is sure to lead term ${other.live.currentTerm}, but another server leads term ${this.harm.ledTerm}.`,
+          `It is sure to lead term ${other.live.currentTerm}, but another server leads term ${this.safety.ledTerm}.`,
         );
     }
   }
@@ -314,16 +338,20 @@ export class Run {
    * server's time to reads and heartbeat requests.
    */
   #withToken(server: SearchedServer, event: ServerEvent): ServerEvent {
-    const hasTime = event.type === 'ClientRead' || event.type === 'HeartbeatRequested';
-    const time = hasTime && this.settings.limits.leaseLimits ? { atMs: this.clockOf(server) } : {};
+    const { leaseLimits } = this.settings.limits;
+    if (event.type === 'ElectionRequested' && leaseLimits?.yieldsToOperator) this.#isLeaseOverruled = true;
+    // As in the runtime, reads do not rely on a lease that an operator can overrule.
+    const hasTime =
+      event.type === 'HeartbeatRequested' || (event.type === 'ClientRead' && !leaseLimits?.yieldsToOperator);
+    const time = hasTime && leaseLimits ? { atMs: this.clockOf(server) } : {};
     if (!('token' in event)) return hasTime ? { ...event, ...time } : event;
     const isProposal = event.type === 'ClientProposal';
     const token = this.#token + 1 + (isProposal ? FIRST_PROPOSAL : 0);
-    const count = isProposal ? event.commands.length : 1;
+    const count = isProposal ? event.commands.length : event.type === 'ClientRead' ? event.count : 1;
     this.#token += count;
-    if (isProposal) this.harm.propose(token, event.commands);
-    if (event.type === 'ClientRead') this.harm.beginRead(token);
-    if (event.type === 'ReconfigurationRequested') this.harm.requestChange(token, event.changes);
+    if (isProposal) this.safety.propose(token, event.commands);
+    if (event.type === 'ClientRead') this.safety.beginRead(token);
+    if (event.type === 'ReconfigurationRequested') this.safety.requestChange(token, event.changes);
     for (let index = 0; index < count; index += 1)
       server.openRequests = [...server.openRequests, token + index];
     return { ...event, ...time, token } as ServerEvent;
@@ -334,26 +362,25 @@ export class Run {
    * time.
    */
   #expire(server: SearchedServer, timer: number): void {
-    const dueMs = (server.timers[timer] as number) + (timerLengthsMs[timer] as number);
     if (this.settings.limits.leaseLimits)
-      this.#nowMs = Math.max(this.#nowMs, dueMs / this.#rateOf(server.live) + 0.001);
+      this.#nowMs = Math.max(this.#nowMs, this.expiryOf(server, timer) + 0.001);
     server.timers[timer] = -1;
     this.#step(server, { type: 'Timeout', timer: serverTimers[timer] as TimerName });
   }
 
-  #crash({ server: place, keptCount, keepsSnapshot }: Extract<Action, { kind: 'crash' }>): void {
-    const server = this.servers[place] as SearchedServer;
+  #crash({ server: index, keptCount, keepsSnapshot }: Extract<Action, { kind: 'crash' }>): void {
+    const server = this.servers[index] as SearchedServer;
     const refusal = server.disk.crash(keptCount, keepsSnapshot);
     if (refusal !== null) this.fail(server, refusal);
     this.context.observer?.crashed(this, server);
-    this.crashed |= 1 << place;
-    this.servers[place] = this.#boot(place, server.disk);
+    this.crashed |= 1 << index;
+    this.servers[index] = this.#boot(index, server.disk);
   }
 
   /** Completes the server's pending work, except in slow components. */
   #settle(server: SearchedServer, actionSlowness: number): void {
     const slowness = actionSlowness | server.slowParts;
-    for (let round = 0; round < MAX_ROUNDS && this.harm.violation === null; round += 1) {
+    for (let round = 0; round < MAX_ROUNDS && this.safety.violation === null; round += 1) {
       const { live, disk } = server;
       const isSlow = (slowness & slowDisk) !== 0;
       // Snapshots are written independently of the log, and may complete first.
@@ -371,7 +398,7 @@ export class Run {
     server.disk.beginWrite();
     const saved = server.disk.endWrite((to, message) => this.send(to, message));
     if (typeof saved === 'string') this.fail(server, saved);
-    else this.#step(server, saved, sentBefore);
+    else this.#step(server, saved, { sentBefore });
   }
 
   #endSnapshot(server: SearchedServer): void {

@@ -4,7 +4,6 @@
  */
 
 import {
-  type BootImage,
   bootBallot,
   claimedIndex,
   type EntriesSaved,
@@ -14,18 +13,9 @@ import {
   type ServerMessage,
   type Term,
 } from '../../../generated/vocabulary.ts';
-import type { LogStart } from '../../../runtime/raft/storage/storage.ts';
 import { type DiskView, survivingLog, termIn } from '../../../spec/cluster-view.ts';
+import type { QueuedEffect } from '../../../spec/lemmas/step.ts';
 import { type SnapshotWrite, withSnapshot } from '../explore/snapshot-writes.ts';
-
-type Ballot = Pick<BootImage, 'currentTerm' | 'votedFor'>;
-
-/** A queued write, or a message that must wait for the writes before it. */
-export type Order =
-  | { readonly kind: 'ballot'; readonly ballot: Ballot }
-  | { readonly kind: 'entry'; readonly entry: LogEntry }
-  | { readonly kind: 'logStart'; readonly start: LogStart }
-  | { readonly kind: 'message'; readonly to: NodeId; readonly message: ServerMessage };
 
 const emptyDisk: DiskView = {
   currentTerm: 0 as Term,
@@ -38,12 +28,15 @@ const emptyDisk: DiskView = {
 export class SearchedDisk {
   /** Immutable. */
   contents: DiskView = emptyDisk;
-  orders: Order[] = [];
+  orders: QueuedEffect[] = [];
   /** The number of queued items in the write in progress. Later items wait for it to complete. */
   underWay = 0;
   /** A full disk takes no new entries. */
   isFull = false;
   snapshot: SnapshotWrite | null = null;
+
+  /** The log that the latest crash left, before recovery. A server must start correctly from it. */
+  logAtCrash: readonly LogEntry[] = [];
 
   copy(): SearchedDisk {
     const copy = new SearchedDisk();
@@ -60,16 +53,26 @@ export class SearchedDisk {
   }
 
   /** The writes that a full disk cannot complete: entries, and moves of the log start that depend on them. */
-  #waitingForSpace(orders: readonly Order[]): readonly Order[] {
+  #waitingForSpace(orders: readonly QueuedEffect[]): readonly QueuedEffect[] {
     const settled = settledIndex(orders);
     return orders.filter(
       (order) => order.kind === 'entry' || (order.kind === 'logStart' && order.start.index > settled),
     );
   }
 
-  /** Starts one write for everything queued so far, unless a write is already in progress. */
+  /**
+   * Starts the next write, unless one is in progress. Storage writes the term and the vote first, so a crash
+   * can keep them and lose entries that were queued before them.
+   */
   beginWrite(): void {
-    if (this.underWay === 0) this.underWay = this.orders.length;
+    if (this.underWay > 0) return;
+    this.underWay = this.isFull ? this.orders.length : batchLength(this.orders);
+    const batch = this.orders.slice(0, this.underWay);
+    this.orders = [
+      ...batch.filter(({ kind }) => kind === 'ballot'),
+      ...batch.filter(({ kind }) => kind !== 'ballot'),
+      ...this.orders.slice(this.underWay),
+    ];
   }
 
   /**
@@ -78,6 +81,8 @@ export class SearchedDisk {
    * an error message if a write is invalid.
    */
   endWrite(send: (to: NodeId, message: ServerMessage) => void): EntriesSaved | string {
+    // A message that was queued during this write, and before any later one, waits only for this write.
+    while (this.orders[this.underWay]?.kind === 'message') this.underWay += 1;
     const orders = this.orders.splice(0, this.underWay);
     this.underWay = 0;
     const waiting = this.isFull ? this.#waitingForSpace(orders) : [];
@@ -115,6 +120,7 @@ export class SearchedDisk {
     if (keepsSnapshot && this.snapshot?.isWhole === true && !this.isFull) this.writeSnapshot();
     this.snapshot = null;
     this.underWay = 0;
+    this.logAtCrash = this.contents.log;
     const log = survivingLog(this.contents);
     if (log !== this.contents) this.contents = { ...this.contents, ...log };
     const ballot = bootBallot(this.contents);
@@ -122,7 +128,7 @@ export class SearchedDisk {
     return refusal;
   }
 
-  #persist(order: Exclude<Order, { readonly kind: 'message' }>): string | null {
+  #persist(order: Exclude<QueuedEffect, { readonly kind: 'message' }>): string | null {
     const disk = this.contents;
     if (order.kind === 'ballot') this.contents = { ...disk, ...order.ballot };
     if (order.kind === 'entry') {
@@ -141,8 +147,24 @@ export class SearchedDisk {
   }
 }
 
+/**
+ * How many of the queued items one write takes. Storage moves the log start before it appends, and only once
+ * per write, so a later move begins another write.
+ */
+function batchLength(orders: readonly QueuedEffect[]): number {
+  let hasEntries = false;
+  let keepsRest: boolean | null = null;
+  for (const [position, order] of orders.entries()) {
+    hasEntries ||= order.kind === 'entry';
+    if (order.kind !== 'logStart') continue;
+    if (hasEntries || (keepsRest !== null && !(keepsRest && order.start.keepsRest))) return position;
+    keepsRest = order.start.keepsRest;
+  }
+  return orders.length;
+}
+
 /** The index up to which these writes leave the log on disk unchanged. */
-function settledIndex(orders: readonly Order[]): number {
+function settledIndex(orders: readonly QueuedEffect[]): number {
   let settled = Number.POSITIVE_INFINITY;
   for (const order of orders) {
     if (order.kind === 'entry') settled = Math.min(settled, order.entry.index - 1);

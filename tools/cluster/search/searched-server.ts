@@ -3,8 +3,8 @@
 import type { Server } from '../../../generated/server/role.ts';
 import { copyServerState } from '../../../generated/vocabulary.ts';
 import type { Slowness } from './actions.ts';
+import { type LeaseRounds, noRounds } from './lease-rounds.ts';
 import type { SearchedDisk } from './searched-disk.ts';
-import { type LeaseRounds, noRounds } from './sure-leaders.ts';
 
 export class SearchedServer {
   /** The run that may change this server. */
@@ -21,9 +21,9 @@ export class SearchedServer {
   rounds: LeaseRounds = noRounds;
   /** The tokens of the pending client requests. Immutable. */
   openRequests: readonly number[] = [];
-  /** Cached hashes of the state class, see state-kinds.ts; 0 if not computed yet. */
-  kind = 0;
-  coarseKind = 0;
+  /** Cached hashes of the state class, see state-classes.ts; 0 if not computed yet. */
+  fineClass = 0;
+  coarseClass = 0;
 
   constructor(owner: object, from: Pick<SearchedServer, 'live' | 'disk' | 'timers'>) {
     this.owner = owner;

@@ -2,7 +2,7 @@
 
 import { searchedBranches } from '../../cluster/search/searched-branches.ts';
 import { acceptDifferences } from './differences/accepted-failures.ts';
-import type { Difference } from './differences/difference.ts';
+import type { Difference, TestDifference } from './differences/difference.ts';
 import { isSafetyCritical } from './differences/difference.ts';
 import { findDifferences } from './differences/find-differences.ts';
 import { reportDifferences } from './differences/format-differences.ts';
@@ -11,12 +11,13 @@ import { type EditedBranches, findEditedBranches } from './safety/edited-branche
 import { describeCounterexample, describeSafety, meaningOf } from './safety/format-safety.ts';
 import { judgeSimulation } from './safety/judge-simulation.ts';
 import { type Safety, searchSafety } from './safety/search-safety.ts';
-import { qualityChecks, simulation } from './steps.ts';
+import { testsOfFunctions } from './safety/tests-of-functions.ts';
+import { qualityChecks, simulation, testStep } from './steps.ts';
 import { type Verdict, verdictOf } from './verdict.ts';
 import type { VerifyOptions } from './verify.ts';
 
 /** The CPU time budget of each search process. */
-export const SEARCH_SECONDS = 20;
+export const SEARCH_SECONDS = 15;
 /** How many lines of a failed step's output are shown. */
 const MAX_LINES = 40;
 
@@ -30,7 +31,8 @@ export async function judgeEdit(options: VerifyOptions): Promise<Verdict> {
   });
   if (safety.counterexample !== null) {
     for (const line of await describeCounterexample(root, safety.counterexample, edited)) print(line);
-    return safety.counterexample.violation.id === 'standstill' ? 'stuck' : 'unsafe';
+    const { severity } = safety.counterexample;
+    return severity === 'safety' ? 'unsafe' : severity === 'liveness' ? 'stuck' : 'uncertain';
   }
   for (const line of describeSafety(safety, edited)) print(line);
   return judgeRest(options, safety, edited);
@@ -39,7 +41,11 @@ export async function judgeEdit(options: VerifyOptions): Promise<Verdict> {
 /** Runs the simulation, the protocol tests and the static checks concurrently. */
 async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedBranches): Promise<Verdict> {
   const { root, print, printProgress } = options;
-  const others = qualityChecks(root, edited.changesPaths);
+  const ownTests = testsOfFunctions(root, edited);
+  // `findDifferences` runs those in test/paper.
+  const moreTests = ownTests.filter((path) => !path.startsWith('test/paper/'));
+  const tests = moreTests.length === 0 ? null : testStep(moreTests);
+  const others = [...(tests === null ? [] : [tests]), ...qualityChecks(root, edited.changesPaths)];
   const steps = runSteps([simulation, ...others], stepRunner(root), () => undefined);
   const onProgress = (fraction: number) => printProgress(`running the tests: ${percent(fraction)}`);
   const found = await findDifferences(root, { onProgress });
@@ -49,9 +55,14 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
     for (const line of ['', 'SAFETY VIOLATION', ...violation]) print(line);
     return 'unsafe';
   }
-  const rules = safety.brokenRules.map(({ violation }) => `${violation.id}: ${meaningOf(violation)}`);
+  const rules = safety.brokenInvariants.map(({ violation }) => `${violation.id}: ${meaningOf(violation)}`);
   const differences = withBrokenRules(found, [...rules, ...brokenRules]);
-  const isAccepted = differences.length > 0 && reportDifferent(options, differences);
+  const unsafe = differences.filter(
+    (one): one is TestDifference =>
+      one.kind === 'test' && (ownTests.includes(one.path) || isSafetyCritical(one)),
+  );
+  const failsOwnTests = tests !== null && checked[0]?.isPassed === false;
+  const isAccepted = differences.length > 0 && reportDifferent(options, differences, unsafe);
   const failedChecks = checked.filter(({ isPassed }) => isPassed === false);
   for (const outcome of failedChecks) print(`\nFAILED: ${outcome.name}\n${lastLines(outcome)}`);
   const affected = searchedBranches.filter(({ number }) => edited.affected.has(number));
@@ -59,11 +70,13 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
     affected,
     missed: affected.filter(({ number }) => !safety.branches.has(number)),
     unsearched: edited.unsearched,
+    ownTests,
+    lemmaFiles: edited.lemmaFiles,
     runs: safety.phases,
     affectedCount: safety.affectedCount,
     comparison: edited.isCalledOutsideCore ? null : safety.comparison,
     differences: isAccepted ? 0 : differences.length,
-    unsafeDifferences: differences.filter(isSafetyCritical).length,
+    unsafeDifferences: unsafe.length + (failsOwnTests ? 1 : 0),
     passesChecks: failedChecks.length === 0,
   });
   print(`\n${text}`);
@@ -77,9 +90,9 @@ async function judgeRest(options: VerifyOptions, safety: Safety, edited: EditedB
 function reportDifferent(
   { root, accepts, print }: VerifyOptions,
   differences: readonly Difference[],
+  unsafe: readonly TestDifference[],
 ): boolean {
   print(`\nCHANGED BEHAVIOUR:\n\n${reportDifferences(root, differences)}`);
-  const unsafe = differences.filter(isSafetyCritical);
   if (unsafe.length > 0) {
     print(
       `\nCannot be accepted: the safety of Raft depends on ${unsafe.length === 1 ? 'this test' : 'these tests'}:`,

@@ -16,6 +16,7 @@ const command = scriptCommand('verify')
   .option('--accept', 'record the differences as intended, so that the tests expect them')
   .option('--check', 'run only the steps of `npm run check`: types, style, unused code, generated files')
   .option('--self-check', 'plant known bugs in the specification, and report which of them the search finds')
+  .option('--induction', 'test whether the lemmas are inductive, and list the gaps')
   .option('--json', 'print one JSON object instead of text');
 
 /** The number of lines that are shown of a failed step's output. */
@@ -36,6 +37,7 @@ function printFailure({ name, output }: Outcome): void {
 interface Flags {
   readonly accept?: true;
   readonly check?: true;
+  readonly induction?: true;
   readonly json?: true;
   readonly selfCheck?: true;
 }
@@ -60,6 +62,7 @@ async function main(words: readonly string[]): Promise<void> {
   const flags = command.parse(words, { from: 'user' }).opts<Flags>();
   const json = flags.json === true;
   if (flags.check === true) return check(json);
+  if (flags.induction === true) return (await import('./report-induction.ts')).reportInduction(json);
   if (flags.selfCheck === true) {
     const { selfCheck } = await import('./self-check/self-check.ts');
     process.exitCode = (await selfCheck(json)) ? 0 : 1;

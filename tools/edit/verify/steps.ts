@@ -80,6 +80,13 @@ export const simulation: Step = {
   ],
 };
 
+/** Runs these test files. */
+export const testStep = (paths: readonly string[]): Step => ({
+  name: `tests (${paths.join(', ')})`,
+  question: 'Do the functions that no lemma covers pass their tests?',
+  command: ['vitest', 'run', '--config=test/vitest.config.ts', '--root=.', '--reporter=dot', ...paths],
+});
+
 const coverage: Step = {
   name: 'coverage',
   question: 'Does a path test take every transition?',

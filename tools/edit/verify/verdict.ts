@@ -22,9 +22,12 @@ export interface Evidence {
   readonly affected: readonly Branch[];
   /** The affected transitions that no run took. */
   readonly missed: readonly Branch[];
-  /** Edited functions that the search never calls. */
+  /** Edited functions that the search never calls, so that no lemma covers them, and their test files. */
   readonly unsearched: readonly string[];
-  /** The number of random runs. */
+  readonly ownTests: readonly string[];
+  /** The edited files of spec/lemmas. */
+  readonly lemmaFiles: readonly string[];
+  /** The number of random phases. */
   readonly runs: number;
   /** How often the runs took an affected transition. */
   readonly affectedCount: number;
@@ -37,11 +40,29 @@ export interface Evidence {
   readonly passesChecks: boolean;
 }
 
-export function verdictOf(evidence: Evidence): { readonly verdict: Verdict; readonly text: string } {
+interface Judgement {
+  readonly verdict: Verdict;
+  readonly text: string;
+}
+
+/** The text names what the lemmas do not cover, whatever the verdict is. */
+export function verdictOf(evidence: Evidence): Judgement {
+  const { unsearched, ownTests, lemmaFiles } = evidence;
+  const { verdict, text } = judge(evidence);
+  const lines = [text];
+  const tests =
+    ownTests.length === 0 ? 'No test imports it either.' : `Only its tests ran: ${ownTests.join(', ')}.`;
+  if (unsearched.length > 0) lines.push(`No lemma covers ${unsearched.join(', ')}. ${tests}`);
+  if (lemmaFiles.length > 0)
+    lines.push(
+      `The edit changes the proof itself: ${lemmaFiles.join(', ')}. The tests of the lemmas ran, but nothing checks that the lemmas still imply the guarantees: see spec/lemmas/README.md.`,
+    );
+  return { verdict, text: lines.join('\n') };
+}
+
+function judge(evidence: Evidence): Judgement {
   const { affected, missed, unsearched, comparison, differences, unsafeDifferences, passesChecks } = evidence;
   const isSame = comparison !== null && comparison.differences === 0;
-  const isUnused = affected.length > 0 ? missed.length === affected.length : unsearched.length > 0 && isSame;
-  if (isUnused) return { verdict: 'not checked', text: `NOT CHECKED: no run exercised ${what(evidence)}.` };
   const rest =
     missed.length === 0 ? '' : ` Not checked: ${counted(missed.length, 'transition')}, listed above.`;
   if (unsafeDifferences > 0)
@@ -51,6 +72,10 @@ export function verdictOf(evidence: Evidence): { readonly verdict: Verdict; read
         'NOT SHOWN TO BE SAFE: no violation was found, but the edit breaks ' +
         `${counted(unsafeDifferences, 'test')} on which the safety of Raft depends.${rest}`,
     };
+  if (affected.length > 0 && missed.length === affected.length)
+    return { verdict: 'not checked', text: `NOT CHECKED: no run exercised ${transitionsOf(evidence)}.` };
+  if (unsearched.length > 0 && differences === 0)
+    return { verdict: 'not checked', text: `NOT CHECKED: no run exercised ${unsearched.join(', ')}.${rest}` };
   const extent = `${extentOf(evidence)}${rest}\n${NO_PROOF}`;
   if (differences > 0)
     return { verdict: 'different', text: `NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED.\n${extent}` };
@@ -80,11 +105,10 @@ function extentOf({ runs, affectedCount, comparison }: Evidence): string {
     comparison === null || comparison.differences === 0
       ? ''
       : ` ${taken === '' ? '' : 'and '}differed at least ${number(comparison.differences)} times from the protocol before the edit`;
-  return `${number(runs)} random runs${taken}${differed}${taken + differed === '' ? ' found no violation' : ''}.`;
+  return `${number(runs)} random phases${taken}${differed}${taken + differed === '' ? ' found no violation' : ''}.`;
 }
 
-function what({ affected, unsearched }: Evidence): string {
-  if (affected.length === 0) return unsearched.join(', ');
+function transitionsOf({ affected }: Evidence): string {
   return affected.length === 1
     ? 'the transition that the edit affects'
     : `any of the ${affected.length} transitions that the edit affects`;

@@ -53,9 +53,18 @@ export function prepareTools(project: string): string {
     // Written last, so that an interrupted unpacking starts over on the next run.
     writeFileSync(copied, archive);
   }
+  addLemmas(project);
   if (existsSync(join(project, 'test')))
     cpSync(join(project, 'test'), join(folder, 'test'), { recursive: true });
   return folder;
+}
+
+/** A project that was created before the spec had lemmas gets them once. They are its own from then on. */
+function addLemmas(project: string): void {
+  const lemmas = join(project, 'spec/lemmas');
+  if (existsSync(lemmas)) return;
+  cpSync(join(repository, 'templates/raft/spec/lemmas'), lemmas, { recursive: true });
+  console.error('Added spec/lemmas, the safety proof that `verify` checks. Commit it with your spec.');
 }
 
 const filesIn = (archive: Buffer): Readonly<Record<string, string>> =>

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Branch } from '../../../../generated/branch.ts';
 import { invariants, type Violation } from '../../../../spec/invariants.ts';
+import { guarantees, lemmas } from '../../../../spec/lemmas/proof.ts';
 import { eventOfBranch, nameOfBranch, searchedBranches } from '../../../cluster/search/searched-branches.ts';
 import { drawTrace } from '../../../trace/drawing/draw-trace.ts';
 import type { EditedBranches } from './edited-branches.ts';
@@ -35,32 +36,32 @@ const otherMeanings: Readonly<Record<string, string>> = {
 
 /** The violated property in a sentence. */
 export function meaningOf({ id, name }: Violation): string {
-  return invariants.find((one) => one.id === id)?.meaning ?? otherMeanings[id] ?? name;
+  return [...invariants, ...lemmas].find((one) => one.id === id)?.meaning ?? otherMeanings[id] ?? name;
 }
 
-/** Describes a safety or liveness violation: the property, the run, the edit, and how to replay it. */
+/** Describes a violation or a broken lemma: the property, the run, the edit, and how to replay it. */
 export async function describeCounterexample(
   root: string,
   finding: ReportedFinding,
   edited: Pick<EditedBranches, 'affected' | 'functions'>,
 ): Promise<readonly string[]> {
-  const { kind, violation, eventCount, trace, fatal, affected, story, firstEffect } = finding;
-  const isStuck = kind === 'cluster' && story.length > 0;
+  const { severity, violation, eventCount, trace, fatal, affected, story, firstEffect } = finding;
+  const isStuck = severity === 'liveness';
   const locate = locatorFor(root);
   const run =
-    kind === 'locks'
+    trace === null
       ? story
       : [...(await diagramOf(join(root, trace), eventCount)), '1@2 is the entry at index 1 of term 2.'];
   return [
-    headline(violation, {
-      isStuck,
-      functions: [...edited.functions].map((name) => `${name} (${locate(name)})`),
-    }),
+    ...headline(
+      finding,
+      [...edited.functions].map((name) => `${name} (${locate(name)})`),
+    ),
     `${isStuck ? 'After' : `Violated on ${violation.server} after`} ${eventCount} steps: ${violation.seen}`,
     '',
     ...run,
     '',
-    ...(isStuck
+    ...(isStuck && trace !== null
       ? ['Then all faults end, but the cluster makes no progress:', ...story.map((line) => `  ${line}`), '']
       : []),
     ...describeLines(changedLines(root)),
@@ -73,24 +74,46 @@ export async function describeCounterexample(
           ...new Set(fatal.flatMap((branch) => describeActions(branch, locate))),
         ]),
     '',
-    ...(kind === 'locks' ? [] : [`Replay it on the chart:   npm run validate-trace -- ${trace}`]),
-    `Open it in the inspector: npm run inspect -- ${trace}`,
+    ...(severity === 'lemma' ? [...LEMMA_ADVICE, ''] : []),
+    ...(trace === null
+      ? []
+      : [
+          `Replay it on the chart:   npm run validate-trace -- ${trace}`,
+          `Open it in the inspector: npm run inspect -- ${trace}`,
+        ]),
+  ];
+}
+
+const LEMMA_ADVICE = [
+  'No run has turned this into a violation that users would see, but the safety proof no longer holds.',
+  'If the edit is safe for another reason, change the lemma as well: see spec/lemmas/README.md.',
+];
+
+function describeLemma(violation: Violation): readonly string[] {
+  const lemma = lemmas.find(({ id }) => id === violation.id);
+  const guarantee = guarantees.find((one) => lemma !== undefined && one.lemmas.includes(lemma));
+  if (lemma === undefined || guarantee === undefined)
+    return [
+      `NOT SHOWN TO BE SAFE. After a message that the lemmas allow, this does not hold: ${meaningOf(violation)}`,
+    ];
+  return [
+    `NOT SHOWN TO BE SAFE. The edit breaks lemma ${lemma.id}, "${lemma.name}" (${lemma.paper}):`,
+    `  ${lemma.meaning}`,
+    `The guarantee of ${guarantee.name} rests on it: ${guarantee.meaning}`,
   ];
 }
 
 /**
- * The first line of the report. If a server halted, it names the edited functions, because the violated
+ * The first lines of the report. If a server halted, it names the edited functions, because the violated
  * property ("a server must not halt") says nothing about the cause.
  */
-function headline(
-  violation: Violation,
-  { isStuck, functions }: { readonly isStuck: boolean; readonly functions: readonly string[] },
-): string {
-  if (isStuck)
-    return `LIVENESS VIOLATION. No run lost data, but this property does not hold: ${meaningOf(violation)}`;
+function headline({ severity, violation }: ReportedFinding, functions: readonly string[]): readonly string[] {
+  if (severity === 'lemma') return describeLemma(violation);
+  if (severity === 'liveness')
+    return [`LIVENESS VIOLATION. No run lost data, but this property does not hold: ${meaningOf(violation)}`];
   if (violation.id !== 'halt' || functions.length === 0)
-    return `SAFETY VIOLATION. This property does not hold: ${meaningOf(violation)}`;
-  return `SAFETY VIOLATION. A server throws or halts because of the edit of ${functions.join(', ')}`;
+    return [`SAFETY VIOLATION. This property does not hold: ${meaningOf(violation)}`];
+  return [`SAFETY VIOLATION. A server throws or halts because of the edit of ${functions.join(', ')}`];
 }
 
 /**
@@ -165,7 +188,7 @@ function describeEdit(
   const functions = [...stepsOf].map(([name, steps]) =>
     steps.length === 0 ? `  ${name} (${locate(name)})` : `  ${name} (${locate(name)}): ${stepText(steps)}`,
   );
-  const isIndirect = [...stepsOf.values()].every(({ length }) => length === 0);
+
   const transitions = affected.map(({ branch, steps }) => `  ${nameOfBranch(branch)}: ${stepText(steps)}`);
   // In a liveness violation, the affected transitions may be taken only after the recorded steps.
   const others =
@@ -174,9 +197,7 @@ function describeEdit(
     ...(functions.length > 0
       ? ['Edited functions, and the steps that called them directly:', ...functions]
       : []),
-    ...(isIndirect && transitions.length > 0
-      ? ['Transitions in this run that the edit affects:', ...transitions]
-      : []),
+    ...(transitions.length > 0 ? ['Transitions in this run that the edit affects:', ...transitions] : []),
     ...(functions.length === 0 && others.length > 0
       ? [
           'Transitions that the edit affects:',
@@ -206,20 +227,17 @@ function locatorFor(root: string): Locate {
 /** Describes the extent of the search, and the edited code that no run exercised. */
 export function describeSafety(
   { phases, branches }: Pick<Safety, 'phases' | 'branches'>,
-  { affected, unsearched }: Pick<EditedBranches, 'affected' | 'unsearched'>,
+  { affected }: Pick<EditedBranches, 'affected'>,
 ): readonly string[] {
   const missed = searchedBranches.filter(({ number }) => affected.has(number) && !branches.has(number));
   const more = missed.length > MAX_TRANSITIONS ? [`  … ${missed.length - MAX_TRANSITIONS} more`] : [];
   return [
-    `No violation in ${phases.toLocaleString('en')} random runs of clusters with 2 to 5 servers. ` +
+    `All ${lemmas.length} lemmas held in ${phases.toLocaleString('en')} random phases of clusters with 2 to 5 servers. ` +
       `${branches.size} of ${searchedBranches.length} transitions were taken.`,
     ...(missed.length === 0
       ? []
       : ['Not checked, because no run took these transitions, which the edit affects:']),
     ...missed.slice(0, MAX_TRANSITIONS).map((branch) => `  ${nameOfBranch(branch)}`),
     ...more,
-    ...(unsearched.length === 0
-      ? []
-      : [`Not checked, because only the runtime calls it: ${unsearched.join(', ')}`]),
   ];
 }

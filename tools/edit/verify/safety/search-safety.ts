@@ -1,11 +1,11 @@
 /**
- * Searches for violations in several processes. The first safety violation stops all of them. A liveness
- * violation does not stop the search, because the same edit may also cause a safety violation.
+ * Searches in several processes. The first safety violation stops all of them. A broken lemma stops those
+ * that have not broken one themselves, and so are not close to a safety violation.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { STANDSTILL } from '../../../cluster/search/finding.ts';
+import type { Severity } from '../../../cluster/search/finding.ts';
 import type { Comparison } from '../../../cluster/search/phase-comparison.ts';
 import { bundleSearch } from './search-program.ts';
 import type { ReportedFinding, SearchTask, WorkerReport } from './search-worker.ts';
@@ -21,7 +21,7 @@ export interface SafetyOptions {
 export interface Safety {
   readonly counterexample: ReportedFinding | null;
   /** The shortest run for each internal invariant that was violated without a safety violation. */
-  readonly brokenRules: readonly ReportedFinding[];
+  readonly brokenInvariants: readonly ReportedFinding[];
   /**
    * The number of phases, summed over all processes. A phase extends an earlier run by one random event and
    * the messages that follow from it, so each phase counts as a new run.
@@ -48,8 +48,10 @@ export async function searchSafety(root: string, options: SafetyOptions): Promis
   const tasks: readonly SearchTask[] = [1, 2].map((seed) => ({ ...shared, seed }));
   const done = tasks.map(() => 0);
   const children: ChildProcess[] = [];
-  const killAll = () => {
-    for (const child of children) if (child.exitCode === null) child.kill();
+  const withBrokenLemma = new Set<number>();
+  const kill = (spared: ReadonlySet<number> = new Set()) => {
+    for (const [index, child] of children.entries())
+      if (child.exitCode === null && !spared.has(index)) child.kill();
   };
   const searches = Promise.all(
     tasks.map((task, index) =>
@@ -59,21 +61,25 @@ export async function searchSafety(root: string, options: SafetyOptions): Promis
           done[index] = fraction;
           onProgress?.(Math.min(...done));
         },
-        onViolation: killAll,
+        onBrokenLemma: () => withBrokenLemma.add(index),
+        onFinding: (severity) => {
+          if (severity !== 'liveness') kill(severity === 'lemma' ? withBrokenLemma : undefined);
+        },
       }),
     ),
   );
   try {
     return merged((await searches).filter((result) => result !== null));
   } finally {
-    killAll();
+    kill();
   }
 }
 
 interface WorkerEvents {
   readonly onStart: (child: ChildProcess) => void;
   readonly onProgress: (fraction: number) => void;
-  readonly onViolation: () => void;
+  readonly onBrokenLemma: () => void;
+  readonly onFinding: (severity: Severity) => void;
 }
 
 /** Returns null if the process was killed because another one found a violation. */
@@ -96,8 +102,9 @@ function runWorker(
     child.stderr?.on('data', (chunk: Buffer) => output.push(chunk));
     child.on('message', (report: WorkerReport) => {
       if (report.kind === 'progress') return events.onProgress(report.fraction);
+      if (report.kind === 'broken lemma') return events.onBrokenLemma();
       result = report;
-      if (report.counterexample !== null && !isStandstill(report.counterexample)) events.onViolation();
+      if (report.counterexample !== null) events.onFinding(report.counterexample.severity);
     });
     child.once('error', reject);
     child.once('close', (code) => {
@@ -108,20 +115,24 @@ function runWorker(
   });
 }
 
-const isStandstill = ({ violation }: ReportedFinding) => violation.id === STANDSTILL;
+const bySeverity: readonly Severity[] = ['safety', 'lemma', 'liveness'];
 
 /** Merges the results of all processes, and keeps the shortest run for each internal invariant. */
 function merged(results: readonly Result[]): Safety {
   const rules = new Map<string, ReportedFinding>();
-  for (const rule of results.flatMap(({ brokenRules }) => brokenRules)) {
+  for (const rule of results.flatMap(({ brokenInvariants }) => brokenInvariants)) {
     const known = rules.get(rule.violation.id);
     if (known === undefined || rule.eventCount < known.eventCount) rules.set(rule.violation.id, rule);
   }
   const counterexamples = results.flatMap(({ counterexample }) => counterexample ?? []);
   return {
     counterexample:
-      counterexamples.find((counterexample) => !isStandstill(counterexample)) ?? counterexamples[0] ?? null,
-    brokenRules: [...rules.values()],
+      counterexamples.sort(
+        (one, other) =>
+          bySeverity.indexOf(one.severity) - bySeverity.indexOf(other.severity) ||
+          one.eventCount - other.eventCount,
+      )[0] ?? null,
+    brokenInvariants: [...rules.values()],
     phases: results.reduce((sum, { phases }) => sum + phases, 0),
     branches: new Set(results.flatMap(({ branches }) => branches)),
     affectedCount: results.reduce((sum, { affectedCount }) => sum + affectedCount, 0),

@@ -7,16 +7,15 @@ import type { Branch } from '../../../../generated/branch.ts';
 import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
 import type { Violation } from '../../../../spec/invariants.ts';
 import { repository } from '../../../build/repository.ts';
-import { ATTACK_RUNS } from '../../../cluster/search/attack-search.ts';
-import { type Finding, STANDSTILL } from '../../../cluster/search/finding.ts';
-import { readKnownRuns } from '../../../cluster/search/known-runs.ts';
-import type { LockFinding } from '../../../cluster/search/locks/find-lock-harm.ts';
+import { VERDICT_PHASES, within } from '../../../cluster/search/cpu-budget.ts';
+import { explainLivenessViolation } from '../../../cluster/search/explain-liveness.ts';
+import { type Finding, type Severity, severityOf } from '../../../cluster/search/finding.ts';
+import type { ModelFinding } from '../../../cluster/search/models.ts';
 import type { Comparison } from '../../../cluster/search/phase-comparison.ts';
-import { describeLockRun, recordRun } from '../../../cluster/search/record-run.ts';
+import { recordRun } from '../../../cluster/search/record-run.ts';
 import { RunEffects } from '../../../cluster/search/run-effects.ts';
 import { search } from '../../../cluster/search/search.ts';
 import { searchedBranches } from '../../../cluster/search/searched-branches.ts';
-import { explainLivenessViolation } from '../../../cluster/search/standstill-story.ts';
 import { type FirstEffect, firstEffectOf } from './first-effect.ts';
 
 /** What to search. Sent to the worker once. */
@@ -33,19 +32,18 @@ export interface SearchTask {
 
 /** A finding that can be sent to another process. */
 export interface ReportedFinding {
-  /** Whether the run is one of a Raft cluster, or one of processes that compete for a lock. */
-  readonly kind: 'cluster' | 'locks';
+  readonly severity: Severity;
   readonly violation: Violation;
   readonly eventCount: number;
-  /** The path of the trace file. */
-  readonly trace: string;
+  /** The path of the trace file; null if the run is not one of a Raft cluster. */
+  readonly trace: string | null;
   /** The transitions that the last step of the run took. */
   readonly fatal: readonly Branch[];
   /** The transitions of the run that the edit affects, each once. */
   readonly affected: readonly TakenBranch[];
   /**
    * An explanation of the run. For a liveness violation, it says which servers could lead or commit, and why
-   * they do not. For a lock violation, it is the history of the lock requests. Otherwise it is empty.
+   * they do not. Without a trace, it is the run itself. Otherwise it is empty.
    */
   readonly story: readonly string[];
   /** Null if no step differs, or if there is no core from before the edit. */
@@ -59,11 +57,12 @@ export interface TakenBranch {
 }
 
 export type WorkerReport =
+  | { readonly kind: 'broken lemma' }
   | { readonly kind: 'progress'; readonly fraction: number }
   | {
       readonly kind: 'result';
       readonly counterexample: ReportedFinding | null;
-      readonly brokenRules: readonly ReportedFinding[];
+      readonly brokenInvariants: readonly ReportedFinding[];
       readonly phases: number;
       readonly branches: readonly number[];
       /** How often an affected transition was taken. */
@@ -79,67 +78,49 @@ async function runTask(task: SearchTask): Promise<void> {
   const context = { core: generatedCore, effects: new RunEffects() };
   const oldCore: ServerCore | null =
     task.oldCore === null ? null : await import(pathToFileURL(join(repository, task.oldCore)).href);
-  const reported = (finding: Finding | LockFinding): ReportedFinding => {
-    const { violation, actions } = finding;
+  const summaryOf = (finding: Finding | ModelFinding, branches: ModelFinding['branches']) => ({
+    severity: severityOf(finding),
+    violation: finding.violation,
+    eventCount: branches.length,
+    fatal: (branches.at(-1) ?? []).flatMap((number) => searchedBranches[number] ?? []),
+    affected: takenIn(branches).filter(({ branch }) => affectedBranches.includes(branch.number)),
+  });
+  const reported = (finding: Finding | ModelFinding): ReportedFinding => {
+    if (finding.kind === 'model')
+      return {
+        ...summaryOf(finding, finding.branches),
+        trace: null,
+        story: finding.story,
+        firstEffect: null,
+      };
     const { lines, branches } = recordRun(finding, generatedCore);
-    const trace = `${folder}/${violation.id}-${seed}.ndjson`;
+    const trace = `${folder}/${finding.violation.id}-${seed}.ndjson`;
     mkdirSync(dirname(trace), { recursive: true });
     writeFileSync(trace, lines.map((line) => `${line}\n`).join(''));
-    const taken = takenIn(branches);
     return {
-      kind: finding.kind,
-      violation,
-      eventCount: actions.length,
+      ...summaryOf(finding, branches),
       trace,
-      fatal: (branches.at(-1) ?? []).flatMap((number) => searchedBranches[number] ?? []),
-      affected: taken.filter(({ branch }) => affectedBranches.includes(branch.number)),
-      story: storyOf(finding),
-      firstEffect:
-        finding.kind === 'cluster' && oldCore !== null
-          ? firstEffectOf(finding, oldCore, generatedCore)
-          : null,
+      story: finding.severity === 'liveness' ? explainLivenessViolation(finding, context) : [],
+      firstEffect: oldCore && firstEffectOf(finding, oldCore, generatedCore),
     };
-  };
-  const storyOf = (finding: Finding | LockFinding) => {
-    if (finding.kind === 'locks') return describeLockRun(finding);
-    return finding.violation.id === STANDSTILL ? explainLivenessViolation(finding, context) : [];
   };
   const found = search({
     core: generatedCore,
     oldCore,
     seed,
     affectedBranches: new Set(affectedBranches),
-    attackRuns: ATTACK_RUNS,
-    mayContinue: within(seconds),
-    knownRuns: readKnownRuns(),
+    mayContinue: within(seconds, VERDICT_PHASES, (fraction) => report({ kind: 'progress', fraction })),
+    onBrokenLemma: () => report({ kind: 'broken lemma' }),
   });
   report({
     kind: 'result',
-    counterexample: found.harm && reported(found.harm),
-    brokenRules: found.brokenRules.map(reported),
+    counterexample: found.finding && reported(found.finding),
+    brokenInvariants: found.brokenInvariants.map(reported),
     phases: found.phases,
     branches: [...found.branches],
     affectedCount: found.affectedCount,
     comparison: found.comparison,
   });
-}
-
-/** The number of phases between two checks of the CPU time. Each check also reports progress. */
-const PHASES_BETWEEN = 256;
-
-/**
- * Returns a `mayContinue` callback that ends the search after `seconds`. It measures CPU time, so that load
- * from other processes does not shorten the search.
- */
-function within(seconds: number): (phases: number) => boolean {
-  let spent = 0;
-  return (phases) => {
-    if (phases % PHASES_BETWEEN !== 0) return spent < seconds;
-    const { user, system } = process.cpuUsage();
-    spent = (user + system) / 1e6;
-    report({ kind: 'progress', fraction: Math.min(1, spent / seconds) });
-    return spent < seconds;
-  };
 }
 
 function takenIn(branches: readonly (readonly number[])[]): readonly TakenBranch[] {

@@ -1,6 +1,7 @@
 /** A worker process that plants one edit at a time and searches for a violation. */
 
-import { ATTACK_RUNS } from '../../../cluster/search/attack-search.ts';
+import { cpuClock, VERDICT_PHASES, within } from '../../../cluster/search/cpu-budget.ts';
+import { type Severity, severityOf } from '../../../cluster/search/finding.ts';
 import { plantedEdits } from './planted-edits.ts';
 import { EditPlanter } from './search-edit.ts';
 
@@ -16,6 +17,7 @@ export interface EditTask {
 export interface SearchedEdit {
   /** The violated property, see spec/invariants.ts and finding.ts. Null if none was found. */
   readonly violation: string | null;
+  readonly severity: Severity | null;
   /** The description of the violation. */
   readonly seen: string | null;
   /** The seed of the last search. */
@@ -33,35 +35,24 @@ async function searchEdit({ index, seeds, seconds }: EditTask): Promise<Searched
   let last: SearchedEdit | null = null;
   for (const seed of seeds) {
     const spentSeconds = cpuClock();
-    const { harm, phases } = search({
+    // The first finding decides the judgement.
+    const { finding, phases } = search({
       seed,
-      attackRuns: ATTACK_RUNS,
-      mayContinue: within(seconds, spentSeconds),
+      phasesAfterFinding: 0,
+      mayContinue: within(seconds, VERDICT_PHASES),
     });
-    const { id = null, seen = null } = harm?.violation ?? {};
-    last = { violation: id, seen, seed, seconds: spentSeconds(), phases };
+    const { id = null, seen = null } = finding?.violation ?? {};
+    last = {
+      violation: id,
+      severity: finding && severityOf(finding),
+      seen,
+      seed,
+      seconds: spentSeconds(),
+      phases,
+    };
     if (id !== null) break;
   }
   return last as SearchedEdit;
-}
-
-function cpuClock(): () => number {
-  const before = process.cpuUsage();
-  return () => {
-    const { user, system } = process.cpuUsage(before);
-    return (user + system) / 1e6;
-  };
-}
-
-/** The number of phases between two checks of the CPU time. */
-const PHASES_BETWEEN = 256;
-
-function within(seconds: number, spentSeconds: () => number): (phases: number) => boolean {
-  let isOver = false;
-  return (phases) => {
-    if (phases % PHASES_BETWEEN === 0) isOver = spentSeconds() >= seconds;
-    return !isOver;
-  };
 }
 
 process.on('message', async (task: EditTask) => {

@@ -9,7 +9,7 @@ import { changesOf, type KnownBug, textsWith } from '../../../cluster/bugs/known
 import { touchesChart, withGenerated } from '../../../cluster/bugs/regenerate.ts';
 import type { SpecCopy } from '../../../cluster/bugs/spec-copy.ts';
 import { readVariants, type Variant } from '../../../cluster/bugs/variants.ts';
-import { STANDSTILL } from '../../../cluster/search/finding.ts';
+import type { Severity } from '../../../cluster/search/finding.ts';
 
 export interface PlantedEdit {
   /** The id of a named bug, such as 'B85', or the name of a variant, such as 'exercises/forget-vote'. */
@@ -21,12 +21,12 @@ export interface PlantedEdit {
 }
 
 /**
- * True if the search result matches the expected verdict. `violation` is the id of the violated property, if
- * any. For an unsafe edit, a liveness violation also matches, because the search may find that one first.
+ * True if the finding of a search matches the expected verdict. For an unsafe edit, any finding does. A safe
+ * edit may need another proof, but must then come with it.
  */
-export function isExpected(verdict: PlantedEdit['verdict'], violation: string | null): boolean {
-  if (verdict === 'safe, but different') return violation === null;
-  return verdict === 'stuck' ? violation === STANDSTILL : violation !== null;
+export function isExpected(verdict: PlantedEdit['verdict'], severity: Severity | null): boolean {
+  if (verdict === 'safe, but different') return severity === null;
+  return verdict === 'stuck' ? severity === 'liveness' : severity !== null;
 }
 
 const changesSpec = (bug: KnownBug) => changesOf(bug).every(({ path }) => path.startsWith('spec/'));

@@ -3,13 +3,13 @@
 import { generatedCore as oldCore } from '../../../../runtime/raft/server-core.ts';
 import { loadEditedSearch } from '../../../cluster/bugs/edited-search.ts';
 import { SpecCopy } from '../../../cluster/bugs/spec-copy.ts';
-import { readKnownRuns } from '../../../cluster/search/known-runs.ts';
+
 import type { SearchOptions, SearchResult } from '../../../cluster/search/search.ts';
 import { findEditedBranches } from '../safety/edited-branches.ts';
 import type { PlantedEdit } from './planted-edits.ts';
 
 type SearchEdit = (
-  options: Pick<SearchOptions, 'seed' | 'attackRuns' | 'mayContinue' | 'phasesAfterStandstill'>,
+  options: Pick<SearchOptions, 'seed' | 'mayContinue' | 'phasesAfterFinding'>,
 ) => SearchResult;
 
 export class EditPlanter {
@@ -21,9 +21,8 @@ export class EditPlanter {
       const overlay = await edit.plant(this.#copy);
       const { search, searchedBranches, generatedCore } = await loadEditedSearch(overlay);
       const { affected } = findEditedBranches(this.#copy.folder, searchedBranches);
-      const knownRuns = readKnownRuns();
-      return (options) =>
-        search({ ...options, core: generatedCore, oldCore, affectedBranches: affected, knownRuns });
+
+      return (options) => search({ ...options, core: generatedCore, oldCore, affectedBranches: affected });
     } finally {
       this.#copy.restore();
     }

@@ -34,11 +34,15 @@ export async function selfCheck(json: boolean): Promise<boolean> {
 
 export function judged({ id, name, verdict }: PlantedEdit, found: SearchedEdit): JudgedEdit {
   const reason = hiddenBugs.get(id) ?? null;
-  return { id, name, verdict, ...found, reason, judgement: judge(verdict, found.violation, reason !== null) };
+  return { id, name, verdict, ...found, reason, judgement: judge(verdict, found.severity, reason !== null) };
 }
 
-function judge(verdict: PlantedEdit['verdict'], violation: string | null, isHidden: boolean): Judgement {
-  if (isExpected(verdict, violation)) return violation === null ? 'silent' : 'found';
+function judge(
+  verdict: PlantedEdit['verdict'],
+  severity: SearchedEdit['severity'],
+  isHidden: boolean,
+): Judgement {
+  if (isExpected(verdict, severity)) return severity === null ? 'silent' : 'found';
   if (verdict === 'safe, but different') return 'false alarm';
   return isHidden ? 'hidden' : 'missed';
 }
@@ -50,7 +54,7 @@ export function describeSelfCheck(edits: readonly JudgedEdit[], notPlanted: numb
   const outdated = found.filter(({ reason }) => reason !== null);
   return [
     `Found: ${found.length} of ${found.length + missed.length + hidden.length} planted bugs. CPU time:`,
-    ...found.map((edit) => `${edit.seconds.toFixed(1).padStart(6)} s  ${titleOf(edit)}`),
+    ...found.map((edit) => `${edit.seconds.toFixed(1).padStart(6)} s  ${titleOf(edit)}: ${edit.violation}`),
     '',
     `Not found, because this search cannot detect them: ${hidden.length}`,
     ...hidden.map((edit) => `  ${titleOf(edit)}\n    ${edit.reason}`),

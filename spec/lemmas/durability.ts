@@ -1,0 +1,256 @@
+/** A crash undoes nothing that another server relies on. All other guarantees assume this. */
+
+import {
+  type ClusterHistory,
+  type ClusterView,
+  decidingConfigurations,
+  entryIn,
+  formatPosition,
+  holds,
+  lastIndexOf,
+  type PreviousView,
+  type ServerView,
+  type StepView,
+  sameEntry,
+  survivingLog,
+  voteIn,
+} from '../cluster-view.ts';
+import type { ServerMessage } from '../messages.ts';
+import type { LogIndex, NodeId, Term } from '../vocabulary.ts';
+import { commonPrefix, contains, type EntryNode, formatNode } from './entry-tree.ts';
+import type { DiskImage, History, RecordedStep, TermHistory } from './history.ts';
+import type { Guarantee } from './lemma.ts';
+import { isCommitQuorum } from './quorums.ts';
+
+export const durability: Guarantee = {
+  name: 'durability',
+  meaning: 'A crash undoes no vote, no acknowledgement and no commit.',
+  lemmas: [
+    {
+      id: 'I6',
+      name: 'term and vote never regress',
+      meaning:
+        'The term of a server never decreases, and its vote in a term never changes, even after a crash.',
+      paper: '§5.1, §5.2',
+      check: termAndVoteNeverRegress,
+      checkHistory: queuedBallotsNeverRegress,
+    },
+    {
+      id: 'I14',
+      name: 'persist before send',
+      meaning:
+        'A server sends no message that depends on a term, a vote or an entry that is not on its disk.',
+      paper: '§5.1, Figure 2',
+      check: persistBeforeSend,
+    },
+    {
+      id: 'I31',
+      name: 'memory is the disk plus the queued writes',
+      meaning: 'When the queued writes are done, the disk has the term, the vote and the log of the server.',
+      paper: 'Figure 2',
+      checkHistory: everythingIsSaved,
+    },
+    {
+      id: 'I32',
+      name: 'durableIndex survives a crash',
+      meaning: 'Every state in which a crash can leave the disk has the log up to durableIndex.',
+      paper: 'thesis §10.2.1',
+      checkHistory: durableIndexSurvives,
+    },
+    {
+      id: 'I33',
+      name: 'acknowledged entries stay',
+      meaning:
+        'A server keeps an entry that it has acknowledged, in memory and through every crash, unless a ' +
+        'later leader was elected without it.',
+      paper: '§5.3, §5.4.3',
+      checkHistory: acknowledgedEntriesStay,
+    },
+    {
+      id: 'I8',
+      name: 'committed entries are durable on a majority',
+      meaning: 'Committed entries are on the disks of a majority.',
+      paper: '§5.3',
+      check: committedIsDurable,
+    },
+  ],
+};
+
+function termAndVoteNeverRegress(
+  { running, state, disk }: ServerView,
+  before: PreviousView,
+  { step }: ClusterView,
+  past: ClusterHistory,
+): string | null {
+  const own: Ballot = { term: state.currentTerm, votedFor: state.votedFor };
+  const saved: Ballot = { term: disk.currentTerm, votedFor: disk.votedFor };
+  const savedBefore: Ballot = { term: before.diskTerm, votedFor: before.diskVote };
+  const ownBefore: Ballot = { term: before.currentTerm, votedFor: before.votedFor };
+  if (regressed(saved, savedBefore))
+    return `The disk went from ${ballotText(savedBefore)} to ${ballotText(saved)}.`;
+  if (running && regressed(own, saved)) return `It has ${ballotText(own)}, its disk ${ballotText(saved)}.`;
+  if (running && before.running && regressed(own, ownBefore))
+    return `It went from ${ballotText(ownBefore)} to ${ballotText(own)}.`;
+  return secondVote(step, past);
+}
+
+function queuedBallotsNeverRegress({ images }: RecordedStep): string | null {
+  let before: Ballot | null = null;
+  for (const { ballot } of images) {
+    const next = { term: ballot.currentTerm, votedFor: ballot.votedFor };
+    if (before !== null && regressed(next, before))
+      return `A queued write takes the disk from ${ballotText(before)} to ${ballotText(next)}.`;
+    before = next;
+  }
+  return null;
+}
+
+type Ballot = { readonly term: Term; readonly votedFor: NodeId | null };
+
+function regressed(one: Ballot, before: Ballot): boolean {
+  if (one.term !== before.term) return one.term < before.term;
+  return before.votedFor !== null && one.votedFor !== before.votedFor;
+}
+
+const ballotText = ({ term, votedFor }: Ballot) => `term ${term} and votedFor ${votedFor}`;
+
+/** Finds a vote for a second candidate in one term. */
+function secondVote({ server, sent }: StepView, past: ClusterHistory): string | null {
+  for (const one of sent) {
+    const candidate = voteIn(one);
+    if (candidate === null) continue;
+    const { term } = one.message;
+    const first = sent.find((other) => other.message.term === term && voteIn(other) !== null) ?? one;
+    const earlier = past.votes.get(term)?.get(server) ?? voteIn(first);
+    if (earlier !== candidate) return `It voted for ${earlier} and ${candidate} in one term.`;
+  }
+  return null;
+}
+
+function persistBeforeSend(own: ServerView, _before: PreviousView, { step }: ClusterView): string | null {
+  for (const { to, message } of step.sent) {
+    const reason = prematureClaim(message, to, own);
+    if (reason !== null) return `${message.type} of term ${message.term} left for ${to}, but ${reason}.`;
+  }
+  return null;
+}
+
+/** The facts in a message must be durable, because a crash must not undo them. */
+function prematureClaim(message: ServerMessage, to: NodeId, own: ServerView): string | null {
+  const { disk } = own;
+  const claimed = message.type === 'PreVoteRequest' ? message.term - 1 : message.term;
+  if (message.type === 'PreVoteResponse' && message.voteGranted) return null;
+  if (disk.currentTerm < claimed) return `its disk is in term ${disk.currentTerm}`;
+  if (disk.currentTerm > claimed) return null;
+  if (message.type === 'RequestVoteResponse' && !message.voteGranted) return null;
+  const votedFor = voteBehind(message, to);
+  if (votedFor !== null && disk.votedFor !== votedFor) return `its disk has votedFor ${disk.votedFor}`;
+  return prematureMatch(message, own);
+}
+
+/**
+ * The candidate that the sender must have voted for; null if none. Candidates and leaders voted for
+ * themselves.
+ */
+function voteBehind(message: ServerMessage, to: NodeId): NodeId | null {
+  switch (message.type) {
+    case 'RequestVoteRequest':
+    case 'AppendEntriesRequest':
+    case 'InstallSnapshotRequest':
+    case 'TimeoutNowRequest':
+      return message.from;
+    case 'RequestVoteResponse':
+      return to;
+    default:
+      return null;
+  }
+}
+
+/** The entries that a follower acknowledges must be on its disk. */
+function prematureMatch(message: ServerMessage, own: ServerView): string | null {
+  if (message.type === 'InstallSnapshotResponse') {
+    return message.installed && lastIndexOf(survivingLog(own.disk)) < message.lastIncludedIndex
+      ? `its disk does not hold index ${message.lastIncludedIndex}`
+      : null;
+  }
+  if (message.type !== 'AppendEntriesResponse') return null;
+  return lastIndexOf(survivingLog(own.disk)) < message.matchIndex || hasOther(own, message.matchIndex)
+    ? `its disk does not hold index ${message.matchIndex}`
+    : null;
+}
+
+/**
+ * True if the disk has a different entry from the log in memory. In a newer term, the log may have changed
+ * since the message.
+ */
+function hasOther({ disk, state }: ServerView, index: LogIndex): boolean {
+  const log = survivingLog(disk);
+  if (index <= log.logStart.index || index <= state.logStart.index) return false;
+  return disk.currentTerm === state.currentTerm && !sameEntry(entryIn(log, index), entryIn(state, index));
+}
+
+function everythingIsSaved({ images, currentTerm, votedFor, log }: RecordedStep): string | null {
+  const { ballot, log: saved } = images.at(-1) as DiskImage;
+  if (ballot.currentTerm !== currentTerm || ballot.votedFor !== votedFor)
+    return `It has term ${currentTerm} and votedFor ${votedFor}, but does not save them.`;
+  if (saved === undefined || images.some((image) => image.log === undefined))
+    return 'A write does not continue the log on its disk.';
+  return saved === log
+    ? null
+    : `Its log ends at ${formatNode(log)}, but it saves one up to ${formatNode(saved)}.`;
+}
+
+function durableIndexSurvives({ state, disk, log, images }: RecordedStep, { tree }: History): string | null {
+  const durable = log.path[state.durableIndex] as EntryNode;
+  const isKept = images.every((image) =>
+    contains(tree.surviving(image.log as EntryNode, disk.snapshot), durable),
+  );
+  return isKept ? null : `A crash can lose ${formatNode(durable)}, which it counts as durable.`;
+}
+
+function acknowledgedEntriesStay(step: RecordedStep, history: History): string | null {
+  const { id, own, disk, pendingSnapshot, log, images } = step;
+  const { tree, terms, committed } = history;
+  const nextSnapshot = pendingSnapshot?.isWhole ? pendingSnapshot.mark : disk.snapshot;
+  const lossOf = (node: EntryNode) => {
+    const survives = (image: DiskImage) =>
+      contains(tree.surviving(image.log as EntryNode, disk.snapshot), node) &&
+      contains(tree.surviving(image.log as EntryNode, nextSnapshot), node);
+    if (!contains(log, node)) return `It has acknowledged ${formatNode(node)}, which is not in its log.`;
+    return images.every(survives) ? null : `It has acknowledged ${formatNode(node)}, which a crash can lose.`;
+  };
+  for (let term = 1; term < terms.length; term += 1) {
+    const { testimonies, log: ofLeader } = terms[term] as TermHistory;
+    const index = testimonies.get(id)?.acknowledged ?? 0;
+    if (index === 0) continue;
+    let owed = ofLeader?.path[index];
+    if (owed === undefined) return `It acknowledges index ${index}, which the leader of term ${term} lacks.`;
+    for (let later = term + 1; later < terms.length; later += 1)
+      owed = commonPrefix(owed, terms[later]?.electedWith ?? owed);
+    const loss = lossOf(owed);
+    if (loss !== null) return loss;
+  }
+  const installed = committed.path[own.installed];
+  return installed === undefined ? 'It reports an uncommitted snapshot as installed.' : lossOf(installed);
+}
+
+/** If the server that made the step still holds the known entry, nothing can have become worse. */
+function committedIsDurable(
+  { state, running, disk }: ServerView,
+  before: PreviousView,
+  { servers }: ClusterView,
+  past: ClusterHistory,
+): string | null {
+  const index =
+    running && state.commitIndex > past.committed.length ? state.commitIndex : past.committed.length;
+  const known = index === 0 ? undefined : past.committed[index - 1];
+  const entry = known?.entry ?? entryIn(state, index);
+  if (entry === undefined || (known !== undefined && holds(survivingLog(disk), entry))) return null;
+  const by = known?.by ?? decidingConfigurations(state, lastIndexOf(before));
+  const holders = new Set<NodeId>();
+  servers.forEach((server, id) => {
+    if (holds(survivingLog(server.disk), entry)) holders.add(id);
+  });
+  if (by.some((configuration) => isCommitQuorum(configuration, (id) => holders.has(id)))) return null;
+  return `${formatPosition(index, entry.term)} is only on these disks: ${[...holders].join(', ') || 'none'}.`;
+}

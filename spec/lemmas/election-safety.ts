@@ -1,0 +1,83 @@
+/** A server votes once per term (durability.ts), and two quorums share a voter (membership.ts). */
+
+import {
+  type ClusterHistory,
+  type ClusterView,
+  isLeader,
+  type PreviousView,
+  type ServerView,
+} from '../cluster-view.ts';
+import { votingServers } from '../majorities.ts';
+import type { RecordedStep } from './history.ts';
+import { firstOf, type Guarantee } from './lemma.ts';
+import { isElectionQuorum } from './quorums.ts';
+
+export const electionSafety: Guarantee = {
+  name: 'election safety',
+  meaning: 'At most one leader is elected in a term.',
+  lemmas: [
+    {
+      id: 'I34',
+      name: 'a candidate counts only real votes',
+      meaning: 'A candidate counts only durable votes for itself in its current term.',
+      paper: '§5.2',
+      checkHistory: countedVotesAreReal,
+    },
+    {
+      id: 'I20',
+      name: 'a leader has the votes of a majority',
+      meaning: 'A leader has the votes of a majority.',
+      paper: '§5.2',
+      check: leaderIsElected,
+    },
+    {
+      id: 'I35',
+      name: 'leaderId names the leader',
+      meaning:
+        'leaderId is null or the leader of the current term, and names a server itself only while it leads.',
+      paper: '§5.2',
+      checkHistory: leaderIdIsTrue,
+    },
+  ],
+};
+
+function countedVotesAreReal({ id, role, state, disk, term }: RecordedStep): string | null {
+  if (!role.startsWith('candidate')) return null;
+  if (state.votedFor !== id) return `It is a candidate, but has voted for ${state.votedFor}.`;
+  const hasOwn = disk.currentTerm === state.currentTerm && disk.votedFor === id;
+  return firstOf(state.votesGranted, (voter) =>
+    (voter === id ? hasOwn : term.votes.get(voter) === id)
+      ? null
+      : `It counts ${voter}, which has no durable vote for it in term ${state.currentTerm}.`,
+  );
+}
+
+/** True if the server became leader of this term in this step. */
+export const hasWon = (own: ServerView, before: Readonly<PreviousView>) =>
+  isLeader(own) && !(isLeader(before) && before.currentTerm === own.state.currentTerm);
+
+/** Only durable votes count: those that were sent, and the leader's own vote on its disk. */
+function leaderIsElected(
+  own: ServerView,
+  before: PreviousView,
+  { step: { server } }: ClusterView,
+  past: ClusterHistory,
+): string | null {
+  if (!hasWon(own, before)) return null;
+  const { disk } = own;
+  const { currentTerm, configuration } = own.state;
+  const votes = past.votes.get(currentTerm);
+  const hasOwn = disk.currentTerm === currentTerm && disk.votedFor === server;
+  const granted = votingServers(configuration).filter((voter) =>
+    voter === server ? hasOwn : votes?.get(voter) === server,
+  );
+  return isElectionQuorum(configuration, (voter) => granted.includes(voter))
+    ? null
+    : `It leads term ${currentTerm} with the votes of only: ${granted.join(', ') || 'none'}.`;
+}
+
+function leaderIdIsTrue({ id, role, state: { leaderId }, isLeader, term }: RecordedStep): string | null {
+  if (leaderId !== null && leaderId !== term.leader)
+    return `It follows ${leaderId}, which does not lead its term.`;
+  return (leaderId === id) === isLeader ? null : `It is ${role}, but its leaderId is ${leaderId}.`;
+}

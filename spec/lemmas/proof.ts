@@ -1,0 +1,28 @@
+/** The guarantees, each after those that it assumes. README.md has the outline of the proof. */
+
+import { durability } from './durability.ts';
+import { electionSafety } from './election-safety.ts';
+import { leaderCompleteness } from './leader-completeness.ts';
+import { exclusiveLeases } from './leases.ts';
+import type { Guarantee, Lemma } from './lemma.ts';
+import { logMatching } from './log-matching.ts';
+import { membership } from './membership.ts';
+import { quiescence } from './quiescence.ts';
+import { linearizableReads } from './reads.ts';
+import { trueResponses } from './responses.ts';
+import { stateMachineSafety } from './state-machine-safety.ts';
+
+export const guarantees: readonly Guarantee[] = [
+  durability,
+  electionSafety,
+  logMatching,
+  leaderCompleteness,
+  stateMachineSafety,
+  membership,
+  exclusiveLeases,
+  linearizableReads,
+  trueResponses,
+  quiescence,
+];
+
+export const lemmas: readonly Lemma[] = guarantees.flatMap((guarantee) => guarantee.lemmas);

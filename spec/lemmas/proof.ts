@@ -2,10 +2,13 @@
 
 import { durability } from './durability.ts';
 import { electionSafety } from './election-safety.ts';
+import { forcedClusters } from './forced-cluster.ts';
 import { leaderCompleteness } from './leader-completeness.ts';
 import { exclusiveLeases } from './leases.ts';
 import type { Guarantee, Lemma } from './lemma.ts';
+import { lockSafety } from './locks.ts';
 import { logMatching } from './log-matching.ts';
+import { lostDisks } from './lost-disks.ts';
 import { membership } from './membership.ts';
 import { quiescence } from './quiescence.ts';
 import { linearizableReads } from './reads.ts';
@@ -23,6 +26,9 @@ export const guarantees: readonly Guarantee[] = [
   linearizableReads,
   trueResponses,
   quiescence,
+  lockSafety,
+  lostDisks,
+  forcedClusters,
 ];
 
 export const lemmas: readonly Lemma[] = guarantees.flatMap((guarantee) => guarantee.lemmas);

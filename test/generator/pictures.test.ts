@@ -1,12 +1,17 @@
 /** The pictures of the charts mark each state and each branch, so that a page can highlight them. */
 
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Branch } from '../../generated/branch.ts';
 import { branches as followerBranches } from '../../generated/follower-progress/branches.ts';
 import { branches } from '../../generated/server/branches.ts';
 import { followerProgressMachine } from '../../spec/machines/follower-progress.machine.ts';
 import { serverMachine } from '../../spec/machines/server.machine.ts';
+import { emitCharts } from '../../tools/generate/chart/emit-chart.ts';
+import { translate } from '../../tools/generate/generate.ts';
+import { SpecSource } from '../../tools/generate/source.ts';
+import { tinySpec } from './tiny-spec.ts';
+import { Workshop } from './workshop.ts';
 
 const charts = [
   { machine: serverMachine, table: branches },
@@ -24,6 +29,18 @@ interface Node {
 
 const pathsIn = (node: Node): string[] =>
   Object.values(node.states).flatMap((child) => [child.path.join('.'), ...pathsIn(child)]);
+
+it('a chart whose root has only transitions with a target is drawn', async () => {
+  const workshop = new Workshop();
+  onTestFinished(() => workshop.remove());
+  const chart = `initial: 'shut', states: { shut: {}, open: {} },
+    on: { Opened: { target: '.open' }, Closed: ignore('It stays open.') }`;
+  workshop.write(tinySpec(chart));
+
+  const files = await translate(new SpecSource(workshop.root), [(_source, read) => emitCharts(read)]);
+
+  expect(files.find(({ path }) => path === 'gate.svg')?.text).toContain('in every state');
+});
 
 describe.each(charts)('the picture of $machine.id', ({ machine, table }) => {
   const picture = readFileSync(new URL(`../../generated/${machine.id}.svg`, import.meta.url), 'utf8');

@@ -176,6 +176,16 @@ it.each([
   expect(affectedNames()).toContainEqual(expected);
 });
 
+it.each([
+  ['log-record.ts', 'this.#start = start;', 'this.#start = 0;', ['LogRecord']],
+  ['rules/membership.ts', 'learners.includes(id) ||', '', ['countsAsLearner']],
+  ['disks.ts', 'startsSince >= 0 &&', '', []],
+])('an edit of %s names the functions that no run executes', (path, from, to, expected) => {
+  edit(`spec/${path}`, from, to);
+
+  expect(findEditedBranches(folder, searchedBranches).unsearched).toEqual(expected);
+});
+
 it('a comment in a chart affects no transition', () => {
   edit('spec/machines/follower.ts', 'The leader is alive.', "The 'leader' is alive.");
 

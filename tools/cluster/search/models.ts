@@ -1,22 +1,13 @@
 /** The searches for those parts of the specification that are outside the server's chart. */
 
-import type { Violation } from '../../../spec/invariants.ts';
 import type { SeededRandom } from '../../explore/seeded-random.ts';
-import { findLockViolation } from './locks/find-lock-harm.ts';
-import { LockRun } from './locks/lock-run.ts';
+import { diskModel } from './models/disk-model.ts';
+import { forcedClusterModel } from './models/forced-cluster-model.ts';
+import { lockModel } from './models/lock-model.ts';
+import { type ModelFinding, searchModel } from './models/random-runs.ts';
 import { isLockBranch } from './searched-branches.ts';
 
-export interface ModelFinding {
-  readonly kind: 'model';
-  readonly violation: Violation;
-  /** True if only a lemma is broken, and users would see no violation. */
-  readonly isLemma: boolean;
-  readonly isLiveness?: boolean;
-  /** The shortened run, as it is printed. */
-  readonly story: readonly string[];
-  /** For each action, the transitions that it took, by their numbers in searched-branches.ts. */
-  readonly branches: readonly (readonly number[])[];
-}
+export type { ModelFinding };
 
 /** Called once per round of the search. It adds the transitions that it takes to `taken`. */
 export type Model = (options: {
@@ -25,33 +16,16 @@ export type Model = (options: {
   readonly taken: Set<number>;
 }) => ModelFinding | null;
 
-const LOCK_RUNS = 30;
-/** Replaces LOCK_RUNS if the edit affects the lock request chart. */
-const AFFECTED_LOCK_RUNS = 3000;
+/** The runs of each model per round. They take a few milliseconds. */
+const RUNS = 20;
+/** Replaces RUNS for locks, if the edit affects the lock request chart. */
+const AFFECTED_LOCK_RUNS = 400;
 
-const locks: Model = ({ random, affected, taken }) => {
-  const found = findLockViolation(
-    random,
-    [...affected].some(isLockBranch) ? AFFECTED_LOCK_RUNS : LOCK_RUNS,
-    taken,
-  );
-  if (found === null) return null;
-  const { violation, settings, actions } = found;
-  const run = new LockRun(settings);
-  const story: string[] = [];
-  const branches = actions.map((action, index) => {
-    run.take(action);
-    for (const text of run.story.splice(0)) story.push(`${String(index + 1).padStart(7)}  ${text}`);
-    return run.branches.splice(0);
-  });
-  return {
-    kind: 'model',
-    violation,
-    isLemma: false,
-    isLiveness: violation.id === 'lockStandstill',
-    story,
-    branches,
-  };
-};
-
-export const models: readonly Model[] = [locks];
+export const models: readonly Model[] = [
+  ({ random, affected, taken }) => {
+    const runs = [...affected].some(isLockBranch) ? AFFECTED_LOCK_RUNS : RUNS;
+    return searchModel(lockModel, { random, runs, taken });
+  },
+  ({ random, taken }) => searchModel(diskModel, { random, runs: RUNS, taken }),
+  ({ random, taken }) => searchModel(forcedClusterModel, { random, runs: RUNS, taken }),
+];

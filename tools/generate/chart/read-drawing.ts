@@ -10,10 +10,11 @@ const EVERY_STATE = 'everyState';
 
 export function readDrawing({ name, root, states }: Chart): Drawing {
   const everywhere = boxOf(root);
-  const boxes = everywhere.lines.length > 0 ? [everywhere] : [];
+  // An arrow needs the box at which it starts, even if that is empty.
+  const isShown = everywhere.lines.length > 0 || arrowsOf(root).length > 0;
   return {
     name,
-    boxes: [...boxes, ...root.children.map(boxOf)],
+    boxes: [...(isShown ? [everywhere] : []), ...root.children.map(boxOf)],
     arrows: merge(states.flatMap(arrowsOf)),
   };
 }

@@ -17,6 +17,8 @@ const calledBySearch = [
   'cannotBeReplaced',
   'claimedIndex',
   'followerMayRest',
+  'forcedCluster',
+  'formerMembers',
   'goalAfterRequest',
   'hasRecovered',
   'isDroppedAtRest',
@@ -24,11 +26,19 @@ const calledBySearch = [
   'leadershipEndMs',
   'ledTerm',
   'lockEndMs',
+  'lossOf',
   'recoveryGoal',
+  'rememberDisk',
+  'renewalsAreUnconfirmed',
   'requestHasExpired',
   'roundIsConfirmed',
+  'savedConfigurations',
   'timerLengthMs',
+  'withAcknowledged',
 ];
+
+/** The rules only ask it for the size of a command. The search encodes no entries, so it runs no more. */
+const BARELY_SEARCHED = 'LogRecord';
 
 export interface EditedBranches {
   /**
@@ -70,15 +80,15 @@ export function findEditedBranches(root: string, branches: readonly Branch[]): E
   const numberOf = ({ state, on, position }: Transition) =>
     branches.filter((branch) => branch.state === state && branch.on === on)[position]?.number ?? [];
   const searched = new Set([...calledBySearch, ...transitions.flatMap(functionsOf)]);
-  const isCalledBy = (names: ReadonlySet<string>) => (name: string) =>
-    [...callers(name)].some((one) => names.has(one));
+  const isSearched = (name: string) =>
+    !callers(name).has(BARELY_SEARCHED) && [...callers(name)].some((caller) => searched.has(caller));
   return {
     affected: new Set(affected.flatMap(numberOf).sort((one, other) => one - other)),
     paths: [...edit.before.keys()],
     lemmaFiles: edit.lemmaFiles,
     functions: edit.functions,
     reached,
-    unsearched: [...edit.functions].filter((name) => !isCalledBy(searched)(name)),
+    unsearched: [...edit.functions].filter((name) => !isSearched(name)),
     isCalledOutsideCore: calledBySearch.some((name) => reached.has(name)),
     changesPaths:
       [...edit.before.keys()].some((path) => path.startsWith('spec/machines/')) ||

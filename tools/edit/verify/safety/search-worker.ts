@@ -71,6 +71,9 @@ export type WorkerReport =
       readonly comparison: Comparison | null;
     };
 
+/** The objection is certain by then, so the user should not wait long for a stronger one. */
+const PHASES_AFTER_FINDING = 5000;
+
 const report = (message: WorkerReport) => process.send?.(message);
 
 async function runTask(task: SearchTask): Promise<void> {
@@ -110,6 +113,7 @@ async function runTask(task: SearchTask): Promise<void> {
     seed,
     affectedBranches: new Set(affectedBranches),
     mayContinue: within(seconds, VERDICT_PHASES, (fraction) => report({ kind: 'progress', fraction })),
+    phasesAfterFinding: PHASES_AFTER_FINDING,
     onBrokenLemma: () => report({ kind: 'broken lemma' }),
   });
   report({

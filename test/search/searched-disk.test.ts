@@ -32,7 +32,7 @@ class RealDisk {
   readonly storage = new MemoryStorage({ completeWhen: (complete) => this.#pending.push(complete) });
   readonly effects: OrderedEffects;
   readonly #pending: (() => void)[] = [];
-  #retry: (() => void) | null = null;
+  #resumeWrites: (() => void) | null = null;
 
   constructor() {
     const handlers: Partial<EffectHandlers> = {
@@ -40,8 +40,8 @@ class RealDisk {
       onSentAhead: () => undefined,
       onDiskFull: () => undefined,
       onStorageFailure: (cause) => expect.unreachable(String(cause)),
-      retryLater: (retry) => {
-        this.#retry = retry;
+      retryLater: (resume) => {
+        this.#resumeWrites = resume;
       },
     };
     this.effects = new OrderedEffects({
@@ -64,7 +64,7 @@ class RealDisk {
 
   async drain(isFull: boolean): Promise<void> {
     this.storage.isFull = isFull;
-    if (!isFull) this.#retry?.();
+    if (!isFull) this.#resumeWrites?.();
     for (this.effects.flush(); this.#pending.length > 0; ) await this.endWrite();
   }
 

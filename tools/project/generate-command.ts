@@ -8,6 +8,7 @@ import { CommandRefusedError } from '../../runtime/server/command-line/command-e
 import { type GenerateOptions, type GenerateResult, generateProject } from '../generate/project.ts';
 import { textOf } from '../generate/refusal.ts';
 import { watchSpec } from '../generate/watch.ts';
+import { withoutActors } from './load-system.ts';
 
 interface GenerateFlags {
   readonly check?: boolean;
@@ -33,7 +34,7 @@ export function generateCommand(end: (exitCode: number) => void): Command {
 }
 
 export async function compileCharts(folder: string, options: GenerateOptions): Promise<GenerateResult> {
-  if (existsSync(join(folder, 'spec'))) return generateProject(folder, options);
+  if (existsSync(join(folder, 'spec'))) return withoutActors(folder, () => generateProject(folder, options));
   throw new CommandRefusedError(
     'This folder has no spec/ with charts. Go to the folder of a project, or create one: raftchart new my-protocol',
   );

@@ -3,12 +3,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { WebSocket } from 'ws';
-import { createActor } from 'xstate';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
 import { InspectorServer } from '../inspect/serve/inspector-server.ts';
-import { stateOf } from '../system/actor-state.ts';
-import type { RunStep } from '../system/run-step.ts';
-import type { System } from '../system/system.ts';
 import { traceOfRun } from '../system/trace-of-run.ts';
 import { loadSystem } from './load-system.ts';
 
@@ -56,24 +52,8 @@ async function showCharts(port: number): Promise<InspectorServer> {
   const server = await openServer(port, []);
   const socket = new WebSocket(server.url.replace('http', 'ws'));
   await new Promise((resolve, reject) => socket.once('open', resolve).once('error', reject));
-  for (const line of traceOfRun(given, startsOf(given), null)) socket.send(line);
+  for (const line of traceOfRun(given, [], null)) socket.send(line);
   return server;
-}
-
-function startsOf({ actors }: System): readonly RunStep[] {
-  return Object.entries(actors).map(([actor, machine]) => {
-    const snapshot = createActor(machine, { input: {} }).getSnapshot();
-    const after = stateOf(actor, snapshot, { timers: [], pending: [] });
-    return {
-      actor,
-      event: { kind: 'start' },
-      mayRepeat: false,
-      before: after,
-      after,
-      taken: [],
-      emitted: [],
-    };
-  });
 }
 
 function openServer(port: number, traces: readonly string[]): Promise<InspectorServer> {

@@ -53,7 +53,7 @@ async function addProjectCommands(program: Command, end: (exitCode: number) => v
   const { inspectCommand } = await import('./inspect-command.ts');
   const { verifyCommand } = await import('./verify-command.ts');
   const { acceptTypeScript } = await import('./load-system.ts');
-  acceptTypeScript();
+  acceptTypeScript(process.cwd());
   const make = [verifyCommand, exploreCommand, simulateCommand, generateCommand, inspectCommand];
   for (const command of make) program.addCommand(command(end).exitOverride());
 }

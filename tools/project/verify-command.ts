@@ -1,16 +1,17 @@
-/** `raftchart verify`: compiles the charts, model-checks and simulates the system, and prints one verdict. */
+/** `raftchart verify`: model-checks and simulates the system, checks its compiled charts, and gives a verdict. */
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { Command } from 'commander';
 import { CompiledChartDiffers } from '../generate/compare-with-chart.ts';
-import { type GenerateResult, loadCompiled } from '../generate/project.ts';
+import { type GenerateResult, generatedHeader, loadCompiled } from '../generate/project.ts';
 import { textOf } from '../generate/refusal.ts';
+import { SystemSource } from '../system/chart-source.ts';
 import { compareCompiled } from '../system/compare-compiled.ts';
 import type { System } from '../system/system.ts';
 import { StatusLine } from '../terminal/status-line.ts';
 import { compileCharts } from './generate-command.ts';
-import { loadSystem } from './load-system.ts';
+import { loadSystem, withoutActors } from './load-system.ts';
 import { exitCodes, exploreAndReport, positiveInteger, simulateAndReport } from './report-findings.ts';
 
 /** A fixed seed, so that the verdict depends only on the system. */
@@ -19,47 +20,78 @@ const simulation = { runs: 100, seed: 1 };
 export function verifyCommand(end: (exitCode: number) => void): Command {
   return new Command('verify')
     .description(
-      'Check that the system is safe: compile its charts, model-check every interleaving of messages, ' +
-        'timers and crashes, compare the compiled charts with XState, and run random simulations. ' +
-        'Exit code 0: safe. 1: unsafe. 2: no verdict.',
+      'Check that the system is safe: model-check every interleaving of messages, timers and crashes, and ' +
+        'run random simulations. If the project has compiled charts, update them and compare them with ' +
+        'XState. Exit code 0: safe. 1: unsafe. 2: no verdict.',
     )
     .option('--states <count>', 'maximum number of states to explore', positiveInteger, 200_000)
-    .action(async ({ states }: { readonly states: number }) => {
-      const folder = process.cwd();
-      const status = new StatusLine();
-      status.show('compiling the charts');
-      const generated = await compileCharts(folder, { check: false });
-      status.clear();
-      const given = await loadSystem(folder);
-      const { verdict } = exploreAndReport(given, states);
-      if (generated.refusals.length > 0) return end(reportRefusals(folder, generated, exitCodes[verdict]));
-      if (verdict === 'unsafe') return end(exitCodes.unsafe);
-      const difference = await compareCharts(folder, given, generated);
-      const { violation } = simulateAndReport(given, simulation);
-      end(difference === null && violation === null ? exitCodes[verdict] : exitCodes.unsafe);
-    });
+    .action(async ({ states }: { readonly states: number }) => end(await verify(process.cwd(), states)));
+}
+
+/** Resolves with the exit code. */
+async function verify(folder: string, states: number): Promise<number> {
+  const status = new StatusLine();
+  status.show('loading the system');
+  const given = await loadSystem(folder).finally(() => status.clear());
+  const generated = usesCompiler(folder) ? await compile(folder, status) : null;
+  const { verdict } = exploreAndReport(given, states);
+  const isOutdated = generated !== null && reportRefusals(folder, given, generated);
+  if (verdict === 'unsafe') return exitCodes.unsafe;
+  const differs = generated?.refusals.length === 0 && !(await matchesXState(folder, given, generated));
+  if (simulateAndReport(given, simulation).violation !== null || differs) return exitCodes.unsafe;
+  return isOutdated ? exitCodes.open : exitCodes[verdict];
+}
+
+/** True if the project has asked for generated code. Its spec/ and generated/ may belong to other tools. */
+function usesCompiler(folder: string): boolean {
+  const read = (path: string) =>
+    existsSync(join(folder, path)) ? readFileSync(join(folder, path), 'utf8') : '';
+  if (!existsSync(join(folder, 'spec'))) return false;
+  if (existsSync(join(folder, 'generated'))) return read('generated/actor.ts').startsWith(generatedHeader);
+  return read('package.json').includes('raftchart generate');
+}
+
+function compile(folder: string, status: StatusLine): Promise<GenerateResult> {
+  status.show('compiling the charts');
+  return compileCharts(folder, { check: false }).finally(() => status.clear());
 }
 
 /**
- * Reports why the charts do not compile, and returns the exit code. If an outdated generated/ remains, "safe"
- * becomes "no verdict", because that code is not what was checked.
+ * Says why the charts do not compile. Returns true if generated/ has an older version of one of the system's
+ * charts. "Safe" then becomes "no verdict", because that code is not what was checked.
  */
-function reportRefusals(folder: string, { refusals }: GenerateResult, exitCode: number): number {
+function reportRefusals(folder: string, given: System, { refusals }: GenerateResult): boolean {
+  if (refusals.length === 0) return false;
   console.log(`\nThe charts were checked in XState only, because they do not compile:\n${textOf(refusals)}`);
-  if (!existsSync(join(folder, 'generated'))) return exitCode;
-  console.log('\ngenerated/ is outdated: it still has the charts from before these edits.');
-  return exitCode === exitCodes.safe ? exitCodes.open : exitCode;
+  const source = new SystemSource(join(folder, 'system.ts'));
+  const isOutdated = Object.entries(given.actors).some(([actor, machine]) => {
+    const file = source.linesOf(actor, [], machine)?.file ?? '';
+    const compiled = join(folder, 'generated', basename(file).replace(/\.machine\.ts$/, '.ts'));
+    return /^spec\/.*\.machine\.ts$/.test(file) && existsSync(compiled);
+  });
+  if (isOutdated) console.log('\ngenerated/ is outdated: it still has the charts from before these edits.');
+  return isOutdated;
 }
 
-/** Prints the result. Returns null if the compiled charts behave like XState. */
-async function compareCharts(folder: string, given: System, generated: GenerateResult) {
+/** Prints the result. */
+async function matchesXState(folder: string, given: System, generated: GenerateResult): Promise<boolean> {
+  const compiled = await withoutActors(folder, () => loadCompiled(folder, generated));
+  const others = Object.entries(given.actors).flatMap(([name, machine]) =>
+    compiled.has(machine) ? [] : name,
+  );
+  if (others.length > 0)
+    console.log(
+      `Checked in XState only, because no spec/*.machine.ts exports its machine: ${others.join(', ')}.`,
+    );
+  if (others.length === Object.keys(given.actors).length) return true;
   try {
-    const count = compareCompiled(given, await loadCompiled(folder, generated));
-    console.log(`The compiled charts match XState in ${count} distinct steps.`);
-    return null;
+    const { compared, skipped } = compareCompiled(given, compiled);
+    const rest = ` ${skipped} more have custom actions, children or opaque values, and were not compared.`;
+    console.log(`The compiled charts match XState in ${compared} distinct steps.${skipped > 0 ? rest : ''}`);
+    return true;
   } catch (thrown) {
     if (!(thrown instanceof CompiledChartDiffers)) throw thrown;
     console.log(`\n${thrown.message}`);
-    return thrown;
+    return false;
   }
 }

@@ -1,34 +1,59 @@
-/** The state of one actor as plain data, so that states can be compared and actors renamed. */
+/** The state of one actor and its children as plain data, so that states can be compared and renamed. */
 
-import type { AnyMachineSnapshot, AnyStateMachine, EventObject, StateValue } from 'xstate';
-import { matchesOf } from './known-states.ts';
+import type { EventObject, StateValue } from 'xstate';
+import type { LogicKind } from './stub-logic.ts';
 
+/** A pending `after`, or a delayed `raise` or `sendTo`. */
 export interface Timer {
-  /** XState's name of the timer, by which it is cancelled. */
+  /** Unique in the actor's tree. */
   readonly id: string;
-  /** The event that the actor receives when the timer fires. */
+  /** The event that is sent when the timer fires. */
   readonly event: EventObject;
-  /**
-   * If the system has `clocks`, the remaining time in clock units (see clock.ts). Otherwise null: the timer
-   * may fire at any time.
-   */
-  readonly left: number | null;
+  readonly delayMs: number;
+  /** The addresses of the sender and the receiver. The root's is empty. A stopped receiver has none. */
+  readonly source: string;
+  readonly target: string | null;
+  /** The id that the chart gave it, if any. */
+  readonly sendId: string | null;
+  /** XState loses track of a timer whose `sendId` is used again. It still fires. */
+  readonly isCancellable: boolean;
 }
 
-/** Immutable. */
-export interface ActorState {
-  readonly actor: string;
-  /** Null if the actor has not started. */
+/** The data of an XState snapshot. */
+export interface SnapshotData {
+  /** Null if the actor has not started, or is not a machine. */
   readonly value: StateValue | null;
   readonly context: Readonly<Record<string, unknown>>;
   readonly status: 'active' | 'done' | 'error' | 'stopped';
   readonly output: unknown;
   /** For each history state, the ids of the states that it restores. */
   readonly history: Readonly<Record<string, readonly string[]>>;
-  /** Sorted by their names. */
+  /** The ids of the active states in XState's order, if that can decide between eventless transitions. */
+  readonly order?: readonly string[];
+}
+
+/** An invoked or spawned actor, at any depth. */
+export interface ChildState extends SnapshotData {
+  /** The ids from the root to the child, such as 'cart/payment'. */
+  readonly address: string;
+  readonly parent: string;
+  readonly id: string;
+  /** Its key in the `children` of its parent. Null if another child has replaced it there. */
+  readonly key: string | null;
+  readonly kind: LogicKind;
+  /** The name of its logic in the parent's machine, or the number of logic without a name. */
+  readonly src: string | number;
+  readonly systemId: string | null;
+  readonly syncSnapshot: boolean;
+}
+
+/** Immutable. */
+export interface ActorState extends SnapshotData {
+  readonly actor: string;
+  /** Sorted by id. */
   readonly timers: readonly Timer[];
-  /** The ids of invoked promises that have not settled. */
-  readonly pending: readonly string[];
+  /** Parents come before their children. */
+  readonly children: readonly ChildState[];
 }
 
 export const unstarted = (actor: string): ActorState => ({
@@ -39,43 +64,5 @@ export const unstarted = (actor: string): ActorState => ({
   output: undefined,
   history: {},
   timers: [],
-  pending: [],
+  children: [],
 });
-
-const snapshots = new WeakMap<ActorState, AnyMachineSnapshot>();
-
-/** Converts the state to an XState snapshot. */
-export function snapshotOf(state: ActorState, machine: AnyStateMachine): AnyMachineSnapshot {
-  const known = snapshots.get(state);
-  if (known !== undefined) return known;
-  const { value, context, status, output, history } = state;
-  const historyValue = Object.fromEntries(
-    Object.entries(history).map(([id, nodes]) => [id, nodes.map((node) => machine.getStateNodeById(node))]),
-  );
-  const snapshot = machine.resolveState({
-    value: value ?? {},
-    context,
-    status,
-    output,
-    historyValue,
-  } as Parameters<AnyStateMachine['resolveState']>[0]);
-  snapshot.matches = matchesOf(machine);
-  snapshots.set(state, snapshot);
-  return snapshot;
-}
-
-/** Converts an XState snapshot to plain data, adding the timers and promises, which snapshots lack. */
-export function stateOf(
-  actor: string,
-  snapshot: AnyMachineSnapshot,
-  running: Pick<ActorState, 'timers' | 'pending'>,
-): ActorState {
-  const { value, context, status, output, historyValue } = snapshot;
-  const history = Object.fromEntries(
-    Object.entries(historyValue as Record<string, readonly { readonly id: string }[]>).map(([id, nodes]) => [
-      id,
-      nodes.map((node) => node.id),
-    ]),
-  );
-  return { actor, value, context, status, output, history, ...running };
-}

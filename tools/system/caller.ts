@@ -1,5 +1,6 @@
-/** Finds the file that has called a function. */
+/** Finds the project's code in stack traces. */
 
+import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** Returns the path of the calling file, or null if the engine does not report it. */
@@ -12,4 +13,18 @@ export function callerOf(called: (given: never) => unknown): string | null {
   Error.prepareStackTrace = prepareStackTrace;
   if (typeof file !== 'string') return null;
   return file.startsWith('file:') ? fileURLToPath(file.replace(/\?.*$/, '')) : file;
+}
+
+const ownFolder = dirname(fileURLToPath(import.meta.url));
+
+/** The innermost location in the stack that belongs to the project, as ' (src/fee.ts:2)'. Empty if none. */
+export function callSite(error: unknown): string {
+  const stack = error instanceof Error ? (error.stack ?? '') : '';
+  const frames = [
+    ...stack.matchAll(/^ +at (?:.*?\()?(?:file:\/\/)?(\S.*?\.[cm]?[jt]sx?)(?:\?[^:\s]*)?:(\d+)/gm),
+  ];
+  const own = frames.find(
+    ([, path = '']) => !path.startsWith(ownFolder) && !/node_modules|^node:/.test(path),
+  );
+  return own === undefined ? '' : ` (${relative(process.cwd(), own[1] as string)}:${own[2]})`;
 }

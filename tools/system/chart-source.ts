@@ -1,188 +1,157 @@
 /**
- * Reads from a system's source code what XState machines do not keep at run time: the file of each actor's
- * chart, the types of its events, and the source lines of its transitions.
+ * Reads from a system's source code what XState machines do not keep at run time: the types of events and
+ * results, and the source lines of transitions.
  */
 
-import { dirname, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { Node, type ObjectLiteralExpression, Project, type SourceFile, type Type, ts } from 'ts-morph';
+import { ts } from 'ts-morph';
+import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
+import { type Lines, linesOfNode, parseSystemFile } from './source/program.ts';
+import { calleeOf, descendantsOf, isMember, receiverOf, Syntax } from './source/syntax.ts';
+import { asyncLogic } from './source/system-code.ts';
+import { keysOfTransition } from './transition-name.ts';
 
-const ownFolder = dirname(fileURLToPath(import.meta.url));
-
-/** A module resolver that skips this folder and all packages, because XState's types take seconds to load. */
-const onlyCharts = {
-  resolveModuleNames: (names: readonly string[], file: string) =>
-    names.map((name) => {
-      if (!name.startsWith('.')) return undefined;
-      const options = { allowImportingTsExtensions: true, moduleResolution: ts.ModuleResolutionKind.Bundler };
-      const { resolvedModule } = ts.resolveModuleName(name, file, options, ts.sys);
-      return resolvedModule?.resolvedFileName.startsWith(ownFolder) === true ? undefined : resolvedModule;
-    }),
-};
-
-/** Shared by all systems. Like the module loader, it reads each file only once. */
-let project: Project | null = null;
-
-function sharedProject(): Project {
-  project ??= new Project({
-    compilerOptions: {
-      target: ts.ScriptTarget.ES2023,
-      lib: ['lib.es5.d.ts'],
-      module: ts.ModuleKind.ESNext,
-      allowImportingTsExtensions: true,
-      noEmit: true,
-      strict: true,
-      types: [],
-    },
-    skipAddingFilesFromTsConfig: true,
-    resolutionHost: () => onlyCharts as never,
-  });
-  return project;
-}
-
-export interface Lines {
-  /** Relative to the current folder. */
-  readonly file: string;
-  readonly first: number;
-  readonly last: number;
-}
+export type { Lines };
 
 export class SystemSource {
-  readonly #file: SourceFile;
+  readonly syntax: Syntax;
+  /** The calls of `system()` in the file. */
+  readonly calls: readonly ts.CallExpression[];
 
-  /** Throws if the file cannot be read. */
-  constructor(path: string) {
-    this.#file = sharedProject().addSourceFileAtPath(path);
+  /** Throws if the file cannot be read. With `actors`, calls that name other actors are ignored. */
+  constructor(path: string, actors?: readonly string[]) {
+    const file = parseSystemFile(path);
+    const syntax = new Syntax(file.getProject().getTypeChecker().compilerObject);
+    const calls = descendantsOf(file.compilerNode).filter((node) => isCallOf(node, 'system'));
+    const namesIn = (call: ts.CallExpression) => [...syntax.membersOf(this.#actorsIn(call)).keys()];
+    this.syntax = syntax;
+    const named = calls.filter((call) => namesIn(call).join() === actors?.join());
+    this.calls = named.length > 0 ? named : calls;
   }
 
-  /** The type of the events that a chart handles, or null if its source declares none. */
-  eventsOf(actor: string): Type | null {
-    const types = this.#findFrom(actor, (node) => typesIn(node));
-    const events = types?.getInitializer()?.getType().getProperty('events');
-    return events === undefined || types === undefined ? null : events.getTypeAtLocation(types);
+  /** The type of the events that a machine handles, or null if its source declares none. */
+  eventsOf(actor: string, machine: AnyStateMachine): ts.Type | null {
+    const { checker } = this.syntax;
+    const chart = this.#chartOf(actor, machine);
+    const options = chart === undefined ? [] : [chart.arguments[0], ...this.#setupsOf(chart)];
+    const types = options.map((each) => this.syntax.partOf(each, 'types')).find((each) => each !== undefined);
+    const events = types && checker.getTypeAtLocation(types).getProperty('events');
+    const type = events && checker.getTypeOfSymbol(events);
+    return type === undefined || type.flags & ts.TypeFlags.Any ? null : checker.getNonNullableType(type);
+  }
+
+  /**
+   * The types with which the promise `src` of a machine may resolve: that in `setup()`, and those in
+   * `provide()`. Empty if they are unknown.
+   */
+  outputsOf(actor: string, machine: AnyStateMachine, src: string): readonly ts.Type[] {
+    const { syntax } = this;
+    const [, index, id] = /^xstate\.invoke\.(\d+)\.(.*)/.exec(src) ?? [];
+    const inline = (state: readonly string[]) =>
+      this.#find(this.#chartOf(actor, machine), [...state, 'invoke', Number(index), 'src']);
+    const named = () =>
+      this.#codeOf(actor)
+        .filter((node) => isMember(node) && syntax.nameOf(node) === 'actors')
+        .map((actors) => syntax.partOf(actors, src));
+    const written = id === undefined ? named() : [inline(statesAt(machine.getStateNodeById(id).path))];
+    return written.flatMap((node) => (node && this.#outputOf(node)) ?? []);
+  }
+
+  #outputOf(written: ts.Node): ts.Type | undefined {
+    const { checker } = this.syntax;
+    const call = [...this.syntax.reachableFrom(written)].find((node) => asyncLogic.includes(calleeOf(node)));
+    if (call === undefined || !isCallOf(call, 'fromPromise')) return undefined;
+    const [declared] = call.typeArguments ?? [];
+    if (declared !== undefined) return checker.getTypeFromTypeNode(declared);
+    const [signature] = call.arguments[0]
+      ? checker.getTypeAtLocation(call.arguments[0]).getCallSignatures()
+      : [];
+    const type = signature && checker.getAwaitedType(signature.getReturnType());
+    // A placeholder that only throws says nothing about the promise that replaces it.
+    return type && type.flags & ts.TypeFlags.Never ? undefined : type;
   }
 
   /**
    * The source lines at a key path in the chart, such as ['on', 'Write', 0]. If the path does not exist,
    * those of its longest existing prefix. Null if the chart is not found.
    */
-  linesOf(actor: string, path: readonly (string | number)[]): Lines | null {
-    let found: Node | undefined = this.#findFrom(actor, configurationIn);
-    let value: Node | undefined = found;
-    for (const key of path) {
-      const next: Node | undefined = value && partOf(value, key);
-      if (next === undefined) break;
-      found = next;
-      value = resolved(next);
+  linesOf(actor: string, path: readonly (string | number)[], machine?: AnyStateMachine): Lines | null {
+    const chart = this.#chartOf(actor, machine);
+    for (let length = path.length; length >= 0; length -= 1) {
+      const found = this.#find(chart, path.slice(0, length));
+      if (found !== undefined) return linesOfNode(length === 0 ? this.syntax.resolve(found) : found);
     }
-    return found === undefined ? null : linesOfNode(found);
+    return null;
+  }
+
+  /** The transition may belong to a child of the actor. */
+  linesOfTransition(actor: string, transition: AnyTransitionDefinition): Lines | null {
+    return this.linesOf(actor, keysOfTransition(transition), transition.source.machine);
   }
 
   /** The lines of a guard or an action in `setup`. Null if unknown. */
   linesOfRule(actor: string, name: string): Lines | null {
-    const rule = this.#findFrom(actor, (node) => ruleIn(node, name));
+    const { syntax } = this;
+    const rule = this.#codeOf(actor)
+      .filter((node) => isCallOf(node, 'setup'))
+      .flatMap((setup) => ['guards', 'actions'].map((kind) => syntax.partOf(setup.arguments[0], kind)))
+      .map((rules) => syntax.partOf(rules, name))
+      .find((found) => found !== undefined);
     return rule === undefined ? null : linesOfNode(rule);
   }
 
-  /** Searches the declaration of the actor's machine, and then the declarations that it refers to. */
-  #findFrom<Found>(actor: string, find: (node: Node) => Found | undefined): Found | undefined {
-    const machine = firstIn(callsOf(this.#file, 'system'), (node) => machineIn(node, actor));
-    return machine && firstIn([machine], find);
+  #actorsIn(call: ts.CallExpression): ts.Node | undefined {
+    return this.syntax.partOf(call.arguments[0], 'actors');
+  }
+
+  readonly #code = new Map<string, readonly ts.Node[]>();
+
+  /** The code of the actor's machine, nearest first. That of the whole system, if its actors are computed. */
+  #codeOf(actor: string): readonly ts.Node[] {
+    const named = this.calls.flatMap((call) => this.syntax.partOf(this.#actorsIn(call), actor) ?? []);
+    const code =
+      this.#code.get(actor) ??
+      (named.length > 0 ? named : this.calls).flatMap((start) => [...this.syntax.reachableFrom(start)]);
+    this.#code.set(actor, code);
+    return code;
+  }
+
+  /** The call of `createMachine` whose id, states and events fit the machine best. */
+  #chartOf(actor: string, machine: AnyStateMachine | undefined): ts.CallExpression | undefined {
+    const { syntax } = this;
+    const charts = this.#codeOf(actor).filter((node) => isCallOf(node, 'createMachine'));
+    if (machine === undefined) return charts[0];
+    const misfitOf = ({ arguments: [config] }: ts.CallExpression) => {
+      const id = syntax.stringOf(syntax.partOf(config, 'id'));
+      const written = [config, syntax.partOf(config, 'states'), syntax.partOf(config, 'on')];
+      const real = [machine.config, machine.config.states, machine.config.on];
+      const differences = written.map((node, index) => {
+        const [keys, realKeys] = [[...syntax.membersOf(node).keys()], Object.keys(real[index] ?? {})];
+        return new Set([...keys, ...realKeys]).size * 2 - keys.length - realKeys.length;
+      });
+      return differences.reduce((sum, count) => sum + count, id === undefined || id === machine.id ? 0 : 100);
+    };
+    return charts.toSorted((one, other) => misfitOf(one) - misfitOf(other))[0];
+  }
+
+  /** The argument of the `setup(…)` on which `createMachine` is called, if there is one. */
+  #setupsOf(call: ts.CallExpression): readonly (ts.Node | undefined)[] {
+    const receiver = receiverOf(call);
+    const code = receiver === undefined ? [] : [...this.syntax.reachableFrom(receiver)];
+    return code
+      .filter((node) => isCallOf(node, 'setup'))
+      .slice(0, 1)
+      .map((setup) => setup.arguments[0]);
+  }
+
+  #find(chart: ts.CallExpression | undefined, path: readonly (string | number)[]): ts.Node | undefined {
+    return path.reduce<ts.Node | undefined>(
+      (node, key) => this.syntax.partOf(node, key),
+      chart?.arguments[0],
+    );
   }
 }
 
-/** Searches the nodes, and then, transitively, the declarations of the identifiers in them. */
-function firstIn<Found>(nodes: readonly Node[], find: (node: Node) => Found | undefined): Found | undefined {
-  const seen = new Set(nodes);
-  for (const node of seen) {
-    const found = find(node);
-    if (found !== undefined) return found;
-    for (const name of [node, ...node.getDescendants()].filter(Node.isIdentifier)) {
-      const declaration = declarationOf(name);
-      if (declaration !== undefined) seen.add(declaration);
-    }
-  }
-  return undefined;
-}
+const isCallOf = (node: ts.Node, name: string): node is ts.CallExpression =>
+  ts.isCallExpression(node) && calleeOf(node) === name;
 
-/** The value of `server` in `actors: { server: … }`. */
-function machineIn(node: Node, actor: string): Node | undefined {
-  const objects = [node, ...node.getDescendants()].filter(Node.isObjectLiteralExpression);
-  const actors = objects.map((object) => propertyOf(object, 'actors')).find((found) => found !== undefined);
-  const machine = actors && partOf(resolved(actors), actor);
-  return machine && resolved(machine);
-}
-
-const linesOfNode = (node: Node): Lines => ({
-  file: relative(process.cwd(), node.getSourceFile().getFilePath()).replaceAll('\\', '/'),
-  first: node.getStartLineNumber(),
-  last: node.getEndLineNumber(),
-});
-
-function ruleIn(node: Node, name: string): Node | undefined {
-  for (const setup of callsOf(node, 'setup').flatMap((call) => call.getArguments().slice(0, 1))) {
-    for (const kind of ['guards', 'actions']) {
-      const rules = partOf(setup, kind);
-      const rule = rules && partOf(resolved(rules), name);
-      if (rule !== undefined) return rule;
-    }
-  }
-  return undefined;
-}
-
-const typesIn = (node: Node) =>
-  node
-    .getDescendantsOfKind(ts.SyntaxKind.PropertyAssignment)
-    .find((property) => property.getName() === 'types');
-
-const configurationIn = (node: Node) =>
-  callsOf(node, 'createMachine')
-    .flatMap((call) => call.getArguments().slice(0, 1))
-    .map(resolved)
-    .find(Node.isObjectLiteralExpression);
-
-/** Undefined for identifiers that are imported from packages or not declared. */
-function declarationOf(name: Node): Node | undefined {
-  const parent = name.getParent();
-  const symbol = Node.isShorthandPropertyAssignment(parent) ? parent.getValueSymbol() : name.getSymbol();
-  return (symbol?.getAliasedSymbol() ?? symbol)?.getDeclarations()[0];
-}
-
-const callsOf = (node: Node, name: string) =>
-  [node, ...node.getDescendants()]
-    .filter(Node.isCallExpression)
-    .filter((call) => call.getExpression().getText().split('.').at(-1) === name);
-
-/** Resolves a property or variable to its value, looking through casts and the `system()` call. */
-function resolved(node: Node): Node {
-  if (Node.isPropertyAssignment(node) || Node.isVariableDeclaration(node))
-    return resolved(node.getInitializerOrThrow());
-  if (Node.isShorthandPropertyAssignment(node)) return resolved(node.getNameNode());
-  if (Node.isAsExpression(node) || Node.isSatisfiesExpression(node)) return resolved(node.getExpression());
-  if (Node.isPropertyAccessExpression(node)) {
-    const part = partOf(resolved(node.getExpression()), node.getName());
-    return part === undefined ? node : resolved(part);
-  }
-  if (Node.isCallExpression(node) && node.getExpression().getText() === 'system')
-    return resolved(node.getArguments()[0] ?? node);
-  const declaration = Node.isIdentifier(node) ? declarationOf(node) : undefined;
-  return declaration !== undefined && Node.isVariableDeclaration(declaration) ? resolved(declaration) : node;
-}
-
-/** Looks up a property or an element. XState accepts a single transition instead of an array. */
-function partOf(node: Node, key: string | number): Node | undefined {
-  if (typeof key === 'number')
-    return Node.isArrayLiteralExpression(node) ? node.getElements()[key] : node.getParent();
-  if (!Node.isObjectLiteralExpression(node)) return undefined;
-  return propertyOf(node, key);
-}
-
-function propertyOf(object: ObjectLiteralExpression, key: string): Node | undefined {
-  for (const property of [...object.getProperties()].reverse()) {
-    if (Node.isSpreadAssignment(property)) {
-      const found = partOf(resolved(property.getExpression()), key);
-      if (found !== undefined) return found;
-    } else if (property.getName().replace(/^['"]|['"]$/g, '') === key) return property;
-  }
-  return undefined;
-}
+const statesAt = (path: readonly string[]) => path.flatMap((name) => ['states', name]);

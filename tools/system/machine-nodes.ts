@@ -1,6 +1,6 @@
-/** Lists the state nodes of a machine, and the event types that they handle. */
+/** Lists the state nodes of a machine, the event types that they handle, and the logic of its children. */
 
-import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from 'xstate';
 
 /** The state and all its descendants. */
 export const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
@@ -12,4 +12,26 @@ export const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
 export function eventTypesOf({ root }: AnyStateMachine): readonly string[] {
   const types = nodesOf(root).flatMap((node) => [...node.transitions.keys()]);
   return [...new Set(types)].filter((type) => !type.startsWith('xstate.'));
+}
+
+/** Logic that is spawned without a name, by its number. */
+const unnamed: AnyActorLogic[] = [];
+
+/**
+ * Identifies the logic of a child in plain data. Logic that does not run may be created anew in each step,
+ * so it is identified by its code.
+ */
+export function srcOf(src: string | AnyActorLogic, isRun: boolean): string | number {
+  if (typeof src === 'string') return src;
+  const codeOf = ({ config, transition }: AnyActorLogic) => `${config} ${transition}`;
+  const index = unnamed.findIndex((known) => known === src || (!isRun && codeOf(known) === codeOf(src)));
+  return index >= 0 ? index : unnamed.push(src) - 1;
+}
+
+/** The inverse of `srcOf`. Undefined if the machine has no logic of this name. */
+export function logicOf(parent: AnyStateMachine, src: string | number): AnyActorLogic | undefined {
+  if (typeof src === 'number') return unnamed[src];
+  const [, index, id] = /^xstate\.invoke\.(\d+)\.(.*)/.exec(src) ?? [];
+  if (id === undefined) return parent.implementations.actors[src] as AnyActorLogic | undefined;
+  return [parent.getStateNodeById(id).config.invoke].flat()[Number(index)]?.src as AnyActorLogic;
 }

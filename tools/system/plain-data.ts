@@ -1,41 +1,110 @@
-/** Rejects context values that are not plain data, because the model checker could not compare them. */
+/**
+ * Converts between the values of a running machine and the immutable data that the model checker compares.
+ * In the data, placeholders stand for actor references and for opaque values.
+ */
 
+import { inspect, types } from 'node:util';
+import { opaque, originOf, reportImpurity } from './sandbox.ts';
 import { SystemMistake } from './system-mistake.ts';
 
-const checked = new WeakSet<object>();
-
-/** Throws a `SystemMistake` that names the field. */
-export function assertPlainContext(actor: string, context: object): void {
-  if (checked.has(context)) return;
-  assertPlain(`${actor}.context`, context, []);
-  checked.add(context);
+export interface ActorPlaceholder {
+  /** The address in the actor's tree, or the id of an actor that no longer runs. */
+  readonly $actor: string;
+  readonly isStopped?: true;
 }
 
-function assertPlain(path: string, value: unknown, ancestors: readonly object[]): void {
-  if (typeof value === 'function' || typeof value === 'symbol')
-    throw new SystemMistake(`${path} is a ${typeof value}, which is not plain data.`, adviceOf(path));
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return;
-  if (ancestors.includes(value)) throw new SystemMistake(`${path} contains itself.`, adviceOf(path));
-  const inside = [...ancestors, value];
-  for (const [key, part] of partsOf(path, value)) assertPlain(key, part, inside);
+export const opaquePlaceholder = (origin: string) => ({ $opaque: origin });
+
+export const returnNewValues = 'Return the new values from assign(), such as [...context.items, item].';
+
+/** Frozen data without placeholders, which both conversions return as it is. */
+const plain = new WeakSet<object>();
+
+/** Freezes what it returns, so that a later step cannot change a state that was already explored. */
+export function toData<Value>(value: Value, placeholderOf: (actor: object) => ActorPlaceholder): Value {
+  const ancestors = new Set<object>();
+  const convert = (part: unknown): unknown => {
+    if (typeof part === 'symbol') return opaquePlaceholder('a symbol');
+    if (!isObject(part) || plain.has(part)) return part;
+    const origin = originOf(part);
+    if (origin !== undefined) return opaquePlaceholder(origin);
+    if (typeof part === 'function') return opaquePlaceholder('a function');
+    if ('sessionId' in part && 'getSnapshot' in part) return placeholderOf(part);
+    if (!isData(part)) return opaquePlaceholder(`an object of the class ${part.constructor?.name}`);
+    if (ancestors.has(part))
+      throw new SystemMistake('A context or an event contains itself.', 'Store an id instead of the object.');
+    ancestors.add(part);
+    const converted = mapParts(part, convert);
+    ancestors.delete(part);
+    return converted;
+  };
+  return convert(value) as Value;
 }
 
-function partsOf(path: string, value: object): readonly (readonly [string, unknown])[] {
-  if (Array.isArray(value)) return value.map((item, index) => [`${path}[${index}]`, item]);
-  if (value instanceof Set) return [...value].map((item) => [path, item]);
-  if (value instanceof Map)
-    return [...value].flatMap(([key, item]) => [
-      [path, key] as const,
-      [`${path}.${String(key)}`, item] as const,
-    ]);
+/** The inverse of `toData`. */
+export function fromData<Value>(data: Value, actorAt: (placeholder: ActorPlaceholder) => unknown): Value {
+  const convert = (part: unknown): unknown => {
+    if (!isObject(part) || plain.has(part) || !isData(part)) return part;
+    if ('$opaque' in part) return opaque(String(part.$opaque));
+    return '$actor' in part ? actorAt(part as ActorPlaceholder) : mapParts(part, convert);
+  };
+  return convert(data) as Value;
+}
+
+/** True if the data has no placeholders. */
+export const isPlain = (data: object): boolean => fromData(data, () => null) === data;
+
+const isObject = (value: unknown): value is object =>
+  typeof value === 'function' || (typeof value === 'object' && value !== null);
+
+function isData(value: object): boolean {
+  if (typeof value === 'function') return false;
+  if (Array.isArray(value) || types.isMap(value) || types.isSet(value) || types.isDate(value)) return true;
+  if (value instanceof Error || types.isUint8Array(value)) return true;
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === null || Object.getPrototypeOf(prototype) === null)
-    return Object.entries(value).map(([field, item]) => [`${path}.${field}`, item]);
-  const name = value.constructor.name;
-  const what =
-    'getSnapshot' in value ? 'an actor that the chart has spawned' : `an object of the class ${name}`;
-  throw new SystemMistake(`${path} is ${what}, which cannot be compared as data.`, adviceOf(path));
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-const adviceOf = (path: string) =>
-  `Keep ${path.includes('.context.') ? 'it' : 'such values'} outside of the chart, or store a number, a string or a plain object instead.`;
+/** Copies only if a part changes, so that `context.user === guest` still holds in the next step. */
+function mapParts(value: object, convert: (part: unknown) => unknown): object {
+  // A typed array cannot be frozen. It is copied instead, and so is everything that contains it.
+  if (types.isUint8Array(value)) return Uint8Array.prototype.slice.call(value);
+  const isCollection = types.isMap(value) || types.isSet(value);
+  const entries: readonly (readonly [unknown, unknown])[] = isCollection
+    ? [...value.entries()]
+    : Object.entries(value);
+  const converted = entries.map(([key, part]) => [convert(key), convert(part)] as const);
+  const isSame = converted.every((pair, at) =>
+    pair.every((part, side) => Object.is(part, entries[at]?.[side])),
+  );
+  if (isSame) {
+    if (!('$opaque' in value || '$actor' in value) && entries.every((pair) => pair.every(isSettled)))
+      plain.add(value);
+    return freeze(value);
+  }
+  if (types.isMap(value)) return freeze(new Map(converted));
+  if (types.isSet(value)) return freeze(new Set(converted.map(([item]) => item)));
+  const empty = Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value));
+  if (value instanceof Error)
+    Object.defineProperty(empty, 'message', { value: value.message, writable: true });
+  return freeze(Object.assign(empty, Object.fromEntries(converted)));
+}
+
+const isSettled = (part: unknown) => !isObject(part) || plain.has(part);
+
+/** `Object.freeze` does not protect the contents of a map, a set or a date, so their mutators are replaced. */
+function freeze(value: object): object {
+  if (Object.isExtensible(value) && (types.isMap(value) || types.isSet(value) || types.isDate(value))) {
+    const keys = Object.getOwnPropertyNames(Object.getPrototypeOf(value));
+    for (const key of keys.filter((name) => /^(set|add$|delete$|clear$)/.test(name)))
+      Object.defineProperty(value, key, {
+        value: () =>
+          reportImpurity(`changes its context or an event in place, with ${key}()`, returnNewValues),
+      });
+  }
+  return Object.freeze(value);
+}
+
+/** Formats a value as source code, on one line. */
+export const sourceOfValue = (value: unknown): string =>
+  inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true, depth: 4, maxStringLength: 40 });

@@ -1,0 +1,44 @@
+/** What the source code of a system says about its events and values. */
+
+import { SystemSource } from '../chart-source.ts';
+import { DataFlow } from './data-flow.ts';
+import { type Senders, sendersIn } from './event-use.ts';
+import { type FieldUse, useOf } from './field-use.ts';
+import { rejectImpureSource } from './impure-source.ts';
+import { codeOfSystem, type SystemCode } from './system-code.ts';
+import { constantTerm } from './terms.ts';
+
+export class SystemAnalysis {
+  readonly source: SystemSource;
+  readonly code: SystemCode;
+  readonly senders: Senders;
+  readonly #flow: DataFlow;
+  readonly #uses = new Map<string, FieldUse>();
+
+  /**
+   * `contexts` are the initial contexts, whose values count as constants. Throws a `SystemMistake` if the
+   * code is impure.
+   */
+  constructor(file: string, actors: readonly string[], contexts: readonly object[]) {
+    this.source = new SystemSource(file, actors);
+    const { syntax, calls } = this.source;
+    this.code = codeOfSystem(syntax, calls);
+    this.#flow = new DataFlow(syntax, this.code);
+    rejectImpureSource(syntax, this.code, this.#flow);
+    for (const context of contexts) this.#addConstants('context', context);
+    this.senders = sendersIn(syntax, this.code);
+  }
+
+  useOf(path: readonly string[]): FieldUse {
+    const use = this.#uses.get(path.join('.')) ?? useOf(this.#flow, this.code, path);
+    this.#uses.set(path.join('.'), use);
+    return use;
+  }
+
+  #addConstants(field: string, value: unknown): void {
+    if (typeof value !== 'object' || value === null) this.#flow.add(field, [constantTerm(value)]);
+    else if (Array.isArray(value) || value instanceof Set)
+      for (const item of value) this.#addConstants(field, item);
+    else for (const [name, part] of Object.entries(value)) this.#addConstants(name, part);
+  }
+}

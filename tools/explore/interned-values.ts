@@ -4,14 +4,22 @@ import { canonicalForm, type Names, renamed } from './canonical-form.ts';
 
 const unknown = -1;
 
+/** Defines which values are equal, and how the actors in them are renamed. */
+export interface Identity {
+  formOf(value: unknown): string;
+  renamed<Value>(value: Value, names: Names): Value;
+}
+
 export class InternedValues<Value> {
+  readonly #identity: Identity;
   readonly #values: Value[] = [];
   readonly #numbers = new Map<string, number>();
   readonly #permutations: readonly Permutation[];
   /** For each permutation and value, the id of the renamed value. */
   readonly #renamings: Int32Array[];
 
-  constructor(permutations: readonly Permutation[]) {
+  constructor(permutations: readonly Permutation[], identity: Identity = { formOf: canonicalForm, renamed }) {
+    this.#identity = identity;
     this.#permutations = permutations;
     this.#renamings = permutations.map(() => new Int32Array(64).fill(unknown));
   }
@@ -21,7 +29,7 @@ export class InternedValues<Value> {
   }
 
   numberOf(value: Value): number {
-    const form = canonicalForm(value);
+    const form = this.#identity.formOf(value);
     const known = this.#numbers.get(form);
     if (known !== undefined) return known;
     const number = this.#values.length;
@@ -40,7 +48,7 @@ export class InternedValues<Value> {
     const known = (this.#renamings[permutation] as Int32Array)[number];
     if (known !== undefined && known !== unknown) return known;
     const { names } = this.#permutations[permutation] as Permutation;
-    const other = this.numberOf(renamed(this.valueOf(number), names));
+    const other = this.numberOf(this.#identity.renamed(this.valueOf(number), names));
     this.#remember(permutation, number, other);
     return other;
   }
@@ -65,29 +73,20 @@ export interface Permutation {
 
 /**
  * All permutations of actors within their symmetry classes, starting with the identity. `kinds` holds each
- * actor's class. With `sortsLists`, lists of actors are treated as sets and sorted by name.
+ * actor's class.
  */
 export function permutationsOf(
   actors: readonly string[],
   kinds: readonly number[],
-  sortsLists: boolean,
 ): readonly Permutation[] {
-  const Names = sortsLists ? Map<string, string> : OrderedNames;
   const orderings = orderingsOf(
     actors.map((_, index) => index),
     kinds,
   );
   return orderings.map((order) => ({
     indexes: Int32Array.from(order),
-    names: new Names(actors.map((name, index) => [name, actors[order[index] as number] as string])),
+    names: new Map(actors.map((name, index) => [name, actors[order[index] as number] as string])),
   }));
-}
-
-/** Renames actors without sorting lists, for systems in which their order matters. */
-class OrderedNames extends Map<string, string> {
-  override has(): boolean {
-    return false;
-  }
 }
 
 function orderingsOf(left: readonly number[], kinds: readonly number[]): readonly (readonly number[])[] {

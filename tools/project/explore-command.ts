@@ -10,7 +10,7 @@ export function exploreCommand(end: (exitCode: number) => void): Command {
   return new Command('explore')
     .description(
       'Model-check every interleaving of messages, timers and crashes, without compiling the charts. ' +
-        'Exit code 0: safe. 1: unsafe. 2: the state limit was reached.',
+        'Exit code 0: safe. 1: unsafe. 2: no verdict.',
     )
     .option('--states <count>', 'maximum number of states to explore', positiveInteger, 10_000_000)
     .action(async ({ states }: { readonly states: number }) => {

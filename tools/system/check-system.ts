@@ -3,7 +3,7 @@
 import { initialTransition } from 'xstate';
 import { inputOf } from './actor-input.ts';
 import { eventTypesOf } from './machine-nodes.ts';
-import type { Actors, System } from './system.ts';
+import type { Actors, Network, System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 
 const properties: readonly (keyof System)[] = [
@@ -11,15 +11,18 @@ const properties: readonly (keyof System)[] = [
   'input',
   'network',
   'crashes',
+  'staysDown',
   'disk',
   'clocks',
   'outside',
+  'excluded',
+  'values',
   'never',
   'leadsTo',
   'agree',
   'until',
 ];
-const ofNetwork = ['delayMs', 'loss', 'duplicates'];
+const ofNetwork = ['delayMs', 'loss', 'order', 'capacity', 'duplicates'];
 const maxFaults = 15;
 const maxActors = 8;
 
@@ -27,13 +30,12 @@ export function checkSystem(given: System): void {
   checkKeys('A system', given, properties);
   checkActors(given.actors);
   const { network = {}, crashes = 0, clocks } = given;
-  checkKeys('`network`', network, ofNetwork);
-  checkDelay(network.delayMs);
-  checkNumber('network.loss', network.loss ?? 0, 1);
-  checkCount('network.duplicates', network.duplicates ?? 0);
+  checkNetwork(network);
   checkCount('crashes', crashes);
+  checkStaysDown(given);
   if (clocks !== undefined) checkNumber('clocks.drift', clocks.drift, 0.5);
   checkActorNames('input', given.input ?? {}, given.actors);
+  checkActorNames('excluded', given.excluded ?? {}, given.actors);
   checkFields(given);
   checkOutside(given);
   checkConditions(given);
@@ -71,6 +73,35 @@ function kindOf(value: unknown): string {
   if (value === undefined) return 'undefined. Perhaps two files import each other';
   if (typeof value === 'function') return 'a function';
   return typeof value === 'object' ? 'another object' : `the value ${String(value)}`;
+}
+
+function checkNetwork(network: Network): void {
+  const { delayMs, loss = 0, order = 'any', capacity, duplicates = 0 } = network;
+  checkKeys('`network`', network, ofNetwork);
+  checkDelay(delayMs);
+  checkNumber('network.loss', loss, 1);
+  if (duplicates !== Number.POSITIVE_INFINITY) checkCount('network.duplicates', duplicates);
+  if (order !== 'any' && order !== 'fifo')
+    throw new SystemMistake(`network.order is ${String(order)}.`, "Write 'any' or 'fifo'.");
+  if (capacity === undefined) return;
+  if (!Number.isInteger(capacity) || capacity < 1)
+    throw new SystemMistake(`network.capacity is ${String(capacity)}.`, 'Write a positive integer.');
+  if (order !== 'fifo')
+    throw new SystemMistake(
+      'network.capacity applies only to FIFO links. Others are checked with any number of messages.',
+      "Remove it, or add order: 'fifo'.",
+    );
+}
+
+function checkStaysDown({ staysDown = [], crashes = 0, actors }: System): void {
+  if (!Array.isArray(staysDown))
+    throw new SystemMistake(
+      `staysDown is ${String(staysDown)}, which is not a list of actors.`,
+      `Write staysDown: ['${Object.keys(actors)[0]}'].`,
+    );
+  checkActorNames('staysDown', Object.fromEntries(staysDown.map((name) => [name, true])), actors);
+  if (staysDown.length > 0 && crashes === 0)
+    throw new SystemMistake('`staysDown` has no effect, because no actor crashes.', 'Add crashes: 1.');
 }
 
 function checkDelay(delay: readonly number[] | undefined): void {
@@ -135,7 +166,8 @@ function checkOutside({ outside = {}, actors }: System): void {
 
 function checkConditions({ never = {}, leadsTo = {}, agree = {}, until }: System): void {
   const functions = [
-    ...Object.entries({ ...never, ...agree }),
+    ...Object.entries(never),
+    ...Object.entries(agree),
     ...Object.entries(leadsTo).flatMap(([title, pair]) =>
       Array.from({ length: Math.max(2, pair.length) }, (_, index) => [title, pair[index]] as const),
     ),

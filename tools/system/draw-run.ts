@@ -1,12 +1,13 @@
 /** Draws a run as lanes, one per actor, with the events and their effects beside them. */
 
-import { canonicalForm } from '../explore/canonical-form.ts';
 import { padded, widthOf } from '../terminal/text-width.ts';
 import { Lanes } from '../trace/drawing/lanes.ts';
 import type { ActorState } from './actor-state.ts';
+import { exactForm } from './exact-form.ts';
 import { isIgnored, type RunStep } from './run-step.ts';
 import type { SystemEvent } from './system-event.ts';
 import { triggerOf } from './transition-name.ts';
+import { textOfValue } from './value-text.ts';
 
 const numberWidth = 7;
 const timeWidth = 10;
@@ -14,8 +15,8 @@ const timeWidth = 10;
 export interface Notes {
   /** Printed next to the last step. */
   readonly ending?: string;
-  /** The number of steps before faults end. */
-  readonly faultFreeAfter?: number;
+  /** The number of steps before the cycle of a lasso. */
+  readonly cycleAfter?: number;
 }
 
 /** Actors that do not appear in the run get no lane. */
@@ -24,15 +25,15 @@ export function drawRun(actors: readonly string[], run: readonly RunStep[], note
   const lanes = new Lanes(taking);
   const rows = run.map((step) => `${laneRow(lanes, taking, step)}  ${textOfStep(step)}`);
   const widest = Math.max(...rows.map(widthOf));
-  const { ending = '', faultFreeAfter } = notes;
+  const { ending = '', cycleAfter } = notes;
   const isTimed = run.some(({ timeMs }) => timeMs !== undefined);
   const lines = rows.flatMap((row, index) => {
     const isLast = index === rows.length - 1 && ending !== '';
     const number = String(index + 1).padStart(numberWidth);
     const time = isTimed ? timeOf(run[index]?.timeMs) : '';
     const line = `${number}${time}  ${isLast ? `${padded(row, widest)}  ${ending}` : row}`;
-    const faultFree = `${' '.repeat(numberWidth + (isTimed ? timeWidth : 0))}  No faults from here on.`;
-    return index === faultFreeAfter ? [faultFree, line] : [line];
+    const marker = `${' '.repeat(numberWidth + (isTimed ? timeWidth : 0))}  The cycle starts here.`;
+    return index === cycleAfter ? [marker, line] : [line];
   });
   const heading = `${'step'.padStart(numberWidth)}${isTimed ? 'time'.padStart(timeWidth) : ''}`;
   return [`${heading}  ${lanes.heading}`, ...lines].join('\n');
@@ -50,8 +51,8 @@ function laneRow(lanes: Lanes, names: readonly string[], step: RunStep): string 
   const sender = senderOf(step);
   if (sender !== null && sender !== step.actor)
     return lanes.arrowRow({ from: names.indexOf(sender), to, isLost: false });
-  if (step.event.kind === 'crash') return lanes.row(to, 'crash');
-  const isOther = canonicalForm(step.after.value) !== canonicalForm(step.before.value);
+  if (step.event.kind === 'crash' || step.event.kind === 'stop') return lanes.row(to, 'crash');
+  const isOther = exactForm(step.after.value) !== exactForm(step.before.value);
   return lanes.row(to, isOther ? 'role' : 'event');
 }
 
@@ -73,6 +74,7 @@ function textOfStep(step: RunStep): string {
 
 export function textOfEvent(event: SystemEvent): string {
   if (event.kind === 'crash') return 'crashes and restarts';
+  if (event.kind === 'stop') return 'crashes and stays down';
   if (event.kind === 'timer')
     return triggerOf(event.id)
       .replace(/^after (?=\D)/, '')
@@ -83,6 +85,7 @@ export function textOfEvent(event: SystemEvent): string {
     from: _,
     actorId: __,
     error: ___,
+    $child: ____,
     ...fields
   } = event.event as Readonly<Record<string, unknown>>;
   const given = Object.entries(fields).filter(([, value]) => value !== undefined);
@@ -92,14 +95,15 @@ export function textOfEvent(event: SystemEvent): string {
 }
 
 /** Formats the state and all context fields, such as 'holding, token 1'. */
-export const textOfActor = (state: ActorState): string => changesOf(null, state).join(', ');
+export const textOfActor = (state: ActorState): string =>
+  [...(state.status === 'stopped' ? ['down'] : []), ...changesOf(null, state)].join(', ');
 
 /** With a null `before`, everything counts as changed. */
 function changesOf(before: ActorState | null, after: ActorState): readonly string[] {
-  const fields = Object.entries(after.context).filter(
-    ([name, value]) => before === null || canonicalForm(value) !== canonicalForm(before.context[name]),
+  const fields = Object.entries(after.context ?? {}).filter(
+    ([name, value]) => before === null || exactForm(value) !== exactForm(before.context[name]),
   );
-  const hasMoved = before === null || canonicalForm(before.value) !== canonicalForm(after.value);
+  const hasMoved = before === null || exactForm(before.value) !== exactForm(after.value);
   const states = hasMoved && after.value !== null ? textOfState(after.value) : '';
   return [
     ...(states === '' ? [] : [states]),
@@ -117,9 +121,4 @@ function pathsIn(value: unknown): readonly string[] {
     const paths = pathsIn(inner);
     return paths.length === 0 ? [name] : paths.map((path) => `${name}.${path}`);
   });
-}
-
-function textOfValue(value: unknown): string {
-  if (value instanceof Map || value instanceof Set) return textOfValue([...value]);
-  return typeof value === 'object' && value !== null ? JSON.stringify(value) : String(value);
 }

@@ -1,6 +1,7 @@
 /** Finds the context field that probably makes a state space infinite. */
 
-import type { SystemSpace } from './system-space.ts';
+import type { InternedValues } from '../explore/interned-values.ts';
+import type { ActorState } from './actor-state.ts';
 
 export interface Growth {
   /** The path of the field, such as 'server.context.token'. */
@@ -20,7 +21,7 @@ interface Values {
  * States are numbered in discovery order, so a field that is still growing has its maximum in one of the
  * later states. Returns null if there is no such field.
  */
-export function growthIn({ locals }: SystemSpace): Growth | null {
+export function growthIn(locals: InternedValues<ActorState>): Growth | null {
   const fields = new Map<string, Values>();
   for (let number = 0; number < locals.size; number += 1) {
     const { actor, context } = locals.valueOf(number);
@@ -41,10 +42,11 @@ export function growthIn({ locals }: SystemSpace): Growth | null {
   return { field, third: [...values].sort((one, other) => one - other)[2] as number };
 }
 
-/** The numeric fields of a value. Arrays, maps and sets count as their size. */
+/** The numeric fields of a value. Strings, arrays, maps and sets count as their size. */
 function numbersIn(path: string, value: unknown): readonly (readonly [string, number])[] {
   if (typeof value === 'number') return [[path, value]];
-  if (Array.isArray(value)) return [[`${path}.length`, value.length]];
+  if (typeof value === 'bigint') return [[path, Number(value)]];
+  if (typeof value === 'string' || Array.isArray(value)) return [[`${path}.length`, value.length]];
   if (value instanceof Map || value instanceof Set) return [[`${path}.size`, value.size]];
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
   return Object.entries(value).flatMap(([field, part]) => numbersIn(`${path}.${field}`, part));

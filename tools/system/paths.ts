@@ -1,18 +1,13 @@
 /** Finds a shortest path to each transition of an actor, using only events that the system can produce. */
 
 import type { AnyStateMachine, AnyTransitionDefinition, EmittedFrom, EventFromLogic } from 'xstate';
-import { canonicalForm, renamed } from '../explore/canonical-form.ts';
-import { explore } from '../explore/explore.ts';
 import type { Emitted } from './actor-runner.ts';
-import { type ActorState, unstarted } from './actor-state.ts';
-import { learningRounds } from './explore-system.ts';
-import { outsideEventsOf } from './outside-events.ts';
+import type { ActorState } from './actor-state.ts';
+import { exactForm } from './exact-form.ts';
+import { exploredSteps } from './explore-system.ts';
 import type { Actors, System } from './system.ts';
 import type { SystemStep } from './system-behaviour.ts';
-import type { SystemEvent } from './system-event.ts';
-import { knowledgeOf, type SystemModel, withSymmetryFallback } from './system-knowledge.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
-import { type TimesLeft, timesAfter } from './timer-times.ts';
 import { nameOfTransition } from './transition-name.ts';
 
 /** One input to the chart, and the events that it emits in response. */
@@ -45,16 +40,12 @@ export function paths<All extends Actors, Name extends keyof All & string>(
   const names = Object.keys(given.actors);
   if (!names.includes(name))
     throw new SystemMistake(`The system has no actor '${String(name)}'.`, adviceFor(String(name), names));
-  // The properties are irrelevant here.
-  const { leadsTo: _, never: __, agree: ___, ...rest } = given as System;
-  const outside = outsideEventsOf(given);
-  const knowledge = withSymmetryFallback((named) => {
-    const found = knowledgeOf(rest, { outside, named, clock: null });
-    explore(found, { maxStates: exploredStates, leavesOutCovered: true, learningRounds });
-    return found;
-  });
-  return new PathFinder(knowledge, name).find() as readonly Path<All[Name]>[];
+  const steps = exploredSteps(given as System, exploredStates).filter(({ before }) => before.actor === name);
+  return new PathFinder(steps).find() as readonly Path<All[Name]>[];
 }
+
+/** In milliseconds, in the order of the timers in the state. */
+type TimesLeft = readonly number[];
 
 /** A state of the actor on a path. */
 interface PathNode {
@@ -67,40 +58,24 @@ interface PathNode {
 }
 
 class PathFinder {
-  readonly #knowledge: SystemModel;
-  readonly #name: string;
-  /**
-   * The events that occurred in each state of the actor. States and events are keyed by their canonical form.
-   */
-  readonly #events = new Map<string, Map<string, SystemEvent>>();
+  readonly #start: SystemStep;
+  /** The steps that the actor takes in each of its states, by the form of the state. */
+  readonly #steps = new Map<string, readonly SystemStep[]>();
   readonly #found = new Map<AnyTransitionDefinition, Path>();
 
-  /** Also collects the events of symmetric actors, since they can equally happen to this one. */
-  constructor(knowledge: SystemModel, name: string) {
-    this.#knowledge = knowledge;
-    this.#name = name;
-    const { space, actions } = knowledge;
-    const actor = space.actors.indexOf(name);
-    for (const { indexes, names } of space.permutations)
-      for (const { actor: taking, before, steps } of actions.list)
-        if (indexes[taking] === actor)
-          this.#add(
-            renamed(space.locals.valueOf(before), names),
-            renamed((steps[0] as SystemStep).event, names),
-          );
-  }
-
-  #add(before: ActorState, event: SystemEvent): void {
-    const form = canonicalForm(before);
-    const known = this.#events.get(form) ?? new Map<string, SystemEvent>();
-    this.#events.set(form, known);
-    known.set(canonicalForm(event), event);
+  constructor(steps: readonly SystemStep[]) {
+    this.#start = steps.find(({ event }) => event.kind === 'start') as SystemStep;
+    for (const step of steps) {
+      const form = exactForm(step.before);
+      this.#steps.set(form, [...(this.#steps.get(form) ?? []), step]);
+    }
   }
 
   /** Searches breadth first. Time advances only to the next timer deadline. */
   find(): readonly Path[] {
-    const begin = this.#begin();
-    const open = [begin];
+    const start = this.#start;
+    const begin = { state: start.after, left: timesAfter(start, []), steps: [], emittedAtStart: start.emitted };
+    const open: PathNode[] = [begin];
     const seen = new Set([keyOf(begin)]);
     for (const node of open) {
       for (const next of this.#successorsOf(node)) {
@@ -112,31 +87,19 @@ class PathFinder {
     return [...this.#found.values()];
   }
 
-  #begin(): PathNode {
-    const { behaviour } = this.#knowledge;
-    const before = unstarted(this.#name);
-    const step = behaviour.step(before, behaviour.start);
-    return {
-      state: step.after,
-      left: this.#timesAfter(before, step, []),
-      steps: [],
-      emittedAtStart: step.emitted,
-    };
-  }
-
   #successorsOf(node: PathNode): readonly PathNode[] {
     const soonest = Math.min(...node.left);
-    const events = [...(this.#events.get(canonicalForm(node.state))?.values() ?? [])];
-    return events.flatMap((event) => {
-      if (event.kind === 'crash') return [];
-      if (event.kind !== 'timer') return [this.#after(node, event, 0)];
+    return (this.#steps.get(exactForm(node.state)) ?? []).flatMap((step) => {
+      const { event } = step;
+      if (event.kind === 'crash' || event.kind === 'stop') return [];
+      if (event.kind !== 'timer') return [this.#after(node, step, 0)];
       const isNext = node.left[node.state.timers.findIndex(({ id }) => id === event.id)] === soonest;
-      return isNext ? [this.#after(node, event, soonest)] : [];
+      return isNext ? [this.#after(node, step, soonest)] : [];
     });
   }
 
-  #after({ state, left, steps, emittedAtStart }: PathNode, event: SystemEvent, waitMs: number): PathNode {
-    const step = this.#knowledge.behaviour.step(state, event);
+  #after({ left, steps, emittedAtStart }: PathNode, step: SystemStep, waitMs: number): PathNode {
+    const { event } = step;
     const next: PathStep = {
       event: 'event' in event ? event.event : null,
       waitMs,
@@ -148,20 +111,19 @@ class PathFinder {
       this.#found.set(transition, { title: titleOf(transition), steps: path });
     }
     const passed = left.map((time) => time - waitMs);
-    return {
-      state: step.after,
-      left: this.#timesAfter(state, step, passed),
-      steps: path,
-      emittedAtStart: [],
-    };
-  }
-
-  #timesAfter(before: ActorState, { after, started }: SystemStep, left: TimesLeft): TimesLeft {
-    return timesAfter({ before, after, started }, left, this.#knowledge.behaviour.runnerOf(this.#name));
+    return { state: step.after, left: timesAfter(step, passed), steps: path, emittedAtStart: [] };
   }
 }
 
-const keyOf = ({ state, left }: PathNode) => `${canonicalForm(state)} ${left.join()}`;
+/** The remaining times after a step. Timers that the step did not start keep theirs. */
+function timesAfter({ before, after, started }: SystemStep, left: TimesLeft): TimesLeft {
+  return after.timers.map((timer) => {
+    const index = started.includes(timer.id) ? -1 : before.timers.findIndex(({ id }) => id === timer.id);
+    return left[index] ?? timer.delayMs;
+  });
+}
+
+const keyOf = ({ state, left }: PathNode) => `${exactForm(state)} ${left.join()}`;
 
 /**
  * A title such as 'lent × Release [tokenIsCurrent] → free'. A transition without a target shows its

@@ -1,12 +1,13 @@
 /** Runs random simulations of a system in virtual time, with the delays and faults that it defines. */
 
 import { SeededRandom } from '../explore/seeded-random.ts';
-import { outsideEventsOf } from './outside-events.ts';
 import type { RunStep } from './run-step.ts';
+import { ControlGraph } from './search/control-graph.ts';
+import { noSymmetry } from './search/symmetry.ts';
 import { SimulatedRun } from './simulated-run.ts';
 import type { System } from './system.ts';
-import type { SystemViolation } from './system-judge.ts';
-import { knowledgeOf } from './system-knowledge.ts';
+import { SystemBehaviour } from './system-behaviour.ts';
+import type { SystemViolation } from './violation.ts';
 
 export interface SimulationLimits {
   readonly runs: number;
@@ -28,18 +29,23 @@ export interface SystemSimulation {
 /** After a violation, up to this many further seeds are tried in search of a shorter counterexample. */
 const shorterSeeds = 300;
 
+/** Runs share the states that they have computed, until those would take too much memory. */
+const maxCachedStates = 200_000;
+
 /** Deterministic: the same seed gives the same run. Throws a `SystemMistake` if the system cannot run. */
 export function simulateSystem(given: System, { runs, seed }: SimulationLimits): SystemSimulation {
   const began = performance.now();
-  const { until: _, clocks: __, ...rest } = given;
-  const named = new Set(Object.keys(given.actors));
-  const knowledge = knowledgeOf(rest, { outside: outsideEventsOf(given), named, clock: null });
+  const { until: _, ...unbounded } = given;
+  const behaviour = new SystemBehaviour(given);
+  const newGraph = () => new ControlGraph(unbounded, behaviour, noSymmetry(given));
+  let graph = newGraph();
   let best: SimulatedRun | null = null;
   let steps = 0;
   let end = seed + runs;
   let current = seed;
   for (; current < end; current += 1) {
-    const run = new SimulatedRun(given, knowledge, new SeededRandom(current, 'system'));
+    if (graph.size > maxCachedStates) graph = newGraph();
+    const run = new SimulatedRun(graph, new SeededRandom(current, 'system'));
     run.continue(best === null ? Number.POSITIVE_INFINITY : best.steps.length - 1);
     steps += run.steps.length;
     if (run.violation === null || (best !== null && run.violation.kind !== best.violation?.kind)) continue;

@@ -1,18 +1,12 @@
 /** One random run. All randomness comes from its seed. */
 
 import type { AnyStateMachine } from 'xstate';
-import type { Action } from '../explore/actions.ts';
-import { violates } from '../explore/judgement.ts';
-import { historyAt, localsAt } from '../explore/packed-state.ts';
-import { initialState } from '../explore/search.ts';
 import type { SeededRandom } from '../explore/seeded-random.ts';
-import { lengthsIn } from './clock.ts';
-import { type RunStep, stepsOf } from './run-step.ts';
-import type { System } from './system.ts';
-import type { SystemStep } from './system-behaviour.ts';
-import type { SystemEvent } from './system-event.ts';
-import type { SystemViolation } from './system-judge.ts';
-import type { SystemModel } from './system-knowledge.ts';
+import { nodesOf } from './machine-nodes.ts';
+import { type RunStep, runStepOf } from './run-step.ts';
+import type { Control, ControlGraph } from './search/control-graph.ts';
+import type { Step } from './search/steps.ts';
+import type { SystemViolation } from './violation.ts';
 
 /** A scheduled event. A timer may be cancelled before it is due. */
 type Planned =
@@ -31,18 +25,19 @@ const defaultDelay: readonly [number, number] = [1, 100];
 /** A run lasts this many times the longest timer or network delay. */
 const runLengthFactor = 20;
 
-/** `leadsTo` is checked only periodically, because each check follows whole fault-free runs. */
-const stepsBetweenChecks = 10;
+/** Ends a run in which short timers repeat beside a long one, or in which no time passes. */
+const maxEvents = 10_000;
 
 export class SimulatedRun {
   readonly steps: RunStep[] = [];
   readonly random: SeededRandom;
-  violation: SystemViolation | null = null;
-  readonly #given: System;
-  readonly #knowledge: SystemModel;
-  readonly #state: Int32Array;
+  violation: SystemViolation | null;
+  readonly #graph: ControlGraph;
+  #control: Control | null;
   /** The scheduled events. Of those that are due at the same time, the one added first runs first. */
   readonly #planned = new Set<PlannedEvent>();
+  /** On each FIFO link, when the last message arrives. */
+  readonly #lastArrivals = new Map<number, number>();
   /** For each actor, the real duration of one millisecond on its clock. */
   readonly #rates: readonly number[];
   /** The mean interval between external events at one actor. */
@@ -51,22 +46,21 @@ export class SimulatedRun {
   #duplicates: number;
   #nowMs = 0;
 
-  constructor(given: System, knowledge: SystemModel, random: SeededRandom) {
-    this.#given = given;
-    this.#knowledge = knowledge;
+  constructor(graph: ControlGraph, random: SeededRandom) {
+    const { given, symmetry, initial, starts } = graph;
+    const { actors } = symmetry;
+    this.#graph = graph;
     this.random = random;
-    const { actors } = knowledge.space;
-    const { state, violation } = initialState(knowledge);
-    this.#state = state.slice(0, localsAt + actors.length);
-    this.violation = violation;
+    this.#control = initial.target;
+    this.violation = initial.finding?.violation ?? null;
     const drift = given.clocks?.drift ?? 0;
     this.#rates = actors.map(() => 1 + random.pick([-drift, 0, drift]));
-    this.#duplicates = random.between(0, given.network?.duplicates ?? 0);
+    this.#duplicates = random.between(0, Math.min(given.network?.duplicates ?? 0, maxEvents));
     const times = [this.#delayMs[1], ...Object.values(given.actors).flatMap(timesOf)];
     // Vary the rate, so that external events are rare in some runs and interrupt everything in others.
     this.#paceMs = random.pick(times) * random.pick([0.3, 1, 3]);
     this.#endMs = Math.max(...times) * runLengthFactor;
-    for (const start of knowledge.actions.starts()) this.#follow(start);
+    for (const start of starts) this.#follow(start);
     for (const actor of actors.keys())
       this.#plan(actor, random.fraction() * this.#paceMs, { kind: 'outside' });
     for (let crash = random.between(0, given.crashes ?? 0); crash > 0; crash -= 1)
@@ -75,22 +69,17 @@ export class SimulatedRun {
 
   /** Runs until a violation, the time limit or the step limit. */
   continue(maxSteps: number): void {
-    let checked = 0;
-    while (this.violation === null && this.steps.length < maxSteps) {
+    for (let events = 0; events < maxEvents && this.steps.length < maxSteps; events += 1) {
       const next = this.#next();
-      if (next === null || this.steps.length >= checked + stepsBetweenChecks) {
-        checked = this.steps.length;
-        this.violation = this.#knowledge.liveness?.violationIn(...this.#withMessages()) ?? null;
-      }
-      if (next === null || this.violation !== null) return;
+      if (next === null || this.#control === null) return;
       this.#planned.delete(next);
       this.#nowMs = next.atMs;
-      this.#execute(next);
+      this.#execute(this.#control, next);
     }
   }
 
   get #delayMs(): readonly [number, number] {
-    return this.#given.network?.delayMs ?? defaultDelay;
+    return this.#graph.given.network?.delayMs ?? defaultDelay;
   }
 
   #next(): PlannedEvent | null {
@@ -103,83 +92,64 @@ export class SimulatedRun {
     this.#planned.add({ atMs: this.#nowMs + delayMs, actor, planned });
   }
 
-  #execute({ actor, planned }: PlannedEvent): void {
-    const { actions } = this.#knowledge;
-    const local = this.#state[localsAt + actor] as number;
+  #execute(control: Control, { actor, planned }: PlannedEvent): void {
+    const { steps } = this.#graph;
     if (planned.kind === 'outside') this.#plan(actor, this.random.fraction() * 2 * this.#paceMs, planned);
-    if (planned.kind === 'message') {
-      this.#take(actions.ofMessage(local, planned.message, 0));
-      return;
-    }
-    const events = this.#eventsIn(local);
-    const possible = events.filter(
-      ({ event }) =>
-        event.kind === planned.kind && (!('id' in planned) || ('id' in event && event.id === planned.id)),
-    );
-    if (possible.length > 0) this.#take(actions.ofEvent(local, this.random.pick(possible).number, 0));
+    const isPlanned = (input: number) => {
+      const event = steps.eventOf(input);
+      if (event.kind === 'timer') return planned.kind === 'timer' && planned.id === event.id;
+      return planned.kind === (event.kind === 'stop' ? 'crash' : event.kind);
+    };
+    const inputs =
+      planned.kind === 'message'
+        ? [planned.message]
+        : steps.enabledIn(control.locals[actor] as number).filter(isPlanned);
+    if (inputs.length > 0) this.#take(control, this.random.pick(inputs));
   }
 
-  /** The enabled events, with their interned ids. */
-  #eventsIn(local: number): readonly { readonly event: SystemEvent; readonly number: number }[] {
-    const { space, behaviour, actions } = this.#knowledge;
-    const numbers = actions.enabledEventsOf(local);
-    return behaviour
-      .eventsIn(space.locals.valueOf(local))
-      .map(({ event }, index) => ({ event, number: (numbers[index] as { readonly event: number }).event }));
+  #take(control: Control, input: number): void {
+    const { step, target, finding } = this.#graph.transition(control, input);
+    const { event, emitted } = step.result;
+    if (target !== control || emitted.length > 0 || event.kind !== 'outside')
+      this.steps.push({ ...runStepOf(step.result), timeMs: Math.round(this.#nowMs) });
+    this.violation = finding?.violation ?? null;
+    this.#control = target;
+    this.#follow(step);
   }
 
-  #take(action: Action<SystemStep>): void {
-    const { judgement, space } = this.#knowledge;
-    const history = judgement.historyAfter(action, this.#state);
-    for (const step of stepsOf(space, action))
-      if (action.changes || step.event.kind === 'message')
-        this.steps.push({ ...step, timeMs: Math.round(this.#nowMs) });
-    if (history === violates) {
-      this.violation = judgement.violation;
-      return;
-    }
-    this.#state[historyAt] = history;
-    this.#state[localsAt + action.actor] = action.after;
-    this.#follow(action);
-  }
-
-  /** Schedules the deliveries and timers that result from an action. */
-  #follow({ actor, after, sent, steps }: Action<SystemStep>): void {
-    const { space, behaviour } = this.#knowledge;
-    const { started } = steps[0] as SystemStep;
-    const { timers, actor: name } = space.locals.valueOf(after);
+  /** Schedules the deliveries and timers that result from a step. */
+  #follow({ actor, sent, result: { after, started } }: Step): void {
     for (const one of this.#planned) {
       if (one.actor !== actor || one.planned.kind !== 'timer') continue;
       const { id } = one.planned;
-      if (started.includes(id) || timers.every((timer) => timer.id !== id)) this.#planned.delete(one);
+      if (started.includes(id) || after.timers.every((timer) => timer.id !== id)) this.#planned.delete(one);
     }
-    for (const timer of timers.filter(({ id }) => started.includes(id))) {
-      const lengthMs = behaviour.runnerOf(name).lengthOf(timer) * (this.#rates[actor] as number);
-      this.#plan(actor, lengthMs, { kind: 'timer', id: timer.id });
-    }
+    for (const { id, delayMs } of after.timers.filter((timer) => started.includes(timer.id)))
+      this.#plan(actor, delayMs * (this.#rates[actor] as number), { kind: 'timer', id });
     for (const message of sent) this.#send(message);
   }
 
   #send(message: number): void {
-    const { loss = 0 } = this.#given.network ?? {};
-    const receiver = this.#knowledge.space.receiverOf(message);
-    const [least, most] = this.#delayMs;
-    const delay = () => least + this.random.fraction() * (most - least);
-    if (!this.random.chance(loss)) this.#plan(receiver, delay(), { kind: 'message', message });
+    if (!this.random.chance(this.#graph.given.network?.loss ?? 0)) this.#planArrival(message);
     if (this.#duplicates === 0 || !this.random.chance(0.1)) return;
     this.#duplicates -= 1;
-    this.#plan(receiver, delay(), { kind: 'message', message });
+    this.#planArrival(message);
   }
 
-  #withMessages(): readonly [Int32Array, number] {
-    const messages = [...this.#planned].flatMap(({ planned }) =>
-      planned.kind === 'message' ? [planned.message] : [],
-    );
-    const state = Int32Array.from([...this.#state, ...messages]);
-    return [state, state.length];
+  #planArrival(message: number): void {
+    const { steps, given } = this.#graph;
+    const [least, most] = this.#delayMs;
+    const link = steps.linkOf(message);
+    const dueMs = this.#nowMs + least + this.random.fraction() * (most - least);
+    const atMs = Math.max(dueMs, this.#lastArrivals.get(link) ?? 0);
+    if (given.network?.order === 'fifo') this.#lastArrivals.set(link, atMs);
+    this.#planned.add({ atMs, actor: steps.actorOf(message), planned: { kind: 'message', message } });
   }
 }
 
 /** The timer durations that are constants. */
-const timesOf = (machine: AnyStateMachine) =>
-  lengthsIn(machine).flatMap(({ length }) => (typeof length === 'number' && length > 0 ? [length] : []));
+const timesOf = ({ root, implementations }: AnyStateMachine): readonly number[] =>
+  nodesOf(root)
+    .flatMap((node) => node.after)
+    .map(({ delay }): unknown => (typeof delay === 'string' ? implementations.delays[delay] : delay))
+    .filter((length): length is number => typeof length === 'number' && length > 0);

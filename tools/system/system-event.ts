@@ -13,9 +13,9 @@ export type SystemEvent =
   | { readonly kind: 'start' }
   /** The actor loses everything but its `disk` fields, and restarts immediately. */
   | { readonly kind: 'crash' }
+  /** The actor crashes and stays down. */
+  | { readonly kind: 'stop' }
   | { readonly kind: 'timer'; readonly id: string }
-  /** One unit of time passes. */
-  | { readonly kind: 'time' }
   | { readonly kind: 'message'; readonly event: EventObject }
   /** An external event, such as a user action or the outcome of a promise. */
   | { readonly kind: 'outside'; readonly event: EventObject };

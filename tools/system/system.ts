@@ -21,9 +21,16 @@ type Holds<All extends Actors> = Conditions<All>['holds'];
 export interface Network {
   /** The range of message delays in simulations. The model checker tries every delivery order regardless. */
   readonly delayMs?: readonly [least: number, most: number];
-  /** The probability of message loss in simulations. The model checker may lose any message regardless. */
+  /**
+   * 0 makes the links reliable. Otherwise, and by default, the model checker may lose any message, and
+   * simulations lose messages with this probability.
+   */
   readonly loss?: number;
-  /** The maximum number of messages that are delivered twice. */
+  /** With 'fifo', the messages from one actor to another arrive in the order sent. The default is 'any'. */
+  readonly order?: 'any' | 'fifo';
+  /** Bounds FIFO links: states with more messages in flight on one link are not explored. */
+  readonly capacity?: number;
+  /** The maximum number of extra deliveries of messages. May be `Infinity`. */
   readonly duplicates?: number;
 }
 
@@ -33,17 +40,26 @@ export interface System<All extends Actors = Actors> {
   /** The input of each actor. The default is `{}`. */
   readonly input?: { readonly [Name in keyof All]?: InputFrom<All[Name]> };
   readonly network?: Network;
-  /** The maximum number of crashes, over all actors. A crashed actor restarts immediately. */
+  /** The maximum number of crashes, over all actors. A crashed actor restarts with its `disk` fields. */
   readonly crashes?: number;
+  /** The actors that may also stay down after a crash. Their snapshot then has the status 'stopped'. */
+  readonly staysDown?: readonly (keyof All & string)[];
   /** The fields of the context that survive a crash. They are added to the input of the next start. */
   readonly disk?: { readonly [Name in keyof All]?: readonly (keyof ContextFrom<All[Name]>)[] };
-  /** The maximum clock drift, as a fraction. Without `clocks`, a running timer may fire at any time. */
+  /** The maximum clock drift, as a fraction. Without `clocks`, the actors' clocks are unrelated. */
   readonly clocks?: { readonly drift: number };
   /** External events, replacing those that are derived from the actor's event types. */
   readonly outside?: { readonly [Name in keyof All]?: readonly EventFromLogic<All[Name]>[] };
+  /** The types of the external events that are assumed never to occur. */
+  readonly excluded?: { readonly [Name in keyof All]?: readonly EventFromLogic<All[Name]>['type'][] };
+  /**
+   * The values to try for fields of external events and results of promises, instead of invented ones:
+   * `{ account: { 'Withdraw.amount': [0, 500], 'charge.output': ['declined'] } }`.
+   */
+  readonly values?: { readonly [Name in keyof All]?: Readonly<Record<string, readonly unknown[]>> };
   /** Safety properties: conditions that must never hold. `before` is the state before the last step. */
   readonly never?: Readonly<Record<string, Conditions<All>['happens']>>;
-  /** Liveness properties: if the first condition holds, the second eventually holds once faults stop. */
+  /** Liveness properties: in every fair run, if the first condition holds, the second holds then or later. */
   readonly leadsTo?: Readonly<Record<string, readonly [Holds<All>, Holds<All>]>>;
   /**
    * Agreement properties: the values that a function returns, other than undefined, must all be equal, and

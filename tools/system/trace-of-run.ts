@@ -1,15 +1,16 @@
 /** Serializes a run for the inspector, as `@statelyai/inspect` messages with one JSON object per line. */
 
-import { type AnyMachineSnapshot, type AnyStateMachine, initialTransition } from 'xstate';
-import { canonicalForm } from '../explore/canonical-form.ts';
-import { inputOf } from './actor-input.ts';
-import type { ActorState } from './actor-state.ts';
+import type { AnyStateMachine } from 'xstate';
+import { type ActorState, unstarted } from './actor-state.ts';
+import { exactForm } from './exact-form.ts';
 import type { SystemExploration } from './explore-system.ts';
 import type { RunStep } from './run-step.ts';
 import type { System } from './system.ts';
+import { SystemBehaviour } from './system-behaviour.ts';
 import type { Message, SystemEvent } from './system-event.ts';
-import { sentenceOf } from './system-judge.ts';
 import { idOfTransition } from './transition-name.ts';
+import { toJson } from './value-text.ts';
+import { sentenceOf } from './violation.ts';
 
 /** Model-checked steps may have no times. The inspector then shows them at this interval. */
 const stepMs = 1000;
@@ -17,7 +18,7 @@ const stepMs = 1000;
 /** The version of the message format. */
 const version = '0.7.2';
 
-/** The run to a violation, with its continuation if `leadsTo` fails. Empty if nothing is violated. */
+/** The run to a violation, with one pass of its cycle if `leadsTo` fails. Empty if nothing is violated. */
 export function traceOfExploration(
   given: System,
   { run, violation }: Pick<SystemExploration, 'run' | 'violation'>,
@@ -39,9 +40,10 @@ export function traceOfRun(
   run: readonly RunStep[],
   violation: ViolationNote | null,
 ): readonly string[] {
+  const behaviour = new SystemBehaviour(given);
   const lines = Object.entries(given.actors).map(([name, machine]) => {
     const first = run.find(({ actor }) => actor === name);
-    const snapshot = snapshotOf(first?.before ?? initialTransition(machine, inputOf(given, name))[0]);
+    const snapshot = snapshotOf(first?.before ?? behaviour.step(unstarted(name), { kind: 'start' }).after);
     return {
       type: '@xstate.actor',
       ...envelopeOf(name, 0),
@@ -70,7 +72,7 @@ export function traceOfRun(
   const note = violation && [
     { type: '@raftchart.note', timeMs: nowMs, note: { kind: 'violation', ...violation } },
   ];
-  return [...lines, ...steps, ...(note ?? [])].map((line) => JSON.stringify(line));
+  return [...lines, ...steps, ...(note ?? [])].map(toJson);
 }
 
 interface Flight {
@@ -86,14 +88,14 @@ function sentIn(run: readonly RunStep[]): readonly (readonly Message[])[] {
   const sent: Message[][] = run.map(() => []);
   const flights = new Map<string, Flight>();
   for (const [index, { actor, event, emitted }] of run.entries()) {
-    const arriving = canonicalForm({ to: actor, event: 'event' in event ? event.event : null });
+    const arriving = exactForm({ to: actor, event: 'event' in event ? event.event : null });
     const flight = flights.get(arriving);
     if (flight?.open === 0) sent[flight.step]?.push(flight.message);
     else if (flight !== undefined) flights.set(arriving, { ...flight, open: flight.open - 1 });
     for (const { to, ...fields } of emitted) {
       if (typeof to !== 'string') continue;
       const message = { to, event: { ...fields, from: actor } };
-      const form = canonicalForm(message);
+      const form = exactForm(message);
       sent[index]?.push(message);
       flights.set(form, { message, step: index, open: (flights.get(form)?.open ?? 0) + 1 });
     }
@@ -114,7 +116,7 @@ function eventOf(event: SystemEvent): { readonly type: string } {
   return 'event' in event ? event.event : { type: event.kind };
 }
 
-const snapshotOf = ({ value, context, status, output }: ActorState | AnyMachineSnapshot) => ({
+const snapshotOf = ({ value, context, status, output }: ActorState) => ({
   value,
   context,
   status,
@@ -123,6 +125,7 @@ const snapshotOf = ({ value, context, status, output }: ActorState | AnyMachineS
 
 /** Serializes the chart as JSON, with functions reduced to their names. */
 const definitionOf = ({ config, id }: AnyStateMachine) =>
-  JSON.stringify({ ...config, id }, (_key, value: unknown) =>
-    typeof value === 'function' ? { type: (value as { type?: string }).type ?? value.name } : value,
-  );
+  JSON.stringify({ ...config, id }, (_key, value: unknown) => {
+    if (typeof value === 'bigint') return `${value}n`;
+    return typeof value === 'function' ? { type: (value as { type?: string }).type ?? value.name } : value;
+  });

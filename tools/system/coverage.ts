@@ -1,0 +1,48 @@
+/** Finds the parts of the charts, and the properties, that a search never exercised. */
+
+import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
+import { nodesOf } from './machine-nodes.ts';
+import type { InputBounds } from './outside-events.ts';
+import type { SearchResult } from './search/search-system.ts';
+
+export interface UntakenTransition {
+  /** The first actor that runs the machine. None of the others took the transition either. */
+  readonly actor: string;
+  readonly transition: AnyTransitionDefinition;
+}
+
+export interface Coverage {
+  /** The number of transitions in all charts. */
+  readonly transitions: number;
+  readonly untaken: readonly UntakenTransition[];
+  /** The event types that a chart handles, but on which it never took a transition. */
+  readonly unusedEvents: readonly { readonly actor: string; readonly type: string }[];
+  /** The titles of the `leadsTo` properties whose first condition never held. */
+  readonly vacuous: readonly string[];
+}
+
+export function coverageOf({ model: { graph }, obligations }: SearchResult, inputs: InputBounds): Coverage {
+  const moves = graph.controls.flatMap(({ transitions }) => [...transitions.values()]);
+  const steps = new Set([...graph.starts, ...moves.map(({ step }) => step)]);
+  const taken = new Set([...[...steps].flatMap(({ result }) => result.taken), ...graph.steps.ignoring]);
+  const owners = new Map<AnyStateMachine, string>();
+  for (const [actor, machines] of inputs.machines)
+    for (const machine of machines) owners.set(machine, owners.get(machine) ?? actor);
+  const charts = [...owners].map(([machine, actor]) => ({ actor, all: transitionsOf(machine) }));
+  return {
+    transitions: charts.reduce((sum, { all }) => sum + all.length, 0),
+    untaken: charts.flatMap(({ actor, all }) =>
+      all.filter((transition) => !taken.has(transition)).map((transition) => ({ actor, transition })),
+    ),
+    unusedEvents: charts.flatMap(({ actor, all }) =>
+      [...new Set(all.map(({ eventType }) => eventType))]
+        .filter((type) => type !== '' && !type.startsWith('xstate.'))
+        .filter((type) => !all.some((transition) => transition.eventType === type && taken.has(transition)))
+        .map((type) => ({ actor, type })),
+    ),
+    vacuous: obligations.filter(({ isTriggered }) => !isTriggered).map(({ title }) => title),
+  };
+}
+
+const transitionsOf = ({ root }: AnyStateMachine): readonly AnyTransitionDefinition[] =>
+  nodesOf(root).flatMap((node) => [...[...node.transitions.values()].flat(), ...(node.always ?? [])]);

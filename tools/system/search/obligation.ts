@@ -1,0 +1,71 @@
+/**
+ * Follows a `leadsTo` property through the control graph. From a state that satisfies its first condition, it
+ * is pending until one satisfies the second. A violation is a fair run in which it stays pending forever.
+ */
+
+import { fairComponents } from './fair-cycles.ts';
+import type { LeadsTo } from './properties.ts';
+import type { ControlEdge, ControlNode, UnfoldedGraph } from './unfolded-graph.ts';
+
+export class Obligation {
+  readonly title: string;
+  /** True if the first condition holds in some state. */
+  readonly isTriggered: boolean;
+  /** True if the second condition holds in some state, together with the first or after it. */
+  readonly isEverMet: boolean;
+  /** The indexes of the actors whose restart has cancelled the pending property. */
+  readonly cancelledBy = new Set<number>();
+  /** The control states in which the property may be pending. */
+  readonly pending: ReadonlySet<ControlNode>;
+  /**
+   * Those of them from which a fair cycle may be reachable. This ignores how many messages are in flight and
+   * when timers are due, so it includes every real violation: if it is empty, the property holds.
+   */
+  readonly suspects: ReadonlySet<ControlNode>;
+  readonly #property: LeadsTo;
+
+  constructor(property: LeadsTo, graph: UnfoldedGraph) {
+    const { trigger, goal } = property;
+    this.#property = property;
+    this.title = trigger.title;
+    const triggered = [...graph.values()].filter(({ control }) => trigger.in(control.locals));
+    const met = new Set([...graph.values()].filter(({ control }) => goal.in(control.locals)));
+    const pending = new Set(triggered.filter((node) => !met.has(node)));
+    const sources = new Map<ControlNode, ControlNode[]>();
+    let isEverMet = pending.size < triggered.length;
+    for (const node of pending) {
+      for (const edge of node.edges) {
+        isEverMet ||= met.has(edge.target);
+        if (!this.staysPending(edge)) continue;
+        pending.add(edge.target);
+        if (sources.get(edge.target)?.push(node) === undefined) sources.set(edge.target, [node]);
+      }
+    }
+    const components = fairComponents<ControlNode, ControlEdge>([...pending]);
+    const suspects = new Set(components.flatMap((component) => [...component.keys()]));
+    for (const node of suspects) for (const source of sources.get(node) ?? []) suspects.add(source);
+    this.isTriggered = triggered.length > 0;
+    this.isEverMet = isEverMet;
+    this.pending = pending;
+    this.suspects = suspects;
+  }
+
+  becomesPending({ control: { locals } }: ControlNode): boolean {
+    return this.#property.trigger.in(locals) && !this.#property.goal.in(locals);
+  }
+
+  /**
+   * As usual, liveness is owed only to an actor that does not crash: a client that restarts has forgotten its
+   * request. So the restart of an actor that both conditions read cancels the property, unless the first
+   * condition holds afterward.
+   */
+  staysPending({ step, target }: ControlEdge): boolean {
+    const { trigger, goal } = this.#property;
+    if (goal.in(target.control.locals)) return false;
+    const isRestart = step.result.event.kind === 'crash';
+    if (!isRestart || !trigger.read.has(step.actor) || !goal.read.has(step.actor)) return true;
+    if (trigger.in(target.control.locals)) return true;
+    this.cancelledBy.add(step.actor);
+    return false;
+  }
+}

@@ -3,7 +3,6 @@ import type { NodeId } from '../../generated/vocabulary.ts';
 import { Fingerprint } from '../../runtime/raft/fingerprint.ts';
 import { readCommandLine } from '../../tools/cluster/explore/command-line.ts';
 import { canonicalForm, namelessForm, renamed } from '../../tools/explore/canonical-form.ts';
-import { CoveredStates } from '../../tools/explore/covered-states.ts';
 import { PairMap } from '../../tools/explore/pair-map.ts';
 import {
   collisionProbability,
@@ -68,25 +67,6 @@ describe('the queue', () => {
       expect([length, state[0], state[length - 1]]).toEqual([1 + (number % 300), number, number]);
     }
     expect(queue.size).toBe(0);
-  });
-});
-
-describe('the covered states', () => {
-  const flight = (...messages: number[]) => Int32Array.of(0, 0, 7, ...messages);
-
-  it('are those with fewer messages in flight, and otherwise equal', () => {
-    const covered = new CoveredStates(1);
-    const add = (state: Int32Array) => covered.add(state, state.length);
-
-    expect([add(flight(1, 5, 40)), add(flight(1, 40)), add(flight(1, 5, 40))]).toEqual([true, false, false]);
-    expect([add(flight(1, 8)), add(flight(1, 1)), add(Int32Array.of(0, 0, 6, 1))]).toEqual([
-      true,
-      true,
-      true,
-    ]);
-    expect(add(flight(1, 1, 5, 40))).toBe(true);
-    expect(covered.isLargest(flight(1, 5, 40), 6)).toBe(false);
-    expect(covered.isLargest(flight(1, 8), 5)).toBe(true);
   });
 });
 

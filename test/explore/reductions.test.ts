@@ -115,7 +115,6 @@ describe('a reduction changes how many states there are, not what is found', () 
       new Search(knowledge, {
         maxStates,
         symmetry: true,
-        leavesOutCovered: 'none',
         onProgress: () => undefined,
       }).run();
 

@@ -42,10 +42,7 @@ const firstPartSlow: Pace = 1;
 export interface AnyActions<Step> {
   readonly list: readonly Action<Step>[];
   readonly usualPace: Pace;
-  /** False if time is not modelled. */
-  readonly hasTime: boolean;
   starts(): readonly Action<Step>[];
-  ofTime(local: number): Action<Step> | null;
   ofMessage(local: number, message: number, pace: Pace): Action<Step>;
   ofEvent(local: number, event: number, pace: Pace): Action<Step>;
   enabledEventsOf(local: number): readonly NumberedEvent[];
@@ -64,7 +61,6 @@ export class Actions<Local, Message extends Addressed, Event, Step extends Local
   /** The number of steps that were executed. */
   executedSteps = 0;
   readonly usualPace: Pace;
-  readonly hasTime: boolean;
   readonly #space: StateSpace<Local, Message>;
   readonly #behaviour: Behaviour<Local, Message, Event, Step>;
   readonly #known = new PairMap();
@@ -77,7 +73,6 @@ export class Actions<Local, Message extends Addressed, Event, Step extends Local
     this.#space = space;
     this.#behaviour = behaviour;
     this.usualPace = behaviour.usualPace;
-    this.hasTime = behaviour.timePasses !== null;
   }
 
   /** The action of the receiver when the message arrives. */
@@ -101,13 +96,6 @@ export class Actions<Local, Message extends Addressed, Event, Step extends Local
     const known = this.#known.get(local, key);
     if (known >= 0) return this.list[known] as Action<Step>;
     return this.#add(local, this.#events[event] as Event, { key, pace });
-  }
-
-  /** The action for one clock tick, or null if time cannot pass in this state. */
-  ofTime(local: number): Action<Step> | null {
-    const { timePasses } = this.#behaviour;
-    if (timePasses === null || !this.#behaviour.mayTimePass(this.#space.locals.valueOf(local))) return null;
-    return this.ofEvent(local, this.#numberOf(timePasses), 0);
   }
 
   /** True if the message would change its receiver or cause a response. Does not store the action. */

@@ -37,10 +37,6 @@ export interface Behaviour<Local, Message, Event, Step extends LocalStep<Local, 
   readonly unstarted: readonly Local[];
   /** The event with which an actor starts. */
   readonly start: Event;
-  /** The event that advances time by one unit for all actors at once. Null if time is not modelled. */
-  readonly timePasses: Event | null;
-  /** False if the actor must handle an event, such as an expired timer, before time advances. */
-  mayTimePass(local: Local): boolean;
   /** The event that delivers a message to its receiver. */
   eventOf(message: Message): Event;
   /** False if the event would have no effect at all. */

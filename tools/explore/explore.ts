@@ -1,7 +1,7 @@
 /** Bounded model checking: explores every state that a system can reach within its bounds. */
 
 import { maxStateLength } from './packed-state.ts';
-import { initialState, type Progress, Search, type SearchLimits, type SearchResult } from './search.ts';
+import { initialState, type Progress, Search, type SearchResult } from './search.ts';
 import { SeededRandom } from './seeded-random.ts';
 import { type SearchModel, Successors, type Visitor } from './successors.ts';
 
@@ -12,8 +12,6 @@ export interface ExploreOptions {
   readonly symmetry?: boolean;
   /** False keeps dead messages, which increases the number of states. */
   readonly forgetDead?: boolean;
-  /** True enables subsumption: a state is skipped if an otherwise equal one has more messages in flight. */
-  readonly leavesOutCovered?: boolean;
   /**
    * The state limits of the preliminary searches that learn which messages are dead. The more dead messages
    * are known, the fewer states the final search has.
@@ -26,16 +24,9 @@ export interface ExploreOptions {
 export interface Exploration<Step, Violation> extends SearchResult<Step, Violation> {
   /** The number of transitions, including those of the searches for dead messages. */
   readonly searched: number;
-  /** False if there may be a shorter counterexample. */
-  readonly isShortest: boolean;
 }
 
 const defaultLearningRounds = [20_000, 200_000, 2_000_000, 20_000_000];
-
-/**
- * The state limit of a quick breadth-first search, which finds most violations before the full search runs.
- */
-const quickSearchStates = 5_000;
 
 /** Deterministic: the same system and options give the same result. */
 export function explore<Step, Violation>(
@@ -45,48 +36,22 @@ export function explore<Step, Violation>(
   const { maxStates = Number.POSITIVE_INFINITY, onProgress = () => undefined } = options;
   let searched = 0;
   let { symmetry = true } = options;
-  const searchWith = (leavesOutCovered: SearchLimits['leavesOutCovered']) => {
-    const search = (stateLimit: number): SearchResult<Step, Violation> => {
-      const limits = { onProgress, symmetry, leavesOutCovered, maxStates: stateLimit };
-      const result = new Search(knowledge, limits).run();
-      searched += result.transitions;
-      if (!symmetry || !result.isSymmetryUnsound) return result;
-      symmetry = false;
-      return search(stateLimit);
-    };
-    return search;
+  const search = (stateLimit: number): SearchResult<Step, Violation> => {
+    const result = new Search(knowledge, { onProgress, symmetry, maxStates: stateLimit }).run();
+    searched += result.transitions;
+    if (!symmetry || !result.isSymmetryUnsound) return result;
+    symmetry = false;
+    return search(stateLimit);
   };
   const lessons = (options.learningRounds ?? defaultLearningRounds).filter((few) => few < maxStates);
-  const searchAll = (search: SearchUpTo<Step, Violation>) =>
+  const result =
     options.forgetDead === false
       ? search(maxStates)
       : searchAndLearn(knowledge, search, [...lessons, maxStates]);
-  const result =
-    options.leavesOutCovered === true
-      ? searchWithSubsumption(maxStates, searchWith('earlier'), () => searchAll(searchWith('all')))
-      : searchAll(searchWith('none'));
-  return { isShortest: true, ...result, searched };
+  return { ...result, searched };
 }
 
 type SearchUpTo<Step, Violation> = (maxStates: number) => SearchResult<Step, Violation>;
-
-/**
- * Combines two searches. `searchAll` visits fewer states, but only `breadthFirst` finds shortest
- * counterexamples, and shallow violations in an infinite state space.
- */
-function searchWithSubsumption<Step, Violation>(
-  maxStates: number,
-  breadthFirst: SearchUpTo<Step, Violation>,
-  searchAll: () => SearchResult<Step, Violation>,
-): SearchResult<Step, Violation> & { readonly isShortest?: boolean } {
-  const first = breadthFirst(Math.min(quickSearchStates, maxStates));
-  if (first.closed || first.counterexample !== null || maxStates <= quickSearchStates) return first;
-  const all = searchAll();
-  if (all.closed) return all;
-  const shortest = breadthFirst(maxStates);
-  if (shortest.counterexample !== null || all.counterexample === null) return shortest;
-  return { ...all, isShortest: false };
-}
 
 /**
  * Repeats the search with growing state limits, and recomputes the dead messages after each round. A search

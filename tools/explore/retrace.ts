@@ -57,9 +57,6 @@ class Walk<Step, Violation> implements Visitor<Violation> {
   }
 
   violate(): Counterexample<Step, Violation> | null {
-    const { liveness } = this.#knowledge;
-    const violation = liveness?.violationIn(this.#state, this.#length) ?? null;
-    if (violation !== null) return { violation, moves: this.#moves, stepCount: Number.POSITIVE_INFINITY };
     this.#isNext = () => false;
     this.#visit();
     return this.#counterexample;

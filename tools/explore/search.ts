@@ -1,19 +1,18 @@
-/** Finds every state within the bounds. */
+/** Finds every state within the bounds, breadth first. */
 
 import { Fingerprint } from '../../runtime/raft/fingerprint.ts';
-import { CoveredStates, MostMessagesFirst } from './covered-states.ts';
 import { violates } from './judgement.ts';
 import { historyAt, localsAt, maxStateLength } from './packed-state.ts';
 import { type Counterexample, retrace } from './retrace.ts';
 import { type SearchModel, Successors, type Visitor } from './successors.ts';
 import { Symmetry } from './symmetry.ts';
-import { noParent, type OpenStates, StateQueue, VisitedStates } from './visited-states.ts';
+import { noParent, StateQueue, VisitedStates } from './visited-states.ts';
 
 export interface Progress {
   readonly distinct: number;
   /** All successors that were generated, including known states. */
   readonly transitions: number;
-  /** The greatest distance from the initial state, if the search is breadth first. */
+  /** The greatest distance from the initial state. */
   readonly depth: number;
   /** The number of states that are not explored yet. */
   readonly waiting: number;
@@ -23,19 +22,13 @@ export interface SearchLimits {
   readonly maxStates: number;
   /** False disables symmetry reduction. */
   readonly symmetry: boolean;
-  /**
-   * Which covered states to skip. 'none': plain breadth-first search. 'earlier': those covered by a state
-   * found earlier, which keeps counterexamples shortest. 'all': also those covered by a state found later;
-   * the search is then not breadth first.
-   */
-  readonly leavesOutCovered: 'none' | 'earlier' | 'all';
   /** Called after every 65,536 explored states. */
   readonly onProgress: (progress: Progress) => void;
 }
 
 export interface SearchResult<Step, Violation> extends Progress {
   readonly closed: boolean;
-  /** A run to a violation, if there is one: a shortest one if the search is breadth first. */
+  /** A shortest run to a violation, if there is one. */
   readonly counterexample: Counterexample<Step, Violation> | null;
   /**
    * True if a violation was found, but its run could not be reconstructed. This means that an actor depends
@@ -52,8 +45,7 @@ export class Search<Step, Violation> implements Visitor<Violation> {
   readonly #successors: Successors<Step, Violation>;
   readonly #symmetry: Symmetry;
   readonly #visited = new VisitedStates();
-  readonly #queue: OpenStates;
-  readonly #covered: CoveredStates | null;
+  readonly #queue = new StateQueue();
   readonly #fingerprint = new Fingerprint();
   readonly #state = new Int32Array(maxStateLength);
   #transitions = 0;
@@ -67,9 +59,6 @@ export class Search<Step, Violation> implements Visitor<Violation> {
     this.#limits = limits;
     this.#successors = new Successors(knowledge);
     this.#symmetry = new Symmetry(knowledge.space);
-    const { actors } = knowledge.space;
-    this.#covered = limits.leavesOutCovered === 'none' ? null : new CoveredStates(actors.length);
-    this.#queue = limits.leavesOutCovered === 'all' ? new MostMessagesFirst() : new StateQueue();
   }
 
   run(): SearchResult<Step, Violation> {
@@ -99,27 +88,15 @@ export class Search<Step, Violation> implements Visitor<Violation> {
       this.#levelEnd = this.#visited.size;
     }
     const length = this.#queue.shift(this.#state);
-    if (!this.#isCovered(length)) this.#explore(length);
+    this.#successors.visit(this.#state, length, this);
     this.#followed += 1;
     if (this.#followed % 65_536 === 0) this.#limits.onProgress(this.#progress());
   }
 
-  #isCovered(length: number): boolean {
-    if (this.#covered === null || this.#limits.leavesOutCovered !== 'all') return false;
-    return !this.#covered.isLargest(this.#state, length);
-  }
-
-  #explore(length: number): void {
-    const { liveness } = this.#knowledge;
-    if (liveness !== null) this.#violation = liveness.violationIn(this.#state, length);
-    if (this.#violation === null) this.#successors.visit(this.#state, length, this);
-  }
-
   #reach(state: Int32Array, length: number, parent: number): void {
     const kept = this.#kept(state, length);
-    if (this.#covered !== null && !this.#covered.add(kept, length)) return;
     if (this.#visited.add(this.#fingerprint.take(kept, 0, length), parent))
-      this.#queue.push(kept, length, this.#visited.size - 1);
+      this.#queue.push(kept, length);
   }
 
   #kept(state: Int32Array, length: number): Int32Array {

@@ -29,8 +29,6 @@ export interface SpaceOptions<Local, History> {
   readonly faults: Faults;
   /** The maximum number of equal messages in flight, a small integer. Further ones are lost. */
   readonly maxCopies: number;
-  /** True if lists of actors are sorted by name in all states. */
-  readonly sortsLists: boolean;
   /** The initial history. */
   readonly noHistory: History;
   /** The name of the actor that is in this state. */
@@ -63,7 +61,7 @@ export class StateSpace<Local = unknown, Message extends Addressed = Addressed, 
     this.spending = options.spending;
     this.faults = options.faults;
     this.maxCopies = options.maxCopies;
-    this.permutations = permutationsOf(actors, kinds, options.sortsLists);
+    this.permutations = permutationsOf(actors, kinds);
     this.locals = new InternedValues(this.permutations);
     this.messages = new InternedValues(this.permutations);
     this.histories = new InternedValues(this.permutations);

@@ -10,10 +10,10 @@ import type { StateSpace } from './state-space.ts';
 
 /**
  * A transition of the system: a message is delivered ('arrival'), lost, or delivered and kept in flight
- * ('repetition'); time passes for all actors; or one actor handles a local event.
+ * ('repetition'), or one actor handles a local event.
  */
 export interface Move<Step = unknown> {
-  readonly kind: 'arrival' | 'loss' | 'repetition' | 'time' | 'localEvent';
+  readonly kind: 'arrival' | 'loss' | 'repetition' | 'localEvent';
   /** The id of the message that is delivered or lost, or −1 if the move involves no message. */
   readonly message: number;
   readonly action: Action<Step> | null;
@@ -33,13 +33,6 @@ export interface SearchModel<Step, Violation> {
   readonly actions: AnyActions<Step>;
   readonly judgement: Judgement<Step, unknown, Violation>;
   readonly deadMessages: DeadMessages;
-  readonly liveness: Liveness<Violation> | null;
-}
-
-/** Checks what must eventually happen from a state. */
-export interface Liveness<Violation> {
-  /** Called for each state that is explored. */
-  violationIn(state: Int32Array, length: number): Violation | null;
 }
 
 const nothing = -1;
@@ -77,36 +70,10 @@ export class Successors<Step, Violation> {
     this.#length = length;
     this.#visitor = visitor;
     const messagesAt = localsAt + this.#space.actors.length;
-    if (this.#actions.hasTime) this.#letTimePass();
     for (let at = localsAt; at < messagesAt; at += 1) this.#visitLocalEvents(state[at] as number);
     for (let at = messagesAt; at < length; at += 1) {
       if (at === messagesAt || state[at] !== state[at - 1]) this.#visitMessage(state[at] as number);
     }
-  }
-
-  /** Advances time by one unit for all actors at once. */
-  #letTimePass(): void {
-    const next = this.#next;
-    const state = this.#state;
-    const messagesAt = localsAt + this.#space.actors.length;
-    const phase = this.#deadMessages.phaseOf(state[spentAt] as number);
-    let hasTimers = false;
-    for (let at = 0; at < localsAt; at += 1) next[at] = state[at] as number;
-    for (let at = localsAt; at < messagesAt; at += 1) {
-      const passed = this.#actions.ofTime(state[at] as number);
-      if (passed === null) return;
-      next[at] = passed.after;
-      if (passed.changes) hasTimers = true;
-    }
-    if (!hasTimers) return;
-    let to = messagesAt;
-    for (let at = messagesAt; at < this.#length; at += 1) {
-      const message = state[at] as number;
-      const receiver = next[localsAt + this.#space.receiverOf(message)] as number;
-      if (!this.#deadMessages.isDead(message, receiver, phase)) next[to++] = message;
-    }
-    this.move = { kind: 'time', message: nothing, action: null };
-    this.#visitor?.onState(next, to, false);
   }
 
   #visitLocalEvents(local: number): void {

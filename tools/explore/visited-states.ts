@@ -83,18 +83,9 @@ const chunkLength = 1 << 18;
 /** Stored instead of a length to mark the end of a chunk. */
 const endOfChunk = -1;
 
-/** States that are not explored yet. */
-export interface OpenStates {
-  readonly size: number;
-  /** The number of the state that `shift` last returned. */
-  readonly lastNumber: number;
-  push(state: Int32Array, length: number, number: number): void;
-  /** Removes a state, copies it into `state`, and returns its length. The queue must not be empty. */
-  shift(state: Int32Array): number;
-}
-
 /** A FIFO queue. States must be pushed in the order of their numbers, starting at 0. */
-export class StateQueue implements OpenStates {
+export class StateQueue {
+  /** The number of the state that `shift` last returned. */
   lastNumber = -1;
   /** Each state is stored as its length and its integers. */
   readonly #chunks: Int32Array[] = [new Int32Array(chunkLength)];
@@ -121,6 +112,7 @@ export class StateQueue implements OpenStates {
     this.#count += 1;
   }
 
+  /** Removes a state, copies it into `state`, and returns its length. The queue must not be empty. */
   shift(state: Int32Array): number {
     let chunk = this.#chunks[this.#firstChunk] as Int32Array;
     if (chunk[this.#readAt] === endOfChunk) {

@@ -31,7 +31,6 @@ export class Cluster extends StateSpace<LocalState, Sending, History> {
       spending: new Spending(limitsOf(bounds)),
       faults,
       maxCopies: bounds.duplicates === unlimited ? 1 : maxStateLength,
-      sortsLists: true,
       noHistory,
       ownerOf: ({ server }) => server.id,
     });

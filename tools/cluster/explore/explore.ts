@@ -17,7 +17,7 @@ import { ServerBehaviour } from './server-behaviour.ts';
 import { ServerJudge } from './server-judge.ts';
 import { counterexampleOf, linesOfTrace } from './trace.ts';
 
-export interface ClusterExploreOptions extends Omit<ExploreOptions, 'leavesOutCovered'> {
+export interface ClusterExploreOptions extends ExploreOptions {
   /** Default: the generated core. */
   readonly core?: ServerCore;
   /** Default: all invariants of the specification. */
@@ -34,8 +34,7 @@ export function explore(bounds: Bounds, options: ClusterExploreOptions = {}) {
   checkBounds(bounds);
   const { core = generatedCore } = options;
   const { cluster, actions, judgement, ...others } = knowledgeOf(bounds, core, options.invariants);
-  // `isShortest` is dropped, because a breadth-first search always finds a shortest counterexample.
-  const { isShortest: _, ...result } = exploreSystem({ actions, judgement, ...others }, options);
+  const result = exploreSystem({ actions, judgement, ...others }, options);
   const counterexample = counterexampleOf(cluster, result.counterexample);
   return {
     ...result,
@@ -67,7 +66,6 @@ export function knowledgeOf(bounds: Bounds, core: ServerCore, checked: readonly 
     actions,
     judgement,
     deadMessages,
-    liveness: null,
   };
   return { ...knowledge, cluster, actions, judgement };
 }

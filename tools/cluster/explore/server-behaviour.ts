@@ -24,7 +24,6 @@ export class ServerBehaviour implements Behaviour<LocalState, Sending, LocalEven
   readonly usualPace: Pace;
   readonly unstarted: readonly LocalState[];
   readonly start: LocalEvent = { type: 'Restarted' };
-  readonly timePasses = null;
   readonly #cluster: Cluster;
   readonly #core: ServerCore;
 
@@ -33,10 +32,6 @@ export class ServerBehaviour implements Behaviour<LocalState, Sending, LocalEven
     this.#core = core;
     this.unstarted = cluster.unstarted();
     this.usualPace = usualPaceOf(cluster.bounds);
-  }
-
-  mayTimePass(): boolean {
-    return false;
   }
 
   eventOf({ message }: Sending): LocalEvent {

@@ -41,8 +41,16 @@ export function compareWithNaive(seed: number): readonly Comparison[] {
   const goal = randomCondition(random, other, 0.7);
   const readByBoth = one === other ? [one] : [];
   return [
-    compare('never', true, never((step) => step === late)),
-    compare('never', false, never((step) => !naive.steps.has(step))),
+    compare(
+      'never',
+      true,
+      never((step) => step === late),
+    ),
+    compare(
+      'never',
+      false,
+      never((step) => !naive.steps.has(step)),
+    ),
     compare('leadsTo', naive.violates({ trigger, goal, readByBoth }), { leadsTo: { it: [trigger, goal] } }),
   ];
 }
@@ -51,7 +59,8 @@ export function compareWithNaive(seed: number): readonly Comparison[] {
 function randomCondition(random: SeededRandom, actor: string, probability: number) {
   const states = values.filter(() => random.chance(probability));
   const peer = random.chance(0.2) ? 'bob' : 'nobody';
-  return ({ [actor]: local }: Locals) => states.includes(String(local?.value)) || local?.context.peer === peer;
+  return ({ [actor]: local }: Locals) =>
+    states.includes(String(local?.value)) || local?.context.peer === peer;
 }
 
 /** An `agree` and an `until`, which may or may not treat the peers alike. */

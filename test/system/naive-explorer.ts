@@ -62,9 +62,19 @@ export const textOfLocals = (locals: Locals): string =>
     .map(({ value, status, context }) => `${value} ${status} ${context.peer}`)
     .join();
 
-function textOfWorld({ locals, messages, deadlines, crashes, duplicates, recovering, agreed }: World): string {
+function textOfWorld({
+  locals,
+  messages,
+  deadlines,
+  crashes,
+  duplicates,
+  recovering,
+  agreed,
+}: World): string {
   const times = deadlines.map((one) => Object.values(one));
-  return [textOfLocals(locals), messages.map(nameOf), times, crashes, duplicates, recovering, agreed].join('|');
+  return [textOfLocals(locals), messages.map(nameOf), times, crashes, duplicates, recovering, agreed].join(
+    '|',
+  );
 }
 
 export class NaiveExplorer {
@@ -80,7 +90,14 @@ export class NaiveExplorer {
     this.#system = system;
     const names = Object.keys(system.given.actors);
     const locals = Object.fromEntries(names.map((name) => [name, unstarted(name)]));
-    const none = { messages: [], deadlines: [], crashes: 0, duplicates: 0, recovering: [], agreed: undefined };
+    const none = {
+      messages: [],
+      deadlines: [],
+      crashes: 0,
+      duplicates: 0,
+      recovering: [],
+      agreed: undefined,
+    };
     const initial = names.reduce<World>((world, name) => this.#after(world, name, { kind: 'start' }).world, {
       locals,
       ...none,
@@ -108,22 +125,22 @@ export class NaiveExplorer {
   }
 
   #explore(node: NaiveNode): void {
-    const { given, behaviour } = this.#system;
-    const { world } = node;
-    for (const [actor, local] of Object.entries(world.locals)) {
-      for (const event of behaviour.eventsIn(local)) {
-        const isCrash = event.kind === 'crash' || event.kind === 'stop';
-        if (isCrash && world.crashes === given.crashes) continue;
-        const due = world.deadlines.filter((one) => one.actor === actor && one.own === 0 && one.least === 0);
-        if (event.kind === 'timer' && !due.some(({ id }) => id === event.id)) continue;
-        const type = event.kind === 'outside' ? event.event.type : '';
-        const done = [`${actor} ${event.kind === 'timer' ? event.id : type}`];
-        const from = { ...world, crashes: world.crashes + Number(isCrash) };
-        this.#step(node, from, { actor, event }, { done, isFault: isCrash || type === rejected });
-      }
-    }
-    for (const index of world.messages.keys()) this.#exploreMessage(node, index);
+    for (const [actor, local] of Object.entries(node.world.locals))
+      for (const event of this.#system.behaviour.eventsIn(local)) this.#exploreEvent(node, actor, event);
+    for (const index of node.world.messages.keys()) this.#exploreMessage(node, index);
     this.#tick(node);
+  }
+
+  #exploreEvent(node: NaiveNode, actor: string, event: SystemEvent): void {
+    const { world } = node;
+    const isCrash = event.kind === 'crash' || event.kind === 'stop';
+    if (isCrash && world.crashes === this.#system.given.crashes) return;
+    const due = world.deadlines.filter((one) => one.actor === actor && one.own === 0 && one.least === 0);
+    if (event.kind === 'timer' && !due.some(({ id }) => id === event.id)) return;
+    const type = event.kind === 'outside' ? event.event.type : '';
+    const done = [`${actor} ${event.kind === 'timer' ? event.id : type}`];
+    const from = { ...world, crashes: world.crashes + Number(isCrash) };
+    this.#step(node, from, { actor, event }, { done, isFault: isCrash || type === rejected });
   }
 
   #exploreMessage(node: NaiveNode, index: number): void {
@@ -185,7 +202,10 @@ export class NaiveExplorer {
       ...world,
       locals: { ...world.locals, [actor]: after },
       messages: sortedBy([...world.messages, ...sent], groupOf),
-      deadlines: sortedBy([...world.deadlines.filter((one) => one.actor !== actor), ...deadlines], (one) => one.actor),
+      deadlines: sortedBy(
+        [...world.deadlines.filter((one) => one.actor !== actor), ...deadlines],
+        (one) => one.actor,
+      ),
       recovering: isRecovering ? [actor] : world.recovering.filter((name) => name !== actor),
     };
     return { world: next, started };
@@ -200,7 +220,9 @@ export class NaiveExplorer {
     const values = new Set(all.filter((value) => value !== undefined));
     this.violatesAgreement ||= values.size > 1;
     const { messages } = world;
-    const overflows = messages.some((one) => messages.filter((m) => linkOf(m) === linkOf(one)).length > capacity);
+    const overflows = messages.some(
+      (one) => messages.filter((m) => linkOf(m) === linkOf(one)).length > capacity,
+    );
     if (values.size > 1 || until?.(now) === true || (overflows && capacity !== maxMessages)) return null;
     if (messages.length <= maxMessages) return this.#nodeOf({ ...world, agreed: [...values][0] });
     this.isComplete = false;

@@ -52,7 +52,9 @@ const proposer = setup({
     hear: assign({ heard: ({ event }) => event.from }),
     adopt: assign({
       best: ({ context: { best }, event }) =>
-        event.type === 'Promise' && event.vote !== null && event.vote.ballot > best.ballot ? event.vote : best,
+        event.type === 'Promise' && event.vote !== null && event.vote.ballot > best.ballot
+          ? event.vote
+          : best,
     }),
   },
 }).createMachine({
@@ -65,7 +67,10 @@ const proposer = setup({
         for (const to of acceptors) enqueue.emit({ type: 'Prepare', to, ballot });
       }),
       on: {
-        Promise: [{ guard: 'isMajority', target: 'proposing', actions: 'adopt' }, { actions: ['adopt', 'hear'] }],
+        Promise: [
+          { guard: 'isMajority', target: 'proposing', actions: 'adopt' },
+          { actions: ['adopt', 'hear'] },
+        ],
       },
     },
     proposing: {

@@ -39,7 +39,12 @@ export interface RandomSystem {
 export function randomSystem(random: SeededRandom): RandomSystem {
   const peers = random.chance(0.6) ? ['ann', 'bob'] : ['ann'];
   const timers = random.pick([[], ['short'], ['short'], ['short', 'long']]);
-  const hub = randomTable(random, timers, ['all', 'sender', 'remembered', ...(random.chance(0.2) ? ['ann'] : [])]);
+  const hub = randomTable(random, timers, [
+    'all',
+    'sender',
+    'remembered',
+    ...(random.chance(0.2) ? ['ann'] : []),
+  ]);
   const peer = randomTable(random, timers, ['hub', 'hub', 'sender']);
   const tables = new Map([['hub', hub], ...peers.map((name) => [name, peer] as const)]);
   const crashes = random.chance(0.25) ? 1 : 0;
@@ -103,7 +108,13 @@ class TableBehaviour implements Behaviour {
     const idle = { before, event, after: before, sent: [], emitted: [], started: [], taken: [], error: null };
     if (event.kind === 'stop') return { ...idle, after: { ...before, status: 'stopped', timers: [] } };
     if (event.kind === 'start' || event.kind === 'crash') {
-      const after = { ...before, status: 'active', value: 's0', context: { peer: null }, timers: [] } as const;
+      const after = {
+        ...before,
+        status: 'active',
+        value: 's0',
+        context: { peer: null },
+        timers: [],
+      } as const;
       return this.#apply({ ...idle, after }, 'start', null);
     }
     if (before.status === 'stopped') return idle;
@@ -135,7 +146,11 @@ class TableBehaviour implements Behaviour {
     if (rule === undefined) return step;
     const { target, sends, remembersSender, starts, cancels } = rule;
     const others = [...this.#tables.keys()].filter((name) => name !== actor);
-    const aliases: Record<string, readonly unknown[]> = { all: others, sender: [sender], remembered: [context.peer] };
+    const aliases: Record<string, readonly unknown[]> = {
+      all: others,
+      sender: [sender],
+      remembered: [context.peer],
+    };
     const sent = sends.flatMap(([type, receiver]) =>
       (aliases[receiver] ?? [receiver])
         .filter((to) => typeof to === 'string')

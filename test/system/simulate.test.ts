@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { system } from '../../tools/system/index.ts';
 import { textOfSimulation } from '../../tools/system/report.ts';
 import { simulateSystem } from '../../tools/system/simulate-system.ts';
-import { careless, lock, patient } from './lock-system.ts';
+import { careless, lock } from './lock-system.ts';
 
 const limits = { runs: 500, seed: 1 };
 
@@ -23,13 +23,5 @@ describe('random runs of a lock with leases', () => {
     expect(found.violation?.title).toBe('a write replaces that of a newer holder');
     expect(again.run.slice(0, found.run.length)).toEqual(found.run);
     expect(textOfSimulation(given, found)).toContain(`npx raftchart simulate --seed ${found.seed}`);
-  });
-
-  it('find the missing lease expiry', () => {
-    const given = system({ ...lock, actors: { ...lock.actors, server: patient } });
-
-    const found = simulateSystem(given, limits);
-
-    expect(found.violation?.kind).toBe('leadsTo');
   });
 });

@@ -75,10 +75,7 @@ export interface Permutation {
  * All permutations of actors within their symmetry classes, starting with the identity. `kinds` holds each
  * actor's class.
  */
-export function permutationsOf(
-  actors: readonly string[],
-  kinds: readonly number[],
-): readonly Permutation[] {
+export function permutationsOf(actors: readonly string[], kinds: readonly number[]): readonly Permutation[] {
   const orderings = orderingsOf(
     actors.map((_, index) => index),
     kinds,

@@ -95,8 +95,7 @@ export class Search<Step, Violation> implements Visitor<Violation> {
 
   #reach(state: Int32Array, length: number, parent: number): void {
     const kept = this.#kept(state, length);
-    if (this.#visited.add(this.#fingerprint.take(kept, 0, length), parent))
-      this.#queue.push(kept, length);
+    if (this.#visited.add(this.#fingerprint.take(kept, 0, length), parent)) this.#queue.push(kept, length);
   }
 
   #kept(state: Int32Array, length: number): Int32Array {

@@ -1,7 +1,7 @@
 /** Validates a system definition. TypeScript catches most of these errors earlier. */
 
-import { initialTransition } from 'xstate';
 import { inputOf } from './actor-input.ts';
+import { ActorRunner } from './actor-runner.ts';
 import { eventTypesOf } from './machine-nodes.ts';
 import type { Actors, Network, System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
@@ -138,11 +138,11 @@ function checkFields(given: System): void {
   checkActorNames('disk', disk, actors);
   for (const [name, fields = []] of Object.entries(disk)) {
     const machine = actors[name] as Actors[string];
-    const [{ context, status }] = initialTransition(machine, inputOf(given, name));
-    const known = Object.keys(context);
+    const { after, error } = new ActorRunner(name, machine).start(inputOf(given, name));
+    const known = Object.keys(after.context ?? {});
     const unknown = fields.find((field) => !known.includes(String(field)));
     // If the machine fails to start, that is reported later, with the reason.
-    if (unknown === undefined || status === 'error') continue;
+    if (unknown === undefined || error !== null) continue;
     throw new SystemMistake(
       `\`disk\` names the field '${String(unknown)}' of '${name}', which its context does not have at the start.`,
       adviceFor(String(unknown), known),

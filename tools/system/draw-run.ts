@@ -85,10 +85,11 @@ export function textOfEvent(event: SystemEvent): string {
     from: _,
     actorId: __,
     error: ___,
-    $child: ____,
     ...fields
   } = event.event as Readonly<Record<string, unknown>>;
-  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+  const given = Object.entries(fields).filter(
+    ([name, value]) => value !== undefined && !name.startsWith('$'),
+  );
   return [triggerOf(String(type)), ...given.map(([name, value]) => `${name} ${textOfValue(value)}`)].join(
     ' ',
   );

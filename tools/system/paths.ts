@@ -74,7 +74,12 @@ class PathFinder {
   /** Searches breadth first. Time advances only to the next timer deadline. */
   find(): readonly Path[] {
     const start = this.#start;
-    const begin = { state: start.after, left: timesAfter(start, []), steps: [], emittedAtStart: start.emitted };
+    const begin = {
+      state: start.after,
+      left: timesAfter(start, []),
+      steps: [],
+      emittedAtStart: start.emitted,
+    };
     const open: PathNode[] = [begin];
     const seen = new Set([keyOf(begin)]);
     for (const node of open) {

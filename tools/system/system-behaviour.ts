@@ -3,13 +3,14 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { inputAfterCrash, inputOf } from './actor-input.ts';
 import { ActorRunner, type ActorStep, type Emitted } from './actor-runner.ts';
-import { type ActorState, snapshotOf } from './actor-state.ts';
+import type { ActorState } from './actor-state.ts';
+import { snapshotOf } from './actor-tree.ts';
 import { exactForm } from './exact-form.ts';
-import { externalEventsIn } from './outside-events.ts';
-import { textOfValue } from './value-text.ts';
+import { externalEventsIn, outsideEventsOf } from './outside-events.ts';
 import type { System } from './system.ts';
 import type { Message, SystemEvent } from './system-event.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
+import { textOfValue } from './value-text.ts';
 
 export interface SystemStep extends ActorStep {
   readonly before: ActorState;
@@ -31,7 +32,9 @@ export class SystemBehaviour implements Behaviour {
   readonly #given: System;
   readonly #runners: ReadonlyMap<string, ActorRunner>;
 
+  /** Throws a `SystemMistake` if the external events are unknown, or if the charts are impure. */
   constructor(given: System) {
+    outsideEventsOf(given);
     this.#given = given;
     this.#runners = new Map(
       Object.entries(given.actors).map(([name, machine]) => [name, new ActorRunner(name, machine)]),
@@ -44,8 +47,9 @@ export class SystemBehaviour implements Behaviour {
     if (formOf(this.#take(before, event)) !== formOf(step)) {
       const type = 'event' in event ? event.event.type : event.kind;
       throw new SystemMistake(
-        `'${before.actor}' is not deterministic on '${type}': its chart uses the clock or randomness.`,
-        'Pass such values in as fields of an external event.',
+        `'${before.actor}' is not deterministic on '${type}': it depends on state outside its context, ` +
+          'or creates a machine inside an assignment.',
+        "Keep such state in the context, and pass a child's parameters as `input`.",
       );
     }
     const sent = step.emitted.filter(({ to }) => to !== undefined).map((one) => this.#messageOf(before, one));

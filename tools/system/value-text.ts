@@ -8,5 +8,8 @@ export function toJson(value: unknown): string {
   });
 }
 
-export const textOfValue = (value: unknown): string =>
-  typeof value === 'object' && value !== null ? toJson(value) : String(value);
+export function textOfValue(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return String(value);
+  if ('$opaque' in value) return `<${value.$opaque}>`;
+  return '$actor' in value ? `<actor ${value.$actor}>` : toJson(value);
+}

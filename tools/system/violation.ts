@@ -1,9 +1,9 @@
 /** A violated property of a system. */
 
 import type { ActorState } from './actor-state.ts';
-import { textOfValue } from './value-text.ts';
 import type { RunStep } from './run-step.ts';
 import type { Message } from './system-event.ts';
+import { textOfValue } from './value-text.ts';
 
 export interface SystemViolation {
   /** The kind of the violated property, or 'failure' if an actor threw. */

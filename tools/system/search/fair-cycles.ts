@@ -53,7 +53,8 @@ export function fairComponents<Node extends FairNode<Node, Out>, Out>(
 /** Weak fairness: the tasks that are pending in all of the states, and that none of the steps completes. */
 function neglected(nodes: readonly { readonly tasks: readonly Task[] }[], labels: readonly Label[]) {
   return (nodes[0]?.tasks ?? []).filter(
-    (task) => nodes.every(({ tasks }) => tasks.includes(task)) && !labels.some(({ done }) => done.includes(task)),
+    (task) =>
+      nodes.every(({ tasks }) => tasks.includes(task)) && !labels.some(({ done }) => done.includes(task)),
   );
 }
 
@@ -75,28 +76,27 @@ function* componentsOf<Node, Out>(graph: Component<Node, Out>): Generator<Compon
   const enter = (node: Node) => {
     const index = stack.push(node) - 1;
     indexes.set(node, index);
-    return { edges: graph.get(node) ?? [], next: 0, index, low: index };
+    return { targets: (graph.get(node) ?? []).map(({ target }) => target), next: 0, index, low: index };
   };
-  for (const root of graph.keys()) {
-    const path = indexes.has(root) ? [] : [enter(root)];
-    for (let frame = path.at(-1); frame !== undefined; frame = path.at(-1)) {
-      const edge = frame.edges[frame.next];
-      frame.next += 1;
-      if (edge !== undefined) {
-        const index = indexes.get(edge.target);
-        if (index !== undefined) frame.low = Math.min(frame.low, index);
-        else if (graph.has(edge.target)) path.push(enter(edge.target));
-        continue;
-      }
+  const leave = (index: number): Component<Node, Out> => {
+    const members = new Set(stack.splice(index));
+    for (const node of members) indexes.set(node, finished);
+    const inside = (node: Node) => (graph.get(node) ?? []).filter(({ target }) => members.has(target));
+    return new Map([...members].map((node) => [node, inside(node)]));
+  };
+  // The search starts above the graph, from a virtual node with an edge to every other.
+  const path = [{ targets: [...graph.keys()], next: 0, index: -1, low: -1 }];
+  for (let frame = path.at(-1); frame !== undefined; frame = path.at(-1)) {
+    const target = frame.targets[frame.next];
+    frame.next += 1;
+    if (target === undefined) {
       path.pop();
       const parent = path.at(-1);
-      if (parent !== undefined) parent.low = Math.min(parent.low, frame.low);
-      if (frame.low < frame.index) continue;
-      const members = new Set(stack.splice(frame.index));
-      for (const node of members) indexes.set(node, finished);
-      const inside = (node: Node) => (graph.get(node) ?? []).filter(({ target }) => members.has(target));
-      yield new Map([...members].map((node) => [node, inside(node)]));
-    }
+      if (parent === undefined) return;
+      parent.low = Math.min(parent.low, frame.low);
+      if (frame.low === frame.index) yield leave(frame.index);
+    } else if (indexes.has(target)) frame.low = Math.min(frame.low, indexes.get(target) as number);
+    else if (graph.has(target)) path.push(enter(target));
   }
 }
 

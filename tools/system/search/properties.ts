@@ -59,7 +59,8 @@ export class Properties {
       agreed: past,
       isOver: false,
     });
-    for (const condition of this.#never) if (condition.in(slots)) return violated('never', condition.title, []);
+    for (const condition of this.#never)
+      if (condition.in(slots)) return violated('never', condition.title, []);
     const agreed: number[] = [];
     for (const [index, condition] of this.#agree.entries()) {
       const values = condition.in(slots);

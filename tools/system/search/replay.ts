@@ -120,7 +120,8 @@ function timesOf(starts: readonly Step[], steps: readonly Step[], drift: number)
     const { event, after, started } = result;
     const find = (id: string) => running[actor]?.find(({ timer }) => timer.id === id);
     constraints.push([now, index, 0]);
-    for (const { timer, since } of running.flat()) constraints.push([since, now, -durationOf(timer, drift)[1]]);
+    for (const { timer, since } of running.flat())
+      constraints.push([since, now, -durationOf(timer, drift)[1]]);
     const fired = event.kind === 'timer' ? find(event.id) : undefined;
     if (fired !== undefined) constraints.push([now, fired.since, durationOf(fired.timer, drift)[0]]);
     const sinceOf = ({ id }: Timer) => (started.includes(id) ? now : (find(id)?.since ?? now));

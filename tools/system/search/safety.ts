@@ -78,7 +78,11 @@ export class SafetySearch {
     if (control !== null && inFlight !== null)
       this.#reach({ control, inFlight, zone: this.#model.zones.initial }, null, null);
     const budget = new Budget(limits);
-    while (this.#violating === null && this.#waiting > 0 && budget.allows(this.#states.length, this.#waiting)) {
+    while (
+      this.#violating === null &&
+      this.#waiting > 0 &&
+      budget.allows(this.#states.length, this.#waiting)
+    ) {
       const state = this.#next();
       // A subsumed state may be closer to the initial one, so a search for the shortest run needs it.
       if (!state.isSubsumed || !this.#isGreedy) this.#explore(state);
@@ -97,7 +101,8 @@ export class SafetySearch {
     for (const input of links.arrivals(inFlight)) {
       const rest = links.without(inFlight, input);
       this.#take(state, graph.transition(control, input), rest);
-      if (graph.mayDuplicate(control)) this.#take(state, graph.transition(control, input, 'duplicate'), inFlight);
+      if (graph.mayDuplicate(control))
+        this.#take(state, graph.transition(control, input, 'duplicate'), inFlight);
       if (links.isFifo && links.mayLose(control, input))
         this.#reach({ control, inFlight: rest, zone }, state, { kind: 'loss', input });
     }

@@ -66,7 +66,10 @@ function searchWithTimers(given: System, behaviour: Behaviour, limits: SearchLim
     const found = withSymmetry(given, (symmetry) => searchWith('unordered', symmetry));
     if (found !== 'timers' && (found.counterexample !== null || isExhaustive(found))) return found;
     // The order of two timers may be what keeps the state space finite.
-    if (found !== 'timers' && found.model.graph.steps.list.every(({ result }) => result.after.timers.length < 2))
+    if (
+      found !== 'timers' &&
+      found.model.graph.steps.list.every(({ result }) => result.after.timers.length < 2)
+    )
       return found;
   }
   return searchWith(given.clocks ?? 'perActor', noSymmetry(given)) as SearchResult;

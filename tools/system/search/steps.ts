@@ -88,7 +88,8 @@ export class Steps {
   wouldIgnore(local: number, message: number): boolean {
     const known = this.#numbers.get(local, message);
     if (known >= 0) return (this.list[known] as Step).isIgnored;
-    if (this.#trials.get(local, message) < 0) this.#trials.set(local, message, this.#try(local, message) ? 1 : 0);
+    if (this.#trials.get(local, message) < 0)
+      this.#trials.set(local, message, this.#try(local, message) ? 1 : 0);
     return this.#trials.get(local, message) === 1;
   }
 
@@ -116,7 +117,7 @@ export class Steps {
 
   messageOf(message: number): Message {
     const { actor, event } = this.inputs.valueOf(message);
-    return { to: actor, event: (event as Pick<Message, 'event'>).event };
+    return { to: actor, event: (event as SystemEvent & Pick<Message, 'event'>).event };
   }
 
   #try(local: number, message: number): boolean {

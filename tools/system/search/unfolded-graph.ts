@@ -3,6 +3,8 @@
  * actors and messages, so a cycle among representatives says nothing about it.
  */
 
+import { isOutcome } from '../outside-events.ts';
+import type { SystemEvent } from '../system-event.ts';
 import type { Control, ControlGraph, Move } from './control-graph.ts';
 import type { Edge, Label, Task } from './fair-cycles.ts';
 import type { Step } from './steps.ts';
@@ -56,19 +58,21 @@ function tasksOf({ steps }: ControlGraph, input: number): readonly Task[] {
   const actor = steps.actorOf(input);
   if (event.kind === 'timer') return [`${actor} ${event.id}`];
   if (event.kind === 'message') return [input];
-  const isResult = event.kind === 'outside' && event.event.type.startsWith('xstate.done.');
+  const isResult = event.kind === 'outside' && isOutcome(event.event) && !isRejection(event);
   return isResult ? [`${actor} ${event.event.type}`] : [];
 }
 
 function labelOf(graph: ControlGraph, { actor, input, sent, result: { event, started } }: Step): Label {
-  const isRejection = event.kind === 'outside' && event.event.type.startsWith('xstate.error.');
   return {
     done: [...tasksOf(graph, input), ...started.map((id) => `${actor} ${id}`)],
     delivered: event.kind === 'message' ? input : null,
     sent,
-    isFault: isRejection || event.kind === 'crash' || event.kind === 'stop',
+    isFault: isRejection(event) || event.kind === 'crash' || event.kind === 'stop',
   };
 }
+
+const isRejection = (event: SystemEvent) =>
+  event.kind === 'outside' && event.event.type.startsWith('xstate.error.');
 
 function cached<Key, Value>(compute: (key: Key) => Value): (key: Key) => Value {
   const values = new Map<Key, Value>();

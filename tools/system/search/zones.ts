@@ -108,7 +108,9 @@ function matrixAfter(matrix: Matrix, { actor, result }: Step, drift: number): Ma
     }),
   ];
   const bounds = origins.map((one) =>
-    origins.map((other) => (one === other ? 0 : boundIn(old, one.index, other.index) + one.most - other.least)),
+    origins.map((other) =>
+      one === other ? 0 : boundIn(old, one.index, other.index) + one.most - other.least,
+    ),
   );
   return { timers, bounds };
 }

@@ -12,8 +12,8 @@ afterEach(() => workshop.remove());
 
 /** A chart with one transition for `Opened`. The transition stands on line 15. */
 const gate = (transition: string, more = '') => `import * as xstate from 'xstate';
-import { createHash } from 'node:crypto';
-const { assign, createMachine, emit, raise, sendTo, setup, spawnChild, fromCallback, fromPromise } = xstate;
+
+const { assign, createMachine, setup, fromCallback, fromPromise } = xstate;
 let count = 0;
 const machine = createMachine({}); export const gate = setup({
   types: {
@@ -38,28 +38,14 @@ interface Refused {
   readonly fix: string;
 }
 
-const asMessage = "Write emit({ …, to: 'server' }), and name the actor in system.ts.";
-const impure = 'A rule depends only on the state and the event, so that equal inputs give equal results.';
-
 /** They are independent, so one run of the generator finds all of them. */
 const refused: readonly Refused[] = [
   {
-    title: 'send-to',
-    transition: "{ actions: sendTo('server', { type: 'Opened' }) }",
-    problem: 'sendTo() reaches only actors of this process.',
-    fix: asMessage,
-  },
-  {
-    title: 'spawn-child',
-    transition: "{ actions: spawnChild('load') }",
-    problem: 'spawnChild() reaches only actors of this process.',
-    fix: asMessage,
-  },
-  {
-    title: 'delayed-raise',
-    transition: "{ actions: raise({ type: 'Closed' }, { delay: 10 }) }",
-    problem: 'A delayed raise() is not supported.',
-    fix: 'Use `after` in the state that waits.',
+    title: 'undeclared-delay',
+    more: 'after: { soon: {} },',
+    line: 14,
+    problem: "The delay 'soon' is not declared.",
+    fix: 'Declare it in setup({ delays }), or write a number.',
   },
   {
     title: 'watched-work',
@@ -90,24 +76,6 @@ it('refuses what cannot be compiled, with location, reason and fix', async () =>
 /** Code that is copied to the compiled chart. */
 const code: readonly Refused[] = [
   {
-    title: 'chance',
-    transition: '{ actions: assign({ open: () => Math.random() }) }',
-    problem: `Math.random() is not allowed in spec/. ${impure}`,
-    fix: 'Let the runtime choose the value, and take it from a field of an event.',
-  },
-  {
-    title: 'mutation',
-    transition: '{ actions: ({ context }) => { context.open += 1; } }',
-    problem: '`context.open += 1` mutates the context or the event.',
-    fix: 'Pass the new values to assign().',
-  },
-  {
-    title: 'package',
-    transition: "{ actions: assign({ open: () => createHash('md5').digest().length }) }",
-    problem: "'createHash' is from the package 'node:crypto', but compiled charts use no packages.",
-    fix: 'Write it in spec/, or emit an event, and let the application handle it.',
-  },
-  {
     title: 'outside',
     transition: '{ actions: assign({ open: () => count }) }',
     line: 4,
@@ -120,12 +88,6 @@ const code: readonly Refused[] = [
     line: 14,
     problem: "The actor 'lod' is not declared.",
     fix: "Did you mean 'load'? If not, declare it in setup({ actors }).",
-  },
-  {
-    title: 'receiver',
-    transition: "{ actions: emit({ type: 'Granted', to: 'sever' }) }",
-    problem: "'Granted' is sent to 'sever', but system.ts has no such actor.",
-    fix: "Did you mean 'server'?",
   },
 ];
 

@@ -135,16 +135,16 @@ describe('the tutorial', () => {
   it('is not called safe while generated/ has older charts, because one cannot be compiled', async () => {
     const edited = projects.copy(corrected, 'edited');
     const chart = join(edited, 'spec/customer.machine.ts');
-    edit(chart, 'emit, setup', 'emit, raise, setup');
+    edit(chart, 'emit, setup', 'emit, fromCallback, setup');
     edit(
       chart,
-      "{ Buy: 'paying' }",
-      "{ Buy: { target: 'paying', actions: raise({ type: 'Buy' }, { delay: 1 }) } }",
+      "id: 'customer',",
+      "id: 'customer', invoke: { src: fromCallback(() => {}), onSnapshot: {} },",
     );
 
     const verified = await kit.run(edited, 'verify');
 
-    expect(verified.text).toContain('A delayed raise() is not supported.');
+    expect(verified.text).toContain('`onSnapshot` is not supported.');
     expect(verified.text).toContain('generated/ is outdated');
     expect(verified.code).toBe(2);
   });

@@ -67,7 +67,7 @@ export function compareStep(
   };
   const given = timerNamed(machine, event.type) ?? event;
   const recorded = record(compiled, (effects) => compiled.step(state, given, effects));
-  const title = `${machine.id} in ${JSON.stringify(before.value)}, after ${JSON.stringify(event)}`;
+  const title = `${machine.id} in ${textOf(before.value)}, after ${textOf(event)}`;
   return compared({ snapshot, actions, recorded, compiled, title });
 }
 
@@ -116,7 +116,11 @@ function timerNamed(machine: AnyStateMachine, event: string): string | undefined
 
 /** Serializes a value. Actor references differ between XState and compiled code, so they become `{}`. */
 const textOf = (value: unknown) =>
-  JSON.stringify(value, (_, part) => (typeof part?.xstate$$type === 'number' ? {} : part));
+  JSON.stringify(value, (_, part) => {
+    if (typeof part === 'bigint') return `${part}n`;
+    if (part instanceof Map || part instanceof Set) return [...part];
+    return typeof part?.xstate$$type === 'number' ? {} : part;
+  });
 
 interface Recorded {
   readonly state: {
@@ -175,7 +179,7 @@ function compared({ snapshot, actions, recorded, compiled, title }: Compared): C
   const list = compiled.isParallel ? { active } : {};
   const found = { value, ...list, context, output, orders: recorded.orders };
   if (!isDeepStrictEqual(found, expected)) {
-    const text = [title, `XState:   ${JSON.stringify(expected)}`, `compiled: ${JSON.stringify(found)}`];
+    const text = [title, `XState:   ${textOf(expected)}`, `compiled: ${textOf(found)}`];
     throw new CompiledChartDiffers(`The compiled chart behaves differently from XState: ${text.join('\n')}`);
   }
   let started: readonly EventObject[] = [];

@@ -8,7 +8,7 @@ import { repository } from '../build/repository.ts';
 import type { AnyCompiledChart } from './compare-with-chart.ts';
 import { writeStately } from './emit-stately.ts';
 import type { GeneratedFile } from './printer.ts';
-import { checkReceivers } from './project/check-receivers.ts';
+
 import { emitChartFile, pathFor } from './project/emit-chart-file.ts';
 import type { ProjectChart } from './project/model.ts';
 import { ProjectSource } from './project/project-source.ts';
@@ -91,7 +91,7 @@ async function compileProject(folder: string, refusals: Refusals): Promise<Compi
     const chart = await readProjectChart(source, file, refusals);
     if (chart !== undefined) charts.push(chart);
   }
-  checkReceivers(source, refusals);
+
   if (refusals.all.length > 0) return { charts, files: [], isProtocol };
   const compiled = charts.map((chart) => emitChartFile(chart, source, refusals));
   const isParallel = compiled.some(({ text }) => text.includes('parallelChart'));

@@ -2,7 +2,6 @@
  * Reads the functions in a chart. XState calls them with `{ context, event }`; generated code inlines them.
  */
 
-import { firstChange } from '../check/guards.ts';
 import type { Refusals } from '../refusal.ts';
 import {
   type ArrowFunction,
@@ -57,7 +56,7 @@ export class FunctionReader {
     if (first !== undefined) this.#readFirst(first, args, names);
     if (second !== undefined) this.#read(second.getNameNode(), args.params ?? 'undefined', names);
     const body = resultOf(node);
-    this.#refuseChange(body, names);
+
     this.#refuseSelf(body, names);
     const whole = first?.getNameNode();
     const fields = new Set<string>();
@@ -67,7 +66,7 @@ export class FunctionReader {
     const rewrite = (part: Node) => {
       if (!Node.isPropertyAccessExpression(part) || part.getExpression().getText() !== whole?.getText())
         return undefined;
-      const field = this.#fieldOf(args, part.getName());
+      const field = args.fields[part.getName()];
       if (field === undefined) this.#refuseField(part, part.getName());
       else fields.add(field);
       return field;
@@ -75,14 +74,6 @@ export class FunctionReader {
     const { text, uses } = this.#copier.copy(body, names, rewrite);
     const used = [...uses].flatMap((name) => /^\w+/.exec(names.get(name) ?? '')?.[0] ?? []);
     return { text, uses: new Set([...used, ...fields]), isBlock: Node.isBlock(body) };
-  }
-
-  /** A step must not mutate the previous state. */
-  #refuseChange(body: Node, names: ReadonlyMap<string, string>): void {
-    const change = this.#source.isProtocol ? firstChange(body, names.keys()) : undefined;
-    if (change === undefined) return;
-    const problem = `\`${change.getText()}\` mutates the context or the event.`;
-    this.#refusals.add(this.#source.location(change), problem, 'Pass the new values to assign().');
   }
 
   /** A compiled actor supports only `send`. */
@@ -95,14 +86,6 @@ export class FunctionReader {
       const fix = "Read the `context`, or write the action sendTo('id', event).";
       this.#refusals.add(this.#source.location(each), problem, fix, { topic: `self ${each.getName()}` });
     });
-  }
-
-  /**
-   * The generated name for a field of XState's argument. A model-checked project may not use `self` or
-   * `system`, because its actors must communicate only through emitted events.
-   */
-  #fieldOf({ fields }: Arguments, key: string): string | undefined {
-    return this.#source.isProtocol && ['self', 'system'].includes(key) ? undefined : fields[key];
   }
 
   #readFirst(parameter: ParameterDeclaration, args: Arguments, names: Map<string, string>): void {
@@ -118,7 +101,7 @@ export class FunctionReader {
     }
     for (const element of pattern.getElements()) {
       const key = element.getPropertyNameNode()?.getText() ?? element.getName();
-      const field = this.#fieldOf(args, key);
+      const field = args.fields[key];
       if (field === undefined) this.#refuseField(element, key);
       else this.#read(element.getNameNode(), field, names);
     }
@@ -148,11 +131,10 @@ export class FunctionReader {
 
   #refuseField(node: Node, key: string): void {
     const location = this.#source.location(node);
-    if (key === 'spawn' && !this.#source.isProtocol) {
+    if (key === 'spawn') {
       const fix = "Write the action spawnChild(…, { id: 'name' }), and send events to 'name'.";
       this.#refusals.add(location, 'spawn() is not supported.', fix);
-    } else if (key === 'spawn') this.#refusals.add(location, onlyHere('spawn()'), asMessage);
-    else
+    } else
       this.#refusals.add(
         location,
         `'${key}' is not available in compiled charts.`,
@@ -174,9 +156,6 @@ export function usesWhole(parameter: ParameterDeclaration | undefined): boolean 
     parameter?.getParent().forEachDescendant((each) => (isUse(each) ? true : undefined)) === true
   );
 }
-
-export const onlyHere = (what: string) => `${what} reaches only actors of this process.`;
-export const asMessage = "Write emit({ …, to: 'server' }), and name the actor in system.ts.";
 
 /** The returned expression of a function, or its body if it has other statements. */
 export function resultOf(node: FunctionNode): Node {

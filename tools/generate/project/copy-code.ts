@@ -17,15 +17,9 @@ export class Copier {
   /** The replacements for the parameters of the function that encloses the copied code. */
   #around: Replacements = new Map();
 
-  readonly #check: (copied: Node) => void;
-
-  /**
-   * `use` returns the new name for an identifier that is declared outside the copied code. `check` is called
-   * for all code that is copied.
-   */
-  constructor(use: (outer: Identifier) => string, check: (copied: Node) => void) {
+  /** `use` returns the new name for an identifier that is declared outside the copied code. */
+  constructor(use: (outer: Identifier) => string) {
     this.#use = use;
-    this.#check = check;
   }
 
   /** Makes the names of an enclosing function available to the code that `run` copies. */
@@ -43,7 +37,6 @@ export class Copier {
     replaced: Replacements,
     rewrite: (part: Node) => string | undefined = () => undefined,
   ): Copied {
-    this.#check(node);
     const uses = new Set<string>();
     const start = node.getStart();
     const source = node.getSourceFile().getFullText();

@@ -80,7 +80,7 @@ class ChartFile {
       reserve: (name) => void this.#names.add(name),
       event: `${type}Event`,
     });
-    this.#copier = new Copier(this.#outer.use, this.#outer.refuseImpure);
+    this.#copier = new Copier(this.#outer.use);
     this.#types = this.#namesOfTypes();
     const shared = { source, refusals, code, types: this.#types, copier: this.#copier, outer: this.#outer };
     const stateIn = (call: Node) => activeIn(model, call, refusals, source.location(call));

@@ -10,13 +10,20 @@ export function layOut(statement: string, depth: number): readonly string[] {
   const indent = '  '.repeat(depth);
   if (statement.includes('\n'))
     return statement.split('\n').map((line) => (line === '' ? '' : indent + line));
-  if (indent.length + statement.length <= WIDTH || statement.startsWith('//')) return [indent + statement];
+  if (indent.length + statement.length <= WIDTH || statement.startsWith('//') || isHardToSplit(statement))
+    return [indent + statement];
   return (
     breakCondition(statement, depth) ??
     breakArrow(statement, depth) ??
     breakTernary(statement, depth) ??
     breakList(statement, depth) ?? [indent + statement]
   );
+}
+
+/** True if `topLevel` could mistake the text of a regular expression, a comment or a template for code. */
+function isHardToSplit(statement: string): boolean {
+  const code = statement.replace(/'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"/g, "''");
+  return /\/(?! )|[^ ]\/|[(,=:?&|] \/|\$\{[^}]*`/.test(code);
 }
 
 /** A union of types gets a line for each member, if it is too long for one. */
@@ -73,14 +80,18 @@ function breakTernary(statement: string, depth: number): readonly string[] | und
 
 /** Puts each item in the last pair of brackets on its own line. If the only item is an object, wraps that. */
 function breakList(statement: string, depth: number): readonly string[] | undefined {
-  const group = groupsIn(statement)
-    .filter(({ start, end }) => statement.slice(start + 1, end).trim() !== '')
-    .at(-1);
+  const group = groupsIn(statement).findLast((each) => isList(statement, each));
   if (group === undefined) return undefined;
   let { start, end } = group;
   const inner = statement.slice(start + 1, end);
   const [only, ...others] = groupsIn(inner);
-  if (only !== undefined && others.length === 0 && only.start === 0 && only.end === inner.length - 1) {
+  if (
+    only !== undefined &&
+    others.length === 0 &&
+    only.start === 0 &&
+    only.end === inner.length - 1 &&
+    isList(inner, only)
+  ) {
     end = start + 1 + only.end;
     start += 1;
   }
@@ -91,6 +102,24 @@ function breakList(statement: string, depth: number): readonly string[] | undefi
     ...items.flatMap((item) => layOut(`${item},`, depth + 1)),
     indent + statement.slice(end),
   ];
+}
+
+/**
+ * True if the brackets hold items that may end with a comma. Those of an index, a computed key, a block or
+ * a parenthesized expression do not, and neither does a list of parameters that ends with a rest.
+ */
+function isList(statement: string, { start, end }: Group): boolean {
+  const [before, inner, after] = [
+    statement.slice(0, start),
+    statement.slice(start + 1, end),
+    statement.slice(end + 1),
+  ];
+  const isPattern = /^(\s*(=>|=[^=]|\{)|:)/.test(after);
+  if (inner.trim() === '' || (isPattern && splitAt(inner, ',').at(-1)?.startsWith('...'))) return false;
+  const followsValue = /[\w$)\]>!.]$/.test(before);
+  if (statement[start] === '(') return followsValue || /^\s*=>/.test(after);
+  if (statement[start] === '[') return !followsValue && !after.startsWith(':');
+  return splitAt(inner, ';').length === 1 && !/(=>|\)) $/.test(before) && !/^\s*\[\w+ in /.test(inner);
 }
 
 /** The parts of a condition between `||` or `&&`. */

@@ -2,7 +2,6 @@
  * Resolves the free variables of copied code: the generated file imports their declarations, or copies them.
  */
 
-import { impureWords, refuseGlobal } from '../diagnostics/impure-code.ts';
 import type { Importable, Printer } from '../printer.ts';
 import type { Refusals } from '../refusal.ts';
 import {
@@ -95,20 +94,8 @@ export class OuterNames {
     return name;
   }
 
-  /** In a model-checked project, refuses code that is nondeterministic, asynchronous, or throws. */
-  refuseImpure = (copied: Node): void => {
-    const file = copied.getSourceFile();
-    if (!this.#source.isProtocol) return;
-    for (const { at, problem, fix } of impureWords(copied.getText())) {
-      const { line } = file.getLineAndColumnAtPos(copied.getStart() + at);
-      this.#refusals.add(`${this.#source.pathOf(file)}:${line}`, problem, fix);
-    }
-  };
-
   #useGlobal(identifier: Identifier): string {
     const name = identifier.getText();
-    const refused = name === 'console' || !this.#source.isProtocol ? null : refuseGlobal(name);
-    if (refused !== null) this.#refusals.add(this.#source.location(identifier), refused.problem, refused.fix);
     if (isInType(identifier) || isReserved(name) || this.#globals.has(name)) return name;
     // If a generated declaration shadows the global, access the global through `globalThis`.
     if (this.#freeName(name) !== name) return `globalThis.${name}`;
@@ -159,16 +146,13 @@ export class OuterNames {
       this.#refusals.add(this.#source.location(declaration), problem, 'Move it to the context.');
     }
     const rename = (part: Node) => (part === declaration.getNameNode() ? name : undefined);
-    const copied = new Copier(this.use, this.refuseImpure).copy(declaration, new Map(), rename);
+    const copied = new Copier(this.use).copy(declaration, new Map(), rename);
     const text = copied.text.replace(/^export (default )?/, '');
     const comment = docComment(docOf(statement).text);
     this.copies.push(`${comment}${Node.isVariableStatement(statement) ? `const ${text};` : text}`);
   }
 
-  /**
-   * True if generated code may import the file. Neither the file nor its imports may use XState or, in a
-   * model-checked project, any other package.
-   */
+  /** True if generated code may import the file. Neither the file nor its imports may use XState. */
   #canImport(file: SourceFile): boolean {
     const known = this.#importable.get(file);
     if (known !== undefined) return known;
@@ -179,7 +163,7 @@ export class OuterNames {
       .every((each) => {
         const from = each.getModuleSpecifierSourceFile();
         if (from !== undefined) return this.#canImport(from);
-        return !this.#source.isProtocol && each.getModuleSpecifierValue() !== 'xstate';
+        return each.getModuleSpecifierValue() !== 'xstate';
       });
     this.#importable.set(file, canImport);
     return canImport;
@@ -193,12 +177,12 @@ export class OuterNames {
       this.#hasAssertion = true;
       return name;
     }
-    if (isInType(identifier) || (from !== 'xstate' && !this.#source.isProtocol)) {
+    if (isInType(identifier) || from !== 'xstate') {
       const isNamespace = imported === '*';
       const symbol = { name: isNamespace ? name : imported, file: from, isPackage: true, preferred: name };
       return this.#import({ ...symbol, ...(isNamespace ? { isNamespace } : {}) }, identifier);
     }
-    const problem = `'${name}' is from the package '${from}', but compiled charts use no packages.`;
+    const problem = `'${name}' is from XState, on which compiled charts do not depend.`;
     const fix = 'Write it in spec/, or emit an event, and let the application handle it.';
     this.#refusals.add(this.#source.location(identifier), problem, fix, { topic: `${from} ${name}` });
     return name;

@@ -19,7 +19,7 @@ const compilerOptions: ts.CompilerOptions = {
 
 export class ProjectSource implements ChartSource {
   readonly root: string;
-  /** True if the project has a system.ts. It is then model-checked, so its code must be deterministic. */
+  /** True if the project has a system.ts. Its charts are then held to their declared types. */
   readonly isProtocol: boolean;
   readonly chartFiles: readonly SourceFile[];
   readonly #project: Project;
@@ -45,11 +45,6 @@ export class ProjectSource implements ChartSource {
   /** The `*.machine.ts` files. Each exports one machine. */
   get machineFiles(): readonly SourceFile[] {
     return this.chartFiles.filter((file) => file.getBaseName().endsWith('.machine.ts'));
-  }
-
-  /** Parses the contents of a project file outside spec/. */
-  parse(text: string): SourceFile {
-    return this.#project.createSourceFile(join(this.root, 'parsed.ts'), text, { overwrite: true });
   }
 
   pathOf(file: SourceFile): string {

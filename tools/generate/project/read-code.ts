@@ -6,7 +6,7 @@ import { type ChartSyntax, literalIn } from '../chart-syntax.ts';
 import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import { type Dialect, isUnsupported, type Unsupported } from '../read-rules.ts';
 import { type CallExpression, Node } from '../source.ts';
-import { asMessage, isFunction, onlyHere, resultOf } from './chart-functions.ts';
+import { isFunction, resultOf } from './chart-functions.ts';
 import { onOneLine } from './copy-code.ts';
 import { refuseStateKey, refuseTransitionKey } from './supported.ts';
 
@@ -34,12 +34,9 @@ export class ChartCode implements Dialect {
 
   readonly #machine: AnyStateMachine;
 
-  readonly #isProtocol: boolean;
-
-  constructor(syntax: ChartSyntax, machine: AnyStateMachine, isProtocol: boolean) {
+  constructor(syntax: ChartSyntax, machine: AnyStateMachine) {
     this.#syntax = syntax;
     this.#machine = machine;
-    this.#isProtocol = isProtocol;
   }
 
   repeatsEvent(): boolean {
@@ -120,13 +117,6 @@ export class ChartCode implements Dialect {
    * name of the function that creates the action.
    */
   insteadOf(node: Node, called = calleeOf(node)): Unsupported | undefined {
-    if (this.#isProtocol && notInProtocols.includes(called))
-      return called === 'cancel'
-        ? { problem: 'cancel() is not supported.', fix: leaveState }
-        : { problem: onlyHere(`${called}()`), fix: asMessage };
-    const count = Node.isCallExpression(node) ? node.getArguments().length : 0;
-    if (this.#isProtocol && called === 'raise' && count > 1)
-      return { problem: 'A delayed raise() is not supported.', fix: 'Use `after` in the state that waits.' };
     if (called === '' || isBuiltIn(called)) return undefined;
     const problem = `The result of ${called}() cannot be read from the code.`;
     return { problem, fix: 'Write the action itself here.', grouping: { topic: 'made actions' } };
@@ -191,10 +181,20 @@ export function calleeOf(node: Node): string {
   return Node.isCallExpression(node) ? (node.getExpression().getText().split('.').at(-1) ?? '') : '';
 }
 
-/** Actions that address other actors or single timers. A model-checked protocol must not use them. */
-const notInProtocols = ['cancel', 'forwardTo', 'sendParent', 'sendTo', 'spawnChild', 'stop', 'stopChild'];
-const builtIn = ['assign', 'emit', 'enqueueActions', 'log', 'raise', ...notInProtocols];
-const leaveState = 'Leave the state that started the timer: this cancels it.';
+const builtIn = [
+  'assign',
+  'cancel',
+  'emit',
+  'enqueueActions',
+  'forwardTo',
+  'log',
+  'raise',
+  'sendParent',
+  'sendTo',
+  'spawnChild',
+  'stop',
+  'stopChild',
+];
 
 /** True for XState's action creators. */
 export const isBuiltIn = (called: string) => builtIn.includes(called);

@@ -31,7 +31,7 @@ export async function readProjectChart(
   if (refusals.all.length > before) return undefined;
   const machine = await loadMachine(source, syntax, refusals);
   if (machine === undefined) return undefined;
-  const code = new ChartCode(syntax, machine, source.isProtocol);
+  const code = new ChartCode(syntax, machine);
   const reader = new StateReader(machine, syntax, refusals, code);
   const root = reader.read();
   const name = camel(file.getBaseNameWithoutExtension().replace(/\.machine$/, ''));

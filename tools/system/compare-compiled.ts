@@ -40,12 +40,12 @@ export function compareCompiled(
 }
 
 /**
- * A compiled chart calls custom actions itself, so their side effects would be real. It leaves child machines
+ * A compiled chart calls custom actions itself, so their side effects would be real. It leaves other actors
  * to the application, and an opaque value equals nothing.
  */
-function isReplayable({ before, event, after, emitted, hasSkippedAction }: SystemStep): boolean {
+function isReplayable({ before, event, after, emitted, hasEffects }: SystemStep): boolean {
   const hasChildren = [...before.children, ...after.children].some(({ kind }) => kind !== 'promise');
-  return !hasSkippedAction && !hasChildren && isPlain([before.context, event, after.context, emitted]);
+  return !hasEffects && !hasChildren && isPlain([before.context, event, after.context, emitted]);
 }
 
 function compare(given: System, { before, event }: SystemStep, chart: AnyCompiledChart): void {

@@ -1,0 +1,228 @@
+/** The values that are tried for external events and promises, and the verdicts that they justify. */
+
+import { describe, expect, it } from 'vitest';
+import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { exploreSystem } from '../../tools/system/explore-system.ts';
+import { system } from '../../tools/system/index.ts';
+import { outsideEventsOf } from '../../tools/system/outside-events.ts';
+import type { System } from '../../tools/system/system.ts';
+import { verdictOf } from './verdict.ts';
+
+// The kit finds the source of a system by the names of its actors, so they differ from test to test.
+
+const MAX_AMOUNT = 5 * 100;
+const isLarge = (sum: number) => sum > MAX_AMOUNT;
+
+const eventsOf = (given: System) => [...outsideEventsOf(given).values()].flat();
+
+describe('a violation is found that needs', () => {
+  it('a neighbour of a constant in a helper', () => {
+    const large = setup({ types: { events: {} as { type: 'Withdraw'; amount: number } } }).createMachine({
+      initial: 'open',
+      states: {
+        open: { on: { Withdraw: { guard: ({ event }) => isLarge(event.amount), target: 'overdrawn' } } },
+        overdrawn: {},
+      },
+    });
+
+    const given = system({
+      actors: { large },
+      never: { overdrawn: (now) => now.large.matches('overdrawn') },
+    });
+
+    expect(exploreSystem(given, { maxStates: 100 }).run.at(-1)?.event).toMatchObject({
+      event: { amount: 501 },
+    });
+  });
+
+  it('a limit from the input, and a constant of a property', () => {
+    const limited = setup({
+      types: {
+        context: {} as { limit: number; name: string },
+        input: {} as { thousands: number },
+        events: {} as { type: 'Bid'; price: number; bidder: string },
+      },
+    }).createMachine({
+      context: ({ input }) => ({ limit: input.thousands * 1000, name: 'nobody' }),
+      on: {
+        Bid: {
+          guard: ({ context, event }) => event.price > context.limit,
+          actions: assign({ name: ({ event }) => event.bidder }),
+        },
+      },
+    });
+
+    const given = system({
+      actors: { limited },
+      input: { limited: { thousands: 7 } },
+      never: { 'root wins': (now) => now.limited.context.name === 'root' },
+    });
+
+    expect(verdictOf(given)).toMatch(/^UNSAFE/);
+  });
+
+  it('two different strings', () => {
+    const owned = setup({
+      types: { context: {} as { owner: string | null }, events: {} as { type: 'Take'; user: string } },
+    }).createMachine({
+      context: { owner: null },
+      on: { Take: { actions: assign({ owner: ({ event }) => event.user }) } },
+    });
+
+    const given = system({
+      actors: { owned },
+      never: {
+        stolen: (now, before) =>
+          before.owned.context.owner !== null && now.owned.context.owner !== before.owned.context.owner,
+      },
+    });
+
+    expect(verdictOf(given)).toMatch(/^UNSAFE/);
+  });
+
+  it('one of the results that the type of a promise allows', () => {
+    const charged = setup({
+      types: { context: {} as { payment: string } },
+      actors: { charge: fromPromise(async (): Promise<'approved' | 'declined'> => 'approved') },
+    }).createMachine({
+      context: { payment: 'none' },
+      invoke: { src: 'charge', onDone: { actions: assign({ payment: ({ event }) => event.output }) } },
+    });
+
+    const given = system({
+      actors: { charged },
+      never: { no: (now) => now.charged.context.payment === 'declined' },
+    });
+
+    expect(verdictOf(given)).toMatch(/^UNSAFE/);
+  });
+
+  it('a field of a rejection, and a field of an event without a type', () => {
+    const untyped = createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { Load: { guard: ({ event }) => event.user.role === 'admin', target: 'loading' } } },
+        loading: {
+          invoke: {
+            src: fromPromise(async () => {}),
+            onError: {
+              guard: ({ event }) => (event.error as { status: number }).status === 401,
+              target: 'out',
+            },
+          },
+        },
+        out: {},
+      },
+    });
+
+    const given = system({ actors: { untyped }, never: { out: (now) => now.untyped.matches('out') } });
+
+    expect(verdictOf(given)).toMatch(/^UNSAFE/);
+  });
+});
+
+it('values cover optional fields, unions, lists, maps, sets, dates and bigints', () => {
+  type Shapes =
+    | { type: 'Optional'; note?: 'a' | null }
+    | { type: 'List'; flags: boolean[] }
+    | { type: 'Set'; tags: Set<'a'> }
+    | { type: 'Map'; stock: Map<'a', 7n> }
+    | { type: 'Date'; at: Date }
+    | { type: 'Transfer'; from: 'savings' };
+  const shapes = setup({ types: { events: {} as Shapes } }).createMachine({});
+
+  expect(eventsOf(system({ actors: { shapes } }))).toEqual(
+    expect.arrayContaining([
+      { type: 'Optional' },
+      { type: 'Optional', note: null },
+      { type: 'Optional', note: 'a' },
+      { type: 'List', flags: [] },
+      { type: 'List', flags: [false, true] },
+      { type: 'Set', tags: new Set(['a']) },
+      { type: 'Map', stock: new Map([['a', 7n]]) },
+      { type: 'Date', at: new Date(0) },
+      { type: 'Transfer', from: 'savings' },
+    ]),
+  );
+});
+
+it('a result that is only stored gets a verdict, which names the invented values', () => {
+  const named = setup({
+    types: { context: {} as { name: string } },
+    actors: { load: fromPromise(async () => ({ name: 'ann' })) },
+  }).createMachine({
+    context: { name: '' },
+    initial: 'loading',
+    states: {
+      loading: {
+        invoke: {
+          src: 'load',
+          onDone: { target: 'ready', actions: assign({ name: ({ event }) => event.output.name }) },
+        },
+      },
+      ready: {},
+    },
+  });
+
+  const text = verdictOf(
+    system({
+      actors: { named },
+      never: { nameless: (now) => now.named.matches('ready') && now.named.context.name === '' },
+    }),
+  );
+
+  expect(text).toMatch(/^SAFE/);
+  expect(text).toContain('load.output.name');
+  expect(text).toContain('the promise load has no `onError`');
+});
+
+describe('there is no verdict', () => {
+  const tripled = setup({
+    types: { context: {} as { total: number }, events: {} as { type: 'Set'; part: number } },
+  }).createMachine({
+    context: { total: 0 },
+    on: { Set: { actions: assign({ total: ({ event }) => event.part * 3 }) } },
+  });
+  const withValues = (values: Readonly<Record<string, readonly number[]>>) =>
+    system({
+      actors: { tripled },
+      values: { tripled: values },
+      never: { 'it is 21': (now) => now.tripled.context.total === 21 },
+    });
+
+  it('if a property depends on arithmetic with invented values, until they are declared', () => {
+    expect(verdictOf(withValues({}))).toMatch(
+      /through `event.part \* 3`.*values: { tripled: { 'Set.part': \[/s,
+    );
+    expect(verdictOf(withValues({ 'Set.part': [6, 7] }))).toMatch(/^UNSAFE/);
+    expect(verdictOf(withValues({ 'Set.part': [6, 8] }))).toMatch(/^SAFE/);
+  });
+
+  it('if `values` names a field that does not exist', () => {
+    expect(verdictOf(withValues({ 'Set.prat': [7] }))).toContain("Did you mean 'Set.part'?");
+  });
+
+  it('if a count is limited only by the number of invented values', () => {
+    const counted = setup({
+      types: {
+        context: {} as { voters: string[]; votes: number },
+        events: {} as { type: 'Vote'; voter: string },
+      },
+    }).createMachine({
+      context: { voters: [], votes: 0 },
+      on: {
+        Vote: {
+          guard: ({ context, event }) => !context.voters.includes(event.voter),
+          actions: assign(({ context, event }) => ({
+            voters: [...context.voters, event.voter],
+            votes: context.votes + 1,
+          })),
+        },
+      },
+    });
+
+    const given = system({ actors: { counted }, never: { many: (now) => now.counted.context.votes > 5 } });
+
+    expect(verdictOf(given)).toContain('Only some values of Vote.voter were tried');
+  });
+});

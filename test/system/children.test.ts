@@ -1,6 +1,6 @@
 /** An actor with children, timers and delayed events behaves in the model checker as it does in XState. */
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import {
   type ActorRefFrom,
   type AnyActorRef,
@@ -90,6 +90,9 @@ const viewOf = ({ value, context, children }: AnyMachineSnapshot) => ({
 
 it('stepping from stored states gives the same results as an unmodified actor, in random runs', () => {
   const types = ['Left', 'Right', 'Arm', 'Order', 'Hire', 'Fire', 'Ask', 'Remind', 'Forget', 'wait', 'wait'];
+  // XState warns of each event for a child that has stopped.
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
   const runner = new ActorRunner('office', office);
   for (let seed = 1; seed <= 30; seed += 1) {
     const random = new SeededRandom(seed, 'children');
@@ -148,8 +151,11 @@ it("a child's events are not external, and a violation that involves the child i
 });
 
 it('a spawned child receives external events, such as those of its callback, and properties can read it', () => {
-  const socket = setup({ types: { events: {} as { type: 'Closed'; code: number } } }).createMachine({
-    invoke: { src: fromCallback(({ sendBack }) => sendBack({ type: 'Closed', code: 1000 })) },
+  const socket = setup({
+    types: { events: {} as { type: 'Closed'; code: number } },
+    actors: { listen: fromCallback(({ sendBack }) => sendBack({ type: 'Closed', code: 1000 })) },
+  }).createMachine({
+    invoke: { src: 'listen' },
     initial: 'open',
     states: {
       open: { on: { Closed: { guard: ({ event }) => event.code === 1006, target: 'lost' } } },

@@ -19,7 +19,7 @@ it('compares every step, including those after a crash, and detects a chart that
   const [client, server] = [...(await loadCompiled(workshop.root, result)).values()];
   const { server: lender, ann: borrower } = lock.actors;
 
-  const count = compareCompiled(
+  const { compared, skipped } = compareCompiled(
     lock,
     new Map([
       [lender, server],
@@ -28,6 +28,7 @@ it('compares every step, including those after a crash, and detects a chart that
   );
   const exchanged = () => compareCompiled(lock, new Map([[lender, client]] as never));
 
-  expect(count).toBeGreaterThan(100);
+  expect(compared).toBeGreaterThan(100);
+  expect(skipped).toBe(0);
   expect(exchanged).toThrow('behaves differently from XState');
 });

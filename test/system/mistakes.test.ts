@@ -52,29 +52,24 @@ describe('model checking rejects:', () => {
       "'one' sends 'Hello' to 'oen', but the system has no such actor.\n  Fix: Did you mean 'one'?",
     ],
     [
-      'a message by sendTo()',
-      explored(on(sendTo(({ self }) => self, { type: 'Hello' }))),
-      "sendTo() reaches only actors of the same process, but 'one' uses it.",
-    ],
-    [
-      'a message by sendTo() at the start',
+      'sendTo() an actor that is not a child',
       explored(createMachine({ entry: sendTo('server', { type: 'Hello' }), on: { Go: {} } })),
-      "sendTo() reaches only actors of the same process, but 'one' uses it.",
+      "At its start, 'one' sends to 'server', which is not one of its children.",
     ],
     [
-      'a date in a context',
-      explored(on(assign({ at: () => new Date(0) }))),
-      'one.context.at is an object of the class Date, which cannot be compared as data.',
+      'sendTo() an actor that the system of XState does not have',
+      explored(on(sendTo(({ system: all }) => all.get('server'), { type: 'Hello' }))),
+      "On 'Go', 'one' sends to 'server', which is not one of its children",
     ],
     [
-      'a function in a context',
-      explored(on(assign({ list: () => [() => 1] }))),
-      'one.context.list[0] is a function, which is not plain data.',
+      'a guard that the application provides',
+      explored(createMachine({ on: { Go: { guard: 'isReady' } } })),
+      'Fix: In system.ts, pass machine.provide({ guards: { isReady: … } })',
     ],
     [
-      'randomness in a chart',
-      explored(on(assign({ count: () => Math.random() }))),
-      "'one' is not deterministic on 'Go': its chart uses the clock or randomness.",
+      'a global of the browser',
+      explored(on(assign({ count: () => new Function('return window')() }))),
+      "On 'Go', 'one' reads `window`, which Node.js does not have",
     ],
     [
       'a condition that throws',
@@ -96,11 +91,6 @@ describe('model checking rejects:', () => {
       ),
       "'one' cannot start with the input {}: Cannot read properties of undefined (reading 'name')\n  Fix: Provide what it needs in `input: { one: { … } }`",
     ],
-    [
-      'timers without a common unit',
-      explored(createMachine({ on: { Go: {} }, after: { 1337: {}, 10000: {} } }), { clocks: { drift: 0 } }),
-      'the timers (1337, 10000 ms) are multiples of only 1 ms.',
-    ],
   ])('%s', (_name, explore, text) => {
     expect(explore).toThrow(text);
   });
@@ -109,7 +99,9 @@ describe('model checking rejects:', () => {
 it('an infinite state space is reported as open, with the field that grows', () => {
   const text = explored(on(assign({ count: ({ context }) => context.count + 1 })))();
 
-  expect(text).toContain('OPEN. No violation was found, but 1 queued states were not explored.');
+  expect(text).toContain(
+    'OPEN. No violation was found, but there is no verdict.\n1 queued states were not explored.',
+  );
   expect(text).toContain(
     'one.context.count grows without bound.\n  Fix: Add until: ({ one }) => one.context.count > 2\n',
   );

@@ -61,6 +61,25 @@ describe('a violation is found that needs', () => {
     expect(verdictOf(given)).toMatch(/^UNSAFE/);
   });
 
+  it('a value beyond another one that is itself large', () => {
+    const ranged = setup({
+      types: {
+        context: {} as { low: number; high: number },
+        events: {} as { type: 'Range'; start: number; end: number },
+      },
+    }).createMachine({
+      context: { low: 0, high: 0 },
+      on: { Range: { actions: assign(({ event }) => ({ low: event.start, high: event.end })) } },
+    });
+
+    const given = system({
+      actors: { ranged },
+      never: { far: ({ ranged: { context } }) => context.low > 100 && context.high > context.low },
+    });
+
+    expect(verdictOf(given)).toMatch(/^UNSAFE/);
+  });
+
   it('two different strings', () => {
     const owned = setup({
       types: { context: {} as { owner: string | null }, events: {} as { type: 'Take'; user: string } },
@@ -200,6 +219,23 @@ describe('there is no verdict', () => {
 
   it('if `values` names a field that does not exist', () => {
     expect(verdictOf(withValues({ 'Set.prat': [7] }))).toContain("Did you mean 'Set.part'?");
+  });
+
+  it('if a guard reads the result of a function whose code is unknown', () => {
+    const parsed = setup({ types: { events: {} as { type: 'Open'; link: string } } }).createMachine({
+      on: {
+        Open: {
+          guard: ({ event }) => {
+            const { port } = new URL(event.link, 'http://localhost');
+            return port === '22';
+          },
+        },
+      },
+    });
+
+    const given = system({ actors: { parsed }, never: { fails: (now) => now.parsed.status === 'error' } });
+
+    expect(verdictOf(given)).toMatch(/^OPEN.*'Open.link'/s);
   });
 
   it('if a count is limited only by the number of invented values', () => {

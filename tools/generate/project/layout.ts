@@ -63,6 +63,7 @@ function breakCondition(statement: string, depth: number): readonly string[] | u
     ];
   }
   const end = condition.end + 1;
+  if (end === statement.length) return undefined;
   return [...layOut(statement.slice(0, end), depth), ...layOut(statement.slice(end).trimStart(), depth + 1)];
 }
 
@@ -99,14 +100,17 @@ function breakList(statement: string, depth: number): readonly string[] | undefi
   const indent = '  '.repeat(depth);
   return [
     indent + statement.slice(0, start + 1),
-    ...items.flatMap((item) => layOut(`${item},`, depth + 1)),
+    // No comma may follow a rest parameter or a rest element.
+    ...items.flatMap((item, index) =>
+      layOut(index === items.length - 1 && /^\.\.\.[\w$]+(:|$)/.test(item) ? item : `${item},`, depth + 1),
+    ),
     indent + statement.slice(end),
   ];
 }
 
 /**
  * True if the brackets hold items that may end with a comma. Those of an index, a computed key, a block or
- * a parenthesized expression do not, and neither does a list of parameters that ends with a rest.
+ * a parenthesized expression do not.
  */
 function isList(statement: string, { start, end }: Group): boolean {
   const [before, inner, after] = [
@@ -114,8 +118,7 @@ function isList(statement: string, { start, end }: Group): boolean {
     statement.slice(start + 1, end),
     statement.slice(end + 1),
   ];
-  const isPattern = /^(\s*(=>|=[^=]|\{)|:)/.test(after);
-  if (inner.trim() === '' || (isPattern && splitAt(inner, ',').at(-1)?.startsWith('...'))) return false;
+  if (inner.trim() === '') return false;
   const followsValue = /[\w$)\]>!.]$/.test(before);
   if (statement[start] === '(') return followsValue || /^\s*=>/.test(after);
   if (statement[start] === '[') return !followsValue && !after.startsWith(':');

@@ -1,10 +1,12 @@
 /** Parses a project's files with the TypeScript compiler, resolving imports as its tsconfig.json says. */
 
-import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, relative } from 'node:path';
 import { Project, type SourceFile, ts } from 'ts-morph';
+import { repository } from '../../build/repository.ts';
 
-const kitFolder = join(dirname(fileURLToPath(import.meta.url)), '..').replaceAll('\\', '/');
+/** Tests and the example project import the kit by its path. */
+const isOfKit = (path: string) =>
+  /^(dist\/)?tools\/(?!project\/lock\/)/.test(relative(repository, path).replaceAll('\\', '/'));
 
 export interface Tsconfig {
   readonly path: string;
@@ -60,8 +62,8 @@ function createProject(own: ts.CompilerOptions): Project {
       { ...own, ...compilerOptions },
       ts.sys,
     );
-    if (found?.resolvedFileName.startsWith(`${kitFolder}/`)) return undefined;
-    return systemFiles.has(file) && found?.resolvedFileName.includes('/node_modules/') ? undefined : found;
+    if (found === undefined || isOfKit(found.resolvedFileName)) return undefined;
+    return systemFiles.has(file) && found.resolvedFileName.includes('/node_modules/') ? undefined : found;
   };
   return new Project({
     compilerOptions,

@@ -1,5 +1,6 @@
 /** What the source code of a system says about its events and values. */
 
+import { ts } from 'ts-morph';
 import { SystemSource } from '../chart-source.ts';
 import { DataFlow } from './data-flow.ts';
 import { type Senders, sendersIn } from './event-use.ts';
@@ -27,6 +28,12 @@ export class SystemAnalysis {
     rejectImpureSource(syntax, this.code, this.#flow);
     for (const context of contexts) this.#addConstants('context', context);
     this.senders = sendersIn(syntax, this.code);
+  }
+
+  /** The environment variables that the machines read. A verdict holds only for their present values. */
+  get variables(): readonly string[] {
+    const read = [...this.code.step].filter(ts.isPropertyAccessExpression).map((node) => node.getText());
+    return [...new Set(read.filter((text) => /^(process|import\.meta)\.env\.\w+$/.test(text)))];
   }
 
   useOf(path: readonly string[]): FieldUse {

@@ -11,6 +11,12 @@ describe('two-phase commit', () => {
     expect(found.verdict).toBe('safe');
   });
 
+  it('blocks if the coordinator stays down', () => {
+    const found = exploreSystem(system({ ...commit, staysDown: ['coordinator'] }), { maxStates: 100_000 });
+
+    expect(found.violation?.kind).toBe('leadsTo');
+  });
+
   it('has two outcomes if the coordinator forgets its decision in a crash', () => {
     const given = system({ ...commit, disk: {} });
 

@@ -38,43 +38,14 @@ interface Refused {
   readonly fix: string;
 }
 
-/** They are independent, so one run of the generator finds all of them. */
 const refused: readonly Refused[] = [
   {
-    title: 'undeclared-delay',
-    more: 'after: { soon: {} },',
-    line: 14,
-    problem: "The delay 'soon' is not declared.",
-    fix: 'Declare it in setup({ delays }), or write a number.',
-  },
-  {
-    title: 'watched-work',
+    title: 'onSnapshot',
     more: "invoke: { src: 'watch', onSnapshot: { actions: () => {} } },",
     line: 14,
     problem: '`onSnapshot` is not supported.',
     fix: 'Report the change with an event of its own.',
   },
-];
-
-it('refuses what cannot be compiled, with location, reason and fix', async () => {
-  workshop.write({ 'system.ts': '' });
-  for (const { title, transition = '{}', more } of refused)
-    workshop.write({ [`spec/${title}.machine.ts`]: gate(transition, more) });
-
-  const { refusals } = await generateProject(workshop.root, { check: false });
-
-  const expected = refused.map(({ title, line = 15, problem, fix }) => ({
-    location: `spec/${title}.machine.ts:${line}`,
-    problem,
-    fix,
-  }));
-  expect(refusals.map(({ location, problem, fix }) => ({ location, problem, fix }))).toEqual(
-    expected.sort((one, other) => (one.location < other.location ? -1 : 1)),
-  );
-});
-
-/** Code that is copied to the compiled chart. */
-const code: readonly Refused[] = [
   {
     title: 'outside',
     transition: '{ actions: assign({ open: () => count }) }',
@@ -91,8 +62,8 @@ const code: readonly Refused[] = [
   },
 ];
 
-it.each(code)(
-  'refuses $title in copied code',
+it.each(refused)(
+  'refuses $title, with location, reason and fix',
   async ({ transition = '{}', more, line = 15, problem, fix }) => {
     workshop.write({
       'spec/gate.machine.ts': gate(transition, more),

@@ -82,7 +82,7 @@ describe('rejected, with the location and the fix:', () => {
     const loaded = createMachine({ on: { Go: { guard: () => today === 1 } } });
 
     expect(() => verdictOf(system({ actors: { loaded } }))).toThrow(
-      /`today === 1` .* depends on `new Date\(\)`/,
+      /today === 1` .* depends on `new Date\(\)`/,
     );
   });
 

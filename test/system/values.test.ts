@@ -238,6 +238,16 @@ describe('there is no verdict', () => {
     expect(verdictOf(given)).toMatch(/^OPEN.*'Open.link'/s);
   });
 
+  it('if a required input is missing', () => {
+    const unset = setup({
+      types: { context: {} as { max: number }, input: {} as { max: number } },
+    }).createMachine({ context: ({ input }) => input });
+
+    const given = system({ actors: { unset }, never: { large: (now) => now.unset.context.max > 5 } });
+
+    expect(verdictOf(given)).toMatch(/^OPEN.*Add input: { unset: { max: … } }/s);
+  });
+
   it('if a count is limited only by the number of invented values', () => {
     const counted = setup({
       types: {

@@ -28,14 +28,14 @@ export class SystemSource {
     this.calls = named.length > 0 ? named : calls;
   }
 
-  /** The type of the events that a machine handles, or null if its source declares none. */
-  eventsOf(actor: string, machine: AnyStateMachine): ts.Type | null {
+  /** One of the `types` of a machine, or null if its source does not declare it. */
+  typeOf(actor: string, machine: AnyStateMachine, key: 'events' | 'input'): ts.Type | null {
     const { checker } = this.syntax;
     const chart = this.#chartOf(actor, machine);
     const options = chart === undefined ? [] : [chart.arguments[0], ...this.#setupsOf(chart)];
     const types = options.map((each) => this.syntax.partOf(each, 'types')).find((each) => each !== undefined);
-    const events = types && checker.getTypeAtLocation(types).getProperty('events');
-    const type = events && checker.getTypeOfSymbol(events);
+    const declared = types && checker.getTypeAtLocation(types).getProperty(key);
+    const type = declared && checker.getTypeOfSymbol(declared);
     return type === undefined || type.flags & ts.TypeFlags.Any ? null : checker.getNonNullableType(type);
   }
 

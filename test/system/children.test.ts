@@ -150,6 +150,22 @@ it("a child's events are not external, and a violation that involves the child i
   expect(never('answered')).toMatch(/^UNSAFE/);
 });
 
+it('an event that a parent passes on to its child is still external for the parent', () => {
+  const relay = setup({
+    types: { events: {} as { type: 'Pause' } },
+    actors: { timer: createMachine({ on: { Pause: {} } }) },
+    actions: { passOn: sendTo('timer', { type: 'Pause' }) },
+  }).createMachine({
+    invoke: { id: 'timer', src: 'timer' },
+    initial: 'running',
+    states: { running: { on: { Pause: { target: 'paused', actions: 'passOn' } } }, paused: {} },
+  });
+
+  const given = system({ actors: { relay }, never: { paused: (now) => now.relay.matches('paused') } });
+
+  expect(verdictOf(given)).toMatch(/^UNSAFE/);
+});
+
 it('a spawned child receives external events, such as those of its callback, and properties can read it', () => {
   const socket = setup({
     types: { events: {} as { type: 'Closed'; code: number } },

@@ -137,13 +137,13 @@ it('an actor starts with its input, and after a crash with its disk, too', () =>
     on: { Go: { actions: assign({ count: 1 }) } },
   });
   const given = system({
-    actors: { one: machine },
-    input: { one: { name: 'first' } },
-    disk: { one: ['count'] },
+    actors: { saved: machine },
+    input: { saved: { name: 'first' } },
+    disk: { saved: ['count'] },
     crashes: 1,
     never: {
-      'it loses its name': ({ one }) => one.context.name !== 'first',
-      'it forgets': ({ one }, before) => one.context.count < before.one.context.count,
+      'it loses its name': ({ saved }) => saved.context.name !== 'first',
+      'it forgets': ({ saved }, before) => saved.context.count < before.saved.context.count,
     },
   });
 

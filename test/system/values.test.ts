@@ -1,7 +1,7 @@
 /** The values that are tried for external events and promises, and the verdicts that they justify. */
 
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { assign, createMachine, enqueueActions, fromPromise, setup } from 'xstate';
 import { exploreSystem } from '../../tools/system/explore-system.ts';
 import { system } from '../../tools/system/index.ts';
 import { outsideEventsOf } from '../../tools/system/outside-events.ts';
@@ -246,6 +246,26 @@ describe('there is no verdict', () => {
     const given = system({ actors: { unset }, never: { large: (now) => now.unset.context.max > 5 } });
 
     expect(verdictOf(given)).toMatch(/^OPEN.*Add input: { unset: { max: … } }/s);
+  });
+
+  it('if arithmetic decides which actions are enqueued', () => {
+    const enqueuing = setup({
+      types: { context: {} as { isHit: boolean }, events: {} as { type: 'Roll'; pips: number } },
+      actions: { hit: assign({ isHit: true }) },
+    }).createMachine({
+      context: { isHit: false },
+      on: {
+        Roll: {
+          actions: enqueueActions(({ event, enqueue }) => {
+            if (event.pips * 3 === 21) enqueue('hit');
+          }),
+        },
+      },
+    });
+
+    const given = system({ actors: { enqueuing }, never: { hit: (now) => now.enqueuing.context.isHit } });
+
+    expect(verdictOf(given)).toContain('Only some values of Roll.pips were tried');
   });
 
   it('if a count is limited only by the number of invented values', () => {

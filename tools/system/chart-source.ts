@@ -5,6 +5,7 @@
 
 import { ts } from 'ts-morph';
 import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
+import { typesIn } from './source/event-use.ts';
 import { type Lines, linesOfNode, parseSystemFile } from './source/program.ts';
 import { calleeOf, descendantsOf, isMember, receiverOf, Syntax } from './source/syntax.ts';
 import { asyncLogic } from './source/system-code.ts';
@@ -32,11 +33,24 @@ export class SystemSource {
   typeOf(actor: string, machine: AnyStateMachine, key: 'events' | 'input'): ts.Type | null {
     const { checker } = this.syntax;
     const chart = this.#chartOf(actor, machine);
-    const options = chart === undefined ? [] : [chart.arguments[0], ...this.#setupsOf(chart)];
+    const options = [chart, this.#setupOf(chart)].map((call) => call?.arguments[0]);
     const types = options.map((each) => this.syntax.partOf(each, 'types')).find((each) => each !== undefined);
     const declared = types && checker.getTypeAtLocation(types).getProperty(key);
     const type = declared && checker.getTypeOfSymbol(declared);
     return type === undefined || type.flags & ts.TypeFlags.Any ? null : checker.getNonNullableType(type);
+  }
+
+  /** The event types that the other machines of the actor send with `sendTo` and `sendParent`. */
+  sentByRelatives(actor: string, machine: AnyStateMachine): ReadonlySet<string> {
+    const chart = this.#chartOf(actor, machine);
+    const own: readonly (ts.Node | undefined)[] = [chart, this.#setupOf(chart), undefined];
+    // An action that is defined outside any chart may be the machine's own.
+    const chartAround = (node: ts.Node) =>
+      ts.findAncestor(node, (above) => /^(setup|createMachine)$/.test(calleeOf(above)));
+    const calls = this.#codeOf(actor).filter((node) => /^(sendTo|sendParent)$/.test(calleeOf(node)));
+    return new Set(
+      calls.filter((call) => !own.includes(chartAround(call))).flatMap((call) => typesIn(this.syntax, call)),
+    );
   }
 
   /**
@@ -133,14 +147,11 @@ export class SystemSource {
     return charts.toSorted((one, other) => misfitOf(one) - misfitOf(other))[0];
   }
 
-  /** The argument of the `setup(…)` on which `createMachine` is called, if there is one. */
-  #setupsOf(call: ts.CallExpression): readonly (ts.Node | undefined)[] {
-    const receiver = receiverOf(call);
+  /** The `setup(…)` on which `createMachine` is called. */
+  #setupOf(call: ts.CallExpression | undefined): ts.CallExpression | undefined {
+    const receiver = call && receiverOf(call);
     const code = receiver === undefined ? [] : [...this.syntax.reachableFrom(receiver)];
-    return code
-      .filter((node) => isCallOf(node, 'setup'))
-      .slice(0, 1)
-      .map((setup) => setup.arguments[0]);
+    return code.find((node) => isCallOf(node, 'setup'));
   }
 
   #find(chart: ts.CallExpression | undefined, path: readonly (string | number)[]): ts.Node | undefined {

@@ -32,7 +32,7 @@ export function rejectImpureSource(syntax: Syntax, code: SystemCode, flow: DataF
   );
   rejectChangedContext(syntax, code, relevant);
   rejectSharedState(syntax, code);
-  for (const node of code.step)
+  for (const node of [...code.step, ...code.property])
     if (isNondeterministic(node) && relevant.has(node)) rejectCompared(flow, node);
 }
 

@@ -43,7 +43,7 @@ describe('a violation is found that needs', () => {
         events: {} as { type: 'Bid'; price: number; bidder: string },
       },
     }).createMachine({
-      context: ({ input }) => ({ limit: input.thousands * 1000, name: 'nobody' }),
+      context: ({ input }) => ({ limit: input.thousands * 1000, name: 'none' }),
       on: {
         Bid: {
           guard: ({ context, event }) => event.price > context.limit,

@@ -268,6 +268,35 @@ describe('there is no verdict', () => {
     expect(verdictOf(given)).toContain('Only some values of Roll.pips were tried');
   });
 
+  it('if a value bounds a loop, or a property reads all fields at once', () => {
+    const counts = setup({
+      types: { context: {} as { sum: number }, events: {} as { type: 'Add'; times: number } },
+    });
+    const countTo = (end: number) => {
+      let count = 0;
+      while (count < end) count++;
+      return count;
+    };
+    const looping = counts.createMachine({
+      context: { sum: 0 },
+      on: { Add: { actions: assign({ sum: ({ event }) => countTo(event.times) }) } },
+    });
+    const whole = counts.createMachine({
+      context: { sum: 0 },
+      on: { Add: { actions: assign({ sum: ({ event }) => event.times }) } },
+    });
+
+    const systems = [
+      system({ actors: { looping }, never: { large: (now) => now.looping.context.sum > 90 } }),
+      system({
+        actors: { whole },
+        never: { large: (now) => Math.hypot(...Object.values(now.whole.context)) > 900.5 * Math.PI },
+      }),
+    ];
+
+    for (const given of systems) expect(verdictOf(given as System)).toMatch(/^OPEN.*Add.times/s);
+  });
+
   it('if a count is limited only by the number of invented values', () => {
     const counted = setup({
       types: {

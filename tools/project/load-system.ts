@@ -7,11 +7,11 @@ import { pathToFileURL } from 'node:url';
 import { register as registerCommonJs } from 'tsx/cjs/api';
 import { register as registerModules } from 'tsx/esm/api';
 import { CommandRefusedError } from '../../runtime/server/command-line/command-errors.ts';
+import { tsconfigOf } from '../generate/project/tsconfig.ts';
 import { messageOf } from '../system/actor-runner.ts';
 import { callSite } from '../system/caller.ts';
 import type { System } from '../system/index.ts';
 import { installTraps } from '../system/sandbox.ts';
-import { tsconfigOf } from '../system/source/program.ts';
 
 /** Files that only a bundler can import. They become empty modules. */
 const assets = ['css', 'scss', 'less', 'svg', 'png', 'jpg', 'jpeg', 'gif', 'webp', 'mp3', 'wav', 'ogg'];

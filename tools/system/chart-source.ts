@@ -73,9 +73,10 @@ export class SystemSource {
   #outputOf(written: ts.Node): ts.Type | undefined {
     const { checker } = this.syntax;
     const call = [...this.syntax.reachableFrom(written)].find((node) => asyncLogic.includes(calleeOf(node)));
-    if (call === undefined || !isCallOf(call, 'fromPromise')) return undefined;
+    if (call === undefined || !ts.isCallExpression(call)) return undefined;
     const [declared] = call.typeArguments ?? [];
     if (declared !== undefined) return checker.getTypeFromTypeNode(declared);
+    if (calleeOf(call) !== 'fromPromise') return undefined;
     const [signature] = call.arguments[0]
       ? checker.getTypeAtLocation(call.arguments[0]).getCallSignatures()
       : [];

@@ -1,10 +1,11 @@
 /** Reads a project's spec/ with ts-morph. Packages are not read, because that takes seconds. */
 
 import { existsSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Node, Project, type SourceFile, ts } from 'ts-morph';
 import { type CallExpression, type ChartSource, callsIn, type SourceLocation } from '../source.ts';
+import { tsconfigOf } from './tsconfig.ts';
 
 const compilerOptions: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2023,
@@ -29,11 +30,12 @@ export class ProjectSource implements ChartSource {
   constructor(root: string) {
     this.root = root;
     this.isProtocol = existsSync(join(root, 'system.ts'));
+    const options = { ...tsconfigOf(root)?.options, ...compilerOptions };
     this.#project = new Project({
       compilerOptions,
       skipAddingFilesFromTsConfig: true,
       resolutionHost: () => ({
-        resolveModuleNames: (names, from) => names.map((name) => resolve(from, name)),
+        resolveModuleNames: (names, from) => names.map((name) => resolve(from, name, options)),
       }),
     });
     this.#project.addSourceFilesAtPaths(`${root}/spec/**/*.ts`);
@@ -81,10 +83,8 @@ async function load(file: SourceFile): Promise<Readonly<Record<string, unknown>>
 const isCreation = (call: CallExpression) =>
   call.getExpression().getText().split('.').at(-1) === 'createMachine';
 
-/** Resolves relative imports only. './messages.ts', './messages.js' and './messages' name the same file. */
-function resolve(from: string, name: string): ts.ResolvedModule | undefined {
-  if (!name.startsWith('.')) return undefined;
-  const path = join(dirname(from), name).replace(/\.[jt]s$/, '');
-  const found = [`${path}.ts`, `${path}/index.ts`].find((each) => existsSync(each));
-  return found === undefined ? undefined : { resolvedFileName: found };
+/** Resolves the project's own files, also through `paths`, but no packages. */
+function resolve(from: string, name: string, options: ts.CompilerOptions): ts.ResolvedModule | undefined {
+  const { resolvedModule: found } = ts.resolveModuleName(name, from, options, ts.sys);
+  return found?.extension === ts.Extension.Ts && !found.isExternalLibraryImport ? found : undefined;
 }

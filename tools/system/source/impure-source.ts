@@ -15,6 +15,7 @@ import {
   functionAround,
   isAssignment,
   isFunction,
+  isIncrement,
   isInProject,
   receiverOf,
   type Syntax,
@@ -42,11 +43,8 @@ const mutators =
 /** The expression that the node changes: `list` in `list.push(1)`, and `user.age` in `user.age += 1`. */
 function changedBy(node: ts.Node): ts.Node | undefined {
   if (isAssignment(node)) return node.left;
+  if (isIncrement(node)) return node.operand;
   if (ts.isDeleteExpression(node)) return node.expression;
-  if (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node))
-    return [ts.SyntaxKind.PlusPlusToken, ts.SyntaxKind.MinusMinusToken].includes(node.operator)
-      ? node.operand
-      : undefined;
   if (!ts.isCallExpression(node)) return undefined;
   if (/^(Object\.(assign|defineProperty)|Reflect\.set)$/.test(node.expression.getText()))
     return node.arguments[0];

@@ -3,27 +3,11 @@
 import { dirname, relative } from 'node:path';
 import { Project, type SourceFile, ts } from 'ts-morph';
 import { repository } from '../../build/repository.ts';
+import { tsconfigOf } from '../../generate/project/tsconfig.ts';
 
 /** Tests and the example project import the kit by its path. */
 const isOfKit = (path: string) =>
   /^(dist\/)?tools\/(?!project\/lock\/)/.test(relative(repository, path).replaceAll('\\', '/'));
-
-export interface Tsconfig {
-  readonly path: string;
-  readonly options: ts.CompilerOptions;
-}
-
-/** The nearest tsconfig.json. If that only refers to others, as Vite's does, the one that has `paths`. */
-export function tsconfigOf(folder: string): Tsconfig | null {
-  const find = (name: string) => ts.findConfigFile(folder, ts.sys.fileExists, name);
-  const nearest = find('tsconfig.json') ?? find('jsconfig.json');
-  if (nearest === undefined) return null;
-  const host = { ...ts.sys, readDirectory: () => [], onUnRecoverableConfigFileDiagnostic: () => {} };
-  const read = (path: string) => ts.getParsedCommandLineOfConfigFile(path, {}, host);
-  const references = (read(nearest)?.projectReferences ?? []).map(ts.resolveProjectReferencePath);
-  const all = [nearest, ...references].map((path) => ({ path, options: read(path)?.options ?? {} }));
-  return all.find(({ options }) => options.paths !== undefined) ?? (all[0] as Tsconfig);
-}
 
 const compilerOptions: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2023,

@@ -1,0 +1,20 @@
+/** Finds the tsconfig.json that says how a project resolves its imports. */
+
+import { ts } from 'ts-morph';
+
+export interface Tsconfig {
+  readonly path: string;
+  readonly options: ts.CompilerOptions;
+}
+
+/** The nearest tsconfig.json. If that only refers to others, as Vite's does, the one that has `paths`. */
+export function tsconfigOf(folder: string): Tsconfig | null {
+  const find = (name: string) => ts.findConfigFile(folder, ts.sys.fileExists, name);
+  const nearest = find('tsconfig.json') ?? find('jsconfig.json');
+  if (nearest === undefined) return null;
+  const host = { ...ts.sys, readDirectory: () => [], onUnRecoverableConfigFileDiagnostic: () => {} };
+  const read = (path: string) => ts.getParsedCommandLineOfConfigFile(path, {}, host);
+  const references = (read(nearest)?.projectReferences ?? []).map(ts.resolveProjectReferencePath);
+  const all = [nearest, ...references].map((path) => ({ path, options: read(path)?.options ?? {} }));
+  return all.find(({ options }) => options.paths !== undefined) ?? (all[0] as Tsconfig);
+}

@@ -23,11 +23,6 @@ export function checkGuards(source: SpecSource, chart: Chart, refusals: Refusals
   }
 }
 
-/** The first node that mutates one of these variables, directly or in a called function. */
-export function firstChange(body: Node, names: Iterable<string>): Node | undefined {
-  return new Writes().find(body.getParent() ?? body, new Set(names));
-}
-
 /** Finds the first node that mutates a parameter, directly or in a called function. */
 class Writes {
   readonly #known = new Map<FunctionDeclaration, (Node | undefined)[]>();

@@ -81,21 +81,11 @@ function breakTernary(statement: string, depth: number): readonly string[] | und
 
 /** Puts each item in the last pair of brackets on its own line. If the only item is an object, wraps that. */
 function breakList(statement: string, depth: number): readonly string[] | undefined {
-  const group = groupsIn(statement).findLast((each) => isList(statement, each));
+  const group = groupsIn(statement)
+    .flatMap((outer) => [outer, ...onlyItemOf(statement, outer)])
+    .findLast((each) => isList(statement, each));
   if (group === undefined) return undefined;
-  let { start, end } = group;
-  const inner = statement.slice(start + 1, end);
-  const [only, ...others] = groupsIn(inner);
-  if (
-    only !== undefined &&
-    others.length === 0 &&
-    only.start === 0 &&
-    only.end === inner.length - 1 &&
-    isList(inner, only)
-  ) {
-    end = start + 1 + only.end;
-    start += 1;
-  }
+  const { start, end } = group;
   const items = splitAt(statement.slice(start + 1, end), ',').filter((item) => item !== '');
   const indent = '  '.repeat(depth);
   return [
@@ -106,6 +96,12 @@ function breakList(statement: string, depth: number): readonly string[] | undefi
     ),
     indent + statement.slice(end),
   ];
+}
+
+/** The inner brackets of `({ … })`; none if the group holds anything else. */
+function onlyItemOf(statement: string, { start, end }: Group): readonly Group[] {
+  const [first] = groupsIn(statement.slice(start + 1, end));
+  return first?.start === 0 && first.end === end - start - 2 ? [{ start: start + 1, end: end - 1 }] : [];
 }
 
 /**

@@ -30,7 +30,9 @@ export async function refuseTypes(
   refusals: Refusals,
 ): Promise<void> {
   const all = await projectProblems(folder, files);
-  const problems = all.filter((problem) => !isUnusedName(problem) && !isOfPlatform(problem));
+  const problems = all.filter(
+    (problem) => !isUnusedName(problem) && !isOfPlatform(problem) && !isOfAlias(problem),
+  );
   const isWrong = problems.some(({ path }) => path.startsWith('generated/'));
   // Without a system to model-check, type errors that do not reach the generated code are ignored.
   const inSpec = problems.filter(({ path }) => path.startsWith('spec/') && (isWrong || isProtocol));
@@ -60,6 +62,9 @@ function refuseMissingTypes(charts: readonly ProjectChart[], refusals: Refusals)
     refusals.add(syntax.locationOfSetup, problem, fix);
   }
 }
+
+/** A copy of spec/ is checked, but the `paths` of tsconfig.json still lead to the original files. */
+const isOfAlias = ({ lines: [first = ''] }: TypeProblem) => first.includes("is not under 'rootDir'");
 
 /**
  * True for errors about `console` and the timer globals. They are ignored, because a project may lack the

@@ -67,10 +67,10 @@ function randomCondition(random: SeededRandom, actor: string, probability: numbe
 function randomBounds(random: SeededRandom, names: readonly string[]): object {
   const some = () => random.pick([names, ['hub'], ['ann']]);
   const [agreeing, ending] = [some(), some()];
-  const state = random.pick(values.slice(1));
+  const [state, last] = [random.pick(values.slice(1)), random.pick(['s1', 's1', 's2'])];
   const agree = (now: Locals) =>
-    agreeing.map((name) => (now[name]?.value === state ? now[name].context.peer : undefined));
-  const until = (now: Locals) => ending.some((name) => now[name]?.value === 's2');
+    agreeing.map((name) => (now[name]?.value === state ? (now[name].context.peer ?? name) : undefined));
+  const until = (now: Locals) => ending.some((name) => now[name]?.value === last);
   return { ...(random.chance(0.25) && { agree: { agree } }), ...(random.chance(0.2) && { until }) };
 }
 

@@ -40,10 +40,10 @@ export function randomSystem(random: SeededRandom): RandomSystem {
   const peers = random.chance(0.6) ? ['ann', 'bob'] : ['ann'];
   const timers = random.pick([[], ['short'], ['short'], ['short', 'long']]);
   const hub = randomTable(random, timers, [
-    'all',
     'sender',
     'remembered',
-    ...(random.chance(0.2) ? ['ann'] : []),
+    'all',
+    ...(random.chance(0.3) ? ['ann', 'ann'] : []),
   ]);
   const peer = randomTable(random, timers, ['hub', 'hub', 'sender']);
   const tables = new Map([['hub', hub], ...peers.map((name) => [name, peer] as const)]);
@@ -80,7 +80,10 @@ function randomTable(random: SeededRandom, timers: readonly string[], receivers:
     starts: timers.filter(() => random.chance(0.35)),
     cancels: timers.filter(() => random.chance(0.2)),
   });
-  const rules = new Map([['s0 start', { ...ruleIn(0), target: 's0' }]]);
+  // The hub always starts with a message, or many systems would do nothing.
+  const first = ruleIn(0);
+  const sends = receivers.includes('all') ? [['Ping', receivers.at(-1) as string] as const] : first.sends;
+  const rules = new Map<string, Rule>([['s0 start', { ...first, sends, target: 's0' }]]);
   for (const [index, state] of states.entries()) {
     if (isAcyclic && index === states.length - 1) break;
     for (const trigger of ['Ping', 'Pong', 'Go', resolved, rejected, ...timers])

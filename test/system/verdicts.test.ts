@@ -190,7 +190,7 @@ describe('timers', () => {
         states: {
           counting: {
             entry: increment,
-            after: { 1000: [{ guard: below(limit), target: 'counting', reenter: true }, 'over'] },
+            after: { 1000: [{ guard: below(limit), target: 'counting', reenter: true }, { target: 'over' }] },
           },
           over: {},
         },

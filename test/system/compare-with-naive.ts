@@ -58,7 +58,7 @@ export function compareWithNaive(seed: number): readonly Comparison[] {
 /** Reads one actor, but may depend on the name of another. */
 function randomCondition(random: SeededRandom, actor: string, probability: number) {
   const states = values.filter(() => random.chance(probability));
-  const peer = random.chance(0.2) ? 'bob' : 'nobody';
+  const peer = random.chance(0.2) ? 'bob' : 'none';
   return ({ [actor]: local }: Locals) =>
     states.includes(String(local?.value)) || local?.context.peer === peer;
 }

@@ -54,23 +54,22 @@ describe('a lock with leases', () => {
       "UNSAFE. A liveness property is violated: a waiting client gets the lock.
 
          step  server  ann     bob
-            1  │       │       ◆  Wanted  ⇒ waiting
-            2  │       ◆       │  Wanted  ⇒ waiting
+            1  │       ◆       │  Wanted  ⇒ waiting
+            2  │       │       ◆  Wanted  ⇒ waiting
             3  │       │       ■  crashes and restarts  ⇒ idle
-               No faults from here on.
             4  ◀───────┼───────┤  Acquire  ⇒ lent, holder bob, token 1
+               The cycle starts here.
             5  ◀───────┤       │  Acquire  (ignored: The client will retry.)
-            6  ├───────┼───────▶  Granted token 1  (ignored: The client has given up.)
-            7  │       ●       │  retry
-            8  ◀───────┤       │  Acquire  (ignored: The client will retry.)
+            6  │       ●       │  retry
 
-      This cycle repeats forever. The last states:
+      Messages lost: Granted token 1 to bob.
+      This cycle can repeat forever. The last states:
         server   lent, holder bob, token 1, written 0
         ann      waiting, token 0
         bob      idle, token 0
         eve      idle, token 0
 
-      This is a shortest counterexample. N states."
+      There may be a shorter counterexample. N states."
     `);
   });
 });

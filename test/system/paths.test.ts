@@ -22,8 +22,8 @@ it('there is a path to each transition, and it is a shortest one', () => {
     [
       "1 free × Acquire → lent",
       "2 lent × after lease → free",
-      "2 lent × Acquire: The client will retry.",
       "2 lent × Acquire [isHolder]: The response was lost. The lease is not extended.",
+      "2 lent × Acquire: The client will retry.",
       "2 server × Write [tokenIsNewest]",
       "2 lent × Release [tokenIsCurrent] → free",
       "3 free × Release: The lease has already expired.",

@@ -7,7 +7,7 @@
 import type { Control, ControlGraph } from './control-graph.ts';
 import { type InFlight, messageIn } from './links.ts';
 
-/** A message is considered alive if its receiver can reach more states, each of which would have to be run. */
+/** A message counts as alive if its receiver can reach more states, each of which would have to be run. */
 const maxTrials = 2_000;
 
 /** By local state, those that follow it in one step. */

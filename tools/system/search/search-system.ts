@@ -58,7 +58,7 @@ export function searchSystem(given: System, behaviour: Behaviour, limits: Search
   return general.counterexample === null && isExhaustive(general) ? general : found;
 }
 
-/** Zones multiply the states, and most systems do not depend on the order of timers. So that is tried first. */
+/** Zones multiply the states, so timers that fire in any order are tried first. That usually suffices. */
 function searchWithTimers(given: System, behaviour: Behaviour, limits: SearchLimits): SearchResult {
   const searchWith = (timing: Timing, symmetry: Symmetry) =>
     search(modelOf(new ControlGraph(given, behaviour, symmetry), timing), limits);

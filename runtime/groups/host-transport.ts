@@ -21,6 +21,8 @@ export interface HostTransportOptions {
   /** The transport between the hosts. It must use a codec from `LabelledCodec.wrap`. */
   readonly link: Transport;
   readonly codec: LabelledCodec;
+  /** The hosts whose connections `link` refuses. `refuse` adds to it. */
+  readonly refusedPeers?: Set<string>;
   readonly labelOf: (name: string, initialVoters: readonly string[]) => GroupLabel;
   readonly clock: HostClock;
   readonly random: Random;
@@ -42,12 +44,14 @@ export class HostTransport {
   readonly #groups = new Map<number, GroupTransport>();
   /** The addresses of all members of the groups. */
   #members = new Map<NodeId, string>();
+  readonly #refused: Set<string>;
   #isFlushScheduled = false;
 
   constructor(options: HostTransportOptions) {
     this.#options = options;
     this.#snapshots = new SnapshotThrottle(options.clock);
     this.#link = options.link;
+    this.#refused = options.refusedPeers ?? new Set();
     this.#codec = options.codec;
     const send = (to: NodeId, message: PeerMessage) => {
       this.#send(CALLS, to, message);
@@ -102,6 +106,13 @@ export class HostTransport {
     return this.#link.isReachable(host);
   }
 
+  /** Stops dialling these hosts, and refuses new connections from them. */
+  refuse(hosts: readonly string[]): void {
+    const { size } = this.#refused;
+    for (const host of hosts) this.#refused.add(host);
+    if (this.#refused.size > size) this.#updatePeers();
+  }
+
   async stop(): Promise<void> {
     this.calls.stop();
     await this.#link.stop();
@@ -149,7 +160,8 @@ export class HostTransport {
     for (const group of this.#groups.values())
       for (const { id, address } of group.members)
         if (address !== '' || !this.#members.has(id)) this.#members.set(id, address);
-    this.#link.setPeers([...this.#members].map(([id, address]) => ({ id, address })));
+    const members = [...this.#members].map(([id, address]) => ({ id, address }));
+    this.#link.setPeers(members.filter(({ id }) => !this.#refused.has(id)));
   }
 }
 

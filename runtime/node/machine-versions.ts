@@ -7,7 +7,7 @@ import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import { RequestTimeoutError } from '../raft/errors.ts';
 import type { NodeStatus } from '../raft/node-status.ts';
-import { type ClusterVersion, LATEST_CLUSTER_VERSION } from './cluster-version.ts';
+import type { ClusterVersion } from './cluster-version.ts';
 import { packageVersion } from './package-version.ts';
 import type { VersionFile } from './version-file.ts';
 import {
@@ -153,7 +153,7 @@ export class MachineVersions {
     const { supported, clock, file } = this.#options;
     return {
       supported,
-      clusterVersion: LATEST_CLUSTER_VERSION,
+      clusterVersion: this.#options.clusterVersion.wanted,
       forMs: clock.nowMs() - this.#sinceMs,
       build: packageVersion(),
       isHeld: file.isHeld,

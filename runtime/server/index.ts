@@ -22,6 +22,8 @@ export type { StreamSink } from '../node/trace/trace-stream.ts';
 export { TcpTransport } from '../node/transport/tcp-transport.ts';
 export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
 export type { TransportProblem } from '../node/transport/transport-problem.ts';
+export { UnsupportedVersionError } from '../node/version-messages.ts';
+export { NoSpaceError } from '../tables/host-space.ts';
 export {
   DifferentPartsError,
   type EntriesOptions,

@@ -14,6 +14,20 @@ const MAX_HISTORY_BYTES = 8 * 1024 * 1024;
  */
 const PAUSE_MS = 100;
 
+export interface HistoryLimits {
+  /** The size to which the history may grow. */
+  maxBytes(liveBytes: number): number;
+  /** The lowest revision that must stay readable. Infinity if there is none. */
+  heldRevision(): number;
+}
+
+const defaultLimits: HistoryLimits = {
+  // A watcher that has missed compacted changes lists all keys again. The limit grows with the live data, so
+  // that listing costs no more than the writes that triggered the compaction.
+  maxBytes: (liveBytes) => Math.max(MAX_HISTORY_BYTES, liveBytes),
+  heldRevision: () => Number.POSITIVE_INFINITY,
+};
+
 export interface HistoryCompactorDependencies {
   readonly clock: Pick<Clock, 'startTimer'>;
   readonly localStore: KeyValueMachine;
@@ -22,8 +36,7 @@ export interface HistoryCompactorDependencies {
 }
 
 export class HistoryCompactor {
-  /** The history may grow to this size, or to the size of the live data if that is larger. */
-  maxBytes = MAX_HISTORY_BYTES;
+  limits = defaultLimits;
   readonly #dependencies: HistoryCompactorDependencies;
   #state: 'idle' | 'busy' | 'stopped' = 'idle';
   #timer: RunningTimer | null = null;
@@ -45,10 +58,10 @@ export class HistoryCompactor {
   }
 
   async #compact(): Promise<void> {
-    const { clock, compact } = this.#dependencies;
-    const revision = this.#revisionToCompact();
+    const { clock, compact, localStore } = this.#dependencies;
+    const revision = Math.min(this.#revisionToCompact() ?? 0, this.limits.heldRevision());
     // After a failure, the check below triggers a retry.
-    if (revision !== null) await compact(revision).catch(() => undefined);
+    if (revision > localStore.watchers.firstWatchable) await compact(revision).catch(() => undefined);
     if (this.#state === 'stopped') return;
     // Check again after the pause. The last commands of a burst may have been applied during the compaction,
     // and no later command would then trigger a check.
@@ -62,9 +75,7 @@ export class HistoryCompactor {
     const { localStore, mayCompact } = this.#dependencies;
     const { storeBytes, historyBytes, watchers } = localStore;
     const changes = watchers.through - watchers.firstWatchable;
-    // A watcher that has missed compacted changes lists all keys again. The limit on the history grows with
-    // the live data, so that listing costs no more than the writes that triggered the compaction.
-    const isTooLarge = changes > 0 && historyBytes > Math.max(this.maxBytes, storeBytes - historyBytes);
+    const isTooLarge = changes > 0 && historyBytes > this.limits.maxBytes(storeBytes - historyBytes);
     if (!(isTooLarge || changes >= MAX_CHANGES) || !mayCompact()) return null;
     return isTooLarge ? watchers.through : watchers.through - KEPT_CHANGES;
   }

@@ -30,6 +30,9 @@ import {
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
+/** Returns the error with which to reject a command of this size, or null. */
+export type CommandSizeCheck = (bytes: number) => RaftError | null;
+
 export class NodeMachine implements StateMachine, VersionedMachine {
   readonly sharesBuffers: boolean;
   readonly snapshot?: () => SnapshotSource;
@@ -46,6 +49,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   /** The highest version that the application supports. */
   readonly #supported: number;
   readonly #clock: Pick<Clock, 'defer' | 'nowMs'>;
+  readonly #checkSize: CommandSizeCheck | undefined;
   /** Wraps `localStore` in sessions, so that each command is applied exactly once. */
   readonly #store: Required<StateMachine>;
   /** True once a command or a snapshot for the store has been applied. */
@@ -58,7 +62,13 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   #onFirstUse: (() => void) | undefined;
   #onCommand: (command: Uint8Array, response: Uint8Array) => void = () => undefined;
 
-  constructor(machine: StateMachine, clock: Pick<Clock, 'defer' | 'nowMs'>, supported = 1) {
+  constructor(
+    machine: StateMachine,
+    clock: Pick<Clock, 'defer' | 'nowMs'>,
+    supported = 1,
+    checkSize?: CommandSizeCheck,
+  ) {
+    this.#checkSize = checkSize;
     this.hasMachine = machine !== absentMachine;
     this.#machine = machine;
     this.#supported = supported;
@@ -126,7 +136,8 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   }
 
   proposalError(command: Uint8Array): RaftError | null {
-    if (hasPrefix(command) && isForStore(command)) return null;
+    const tooLarge = this.#checkSize?.(command.length) ?? null;
+    if (tooLarge !== null || (hasPrefix(command) && isForStore(command))) return tooLarge;
     const error = this.#machine.proposalError?.(hasPrefix(command) ? withoutMark(command) : command) ?? null;
     // In a bundled worker thread, the state machine may have its own copy of the class RaftError.
     return error === null || error instanceof RaftError ? error : invalidArgument(messageOf(error));

@@ -6,7 +6,7 @@ import type { RaftNodeOptions } from '../raft/raft-node-options.ts';
 import { RaftServer } from '../raft/raft-server.ts';
 import type { AnswerCallbacks, Cancellation } from '../raft/requests/client-request.ts';
 import { Locks } from './locks/locks.ts';
-import { NodeMachine } from './node-machine.ts';
+import { type CommandSizeCheck, NodeMachine } from './node-machine.ts';
 import { SharedStore } from './shared-store.ts';
 import { forMachine } from './store-prefix.ts';
 
@@ -16,9 +16,12 @@ export class RaftNode extends RaftServer {
   /** The store in which `locks` and `openMap` keep their data. */
   readonly sharedStore: SharedStore;
 
-  /** Throws InvalidOptionsError if an option is invalid. The node does nothing until `start()` is called. */
-  constructor(options: RaftNodeOptions) {
-    super(options, (machine) => new NodeMachine(machine, options.clock, options.machineVersion));
+  /**
+   * Throws InvalidOptionsError if an option is invalid. The node does nothing until `start()` is called.
+   * `checkSize` is for hosts, whose limit depends on the cluster version.
+   */
+  constructor(options: RaftNodeOptions, checkSize?: CommandSizeCheck) {
+    super(options, (machine) => new NodeMachine(machine, options.clock, options.machineVersion, checkSize));
     const { clock, timers, leaseLimits, id, requestLimits, stateMachine } = this.settings;
     const machine = stateMachine as NodeMachine;
     this.sharedStore = new SharedStore({

@@ -12,11 +12,12 @@ import { decodeAnswer as decodeSessionAnswer, encodeCommand } from '../raft/sess
 import { decodeAnswer } from '../store/answer-encoding.ts';
 import type { KvAnswer, Refusal } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
+import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodePage } from '../store/page-query.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../store/requests.ts';
 import { WorkMeter } from '../store/work-meter.ts';
-import { HistoryCompactor } from './history-compactor.ts';
+import { HistoryCompactor, type HistoryLimits } from './history-compactor.ts';
 import { attemptIn, comparedKey, KeyTurns, OwnAttempts } from './key-turns.ts';
 import type { NodeMachine } from './node-machine.ts';
 import { RangeFollower, type RangeReader } from './range-follower.ts';
@@ -35,6 +36,8 @@ export interface SharedStoreDependencies {
 }
 
 export class SharedStore {
+  /** @internal Called after this server has applied a command, from any process of the cluster. */
+  onCommand: () => void = () => undefined;
   readonly #dependencies: SharedStoreDependencies;
   readonly #node: ProposingNode;
   readonly #turns: KeyTurns;
@@ -60,6 +63,7 @@ export class SharedStore {
     });
     machine.watchStore((command, response) => {
       this.#history.observe();
+      this.onCommand();
       const attempt = attemptIn(command, response);
       if (attempt !== undefined) this.#turns.observe(attempt);
     });
@@ -120,9 +124,19 @@ export class SharedStore {
       : response;
   }
 
-  /** Lowers the threshold, in bytes of history, at which the leader compacts the store. */
-  limitHistory(maxBytes: number): void {
-    this.#history.maxBytes = Math.min(this.#history.maxBytes, maxBytes);
+  /** @internal Runs a small query on the local store, which may be stale. */
+  readLocal(query: KvQuery): KvAnswer {
+    return this.#decode(this.#dependencies.machine.localStore.query(encodeRequest(query)));
+  }
+
+  /** @internal The sizes of the local store. */
+  get local(): Pick<KeyValueMachine, 'appliedBytes' | 'storeBytes' | 'indexBytes'> {
+    return this.#dependencies.machine.localStore;
+  }
+
+  /** @internal Replaces the limits at which the leader compacts the store. */
+  limitHistory(limits: HistoryLimits): void {
+    this.#history.limits = limits;
   }
 
   /** Executes an encoded command or query that another process has forwarded. */

@@ -243,6 +243,11 @@ export class KeyValueMachine implements StateMachine {
     return this.#state.store.historyBytes;
   }
 
+  /** @internal The part of `storeBytes` that is on the JavaScript heap. */
+  get indexBytes(): number {
+    return this.#state.store.indexBytes;
+  }
+
   /** Whether this server has space for a command of this size. */
   hasSpaceFor(bytes: number): boolean {
     if (this.#space === undefined) return true;

@@ -5,7 +5,7 @@ import { type SharedStore, throwIfRejected } from '../shared/shared-store.ts';
 import type { KvAnswer, OperationAnswer } from '../store/answers.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, Operation, RangeRequest } from '../store/requests.ts';
-import { isState, readState, type StoredState, shardKeyOfRow, stateIn } from './shard-state.ts';
+import { changeIf, isState, readState, type StoredState, shardKeyOfRow, stateIn } from './shard-state.ts';
 import { includes, type ShardRange } from './table-record.ts';
 import { WriteWindow } from './write-window.ts';
 
@@ -13,6 +13,13 @@ export interface ShardResponse {
   readonly response: OperationAnswer;
   /** The key range that the shard owned when it executed the request. */
   readonly owned: ShardRange;
+  readonly epoch: number;
+}
+
+export interface ShardClientOptions {
+  readonly id: number;
+  /** Throws NoSpaceError if a host of the shard is full. */
+  readonly checkSpace: () => void;
 }
 
 /** Thrown if a shard owns the first key of a multi-key change, but not another of its keys, `shardKey`. */
@@ -26,14 +33,18 @@ export class SeparatedKeys extends Error {
 }
 
 export class ShardClient {
-  readonly #store: SharedStore;
+  readonly id: number;
+  readonly store: SharedStore;
+  readonly #checkSpace: () => void;
   readonly #window = new WriteWindow();
   #state: StoredState | undefined;
   #refreshing: Promise<void> | undefined;
   #onState = () => {};
 
-  constructor(store: SharedStore) {
-    this.#store = store;
+  constructor(store: SharedStore, { id, checkSpace }: ShardClientOptions = { id: 0, checkSpace: () => {} }) {
+    this.id = id;
+    this.store = store;
+    this.#checkSpace = checkSpace;
   }
 
   /** Caches the shard's state. States may arrive out of order, so the one with the highest epoch wins. */
@@ -55,19 +66,20 @@ export class ShardClient {
   /** Resolves with undefined if the shard does not own `shardKey`. `pageBytes` limits the response size. */
   read(
     shardKey: string,
-    request: (owned: ShardRange, epoch: number) => RangeRequest,
+    request: (owned: ShardRange) => RangeRequest,
     pageBytes?: number,
   ): Promise<ShardResponse | undefined> {
-    return this.#send(shardKey, (isCurrent, owned, epoch) => {
-      const success = [request(owned, epoch)];
+    return this.#send(shardKey, (isCurrent, owned) => {
+      const success = [request(owned)];
       const query = { kind: 'txn', comparisons: [isCurrent], success, failure: [readState] } as const;
-      return pageBytes === undefined ? this.#store.read(query) : this.#store.readPage(query, pageBytes);
+      return pageBytes === undefined ? this.store.read(query) : this.store.readPage(query, pageBytes);
     });
   }
 
   /**
    * Applies the operation exactly once, if this shard owns all its keys. Resolves with undefined if it does
-   * not own `shardKey`. Rejects with SeparatedKeys if it owns that key but not all the others.
+   * not own `shardKey`. Rejects with SeparatedKeys if it owns that key but not all the others, and with
+   * NoSpaceError if the operation may store a value and a host of the shard is full.
    *
    * The same transaction checks that the shard's key range still equals the cached one. So no row is written
    * outside the range, even if the shard is split concurrently.
@@ -79,15 +91,25 @@ export class ShardClient {
       0,
     );
     const change = async (isCurrent: Comparison, owned: ShardRange) => {
+      // Check when the change is sent, because a host may have filled up while it waited in the window.
+      if (hasPut(operation)) this.#checkSpace();
       const check = { kind: 'txn', comparisons: [isCurrent], success: [], failure: [readState] } as const;
       const outside = rows.map(({ key }) => shardKeyOfRow(key)).find((each) => !includes(owned, each));
-      if (outside === undefined) return await this.#store.change({ ...check, success: [operation] });
+      if (outside === undefined) return await this.store.change({ ...check, success: [operation] });
       // The cached range may be stale: a merge may have extended it. Check before rejecting the change.
-      const response = await this.#store.read(check);
+      const response = await this.store.read(check);
       if (response.kind === 'txn' && response.succeeded) throw new SeparatedKeys(outside);
       return response;
     };
     return this.#window.run(bytes, () => this.#send(shardKey, change));
+  }
+
+  /** Resolves with the revision of the change, or with undefined if the shard has left this epoch. */
+  async changeInEpoch(epoch: number, operation: Operation): Promise<number | undefined> {
+    const state = this.#state;
+    if (state?.handover !== epoch) return undefined;
+    const { succeeded, revision } = await changeIf(this.store, [isState(state)], [operation]);
+    return succeeded ? revision : undefined;
   }
 
   /**
@@ -97,17 +119,17 @@ export class ShardClient {
    */
   async #send(
     shardKey: string,
-    send: (isCurrent: Comparison, owned: ShardRange, epoch: number) => Promise<KvAnswer>,
+    send: (isCurrent: Comparison, owned: ShardRange) => Promise<KvAnswer>,
   ): Promise<ShardResponse | undefined> {
     let isFresh = false;
     for (;;) {
       const state = this.#state;
       if (state?.places != null && includes(state.places, shardKey)) {
-        const response = await send(isState(state), state.places, state.handover);
+        const response = await send(isState(state), state.places);
         throwIfRejected(response);
         const [first] = response.kind === 'txn' ? response.answers : [];
         if (response.kind === 'txn' && response.succeeded)
-          return { response: first as OperationAnswer, owned: state.places };
+          return { response: first as OperationAnswer, owned: state.places, epoch: state.handover };
         this.updateState(stateIn(first));
       } else if (isFresh) return undefined;
       else await this.#refreshState();
@@ -122,12 +144,17 @@ export class ShardClient {
   #refreshState(): Promise<void> {
     this.#refreshing ??= new Promise<void>((resolve, reject) => {
       this.#onState = resolve;
-      this.#store.read(readState).then((response) => this.updateState(stateIn(response)), reject);
+      this.store.read(readState).then((response) => this.updateState(stateIn(response)), reject);
     }).finally(() => {
       this.#refreshing = undefined;
     });
     return this.#refreshing;
   }
+}
+
+function hasPut(operation: Operation): boolean {
+  if (operation.kind !== 'txn') return operation.kind === 'put';
+  return operation.success.some(hasPut) || operation.failure.some(hasPut);
 }
 
 /** All rows that the operation compares or changes. */

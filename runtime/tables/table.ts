@@ -12,10 +12,11 @@ import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
+import { createTable } from './create-table.ts';
 import { HostTables } from './host-tables.ts';
 import { SeparatedKeys, type ShardClient, type ShardResponse } from './shard-client.ts';
-import { keyAt, keyPrefix, minShards, shardKeyOf, splitKeyFor, withEqualRanges } from './shard-keys.ts';
-import { readState, rowKey, shardKeyOfRow } from './shard-state.ts';
+import { keyAt, keyPrefix, shardKeyOf, splitKeyFor } from './shard-keys.ts';
+import { rowKey, shardKeyOfRow } from './shard-state.ts';
 import {
   addMigration,
   includes,
@@ -28,7 +29,7 @@ import {
   shardAt,
   type TableRecord,
 } from './table-record.ts';
-import { TableScan } from './table-scan.ts';
+import { scanTable, type TableAccess } from './table-scan.ts';
 
 export interface TableOptions {
   /**
@@ -84,18 +85,11 @@ export class DifferentPartsError extends RaftError {
   override readonly outcome = 'refused';
 }
 
-const DEFAULT_REPLICAS = 3;
-const DEFAULT_SHARD_BYTES = 64 * 1024 * 1024;
 /**
  * The changes are nested in an outer transaction that checks the shard's key range. That transaction uses up
  * one of the allowed operations.
  */
 const MAX_CHANGES = MAX_OPERATIONS - 1;
-/**
- * How long the creation of a table waits for unreachable hosts. The hosts of a new cluster start at slightly
- * different times, and the late ones should get their share of the shards.
- */
-const STARTUP_WAIT_MS = 1000;
 /** The retry interval for a request whose key is being migrated. */
 const RETRY_MS = 5;
 
@@ -121,7 +115,12 @@ export async function openTable<Value>(
       'Cannot use an empty string as keepTogether. Pass a delimiter, or omit the option.',
     );
   const tables = await HostTables.of(host);
-  const record = tables.record(name) ?? (await createTable(tables, tables.hosts.length, name, options));
+  const record = tables.record(name) ?? (await createTable(tables, name, options));
+  if (record.restoring !== undefined)
+    throw invalidArgument(
+      `Cannot open the table "${name}": it is being restored, or its restore was interrupted. Wait for ` +
+        'restoreTable to resolve, or call it again.',
+    );
   if (record.splitBy !== splitBy || record.keepTogether !== keepTogether) {
     const found = `splitBy '${record.splitBy}' and keepTogether ${formatValue(record.keepTogether)}`;
     throw invalidArgument(
@@ -131,35 +130,11 @@ export async function openTable<Value>(
   return new Table(tables, name);
 }
 
-async function createTable(
-  tables: HostTables,
-  hosts: number,
-  name: string,
-  options: TableOptions,
-): Promise<TableRecord> {
-  const {
-    splitBy,
-    keepTogether = null,
-    copies: replicas = DEFAULT_REPLICAS,
-    partBytes = DEFAULT_SHARD_BYTES,
-  } = options;
-  await tables.waitForHosts(STARTUP_WAIT_MS);
-  const shards = withEqualRanges(await tables.newShards(minShards(options, hosts), replicas));
-  const first = { version: 1, splitBy, keepTogether, partBytes, parts: shards, handovers: 0, underWay: [] };
-  // Several hosts may create the table at once. The first record wins, and the other shard ids stay unused.
-  const record = (await tables.change(name, (known) => known ?? first)) as TableRecord;
-  // Wait until the new shards have elected leaders. Failures are ignored: some hosts may not be up yet.
-  await Promise.allSettled(
-    record.parts.map(async ({ id }) => (await tables.shard(id)).store.read(readState)),
-  );
-  return record;
-}
-
 /**
  * Operations on single keys are linearizable, and each change is applied exactly once. A key has 1 to 1,024
  * bytes of UTF-8, and a call is limited to 4 MiB. The methods reject with InvalidOptionsError for an invalid
  * argument, and with the errors of a node's `propose` and `read`, whose `outcome` says whether a retry is
- * safe.
+ * safe. A write rejects with NoSpaceError if a host of its shard has reached its quota.
  */
 export class Table<Value> {
   readonly name: string;
@@ -235,7 +210,7 @@ export class Table<Value> {
   /**
    * Iterates over the entries; in a range-sharded table, in the order of their UTF-8 keys. The scan is not a
    * snapshot of the whole table: each shard is read at the revision that is current when the scan reaches it.
-   * If the shard is split or its history is compacted meanwhile, the rest of it is read at a later revision.
+   * A shard keeps that revision for a limited time: see docs/library/table-data.md.
    */
   async *entries(
     options: EntriesOptions = {},
@@ -248,11 +223,18 @@ export class Table<Value> {
         `Cannot read a range of the table "${this.name}": it is split by hash, so its keys have no order. Omit from and to.`,
       );
     const end = to === undefined ? null : keyOfText(to);
-    const scan = new TableScan(this.#record, keyOfText(from ?? ''), end);
-    for (let next = scan.next; next !== null; next = scan.next) {
-      for (const { key, value } of await this.#route(next, (shard) => scan.readPage(shard)))
+    for await (const rows of scanTable(this.access, { start: keyOfText(from ?? ''), end }))
+      for (const { key, value } of rows)
         yield { key: keyAt(this.#record, shardKeyOfRow(key)), value: decode(value) };
-    }
+  }
+
+  /** @internal For scans, backups and restores. */
+  get access(): TableAccess {
+    return {
+      record: () => this.#record,
+      nowMs: () => this.#tables.nowMs(),
+      route: (shardKey, send) => this.#route(shardKey, send),
+    };
   }
 
   /**

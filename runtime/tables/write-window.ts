@@ -5,6 +5,7 @@
 
 import { QueueFullError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
 import { defaultRequestLimits } from '../raft/raft-node-options.ts';
+import { NoSpaceError } from './host-space.ts';
 
 const MAX_IN_FLIGHT = 1024;
 /** No further change is sent while this many bytes are in flight. */
@@ -51,8 +52,9 @@ export class WriteWindow {
       return await send();
     } catch (cause) {
       // Fail the queued changes as well. Otherwise each window of queued changes would wait for its own
-      // timeout.
-      if (cause instanceof RaftError && !(cause instanceof RequestTooLargeError)) this.#refuseWaiting(cause);
+      // timeout. An error that concerns only this change must not fail them: a full host still deletes.
+      const isOwnError = cause instanceof RequestTooLargeError || cause instanceof NoSpaceError;
+      if (cause instanceof RaftError && !isOwnError) this.#refuseWaiting(cause);
       throw cause;
     } finally {
       this.#inFlight -= 1;

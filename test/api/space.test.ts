@@ -2,6 +2,7 @@
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { spaceLimits } from '../../runtime/node/space-limits.ts';
 import { VirtualClock } from '../../runtime/raft/clock/virtual-clock.ts';
 import { ApiServer } from '../../runtime/server/api/api-server.ts';
 import {
@@ -16,7 +17,6 @@ import {
   KV,
   Maintenance,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
-import { spaceLimits } from '../../runtime/server/space-limits.ts';
 import { KeyValueMachine } from '../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../runtime/store/requests.ts';

@@ -5,11 +5,15 @@ import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../.
 import { LabelledCodec } from '../../groups/group-messages.ts';
 import { HostClock } from '../../groups/host-clock.ts';
 import { HostTransport } from '../../groups/host-transport.ts';
-import { RaftHost } from '../../groups/raft-host.ts';
+import { RaftHost, type RaftHostDependencies } from '../../groups/raft-host.ts';
+import type { NodeStoppedError } from '../../raft/errors.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
 import { type TypesOf, validateOptions } from '../../raft/option-checks.ts';
+import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
+import { definedOptions } from '../../raft/passed-options.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { clusterIdOf } from '../cluster-id.ts';
+import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
 import { addressOf } from '../endpoint.ts';
 import { settleIdentity } from '../identity-file.ts';
@@ -21,8 +25,11 @@ import { backgroundClock, systemClock } from '../system-clock.ts';
 import { tlsOptions } from '../tls/tls-options.ts';
 import { TcpTransport } from '../transport/tcp-transport.ts';
 import { zlibChecksum } from '../transport/zlib-checksum.ts';
+import { VersionFile } from '../version-file.ts';
 import { labelOf } from './group-label.ts';
 import { HostFiles } from './host-files.ts';
+import { hostQuota } from './host-quota.ts';
+import { NegotiatedVersions } from './negotiated-versions.ts';
 
 export interface OpenHostOptions
   extends Pick<
@@ -39,6 +46,21 @@ export interface OpenHostOptions
    * groups. `peers` must list this host and some of the others. Default: false.
    */
   readonly joinExisting?: boolean;
+  /**
+   * The memory, in bytes, that all replicas of tables on this host may use; at least 1 MiB. At the quota,
+   * writes to its shards reject with NoSpaceError. Default and maximum: 40 % of the process's memory limit,
+   * and less on machines with under 2.5 GiB.
+   */
+  readonly quotaBytes?: number;
+  /** The replicas of a host that is silent for this long are replaced; at least 1,000. Default: 300,000. */
+  readonly lostAfterMs?: number;
+  /**
+   * The table version rises once all hosts have supported the next one for this many milliseconds, or when a
+   * call needs it. Until then, hosts can be rolled back to the previous release. Default: 0.
+   */
+  readonly machineVersionDelayMs?: number;
+  /** Called once if the host stops all its groups. The process should then exit with a non-zero code. */
+  readonly onFailure?: (error: NodeStoppedError) => void;
 }
 
 const openHostOptions: TypesOf<OpenHostOptions> = {
@@ -51,7 +73,14 @@ const openHostOptions: TypesOf<OpenHostOptions> = {
   tls: { options: tlsOptions },
   onReachable: 'function',
   onProblem: 'function',
+  onFailure: 'function',
+  quotaBytes: { least: 2 ** 20, most: Number.MAX_SAFE_INTEGER, whole: true },
+  lostAfterMs: { least: 1000, most: MAX_TIMER_MS, whole: true },
+  machineVersionDelayMs: { least: 0, most: MAX_TIMER_MS, whole: false },
 };
+
+/** The log keeps up to three segments that hold nothing, so they are smaller than those of a node. */
+const SEGMENT_BYTES = 8 * 1024 * 1024;
 
 /** Keeps hosts and standalone nodes from connecting to each other, even with the same cluster token. */
 const CLUSTER_SUFFIX = '/hosts';
@@ -67,71 +96,111 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   validateOptions('openHost', options, openHostOptions);
   const { id, dataDir, joinExisting = false } = options;
   refuseEmptyPath(dataDir);
-  const peers = peersOf(options);
-  const listen = addressOf(`host "${id}"`, options.listen ?? options.peers[id] ?? '');
   const clusterId = clusterIdOf(`${clusterIdOf(options.clusterToken)}${CLUSTER_SUFFIX}`);
   const onProblem = guardedCallback('onProblem', options.onProblem);
-  const onReachable = guardedCallback('onReachable', options.onReachable, onProblem);
-  const files = timedFileSystem(nodeFileSystem);
-  const identity = { clusterId, nodeId: id };
-  const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
   const clock = new HostClock(systemClock);
-  const log = new SharedLog({ ...identity, directory: dataDir, codec, files, clock: clock.turnEnd });
-  const register = new DiskRegister({ id: id as NodeId, dataDir, onProblem });
-  const labels = new LabelledCodec();
   const common = { clock, random: Math.random, onProblem };
-  const link = new TcpTransport({
-    ...common,
-    clusterId,
-    nodeId: id as NodeId,
-    listen,
-    peers,
-    screening: register,
-    ...(options.tls === undefined ? {} : { tls: options.tls }),
-    wrapCodec: (plain) => labels.wrap(plain),
+  const register = new DiskRegister({ id: id as NodeId, dataDir, onProblem });
+  const clusterVersion = new ClusterVersion(LATEST_CLUSTER_VERSION);
+  const transport = createTransport(options, { common, clusterId, register, clusterVersion });
+  const identity = { clusterId, nodeId: id };
+  const location = { directory: dataDir, files: timedFileSystem(nodeFileSystem) };
+  const log = new SharedLog({
+    ...identity,
+    ...location,
+    codec: sealedEntryCodec(createPeerCodec(zlibChecksum)),
+    segmentBytes: SEGMENT_BYTES,
+    clock: clock.turnEnd,
   });
-  const transport = new HostTransport({
-    ...common,
-    id: id as NodeId,
-    peers: [...peers.keys()],
-    link,
-    codec: labels,
-    labelOf,
-    onReachable: (peer, reachable) => {
-      if (!reachable) register.noticeLost(peer);
-      onReachable(peer, reachable);
-    },
+  const versions = new NegotiatedVersions(transport, {
+    delayMs: options.machineVersionDelayMs ?? 0,
+    clusterVersion,
+    clock: backgroundClock,
+    file: new VersionFile(dataDir),
   });
   const host = new RaftHost({
     ...common,
+    ...definedOptions(options, ['lostAfterMs']),
     id,
     joinExisting,
     peers: options.peers,
     backgroundClock,
     transport,
-    storage: new HostFiles({ directory: dataDir, files, identity, log }, register),
+    versions,
+    storage: new HostFiles({ ...location, identity, log }, register),
+    quota: hostQuota(options.quotaBytes),
+    onFailure: guardedCallback('onFailure', options.onFailure, onProblem),
   });
   optionsOfHosts.set(host, { clusterToken: options.clusterToken, dataDir });
-  await start(host, { dataDir, log, register });
+  await start(host, { dataDir, log, register, clusterVersion, versions });
   return host;
+}
+
+interface TransportDependencies extends Pick<HostDisk, 'register' | 'clusterVersion'> {
+  readonly common: Pick<RaftHostDependencies, 'clock' | 'random'> & {
+    readonly onProblem: NonNullable<OpenHostOptions['onProblem']>;
+  };
+  readonly clusterId: string;
+}
+
+function createTransport(options: OpenHostOptions, dependencies: TransportDependencies): HostTransport {
+  const { common, clusterId, register, clusterVersion } = dependencies;
+  const id = options.id as NodeId;
+  const peers = peersOf(options);
+  const onReachable = guardedCallback('onReachable', options.onReachable, common.onProblem);
+  const refusedPeers = new Set<string>();
+  const labels = new LabelledCodec();
+  const link = new TcpTransport({
+    ...common,
+    ...definedOptions(options, ['tls']),
+    clusterId,
+    nodeId: id,
+    listen: addressOf(`host "${id}"`, options.listen ?? options.peers[id] ?? ''),
+    peers,
+    screening: register,
+    clusterVersion,
+    refusedPeers,
+    wrapCodec: (plain) => labels.wrap(plain),
+  });
+  return new HostTransport({
+    ...common,
+    id,
+    peers: [...peers.keys()],
+    link,
+    codec: labels,
+    labelOf,
+    refusedPeers,
+    onReachable: (peer, reachable) => {
+      if (!reachable) register.noticeLost(peer);
+      onReachable(peer, reachable);
+    },
+  });
 }
 
 interface HostDisk {
   readonly dataDir: string;
   readonly log: SharedLog;
   readonly register: DiskRegister;
+  readonly clusterVersion: ClusterVersion;
+  readonly versions: NegotiatedVersions;
 }
 
 /**
  * Opens the log before connecting, because each new connection reports the state of the disk to the peer.
  * Closes the host on failure.
  */
-async function start(host: RaftHost, { dataDir, log, register }: HostDisk): Promise<void> {
+async function start(host: RaftHost, disk: HostDisk): Promise<void> {
+  const { dataDir, log, register, clusterVersion, versions } = disk;
   try {
     await log.open();
     settleIdentity(dataDir, { id: host.id, initialVoters: [] });
     register.open(0 as Term);
     register.follow({ status: () => progressOf(log), stopWith: (cause) => host.stopWith(cause) });
+    versions.open();
+    clusterVersion.raise(log.clusterVersion);
+    // The transport registers its listener later, so this one runs first. A new cluster version is thus on
+    // disk before a peer can send data that requires it.
+    clusterVersion.onRaise((version) => log.raiseClusterVersion(version));
     await host.connect();
   } catch (cause) {
     await host.close();

@@ -156,7 +156,7 @@ const dataBugs: readonly KnownBug[] = [
     name: 'a scan reads its last shard to the end',
     why: 'It returns keys outside its range.',
     path: 'runtime/tables/table-scan.ts',
-    from: '? this.#end : owned.end',
+    from: '? end : owned.end',
     to: '? owned.end : owned.end',
   },
   {

@@ -187,6 +187,16 @@ export class SharedLog {
     return this.#lastRecord;
   }
 
+  /** The highest cluster version that the data directory has recorded. */
+  get clusterVersion(): number {
+    return this.#disk.clusterVersion;
+  }
+
+  /** See `FileStorage.raiseClusterVersion`. */
+  raiseClusterVersion(version: number): void {
+    this.#disk.raiseClusterVersion(version);
+  }
+
   hasRoom(): boolean {
     return this.#disk.hasRoom();
   }

@@ -53,7 +53,7 @@ function maxStoreBytes(memoryBytes: number): number {
 }
 
 /** Without a limit for the process, Node returns 0 or more than the total memory. */
-function processMemory(): ProcessMemory {
+export function processMemory(): ProcessMemory {
   const total = totalmem();
   const constrained = process.constrainedMemory();
   const bytes = constrained > 0 ? Math.min(total, constrained) : total;

@@ -1,0 +1,72 @@
+/** Agrees on the table version with the other hosts, as nodes agree on their machine version. */
+
+import type { NodeId } from '../../../generated/vocabulary.ts';
+import type { HostTransport } from '../../groups/host-transport.ts';
+import { type HostVersions, TABLE_VERSION } from '../../groups/host-versions.ts';
+import { NotLeaderError } from '../../raft/errors.ts';
+import { TransportFailedError } from '../../raft/transport/transport.ts';
+import type { RaftNode } from '../../shared/raft-node.ts';
+import { type ClusterVersion, WITH_TABLE_VERSIONS } from '../cluster-version.ts';
+import { MachineVersions, type MachineVersionsOptions } from '../machine-versions.ts';
+import { encodeVersionMessage, type SupportedVersion } from '../version-messages.ts';
+
+type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
+
+/** What a host supports that does not know the version call. */
+const WITHOUT_VERSIONS: SupportedVersion = {
+  supported: 1,
+  clusterVersion: 1,
+  forMs: 0,
+  build: null,
+  isHeld: false,
+};
+
+export class NegotiatedVersions implements HostVersions {
+  readonly #versions: MachineVersions;
+  readonly #clusterVersion: ClusterVersion;
+  #directory: RaftNode | null = null;
+
+  constructor(links: Links, options: Omit<MachineVersionsOptions, 'supported' | 'ask'>) {
+    const ask = (peer: NodeId, query: Uint8Array) => queryHost(links, peer, query);
+    this.#versions = new MachineVersions({ ...options, supported: TABLE_VERSION, ask });
+    this.#clusterVersion = options.clusterVersion;
+    links.calls.handle('version', async (query) => (await this.#versions.answer(query)) ?? new Uint8Array(0));
+  }
+
+  get current(): number {
+    return this.#directory?.isRunning === true ? this.#directory.status().machineVersion : 1;
+  }
+
+  get allowsRollback(): boolean {
+    return this.#clusterVersion.current < WITH_TABLE_VERSIONS;
+  }
+
+  /** Call this at each start, once the data directory is locked. */
+  open(): void {
+    this.#versions.open();
+  }
+
+  follow(directory: RaftNode): void {
+    this.#directory = directory;
+    this.#versions.follow(directory);
+  }
+
+  require(version: number): Promise<void> {
+    return this.#versions.require(version);
+  }
+
+  close(): void {
+    this.#versions.close();
+  }
+}
+
+async function queryHost(links: Links, peer: NodeId, query: Uint8Array): Promise<Uint8Array> {
+  if (!links.isReachable(peer)) throw new TransportFailedError(`Cannot query ${peer}: it is unreachable.`);
+  try {
+    return await links.calls.call(peer, 'version', query);
+  } catch (cause) {
+    // This is how a host rejects a kind of call that it does not know.
+    if (cause instanceof NotLeaderError) return encodeVersionMessage(WITHOUT_VERSIONS);
+    throw cause;
+  }
+}

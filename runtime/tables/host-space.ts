@@ -1,0 +1,140 @@
+/**
+ * The quota of a host. Tables are kept in memory, so a host that reaches its quota refuses writes to its
+ * shards, and sets a flag in the directory so that the other hosts refuse them too. Deletions and migrations
+ * are never refused. The store's own alarm would also block the seal of a migration, so it is not used.
+ */
+
+import type { NodeId } from '../../generated/vocabulary.ts';
+import type { RaftHost } from '../groups/raft-host.ts';
+import { RaftError } from '../raft/errors.ts';
+import { openMap, type SharedMap } from '../shared/maps/shared-map.ts';
+import type { RaftNode } from '../shared/raft-node.ts';
+import { ReplicaSpace } from './replica-space.ts';
+
+/** A host that stores the shard has reached its quota. Nothing was changed. */
+export class NoSpaceError extends RaftError {
+  override readonly name = 'NoSpaceError';
+  override readonly outcome = 'refused';
+
+  constructor(host: string) {
+    super(
+      `Cannot write to the table: the host ${host} stores the key's shard and has reached its quota. Delete ` +
+        'keys, add a host, or give the host more memory and a larger quotaBytes.',
+    );
+  }
+}
+
+/** A full host accepts writes again below this share of its quota, so that the flag does not flap. */
+const RESUME_SHARE = 0.9;
+/** How soon after a write the usage is measured. The quota can be exceeded by what is written meanwhile. */
+const MEASURE_DELAY_MS = 25;
+const UPKEEP_INTERVAL_MS = 1000;
+
+export class HostSpace {
+  readonly #host: RaftHost;
+  readonly #directory: RaftNode;
+  readonly #flags: SharedMap<true>;
+  /** The hosts whose flag is set, as far as this host has applied the directory's log. */
+  readonly #flagged = new Set<string>();
+  /** The local replicas, by shard id. */
+  readonly #replicas = new Map<number, ReplicaSpace>();
+  #usedBytes = 0;
+  #heapBytes = 0;
+  #isFull = false;
+  #isMeasureScheduled = false;
+  #isPublishing = false;
+
+  constructor(host: RaftHost, directory: RaftNode) {
+    this.#host = host;
+    this.#directory = directory;
+    this.#flags = openMap(directory, 'full hosts');
+    void this.#watchFlags();
+    this.#scheduleUpkeep();
+  }
+
+  /** The memory of all replicas on this host, with their history and their logs. */
+  get usedBytes(): number {
+    return this.#usedBytes;
+  }
+
+  /**
+   * The value of `usedBytes` at which this host is full. It is below the configured quota if the rows are so
+   * small that their keys will fill the JavaScript heap first.
+   */
+  get quotaBytes(): number {
+    const { bytes, indexBytes } = this.#host.quota;
+    const heapShare = this.#heapBytes / indexBytes;
+    // A few rows say nothing about the ratio of keys to values.
+    return heapShare < 0.5 ? bytes : Math.min(bytes, Math.floor(this.#usedBytes / heapShare));
+  }
+
+  /** Whether writes to the shards of this host, or of another one, are refused. */
+  isFull(host: string): boolean {
+    if (host === this.#host.id) return this.#isFull;
+    // A host that is down cannot clear its flag, and must not block the writes of the remaining majority.
+    return this.#flagged.has(host) && this.#host.links.isReachable(host as NodeId);
+  }
+
+  /** Throws NoSpaceError if one of a shard's hosts is full. */
+  checkSpace(members: readonly string[]): void {
+    const full = members.find((member) => this.isFull(member));
+    if (full !== undefined) throw new NoSpaceError(full);
+  }
+
+  /** Counts a local replica against the quota, and frees its garbage, until its node stops. */
+  track(id: number, node: RaftNode): void {
+    const onCommand = () => this.#scheduleMeasure();
+    this.#replicas.set(id, new ReplicaSpace(node, this.#host.backgroundClock, onCommand));
+    onCommand();
+  }
+
+  /** Whether a scan is still reading the local replica, which should therefore not be deleted yet. */
+  isScanned(id: number): boolean {
+    return this.#replicas.get(id)?.isScanned === true;
+  }
+
+  async #watchFlags(): Promise<void> {
+    for await (const { key, value } of this.#flags.watch())
+      if (value === undefined) this.#flagged.delete(key);
+      else this.#flagged.add(key);
+  }
+
+  #scheduleUpkeep(): void {
+    this.#host.backgroundClock.startTimer(UPKEEP_INTERVAL_MS, () => {
+      if (this.#directory.isStopped) return;
+      this.#measure();
+      for (const replica of this.#replicas.values()) replica.freeGarbage();
+      this.#scheduleUpkeep();
+    });
+  }
+
+  #scheduleMeasure(): void {
+    if (this.#isMeasureScheduled) return;
+    this.#isMeasureScheduled = true;
+    this.#host.backgroundClock.startTimer(MEASURE_DELAY_MS, () => {
+      this.#isMeasureScheduled = false;
+      this.#measure();
+    });
+  }
+
+  #measure(): void {
+    this.#usedBytes = 0;
+    this.#heapBytes = 0;
+    for (const [id, { usage }] of this.#replicas) {
+      if (usage === null) this.#replicas.delete(id);
+      this.#usedBytes += usage?.bytes ?? 0;
+      this.#heapBytes += usage?.heapBytes ?? 0;
+    }
+    this.#isFull = this.#usedBytes >= this.quotaBytes * (this.#isFull ? RESUME_SHARE : 1);
+    void this.#publish();
+  }
+
+  /** Makes this host's flag match its state. After a failure, the next measurement tries again. */
+  async #publish(): Promise<void> {
+    const { id } = this.#host;
+    if (this.#isPublishing || this.#isFull === this.#flagged.has(id)) return;
+    this.#isPublishing = true;
+    await (this.#isFull ? this.#flags.set(id, true) : this.#flags.delete(id)).catch(() => undefined);
+    this.#isPublishing = false;
+  }
+}

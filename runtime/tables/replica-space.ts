@@ -1,0 +1,142 @@
+/** Keeps the memory and the disk space of one replica proportional to its live data. */
+
+import type { CompactionLimits } from '../../generated/vocabulary.ts';
+import type { Clock } from '../raft/clock/clock.ts';
+import type { NodeStatus } from '../raft/node-status.ts';
+import type { RaftNode } from '../shared/raft-node.ts';
+import { ScanHolds } from './scan-holds.ts';
+
+/**
+ * The limits of a shard's group. It keeps no entries that a snapshot covers, because a number of entries does
+ * not bound their size. Instead, the leader postpones its snapshot while a follower lags.
+ */
+export const shardCompactionLimits: Partial<CompactionLimits> = { keptEntries: 0 };
+
+/** The approximate heap usage of a log entry. Its command is read from the disk when it is needed. */
+const ENTRY_BYTES = 400;
+/** Less history, or less unused memory between values, is not worth freeing. */
+const MIN_GARBAGE_BYTES = 32 * 1024;
+/** The share of the live data that the history may take. It is below the margin at which writes resume. */
+const HISTORY_SHARE = 1 / 16;
+/** The store's defragmentation leaves at most an eighth of its memory unused. */
+const UNUSED_SHARE = 1 / 8;
+/** A smaller log is not worth a snapshot. */
+const MIN_LOG_BYTES = 256 * 1024;
+/**
+ * A snapshot is due when the log has this share of the live data. Replaying the log is several times slower
+ * than loading a snapshot, so a replica that has gone idle, and has time to spare, keeps less.
+ */
+const LOG_SHARE = { busy: 1, idle: 1 / 8 };
+/** For a lagging follower, the leader lets its log grow to this multiple of the usual size. */
+const LAG_FACTOR = 2;
+/** The number of calls of `freeGarbage` without a command after which the replica counts as idle. */
+const IDLE_ROUNDS = 3;
+/** A snapshot that has not appeared after this many calls has failed, and is requested again. */
+const SNAPSHOT_ROUNDS = 30;
+
+export interface ReplicaUsage {
+  readonly bytes: number;
+  /** The part of `bytes` that is on the JavaScript heap: everything except the values. */
+  readonly heapBytes: number;
+}
+
+/** The counters of a replica at the time of a snapshot. */
+interface SnapshotMark {
+  readonly index: number;
+  readonly commands: number;
+  readonly appliedBytes: number;
+  readonly storeBytes: number;
+}
+
+export class ReplicaSpace {
+  readonly #node: RaftNode;
+  readonly #holds: ScanHolds;
+  /** The latest durable snapshot. */
+  #snapshot: SnapshotMark;
+  /** The snapshot that is being written, and for how many rounds it is still awaited. */
+  #requested: { readonly mark: SnapshotMark; rounds: number } | null = null;
+  /** The number of commands that were applied since the start. */
+  #commands = 0;
+  #idleRounds = 0;
+
+  constructor(node: RaftNode, clock: Pick<Clock, 'nowMs'>, onCommand: () => void) {
+    const store = node.sharedStore;
+    this.#node = node;
+    this.#holds = new ScanHolds(store, clock);
+    this.#snapshot = this.#markAt(node.status().snapshotIndex);
+    store.limitHistory({
+      maxBytes: (liveBytes) => Math.max(MIN_GARBAGE_BYTES, liveBytes * HISTORY_SHARE),
+      heldRevision: () => this.#holds.lowestRevision(),
+    });
+    store.onCommand = () => {
+      this.#commands += 1;
+      this.#idleRounds = 0;
+      onCommand();
+    };
+  }
+
+  /** Null once the node has stopped. */
+  get usage(): ReplicaUsage | null {
+    if (!this.#node.isRunning) return null;
+    const { storeBytes, indexBytes } = this.#node.sharedStore.local;
+    const logBytes = (this.#commands - this.#snapshot.commands) * ENTRY_BYTES;
+    return { bytes: storeBytes + logBytes, heapBytes: indexBytes + logBytes };
+  }
+
+  get isScanned(): boolean {
+    return Number.isFinite(this.#holds.lowestRevision());
+  }
+
+  /** Call about once a second. It does not wake a quiesced group unless there is something to free. */
+  freeGarbage(): void {
+    if (!this.#node.isRunning) return;
+    const status = this.#node.status();
+    this.#idleRounds += 1;
+    if (status.leaderId === status.id) this.#holds.deleteExpired();
+    this.#defragment();
+    this.#followSnapshots(status);
+    if (this.#requested !== null || !this.#isSnapshotDue(status)) return;
+    this.#requested = { mark: this.#markAt(status.lastApplied), rounds: SNAPSHOT_ROUNDS };
+    this.#node.trigger({ type: 'CompactionRequested' });
+  }
+
+  /** Deleted values leave holes between the others, which the store does not close by itself. */
+  #defragment(): void {
+    const store = this.#node.sharedStore;
+    const size = store.readLocal({ kind: 'size' });
+    if (size.kind !== 'size' || !size.isSwept) return;
+    if (size.bytes - size.bytesInUse > MIN_GARBAGE_BYTES + size.bytes * UNUSED_SHARE)
+      store.readLocal({ kind: 'defragment' });
+  }
+
+  #isSnapshotDue(status: NodeStatus): boolean {
+    const { liveBytes, bytes, local } = this.#node.sharedStore;
+    if (status.lastApplied === status.snapshotIndex) return false;
+    const followers = Object.values(status.followers);
+    // A new snapshot would restart the transfer of the present one.
+    if (followers.some(({ progress }) => progress.startsWith('snapshot.taking'))) return false;
+    const share = this.#idleRounds >= IDLE_ROUNDS ? LOG_SHARE.idle : LOG_SHARE.busy;
+    const hasLaggard = followers.some(({ nextIndex }) => nextIndex <= status.lastApplied);
+    const limit = Math.max(MIN_LOG_BYTES, liveBytes * (hasLaggard ? LAG_FACTOR : share));
+    const logBytes = local.appliedBytes - this.#snapshot.appliedBytes;
+    // Deletions add little to the log, but leave their rows in the last snapshot.
+    const hasShrunk = this.#snapshot.storeBytes > MIN_LOG_BYTES + 2 * bytes;
+    return logBytes > limit || hasShrunk;
+  }
+
+  #followSnapshots({ snapshotIndex }: NodeStatus): void {
+    const requested = this.#requested;
+    const isNew = snapshotIndex > this.#snapshot.index;
+    // The node also receives snapshots from the leader, and takes some by its own limits.
+    if (isNew)
+      this.#snapshot = requested?.mark.index === snapshotIndex ? requested.mark : this.#markAt(snapshotIndex);
+    if (requested === null) return;
+    requested.rounds -= 1;
+    if (isNew || requested.rounds === 0) this.#requested = null;
+  }
+
+  #markAt(index: number): SnapshotMark {
+    const { appliedBytes, storeBytes } = this.#node.sharedStore.local;
+    return { index, commands: this.#commands, appliedBytes, storeBytes };
+  }
+}

@@ -1,0 +1,63 @@
+/**
+ * A scan holds the revision at which it reads a shard, by creating a key in that shard. The leader does not
+ * compact the history beyond the revision of such a key. Because the hold is replicated, it survives a change
+ * of the leader, and the scan can read each page from any replica.
+ */
+
+import type { Clock } from '../raft/clock/clock.ts';
+import type { SharedStore } from '../shared/shared-store.ts';
+import { keysWith } from '../shared/store-keys.ts';
+import type { KeyValue } from '../store/answers.ts';
+import { deletion, ifUnchanged, range } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
+
+const HOLDS = 'scan/';
+/** A hold expires if its key is not rewritten for this long, because its host may have crashed. */
+export const HOLD_TIMEOUT_MS = 5 * 60_000;
+/** Holds expire if the history exceeds both this size and that of the live data. */
+const MAX_HELD_BYTES = 64 * 1024 * 1024;
+
+/** `name` must be unique in the shard. */
+export function holdKey(name: string): ByteString {
+  return (HOLDS + name) as ByteString;
+}
+
+/** The holds in a local replica. */
+export class ScanHolds {
+  readonly #store: SharedStore;
+  readonly #clock: Pick<Clock, 'nowMs'>;
+  /** When this replica first saw each hold, by the revision of its latest renewal. */
+  #seenAtMs = new Map<number, number>();
+
+  constructor(store: SharedStore, clock: Pick<Clock, 'nowMs'>) {
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  /** The lowest revision that a scan holds. Infinity if there is none. */
+  lowestRevision(): number {
+    const valid = this.#read().filter((hold) => !this.#isExpired(hold));
+    return valid.reduce((lowest, hold) => Math.min(lowest, hold.createRevision), Number.POSITIVE_INFINITY);
+  }
+
+  /** Call on the leader. After a failure, the next call tries again. */
+  deleteExpired(): void {
+    for (const { key, modRevision } of this.#read().filter((hold) => this.#isExpired(hold)))
+      this.#store.attempt(ifUnchanged(key, modRevision, deletion(key))).catch(() => undefined);
+  }
+
+  /** Reads the store and not a watch, which could miss a hold that was applied in this turn. */
+  #read(): readonly KeyValue[] {
+    const response = this.#store.readLocal(range(keysWith(HOLDS)));
+    const holds = response.kind === 'range' ? response.kvs : [];
+    const nowMs = this.#clock.nowMs();
+    this.#seenAtMs = new Map(holds.map(({ modRevision: at }) => [at, this.#seenAtMs.get(at) ?? nowMs]));
+    return holds;
+  }
+
+  #isExpired({ modRevision }: KeyValue): boolean {
+    const { bytes, liveBytes } = this.#store;
+    if (bytes - liveBytes > Math.max(MAX_HELD_BYTES, liveBytes)) return true;
+    return this.#clock.nowMs() - (this.#seenAtMs.get(modRevision) ?? 0) > HOLD_TIMEOUT_MS;
+  }
+}

@@ -86,6 +86,13 @@ export class MemoryDisk extends MemoryFileSystem {
     return Math.max(0, this.capacityBytes - this.usedBytes);
   }
 
+  /** Files have no holes here, so growing one needs the space at once. */
+  override truncate(path: string, byteLength: number): void {
+    const growth = byteLength - (this.names.get(path)?.bytes.length ?? 0);
+    if (growth > this.freeBytes()) throw failure('ENOSPC', path);
+    super.truncate(path, byteLength);
+  }
+
   override writeSync(descriptor: number, bytes: Buffer, position: number): number {
     const file = this.fileAt(descriptor);
     const room = this.#roomFrom(file, position);

@@ -187,13 +187,13 @@ describe('damage in a shared log', () => {
 
   it('affects only the groups of a write that the host’s snapshot partly covers', async () => {
     const disk = new MemoryDisk('/data');
-    const sizes = { segmentBytes: 2 ** 16, spareBytes: 4000 };
+    const sizes = { segmentBytes: 2 ** 16, spareBytes: 128_000 };
     const log = await openLog(disk, sizes);
     const pair = ['a', 'b'].map((name) => groupIn(log, disk, name));
     for (const group of pair) await group.open();
     await Promise.all(pair.map((group) => group.write(voting(vote(1, 'n1')))));
     for (let index = 1; index < 40; index += 1) {
-      // The log is compacted only after large records, here the first record of each write.
+      // The log is cut after the first record of a batch, which is charged with the padding before it.
       const save = (group: GroupStorage, at: number) =>
         group.write(saving(entries(index, 1, { bytes: at === 0 ? 600 : 100 })));
       await Promise.all(pair.map(save));

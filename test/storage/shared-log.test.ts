@@ -102,6 +102,38 @@ describe('a shared log', () => {
     expect((await imageOf(restarted, 'busy')).log.map(({ index }) => index)).toEqual([400]);
   });
 
+  it('counts the disk block of each small write, and copies many small records in one batch', async () => {
+    const disk = new MemoryDisk('/data');
+    const host = await hostOn(disk, 2 ** 18, { segmentBytes: 2 ** 16 });
+    const group = host.group('small');
+    await group.open();
+    await group.write(voting(vote(1, null)));
+
+    for (let index = 1; index <= 600; index += 1) await group.write(saving(entries(index, 1)));
+
+    // The writes have taken 600 blocks, or 2.4 MB.
+    expect(logBytes(disk)).toBeLessThan(2 ** 20);
+    const restarted = await hostOn(new MemoryDisk('/data', disk.files()));
+    expect(legible(await imageOf(restarted, 'small'))).toEqual(
+      legible({ ...vote(1, null), log: entries(1, 600) }),
+    );
+  });
+
+  it('shrinks without further writes when a group is removed', async () => {
+    const disk = new MemoryDisk('/data');
+    const host = await hostOn(disk, 2 ** 16, { segmentBytes: 2 ** 16 });
+    const group = host.group('large');
+    await group.open();
+    await group.write(voting(vote(1, null)));
+    for (let index = 1; index <= 100; index += 1)
+      await group.write(saving(entries(index, 1, { bytes: 20_000 })));
+    await group.close();
+
+    await host.log.remove('large');
+
+    await expect.poll(() => logBytes(disk)).toBeLessThan(2 ** 19);
+  });
+
   it('stays small with one busy group and 999 idle ones', async () => {
     const disk = new MemoryDisk('/data');
     const host = await hostOn(disk, 2 ** 20, { segmentBytes: 2 ** 18 });

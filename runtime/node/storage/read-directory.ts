@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import type { EntryCodec } from '../../raft/storage/entry-codec.ts';
 import { continuesSnapshot } from '../../raft/storage/snapshot-continuity.ts';
 import type { DiskImage, Storage } from '../../raft/storage/storage.ts';
-import { StorageFailedError, StorageLockedError } from '../../raft/storage/storage-errors.ts';
+import {
+  type DamagedStorageError,
+  StorageFailedError,
+  StorageLockedError,
+} from '../../raft/storage/storage-errors.ts';
 import { readingFileSystem as files } from './file-system.ts';
 import { throwIfInUse } from './lock/directory-lock.ts';
 import { readLog } from './log/log-recovery.ts';
@@ -13,25 +17,29 @@ import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { VoteFile } from './vote-file.ts';
 
 export interface StoredData extends Pick<Storage, 'readSnapshot'> {
+  readonly clusterId: string;
   readonly nodeId: string;
   /** What `FileStorage.open` would return. */
   readonly image: DiskImage;
 }
 
+type OnLostEntries = ((damage: DamagedStorageError) => void) | null;
+
 /**
  * Passes the data to `use`, which may read the snapshot and the commands until its promise settles. Rejects
  * with StorageLockedError if a server is using the directory or starts to, with DamagedStorageError, or with
- * an I/O error.
+ * an I/O error. `onLostEntries` is as in FileStorageOptions.
  */
 export async function readDirectory<Result>(
   directory: string,
   codec: EntryCodec,
   use: (data: StoredData) => Promise<Result>,
+  onLostEntries: OnLostEntries = null,
 ): Promise<Result> {
   throwIfInUse(files, directory);
   const before = fingerprintOf(directory);
   // Without a lock, a server may have written concurrently. Both a result and an error are then meaningless.
-  return await readUnlocked(directory, codec, use).finally(() => {
+  return await readUnlocked(directory, codec, use, onLostEntries).finally(() => {
     if (fingerprintOf(directory) === before) return;
     throwIfInUse(files, directory);
     const error = new StorageLockedError(directory, 0);
@@ -44,6 +52,7 @@ async function readUnlocked<Result>(
   directory: string,
   codec: EntryCodec,
   use: (data: StoredData) => Promise<Result>,
+  onLostEntries: OnLostEntries,
 ): Promise<Result> {
   const { clusterId, nodeId, currentTerm, votedFor, firstSegment, sequence } = VoteFile.read(
     files,
@@ -56,13 +65,18 @@ async function readUnlocked<Result>(
   });
   try {
     snapshots.open();
-    const settings = { codec, currentTerm, firstSegment, isNew: sequence === 1, onLostEntries: null };
+    const settings = { codec, currentTerm, firstSegment, isNew: sequence === 1, onLostEntries };
     const { before, log } = readLog(location, settings).replay;
     snapshots.refuseHole(before);
     const { metadata: snapshot } = snapshots;
     const isContinued = snapshot === null || continuesSnapshot(snapshot, { before, entries: log });
     const image = { currentTerm, votedFor, snapshot, log: isContinued ? log : [] };
-    return await use({ nodeId, image, readSnapshot: (offset, maxBytes) => snapshots.read(offset, maxBytes) });
+    return await use({
+      clusterId,
+      nodeId,
+      image,
+      readSnapshot: (offset, maxBytes) => snapshots.read(offset, maxBytes),
+    });
   } finally {
     await snapshots.close();
   }

@@ -1,10 +1,11 @@
 /** The term, vote and log of one group, built by applying the records of the shared log. */
 
-import { type LogEntry, LogRecord, type NodeId, type Term } from '../../../../generated/vocabulary.ts';
+import type { LogEntry, NodeId, Term } from '../../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
 import type { Extent } from './extent.ts';
 import type { NewGroup, SavedRecord } from './group-record.ts';
+import { storedBytesOf } from './log-size.ts';
 
 /** A group's metadata in the checkpoint of the shared log. Stored as JSON, so the field names are fixed. */
 export interface GroupSummary extends Omit<NewGroup, 'kind'> {
@@ -91,16 +92,14 @@ export class GroupLog {
    * compacted away. Entries that are present stay, because they may have replaced the copied ones.
    */
   fill(copied: Extent): void {
-    const extents: Extent[] = [];
-    let next = Math.max(this.before + 1, copied.first);
-    for (const extent of this.#extents) {
-      if (next < extent.first && next <= copied.last) extents.push(copied.within(next, extent.first - 1));
-      extents.push(extent);
-      next = Math.max(next, extent.last + 1);
-    }
     const last = Math.min(copied.last, this.lastIndex);
-    if (next <= last) extents.push(copied.within(next, last));
-    this.#extents = extents.sort((one, other) => one.first - other.first);
+    let next = Math.max(this.before + 1, copied.first);
+    for (let at = this.#positionOf(next); next <= last; at += 1) {
+      const present = this.#extents[at];
+      if (present === undefined || next < present.first)
+        this.#extents.splice(at, 0, copied.within(next, Math.min(last, (present?.first ?? last + 1) - 1)));
+      next = (this.#extents[at] as Extent).last + 1;
+    }
   }
 
   /** The extents that are stored in `record` or an earlier one. */
@@ -108,23 +107,38 @@ export class GroupLog {
     return this.#extents.filter((extent) => extent.record.index <= record);
   }
 
+  /** What is still part of the log of an extent that `extentsUpTo` has returned. */
+  remainderOf({ first, last, record }: Extent): Extent | undefined {
+    const extent = this.#extents[this.#positionOf(first)];
+    return extent?.record === record && extent.first <= last ? extent : undefined;
+  }
+
   /** Points the entries of an extent at their copy. */
-  move(extent: Extent, copy: Extent): void {
-    this.#extents = this.#extents.flatMap((each) => {
-      if (each.record !== extent.record || each.first > copy.last || each.last < copy.first) return [each];
-      return [each.movedTo(copy)];
-    });
+  move(original: Extent, copy: Extent): void {
+    const extent = this.remainderOf(original);
+    if (extent !== undefined) this.#extents[this.#positionOf(extent.first)] = extent.movedTo(copy);
   }
 
   /** The total size of the records that hold entries of this log. */
   get liveBytes(): number {
-    return this.#extents.reduce((sum, { record }) => sum + LogRecord.sizeOf(record), 0);
+    return this.#extents.reduce((sum, { record }) => sum + storedBytesOf(record), 0);
   }
 
   /** Loads all entries. Returns undefined if some are missing. */
   open(): LogEntry[] | undefined {
     const entries = this.#extents.flatMap((extent) => extent.open());
     return entries.length === this.lastIndex - this.before ? entries : undefined;
+  }
+
+  /** The position of the first extent that ends at `index` or later. */
+  #positionOf(index: number): number {
+    let [low, high] = [0, this.#extents.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#extents[middle] as Extent).last < index) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
   /** Removes the entries from `first` on. Works backwards, because only the last few extents are affected. */

@@ -7,9 +7,7 @@ import { ByteReader } from '../../../../generated/messages/byte-reader.ts';
 import { type LogEntry, type LogIndex, LogRecord, type Term } from '../../../../generated/vocabulary.ts';
 import type { EntryCodec, OpenedEntry } from '../../../raft/storage/entry-codec.ts';
 import { zlibChecksum } from '../../transport/zlib-checksum.ts';
-
-/** The approximate size of an encoded entry without its command. */
-const ENTRY_OVERHEAD_BYTES = 32;
+import { storedBytesOf } from './log-size.ts';
 
 /** Splits entries into one or more runs of at most `maxBytes`. A larger entry gets a run of its own. */
 export function entriesPerRecord(entries: readonly LogEntry[], maxBytes: number): LogEntry[][] {
@@ -17,7 +15,7 @@ export function entriesPerRecord(entries: readonly LogEntry[], maxBytes: number)
   const runs = [run];
   let bytes = 0;
   for (const entry of entries) {
-    const entryBytes = LogRecord.sizeOf(entry) + ENTRY_OVERHEAD_BYTES;
+    const entryBytes = storedBytesOf(entry);
     if (run.length > 0 && bytes + entryBytes > maxBytes) {
       run = [];
       runs.push(run);

@@ -17,6 +17,7 @@ import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
 import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
 import { FileStorage, type FileStorageOptions } from '../file-storage.ts';
 import { RecentEntries } from '../log/recent-entries.ts';
+import type { StoredData } from '../read-directory.ts';
 import { Extent } from './extent.ts';
 import { GroupLog, type GroupSummary } from './group-log.ts';
 import {
@@ -28,12 +29,13 @@ import {
   encodeSaved,
   type GroupRecord,
 } from './group-record.ts';
+import { LogSize, storedBytesOf } from './log-size.ts';
 import { entriesPerRecord, withoutSizeLimit } from './record-size.ts';
 
 export interface SharedLogOptions extends FileStorageOptions {
   readonly clock: Pick<Clock, 'defer'>;
   /**
-   * The log is compacted when its obsolete records take this many bytes more than its live ones. Default: 64
+   * The log is compacted when its obsolete records take this many bytes more than its live ones. Default: 16
    * MiB.
    */
   readonly spareBytes?: number;
@@ -45,8 +47,10 @@ export interface SharedLogOptions extends FileStorageOptions {
 const TERM = 1 as Term;
 /** A batch takes no further writes once it has this many bytes. */
 const BYTES_PER_BATCH = 4 * 1024 * 1024;
+/** A compaction leaves the rest of each batch to the groups' own writes. */
+const COPIED_BYTES_PER_BATCH = 1024 * 1024;
 const DEFAULT_RECORD_BYTES = 1024 * 1024;
-const DEFAULT_SPARE_BYTES = 64 * 1024 * 1024;
+const DEFAULT_SPARE_BYTES = 16 * 1024 * 1024;
 /** The most recently written entries stay in memory, up to this size. */
 const RECENT_BYTES = 16 * 1024 * 1024;
 
@@ -94,12 +98,7 @@ export class SharedLog {
   #nextGroup = 1;
   /** The index of the last record. */
   #lastRecord = 0;
-  /**
-   * The points up to which the log can be compacted: the index of a record, and the size of the log up to and
-   * including it.
-   */
-  #marks: { readonly record: number; readonly bytes: number }[] = [];
-  #bytes = 0;
+  readonly #size: LogSize;
   /**
    * The queued `copied` records. They go first in a batch, because other records of the batch may replace
    * some of their entries.
@@ -109,8 +108,8 @@ export class SharedLog {
   #newStart: LogStart | null = null;
   #isScheduled = false;
   #isWriting = false;
-  /** True if `#marks` has grown since the last check for compaction. */
-  #hasGrown = false;
+  /** True if the log has grown by a mark, or a group has dropped entries, since the last check. */
+  #mayHaveGarbage = false;
   #isCompacting = false;
   readonly #lastBatch = new BatchTracker();
   readonly #recent = new RecentEntries<RecentRecord>(RECENT_BYTES, ({ extent, entries }) =>
@@ -120,7 +119,8 @@ export class SharedLog {
   #damage: DamagedStorageError | null = null;
 
   constructor(options: SharedLogOptions) {
-    const { clock: _, spareBytes: __, recordBytes: ___, ...storage } = options;
+    const { clock: _, recordBytes: __, spareBytes = DEFAULT_SPARE_BYTES, ...storage } = options;
+    this.#size = new LogSize(spareBytes);
     this.#options = options;
     this.#disk = new FileStorage({
       ...storage,
@@ -133,10 +133,16 @@ export class SharedLog {
 
   /** Rejects with the errors of FileStorage. */
   async open(): Promise<void> {
-    const { currentTerm, snapshot, log } = await this.#disk.open();
-    if (currentTerm === 0)
+    const image = await this.#disk.open();
+    if (image.currentTerm === 0)
       await this.#disk.write({ ...emptyBatch, termAndVote: { currentTerm: TERM, votedFor: null } });
-    if (snapshot !== null) this.#restore(readCheckpoint(this.#disk, snapshot.bytes));
+    this.load({ image, readSnapshot: (offset, maxBytes) => this.#disk.readSnapshot(offset, maxBytes) });
+  }
+
+  /** Recovers `groups` from the stored data. Call it instead of `open` to read a log without changing it. */
+  load(data: Pick<StoredData, 'image' | 'readSnapshot'>): void {
+    const { snapshot, log } = data.image;
+    if (snapshot !== null) this.#restore(readCheckpoint(data, snapshot.bytes));
     const included = snapshot?.lastIncludedIndex ?? 0;
     this.#lastRecord = included;
     this.#replay(log.filter(({ index }) => index > included));
@@ -282,7 +288,7 @@ export class SharedLog {
     });
     this.#isWriting = false;
     if (this.#copies.length + this.#queue.length > 0) this.#scheduleWrite();
-    if (this.#hasGrown) this.#compactIfUseful();
+    if (this.#mayHaveGarbage) this.#compactIfUseful();
   }
 
   /** Removes the records of the next batch from the queues. */
@@ -312,7 +318,10 @@ export class SharedLog {
     const logStart = this.#newStart;
     await this.#disk.write({ termAndVote: null, logStart, entries: [entries] });
     // The state in memory changes only now that the batch is durable, so a failed write leaves no trace.
-    if (logStart !== null) this.#forgetUpTo(logStart.index);
+    if (logStart !== null) {
+      this.#newStart = null;
+      this.#size.dropUpTo(logStart.index);
+    }
     const applied = list === null ? entries : entries.slice(1);
     if (list !== null) this.#apply(entries[0] as LogEntry);
     for (const [at, { queued }] of records.entries())
@@ -324,7 +333,10 @@ export class SharedLog {
     const record = decodeRecord(entry.command);
     if (record === null) throw this.#damaged(entry, 'something else');
     this.#lastRecord = entry.index;
-    this.#trackSize(entry);
+    // A compaction must not trigger the next one through its own copies, or a small log would never be idle.
+    const hasGrown = this.#size.add(entry, record.kind === 'listed') && !this.#isCompacting;
+    const hasShrunk = record.kind === 'removed' || (record.kind === 'saved' && record.logStart !== null);
+    this.#mayHaveGarbage ||= hasGrown || hasShrunk;
     this.#lastBatch.track(entry, record);
     const log = this.#byNumber.get(record.group);
     if (log !== undefined) {
@@ -377,29 +389,19 @@ export class SharedLog {
     this.#nextGroup = nextGroup;
   }
 
-  #trackSize(entry: LogEntry): void {
-    this.#bytes += LogRecord.sizeOf(entry);
-    const { spareBytes = DEFAULT_SPARE_BYTES } = this.#options;
-    if (this.#bytes - (this.#marks.at(-1)?.bytes ?? 0) < spareBytes / 8) return;
-    this.#marks.push({ record: entry.index, bytes: this.#bytes });
-    this.#hasGrown = true;
-  }
-
-  /** Starts a compaction of the older half of the log if enough of the log is garbage. */
+  /** Starts a compaction if enough of the log is garbage. */
   #compactIfUseful(): void {
-    const { spareBytes = DEFAULT_SPARE_BYTES } = this.#options;
-    if (this.#isCompacting) return;
-    this.#hasGrown = false;
-    if (this.#bytes < spareBytes) return;
+    if (this.#isCompacting || this.#newStart !== null) return;
+    this.#mayHaveGarbage = false;
+    if (this.#size.isSmall) return;
     let liveBytes = 0;
     for (const log of this.#groups.values()) liveBytes += log.liveBytes;
-    if (this.#bytes < 2 * liveBytes + spareBytes) return;
-    const middle = this.#marks.findLast(({ bytes }) => bytes <= this.#bytes / 2);
-    if (middle === undefined) return;
+    const cut = this.#size.cutFor(liveBytes);
+    if (cut === undefined) return;
     this.#isCompacting = true;
     // Ignore the error. On a full disk, a later write triggers another attempt. Any other I/O error fails the
     // storage, and so is reported by the groups' next writes.
-    void this.#compact(middle.record)
+    void this.#compact(cut)
       .catch(() => undefined)
       .finally(() => {
         this.#isCompacting = false;
@@ -412,11 +414,7 @@ export class SharedLog {
    * entry is in its original record or in a copy, and every vote in a record or in the checkpoint.
    */
   async #compact(record: number): Promise<void> {
-    const copy = async (log: GroupLog) => {
-      while (log.extentsUpTo(record).length > 0) await this.#copyFirst(log, record);
-    };
-    // The groups copy concurrently, so that their copies share batches.
-    await Promise.all([...this.#groups.values()].map(copy));
+    await this.#copyUpTo(record);
     const metadata = {
       lastIncludedIndex: record as LogIndex,
       lastIncludedTerm: TERM,
@@ -429,12 +427,31 @@ export class SharedLog {
     this.#scheduleWrite();
   }
 
-  async #copyFirst(log: GroupLog, record: number): Promise<void> {
+  /** Many small copies share a batch. With a batch each, they would add more padding than they free. */
+  async #copyUpTo(record: number): Promise<void> {
+    const live = [...this.#groups.values()].flatMap((log) =>
+      log.extentsUpTo(record).map((extent) => ({ log, extent })),
+    );
+    // In the order of the records, so that each batch is read from the disk once.
+    live.sort((one, other) => one.extent.record.index - other.extent.record.index);
+    const copies: Promise<void>[] = [];
+    let bytes = 0;
+    for (const { log, extent } of live) {
+      copies.push(this.#copy(log, extent));
+      bytes += storedBytesOf(extent.record);
+      if (bytes < COPIED_BYTES_PER_BATCH) continue;
+      await Promise.all(copies.splice(0));
+      bytes = 0;
+    }
+    await Promise.all(copies);
+  }
+
+  async #copy(log: GroupLog, original: Extent): Promise<void> {
     let extent: Extent | undefined;
     const encode = () => {
-      // Choose the extent only when the batch is formed: the group may have truncated or compacted its log
+      // Look the extent up only when the batch is formed: the group may have truncated or compacted its log
       // since this copy was queued, and a copy of replaced entries must not be written.
-      [extent] = log.extentsUpTo(record);
+      extent = this.#byNumber.get(log.group)?.remainderOf(original);
       if (extent === undefined) return null;
       const count = extent.last - extent.first + 1;
       return encodeCopied(log.group, { first: extent.first, count }, extent.sealed());
@@ -446,15 +463,6 @@ export class SharedLog {
   #checkpoint(): Checkpoint {
     const groups = [...this.#groups.values()].map(({ summary }) => summary);
     return { groups, removed: [...this.#removed], nextGroup: this.#nextGroup };
-  }
-
-  #forgetUpTo(record: number): void {
-    this.#newStart = null;
-    const start = this.#marks.findLast((mark) => mark.record <= record)?.bytes ?? 0;
-    this.#bytes -= start;
-    this.#marks = this.#marks
-      .filter((mark) => mark.record > record)
-      .map((mark) => ({ record: mark.record, bytes: mark.bytes - start }));
   }
 
   #damaged({ index }: LogEntry, actual: string): DamagedStorageError {
@@ -471,7 +479,7 @@ function recordEntry(index: number, command: Uint8Array): LogEntry {
   return new LogRecord(fields, command);
 }
 
-function readCheckpoint(disk: FileStorage, byteLength: number): Checkpoint {
+function readCheckpoint(disk: Pick<StoredData, 'readSnapshot'>, byteLength: number): Checkpoint {
   const chunks: Uint8Array[] = [];
   for (let at = 0; at < byteLength; ) {
     const chunk = disk.readSnapshot(at, byteLength - at);

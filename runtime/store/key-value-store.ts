@@ -33,7 +33,7 @@ export class KeyValueStore {
   #compactRevision: number;
   /** Whether the current command has already allocated its revision. */
   #hasChanged = false;
-  /** While a sliced command runs, the revision before it; otherwise undefined. */
+  /** The revision that readers see while a sliced command is in progress; otherwise undefined. */
   #completeRevision: number | undefined;
   #versionCount: number;
   #keyBytes: number;
@@ -113,7 +113,7 @@ export class KeyValueStore {
 
     const record = this.#nextVersion(key);
     if (!ignoreLease) this.#setLease(record, request.lease);
-    this.#arena.place(record, value);
+    this.#arena.assign(record, value);
     return { kind: 'put', revision: record.modRevision, prevKv };
   }
 
@@ -121,7 +121,7 @@ export class KeyValueStore {
   putPlain(key: ByteString, value: Uint8Array): number {
     const record = this.#nextVersion(key);
     this.#setLease(record, 0n);
-    this.#arena.place(record, value);
+    this.#arena.assign(record, value);
     return record.modRevision;
   }
 
@@ -197,10 +197,10 @@ export class KeyValueStore {
   }
 
   /**
-   * Whether a new watcher may start at the compacted revision after a restore, although snapshots omit that
-   * revision's deletions. It may if the revision has puts. Otherwise the revision had only deletions, and a
-   * client that has not seen them must relist. The latest revision is always allowed: after relisting, the
-   * client would start there again, and loop forever.
+   * Whether a new watcher may start at the compacted revision after a restore. Snapshots omit the deletions
+   * of that revision. The watcher is accepted if the revision has puts. If it has none, it consisted only of
+   * deletions, and the client must relist to learn of them. The latest revision is always accepted, because a
+   * client that relists would start there again, and loop forever.
    */
   mayStartAt(revision: number): boolean {
     if (revision !== this.#compactRevision) return false;
@@ -208,7 +208,7 @@ export class KeyValueStore {
   }
 
   /**
-   * Iterates over the changes from a watchable revision. Changes after {@link moment} belong to a sliced
+   * Iterates over the changes from a watchable revision. Changes after {@link readView} belong to a sliced
    * command that is still running.
    */
   changesFrom(revision: number): ChangeCursor {
@@ -230,19 +230,19 @@ export class KeyValueStore {
   }
 
   /**
-   * Frees the versions that the next `most` compacted changes replaced, unless they are pinned. Returns true
+   * Frees the versions that the next `limit` compacted changes replaced, unless they are pinned. Returns true
    * if nothing is left to do.
    */
-  sweep(most: number): boolean {
+  sweep(limit: number): boolean {
     const upTo = this.#holds.freeableUpTo(this.#compactRevision);
-    for (let left = most; left > 0; left--) {
+    for (let left = limit; left > 0; left--) {
       const change = this.#changes.firstUpTo(upTo);
       if (change === undefined) return this.#arena.evacuate(left);
       this.#free(change.row);
       if (change.isDeletion) this.#freeDeletion(change);
       change.advance();
     }
-    return this.#changes.firstUpTo(upTo) === undefined && this.#arena.evacuate(most);
+    return this.#changes.firstUpTo(upTo) === undefined && this.#arena.evacuate(limit);
   }
 
   /** True if all compacted versions have been freed and no chunk is being evacuated. */
@@ -276,14 +276,14 @@ export class KeyValueStore {
     return { kind: 'size', ...this.readView, bytes, bytesInUse, isSwept };
   }
 
-  /** The first `most` keys of `[start, end)` in order, including deleted keys that still have versions. */
-  keysFrom(start: ByteString, end: ByteString | undefined, most?: number): readonly ByteString[] {
-    return mergeKeys(this.#live.slice(start, end, most), this.#deleted.slice(start, end, most), most);
+  /** The first `limit` keys of `[start, end)` in order, including deleted keys that still have versions. */
+  keysFrom(start: ByteString, end: ByteString | undefined, limit?: number): readonly ByteString[] {
+    return mergeKeys(this.#live.slice(start, end, limit), this.#deleted.slice(start, end, limit), limit);
   }
 
   /** Like {@link keysFrom}, but returns records and has no end. */
-  recordsFrom(from: ByteString, most: number): KeyRecord[] {
-    return this.keysFrom(from, undefined, most).map((key) => this.#records.get(key) as KeyRecord);
+  recordsFrom(from: ByteString, limit: number): KeyRecord[] {
+    return this.keysFrom(from, undefined, limit).map((key) => this.#records.get(key) as KeyRecord);
   }
 
   /** The version of a key at a revision; undefined if the key did not exist then. */

@@ -7,7 +7,7 @@ import type { ByteString } from './byte-string.ts';
 import type { ChangeCursor } from './change-history.ts';
 import type { KeyRecord } from './key-record.ts';
 import { OlderValueWriter, type ValueDisk, type VersionValues } from './older-value-writer.ts';
-import { sortInSlices } from './sort-in-slices.ts';
+import { byKey, sortInSlices } from './sort-in-slices.ts';
 import { type Steps, WorkMeter } from './work-meter.ts';
 
 /** Below this total, values stay in memory. With regular compactions, most are never written. */
@@ -39,7 +39,7 @@ interface Replaced {
    * later versions.
    */
   readonly rows: readonly (readonly number[])[];
-  /** The last revision that replaced one of them. */
+  /** The last revision at which one of these versions was replaced. */
   readonly through: number;
 }
 
@@ -50,7 +50,9 @@ export class OlderValueMover {
   readonly #meter = new WorkMeter(UNITS_PER_SLICE);
   /** No value that was replaced at or before this revision is in memory. */
   #movedThrough = 0;
-  /** After an attempt that spilled nothing: the size of the old values in memory at which to try again. */
+  /**
+   * If the last attempt spilled nothing, the next one waits until the old values in memory reach this size.
+   */
   #nextBytes = 0;
   #isMoving = false;
 
@@ -73,10 +75,10 @@ export class OlderValueMover {
 
   async #move(): Promise<void> {
     const { keys, rows, through } = await this.#inSlices(this.#collect());
-    const order = await this.#inSlices(sortedIndexes(keys, this.#meter));
+    const comparator = await this.#inSlices(sortedIndexes(keys, this.#meter));
     const writer = new OlderValueWriter(this.#values, this.#disk);
     let isWritten = true;
-    for (const at of order) {
+    for (const at of comparator) {
       for (const row of rows[at] as readonly number[])
         if (isWritten && writer.add(row)) isWritten = await writer.flush();
     }
@@ -144,12 +146,8 @@ export class OlderValueMover {
 
 /** The indexes of `keys`, sorted by key. */
 function sortedIndexes(keys: readonly ByteString[], meter: WorkMeter): Steps<Uint32Array> {
-  const keyAt = (position: number) => keys[position] as ByteString;
-  const order = {
-    compare: (left: number, right: number) => (keyAt(left) <= keyAt(right) ? -1 : 1),
-    bytesToCompare: (left: number, right: number) => Math.min(keyAt(left).length, keyAt(right).length),
-  };
-  return sortInSlices(keys.length, order, meter);
+  const comparator = byKey((position) => keys[position] as ByteString);
+  return sortInSlices(keys.length, comparator, meter);
 }
 
 /**

@@ -23,7 +23,7 @@ export interface WorkLimits {
   readonly bytesAtOnce: number;
   /** The work per slice, in units of `WorkMeter`: about one microsecond each. */
   readonly unitsPerSlice: number;
-  /** A larger response is replaced by `answerTooLarge`, even if the command took effect. */
+  /** A larger result is replaced by `answerTooLarge`, even if the command took effect. */
   readonly maxResultBytes: number;
 }
 
@@ -46,14 +46,14 @@ export type LargeRequest = RangeRequest | DeleteRangeRequest | TxnRequest | Revo
 
 /**
  * Like {@link isSmall}, for a query. The size of a range's values is not checked here, because it is cheaper
- * to check it in the response.
+ * to check it in the result.
  */
 export function isSmallQuery(store: KeyValueStore, query: LargeRequest, limits: WorkLimits): boolean {
   if (query.kind !== 'range') return isSmall(store, query, limits);
   return keysOf(store, query, limits.keysAtOnce) <= limits.keysAtOnce;
 }
 
-/** The total size of the values in a range response, in bytes; 0 for other responses. */
+/** The total size of the values in a range result, in bytes; 0 for other results. */
 export function valueBytes(result: KvAnswer): number {
   let bytes = 0;
   if (result.kind === 'range') for (const { value } of result.kvs) bytes += value.length;
@@ -71,17 +71,17 @@ export function isSmall(
   return bytesRead(store, operation, putBytes(operation)) <= limits.bytesAtOnce;
 }
 
-/** Estimates how many keys an operation reads. Stops counting once the count exceeds `most`. */
-function keysOf(store: KeyValueStore, operation: Operation, most: number): number {
+/** Estimates how many keys an operation reads. Stops counting once the count exceeds `limit`. */
+function keysOf(store: KeyValueStore, operation: Operation, limit: number): number {
   if (operation.kind === 'put') return 1;
-  if (operation.kind === 'range') return keysRead(store, operation, most);
+  if (operation.kind === 'range') return keysRead(store, operation, limit);
   if (operation.kind === 'deleteRange') return keysInRange(store, operation);
   let count = 0;
   for (const comparison of operation.comparisons) count += keysInRange(store, comparison);
   for (const operations of [operation.success, operation.failure]) {
     for (const inner of operations) {
-      if (count > most) return count;
-      count += keysOf(store, inner, most);
+      if (count > limit) return count;
+      count += keysOf(store, inner, limit);
     }
   }
   return count;
@@ -91,12 +91,12 @@ function keysInRange(store: KeyValueStore, range: KeyRange): number {
   return range.rangeEnd === '' ? 1 : store.count(range);
 }
 
-function keysRead(store: KeyValueStore, request: RangeRequest, most: number): number {
+function keysRead(store: KeyValueStore, request: RangeRequest, limit: number): number {
   if (request.rangeEnd === '') return 1;
   if (request.revision > 0) return store.countWithDeleted(request);
   if (request.countOnly) return 1;
   const fetched = fetchLimit(request);
-  return fetched <= most ? fetched : Math.min(fetched, store.count(request));
+  return fetched <= limit ? fetched : Math.min(fetched, store.count(request));
 }
 
 /**

@@ -57,7 +57,7 @@ function decide(store: KeyValueStore, { comparisons, success, failure }: TxnRequ
 
 function holds(store: KeyValueStore, comparison: Comparison): boolean {
   const pairs = store.pairs(comparison);
-  if (pairs.length > 0) return pairs.every((pair) => agrees(comparison, pair, pair.value));
+  if (pairs.length > 0) return pairs.every((pair) => comparisonHolds(comparison, pair, pair.value));
   return holdsForMissingKey(comparison);
 }
 
@@ -69,7 +69,7 @@ export function holdsForMissingKey(comparison: Comparison): boolean {
 }
 
 /** Whether the comparison holds for this version. */
-export function agrees(comparison: Comparison, version: VersionFields, value: Uint8Array): boolean {
+export function comparisonHolds(comparison: Comparison, version: VersionFields, value: Uint8Array): boolean {
   return matchesResult(comparison, compareTarget(comparison, version, value));
 }
 
@@ -106,7 +106,7 @@ export function checkSteps(
 ): Refusal | undefined {
   const checkPut = (step: Step) =>
     step.kind === 'put' ? (checkPutKey(store, step) ?? checkPutLease(store, step)) : undefined;
-  const checkRange = (step: Step) => (step.kind === 'range' ? checkRangeRevision(step, now) : undefined);
+  const checkRange = (step: Step) => (step.kind === 'range' ? checkRangeInTxn(step, now) : undefined);
   return firstRejection(decided, checkPut) ?? firstRejection(decided, checkRange);
 }
 
@@ -121,7 +121,8 @@ function firstRejection(
   return undefined;
 }
 
-function checkRangeRevision({ revision }: RangeRequest, now: ReadView): Refusal | undefined {
+/** Unlike a range on its own, one in a transaction does not treat a negative revision as the current one. */
+function checkRangeInTxn({ revision }: RangeRequest, now: ReadView): Refusal | undefined {
   if (revision === 0) return undefined;
   if (revision > now.revision) return 'futureRevision';
   return revision < now.compactRevision ? 'compacted' : undefined;

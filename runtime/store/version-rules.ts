@@ -15,9 +15,7 @@ export interface Bounds {
   readonly compactRevision: number;
 }
 
-/**
- * Returns, for an error message, what was expected if `version` cannot follow `before`; undefined if it can.
- */
+/** Checks that `version` can follow `before`. If it cannot, returns a description of what was expected. */
 export function checkVersion(version: Version, before: Version, bounds: Bounds): string | undefined {
   const { modRevision } = version;
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
@@ -25,22 +23,20 @@ export function checkVersion(version: Version, before: Version, bounds: Bounds):
   const expected = checkRevision(modRevision, before, bounds);
   if (expected !== undefined) return expected;
   if (before.version === 0) return checkNumbers(version, modRevision, 1);
-  if (modRevision === before.modRevision) return 'a later revision than the version before';
+  if (modRevision === before.modRevision) return 'a later revision than the previous version';
   return checkNumbers(version, before.createRevision, before.version + 1);
 }
 
-/**
- * Returns, for an error message, what was expected if a deletion cannot follow `before`; undefined if it can.
- */
+/** Checks that a deletion can follow `before`. If it cannot, returns a description of what was expected. */
 export function checkDeletion(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   if (!isBetween(modRevision, 2, bounds.revision)) return `a revision from 2 to ${bounds.revision}`;
-  if (before.version === 0) return 'a version, because nothing is there to be deleted';
+  if (before.version === 0) return 'a version, because there is nothing to delete';
   return checkRevision(modRevision, before, bounds);
 }
 
 /** Checks the version at the compacted revision. The key may have been put any number of times before it. */
 function checkFirst({ modRevision, createRevision, version }: Version): string | undefined {
-  if (!isBetween(createRevision, 2, modRevision)) return `a creation from 2 to ${modRevision}`;
+  if (!isBetween(createRevision, 2, modRevision)) return `a create revision from 2 to ${modRevision}`;
   if (createRevision === modRevision) return version === 1 ? undefined : 'version 1';
   const max = modRevision - createRevision + 1;
   return isBetween(version, 2, max) ? undefined : `a version from 2 to ${max}`;
@@ -49,11 +45,11 @@ function checkFirst({ modRevision, createRevision, version }: Version): string |
 /** The revision may equal that of `before`, because a transaction may both delete and put a key. */
 function checkRevision(modRevision: number, before: Version, bounds: Bounds): string | undefined {
   const first = Math.max(before.modRevision, bounds.compactRevision + 1);
-  return modRevision >= first ? undefined : `a revision from ${first} on`;
+  return modRevision >= first ? undefined : `a revision of at least ${first}`;
 }
 
 function checkNumbers(actual: Version, createRevision: number, version: number): string | undefined {
-  if (actual.createRevision !== createRevision) return `a creation at ${createRevision}`;
+  if (actual.createRevision !== createRevision) return `the create revision ${createRevision}`;
   return actual.version === version ? undefined : `version ${version}`;
 }
 

@@ -4,7 +4,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { newDirectory, RaftchartProcess } from './raftchart-process.ts';
+import { newDirectory } from '../new-directory.ts';
+import { RaftchartProcess } from './raftchart-process.ts';
 
 const words = (dataDir: string, ...more: string[]) =>
   ['start', '--base-port', '0', '--data-dir', dataDir, ...more] as const;
@@ -109,7 +110,7 @@ describe('a cluster is not started', () => {
     const cluster = new RaftchartProcess(words(dataDir));
 
     expect(await cluster.ended).toEqual({ code: 1, signal: null });
-    expect(cluster.stderr).toContain(`Cannot serve the data in ${dataDir}: etcd has written it`);
+    expect(cluster.stderr).toContain(`Cannot serve the data in ${dataDir}: etcd wrote it`);
   });
 
   it('if a server refuses to start; its message is shown, and the others are stopped', async () => {

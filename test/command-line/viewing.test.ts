@@ -3,13 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { newDirectory, RaftchartProcess } from './raftchart-process.ts';
-
-async function run(...words: readonly string[]) {
-  const command = new RaftchartProcess(words);
-  const { code } = await command.ended;
-  return { code, stdout: command.stdout, stderr: command.stderr };
-}
+import { newDirectory } from '../new-directory.ts';
+import { RaftchartProcess, run } from './raftchart-process.ts';
 
 /** Long enough for a busy machine. */
 const longTimeout = ['--timeout', '60'];
@@ -139,7 +134,7 @@ describe('raftchart trace', () => {
     writeFileSync(good, `${step(7)}\n`);
     writeFileSync(bad, `${step(7)}\nand so on\n`);
 
-    const [drawing, refusal, width] = await Promise.all([
+    const [drawing, rejection, width] = await Promise.all([
       run('trace', good, '--width', '40'),
       run('trace', bad),
       run('trace', good, '--width', 'all'),
@@ -151,9 +146,9 @@ describe('raftchart trace', () => {
       '      1      0.007  ◆  ClientRead 1+1  …',
       '',
     ]);
-    expect(refusal.stderr).toContain(`raftchart: Cannot draw ${bad}:2: this is not JSON: `);
+    expect(rejection.stderr).toContain(`raftchart: Cannot draw ${bad}:2: this is not JSON: `);
     expect(width.stderr).toContain('"all" is not a whole number of at least 20.');
-    expect([drawing.code, refusal.code, width.code]).toEqual([0, 1, 2]);
+    expect([drawing.code, rejection.code, width.code]).toEqual([0, 1, 2]);
   });
 
   it('ends silently when its output is no longer read', async () => {

@@ -1,14 +1,13 @@
 /** Access to the inspector, its pages and its command line. */
 
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { request } from 'node:http';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { readCommandLine } from '../../tools/inspect/serve/command-line.ts';
 import { statelyNotice } from '../../tools/inspect/serve/stately.ts';
-import { isOn, lampProgram, shopProgram, startInspector } from './started-inspector.ts';
+import { newDirectory } from '../new-directory.ts';
+import { isOn, lampProgram, shopProgram, startInspector, statusFor } from './started-inspector.ts';
 import { WatchingPage } from './watching-page.ts';
 
 /** Opens a WebSocket with these headers. Resolves with 'open' or the status of the refusal. */
@@ -22,17 +21,6 @@ function attempt(
     socket.on('open', () => resolve('open'));
     socket.on('unexpected-response', (_, { statusCode }) => resolve(statusCode));
     socket.on('error', () => {});
-  });
-}
-
-function statusFor(url: string, path: string, host: string): Promise<number | undefined> {
-  return new Promise((resolve, reject) => {
-    request(`${url}${path}`, { headers: { host } }, (response) => {
-      response.resume();
-      resolve(response.statusCode);
-    })
-      .on('error', reject)
-      .end();
   });
 }
 
@@ -50,8 +38,7 @@ describe('the inspector', () => {
   });
 
   it('serves the built page, and no other file', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'raftchart-page-'));
-    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    const folder = newDirectory();
     const page = join(folder, 'inspect');
     await mkdir(join(page, 'assets'), { recursive: true });
     await writeFile(join(page, 'index.html'), '<p>the page</p>');
@@ -68,8 +55,8 @@ describe('the inspector', () => {
     ]);
     expect(script.headers.get('content-type')).toBe('text/javascript; charset=utf-8');
     for (const path of ['/..%2fsecret.txt', '/%2e%2e/secret.txt', '/assets', '/none.js', '/%zz', '/stately'])
-      expect(await statusFor(url, path, '127.0.0.1')).toBe(404);
-    expect(await statusFor(url, '/', 'rebound.example')).toBe(403);
+      expect(await statusFor(url + path, '127.0.0.1')).toBe(404);
+    expect(await statusFor(`${url}/`, 'rebound.example')).toBe(403);
   });
 
   it('explains how to build the page if it is not built', async () => {
@@ -142,7 +129,7 @@ describe('the command line of the inspector', () => {
     [['--port', 'http'], '--port takes a number from 0 to 65535, not "http".'],
     [['--port', '65536'], '--port takes a number from 0 to 65535, not "65536".'],
     [['--endpoints', 'here'], '"http://here" is not a URL of the form http://host:port'],
-  ])('refuses %j', (words, complaint) => {
-    expect(() => readCommandLine(words)).toThrow(complaint);
+  ])('refuses %j', (words, problem) => {
+    expect(() => readCommandLine(words)).toThrow(problem);
   });
 });

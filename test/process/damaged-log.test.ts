@@ -1,6 +1,6 @@
 /** Servers with damaged logs. */
 
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { CheckedLoad } from './checked-load.ts';
 import { putKey } from './gateway-client.ts';
 import { ProcessCluster } from './process-cluster.ts';
@@ -14,7 +14,6 @@ beforeEach(async ({ task }) => {
   choose = seededRandom(printedSeed(task.name));
   cluster = await ProcessCluster.prepare();
 });
-afterEach(() => cluster.destroy());
 
 /** Starts the cluster, and writes until there is enough log to corrupt. */
 async function loadedCluster(): Promise<CheckedLoad> {
@@ -31,7 +30,7 @@ test('a server refuses to start with a flipped bit in its log, and the other two
   console.info(await flipBit(cluster.dataDirOf(name), choose));
 
   const server = cluster.launch(name);
-  const ending = await server.refusal();
+  const ending = await server.failedStart();
   await load.awaitPuts(50);
   await load.stop();
 
@@ -45,7 +44,7 @@ test('a leader starts with a torn tail from a write that it never replicated', a
   const load = await loadedCluster();
   await load.stop();
   const name = await leaderWithOwnWrite();
-  await cluster.kill([name]);
+  await cluster.kill(name);
   for (const other of cluster.othersThan(name)) cluster.server(other).resume();
   console.info(await truncateTail(cluster.dataDirOf(name), choose));
 

@@ -113,9 +113,9 @@ describe('the option forceNewCluster', () => {
     const cluster = await stoppedTrio();
     const running = await openOne(cluster, 'n2');
 
-    await expect(openOne(cluster, 'n1', { forceNewCluster: true })).rejects.toThrow(/: n2 still run/);
+    await expect(openOne(cluster, 'n1', { forceNewCluster: true })).rejects.toThrow(/: n2 can be reached/);
     await expect(openOne(cluster, 'n4', { forceNewCluster: true })).rejects.toThrow(
-      /has no data of a cluster/,
+      /contains no cluster data/,
     );
 
     const first = await openOne(cluster, 'n1');
@@ -141,11 +141,11 @@ describe('the option forceNewCluster', () => {
 
   it.each(['before', 'after'])(
     'is completed by the next start if it was interrupted %s the log was changed',
-    async (moment) => {
+    async (when) => {
       const cluster = await stoppedTrio();
       const path = join(cluster.directoryOf('n1'), 'forced-cluster.json');
       const record = { name: 'forced-1', formerMembers: ['n2', 'n3'], phase: 'begun' };
-      if (moment === 'after') await (await openOne(cluster, 'n1', { forceNewCluster: true })).stop();
+      if (when === 'after') await (await openOne(cluster, 'n1', { forceNewCluster: true })).stop();
       writeFileSync(path, JSON.stringify(record));
 
       const completed = await openOne(cluster, 'n1');

@@ -1,23 +1,22 @@
 /** A cluster grows from one server to seven and shrinks back, while clients write to all of them (§6). */
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { CheckedLoad } from './checked-load.ts';
-import { MemberCluster } from './member-cluster.ts';
+import { ProcessCluster } from './process-cluster.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
 const putsPerStep = 20;
 
-let cluster: MemberCluster;
+let cluster: ProcessCluster;
 beforeEach(async () => {
-  cluster = await MemberCluster.prepare(names);
+  cluster = await ProcessCluster.prepare(names);
 });
-afterEach(() => cluster.destroy());
 
 async function growToSeven(load: CheckedLoad): Promise<void> {
-  for (const [place, name] of names.entries()) {
-    if (place === 0) continue;
-    const at = names[place - 1] as string;
-    await cluster.grow(name, at, names.slice(0, place + 1));
+  for (const [position, name] of names.entries()) {
+    if (position === 0) continue;
+    const at = names[position - 1] as string;
+    await cluster.grow(name, at, names.slice(0, position + 1));
     await load.awaitPuts(putsPerStep);
   }
 }
@@ -26,7 +25,7 @@ async function growToSeven(load: CheckedLoad): Promise<void> {
 async function shrinkToOne(load: CheckedLoad): Promise<string> {
   let left = names;
   while (left.length > 1) {
-    const leader = await cluster.leader();
+    const leader = await cluster.leaderByStatus();
     const [other = ''] = left.filter((name) => name !== leader);
     await cluster.remove(await cluster.idOf(leader, other), other);
     expect(await cluster.server(leader).ended).toMatchObject({ code: 3, signal: null });

@@ -20,12 +20,12 @@ describe('scenarios', () => {
   });
 
   for (const file of files) {
-    const place = fileURLToPath(new URL(file, folder));
+    const path = fileURLToPath(new URL(file, folder));
 
-    test(`${titleOf(readTextFile(place))} [${file}]`, () => {
+    test(`${titleOf(readTextFile(path))} [${file}]`, () => {
       const name = `test/scenarios/${file}`;
-      if (mayUpdate) writeFileSync(place, play(readTextFile(place), name));
-      const written = readTextFile(place);
+      if (mayUpdate) writeFileSync(path, play(readTextFile(path), name));
+      const written = readTextFile(path);
 
       const revised = revise(written, name);
 

@@ -1,18 +1,16 @@
 /** Connections are cut and made while members change, in the middle of what a server does. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { type NodeTrace, openTrace } from '../../runtime/node/trace/open-trace.ts';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import { EXIT_LEGAL, validateTraces } from '../../tools/trace/validate-traces.ts';
+import { newDirectory } from '../new-directory.ts';
 import { eventually } from '../process/eventually.ts';
 import { OpenedNodes, proposeText } from '../process/opened-nodes.ts';
 
 it('every step of real servers is legal while a member moves and another one is removed', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftchart-changed-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = newDirectory();
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
   const names = Object.keys(cluster.peers);
   const paths = names.map((name) => join(directory, `${name}.ndjson`));
@@ -20,7 +18,7 @@ it('every step of real servers is legal while a member moves and another one is 
   // The leader must not resign because a busy machine delays the responses of the others.
   const timers = { electionTimeoutMs: 4000 };
   const nodes = await Promise.all(
-    names.map((name, place) => cluster.open(name, { core: (traces[place] as NodeTrace).core, timers })),
+    names.map((name, position) => cluster.open(name, { core: (traces[position] as NodeTrace).core, timers })),
   );
   const isConnected = (node: RaftNode, id: string) => names.every((to) => to === id || node.isReachable(to));
   await eventually('all are connected', () =>
@@ -28,7 +26,7 @@ it('every step of real servers is legal while a member moves and another one is 
   );
   const leads = (node: RaftNode) => node.status().role.startsWith('leader');
   const leader = await eventually('there is a leader', () => nodes.find(leads));
-  const [moving, leaving] = names.filter((_, place) => nodes[place] !== leader) as [string, string];
+  const [moving, leaving] = names.filter((_, position) => nodes[position] !== leader) as [string, string];
   await proposeText(leader, 'the first configuration is committed');
 
   const address = cluster.peers[moving]?.replace('127.0.0.1', 'localhost') ?? '';

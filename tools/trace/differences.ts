@@ -1,11 +1,12 @@
 /** Describes the differences between a step of the chart and the same step in a trace. */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { TraceView } from '../../runtime/raft/trace/trace-view.ts';
 import type { SerializedEffect } from '../../runtime/raft/trace/traced-values.ts';
 
 /** Longer values are truncated. */
 const maxCharacters = 400;
-const maxOrders = 6;
+const maxEffects = 6;
 
 /** One line per field that differs. */
 export function viewDifferences(
@@ -14,7 +15,7 @@ export function viewDifferences(
 ): readonly string[] {
   const names = [...new Set([...Object.keys(chart), ...Object.keys(trace)])];
   return names
-    .filter((name) => !isSame(chart[name as keyof TraceView], trace[name]))
+    .filter((name) => !isDeepStrictEqual(chart[name as keyof TraceView], trace[name]))
     .map(
       (name) =>
         `${name}: the chart has ${shown(chart[name as keyof TraceView])}, the trace ${shown(trace[name])}`,
@@ -25,7 +26,7 @@ export function viewDifferences(
  * Describes the effects (`orders` in a trace) that differ, ignoring the common prefix and suffix of the two
  * lists. If one effect of the same type remains on each side, its differing fields are listed as well.
  */
-export function orderDifferences(
+export function effectDifferences(
   chart: readonly SerializedEffect[],
   trace: readonly SerializedEffect[],
   titleOfBranch: (given: readonly unknown[]) => string,
@@ -33,13 +34,13 @@ export function orderDifferences(
   if (JSON.stringify(chart) === JSON.stringify(trace)) return [];
   let begin = 0;
   const shorter = Math.min(chart.length, trace.length);
-  while (begin < shorter && isSame(chart[begin], trace[begin])) begin += 1;
+  while (begin < shorter && isDeepStrictEqual(chart[begin], trace[begin])) begin += 1;
   let end = 0;
-  while (end < shorter - begin && isSame(chart.at(-1 - end), trace.at(-1 - end))) end += 1;
+  while (end < shorter - begin && isDeepStrictEqual(chart.at(-1 - end), trace.at(-1 - end))) end += 1;
   const expected = chart.slice(begin, chart.length - end);
   const found = trace.slice(begin, trace.length - end);
   if (expected.length === 0 && found.length === 0) return [];
-  const format = (orders: readonly SerializedEffect[]) => listed(orders, titleOfBranch);
+  const format = (effects: readonly SerializedEffect[]) => listed(effects, titleOfBranch);
   const lines = [
     `order ${begin + 1}: the chart orders ${format(expected)}`,
     `order ${begin + 1}: the trace has ${format(found)}`,
@@ -50,39 +51,30 @@ export function orderDifferences(
 }
 
 function listed(
-  orders: readonly SerializedEffect[],
+  effects: readonly SerializedEffect[],
   titleOfBranch: (given: readonly unknown[]) => string,
 ): string {
-  if (orders.length === 0) return 'nothing';
-  const texts = orders.slice(0, maxOrders).map(([type, ...given]) => {
+  if (effects.length === 0) return 'nothing';
+  const texts = effects.slice(0, maxEffects).map(([type, ...given]) => {
     const title = type === 'took' ? ` (${titleOfBranch(given)})` : '';
     return `${type}(${given.map(shown).join(', ')})${title}`;
   });
-  const more = orders.length - texts.length;
+  const more = effects.length - texts.length;
   return `${texts.join(', then ')}${more > 0 ? `, and ${more} more` : ''}`;
 }
 
 function fieldDifferences(chart: unknown, trace: unknown, path: string): readonly string[] {
-  if (isSame(chart, trace)) return [];
+  if (isDeepStrictEqual(chart, trace)) return [];
   if (!isObject(chart) || !isObject(trace))
     return [`${path}: the chart has ${shown(chart)}, the trace ${shown(trace)}`];
   const names = [...new Set([...Object.keys(chart), ...Object.keys(trace)])];
   return names
     .flatMap((name) => fieldDifferences(chart[name], trace[name], `${path}.${name}`))
-    .slice(0, maxOrders);
+    .slice(0, maxEffects);
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
-}
-
-/** Compares JSON values. The order of the fields does not matter. */
-function isSame(one: unknown, other: unknown): boolean {
-  if (Object.is(one, other)) return true;
-  if (!isObject(one) || !isObject(other) || Array.isArray(one) !== Array.isArray(other)) return false;
-  const names = Object.keys(one);
-  if (names.length !== Object.keys(other).length) return false;
-  return names.every((name) => Object.hasOwn(other, name) && isSame(one[name], other[name]));
 }
 
 export function shown(value: unknown): string {

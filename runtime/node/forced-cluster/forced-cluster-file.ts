@@ -20,7 +20,7 @@ const phases = ['begun', 'requested', 'settled'] as const;
 export interface ForcedClusterRecord {
   /**
    * A random name that goes into the digest of the initial voters. The digest then differs from that of the
-   * former cluster, whose servers fail the handshake.
+   * former cluster, so the servers of that cluster fail the handshake.
    */
   readonly name: string;
   /** The other members of the former cluster, which are also rejected by id. */
@@ -67,7 +67,7 @@ function isRecord(content: unknown): content is ForcedClusterRecord {
 
 function unusable(path: string, cause: unknown): StorageFailedError {
   return new StorageFailedError(
-    `Cannot use ${path}, which keeps out the servers of the former cluster: ${messageOf(cause)}. ` +
+    `Cannot use ${path}, which fences off the servers of the former cluster: ${messageOf(cause)}. ` +
       'Correct that.',
     { cause },
   );

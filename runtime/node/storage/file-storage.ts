@@ -16,7 +16,6 @@ import type { DiskImage, LogStart, SaveBatch, SnapshotWriter, Storage } from '..
 import {
   DamagedStorageError,
   DiskFullError,
-  ForeignStorageError,
   isFullDisk,
   StorageFailedError,
 } from '../../raft/storage/storage-errors.ts';
@@ -28,14 +27,14 @@ import { type LogDirectory, recoverLog } from './log/log-recovery.ts';
 import type { LogReplay } from './log/log-replay.ts';
 import { LogWriter } from './log/log-writer.ts';
 import { repeatLastBatch } from './log/repeat-last-batch.ts';
-import { describeIdentity, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
+import { checkOwner, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
 import { removeLeftovers } from './log/segment-supply.ts';
 import { spaceNeedOf } from './missing-space.ts';
 import { LARGEST_SEGMENT_BYTES, roundUpToDiskBlock, SMALLEST_SEGMENT_BYTES } from './sectors.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
 import { snapshotPositionOf } from './snapshots/snapshot-format.ts';
 import { SyncRecord } from './sync-record.ts';
-import { VOTE_FILE, VoteFile, type VoteRecord } from './vote-file.ts';
+import { VOTE_FILE, VoteFile } from './vote-file.ts';
 
 export interface FileStorageOptions extends StorageIdentity {
   /** Created if it is missing. No other server may use it. */
@@ -133,7 +132,7 @@ export class FileStorage implements Storage {
   }
 
   write(batch: SaveBatch): Promise<void> | void {
-    const opened = this.#usable();
+    const opened = this.#openFiles();
     try {
       assertCoveredBySnapshot(batch.logStart, this.#snapshots.metadata);
       const { termAndVote, logStart } = batch;
@@ -243,7 +242,7 @@ export class FileStorage implements Storage {
   }
 
   /** Returns the open files. Throws if another write is in progress. */
-  #usable(): Opened {
+  #openFiles(): Opened {
     const opened = this.#healthy();
     if (this.#pendingWrite === null) return opened;
     throw new BrokenInvariantError(
@@ -283,17 +282,7 @@ export class FileStorage implements Storage {
       }
       VoteFile.create(this.#files, directory, this.#options);
     }
-    return VoteFile.open(this.#files, directory, (record) => this.#checkIdentity(record));
-  }
-
-  #checkIdentity(record: VoteRecord): void {
-    const { clusterId, nodeId } = this.#options;
-    if (record.clusterId === clusterId && record.nodeId === nodeId) return;
-    throw new ForeignStorageError({
-      path: this.#location.directory,
-      expected: describeIdentity(this.#options),
-      actual: describeIdentity(record),
-    });
+    return VoteFile.open(this.#files, directory, (record) => checkOwner(directory, record, this.#options));
   }
 
   async #openLog(votes: VoteFile, syncs: SyncRecord): Promise<{ image: DiskImage; writer: LogWriter }> {
@@ -360,7 +349,7 @@ export class FileStorage implements Storage {
     const { directory } = this.#location;
     const reason = messageOf(cause);
     const next = isFullDisk(cause)
-      ? `Its disk is full: make room, then start the server again. ${describeNeed(this.spaceNeed())}.`
+      ? `Its disk is full: free some space, then start the server again. ${describeNeed(this.spaceNeed())}.`
       : 'Stop the server and check its disk.';
     return new StorageFailedError(`Cannot ${action} ${directory}: ${reason}. ${next}`, { cause });
   }

@@ -26,7 +26,7 @@ import { canBeSent, receivedError } from './sent-errors.ts';
 import type { ApplicationThread, NodeThread, ThreadStart } from './thread-calls.ts';
 import { type Argument, type ResultOf, ThreadChannel, type ThreadPort } from './thread-channel.ts';
 
-/** Calls whose outcome is unknown if the thread exits before it responds. */
+/** The calls that change state. Their outcome is unknown if the thread exits before it responds. */
 const callsWithEffect: readonly string[] = ['propose', 'changeStore', 'reconfigure', 'transferLeadership'];
 
 export class HostedNode implements OpenedNode {
@@ -249,7 +249,7 @@ export class HostedNode implements OpenedNode {
     this.#threadHasEnded = true;
     const isUnexpected = this.#isOpen && this.#stopReason === null;
     const message =
-      `Server ${this.#id} has stopped, because its thread has failed: ${text}. Correct that, and start ` +
+      `Server ${this.#id} has stopped, because its thread failed: ${text}. Correct that, and start ` +
       'it again.';
     const reason = new NodeStoppedError(message, { cause });
     this.#end(reason);

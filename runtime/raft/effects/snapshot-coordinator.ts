@@ -51,7 +51,7 @@ export class SnapshotCoordinator {
   #waiting: SnapshotJob | null = null;
   /** The snapshot that the core has requested. It starts after the step. */
   #requested: SnapshotMetadata | null = null;
-  /** Whether a command was partly applied when the snapshot should have started. */
+  /** True if the requested snapshot could not start at its index, because a command was partly applied. */
   #requestIsStale = false;
   /** Whether the core has asked to restore the current job's snapshot, which happens after the step. */
   #isRestoring = false;
@@ -75,7 +75,7 @@ export class SnapshotCoordinator {
         new SnapshotJob(metadata, { openSink: () => beginRestore(stateMachine, watch, onFailure) }),
       );
     }
-    (this.#waiting ?? this.#job)?.give(data);
+    (this.#waiting ?? this.#job)?.addChunk(data);
     this.#hasWork = true;
   }
 
@@ -187,10 +187,10 @@ export class SnapshotCoordinator {
       job.advance(this.#dependencies.storage, {
         appended: (isBurst) => this.#workLater(isBurst),
         committed: (metadata) => this.#end(job, metadata),
-        failed: (cause) => this.#giveUp(job, cause),
+        failed: (cause) => this.#handleFailure(job, cause),
       });
     } catch (cause) {
-      this.#giveUp(job, cause);
+      this.#handleFailure(job, cause);
     }
   }
 
@@ -212,7 +212,7 @@ export class SnapshotCoordinator {
    * If the disk is full or the state machine cannot take a snapshot, the server keeps running without
    * compacting its log. Any other error stops the node.
    */
-  #giveUp(job: SnapshotJob, cause: unknown): void {
+  #handleFailure(job: SnapshotJob, cause: unknown): void {
     if (this.#stopped) return;
     if (!(cause instanceof DiskFullError || cause instanceof SnapshotRefusedError)) return this.#fail(cause);
     this.#finishJob(job);

@@ -136,7 +136,10 @@ export class RequestBatcher {
     else query.succeed(noResult, answer.index);
   }
 
-  /** Forwards a request to the leader. One that was already forwarded is rejected, and its sender retries. */
+  /**
+   * Forwards a request to the leader. A request that another server has forwarded here is rejected instead,
+   * and that server retries it.
+   */
   #forwardToLeader(request: ClientRequest, leaderId: NodeId | null): void {
     if (request.isSettled) request.close();
     else if (!request.mayForward) request.fail(notLeading);
@@ -151,7 +154,7 @@ export class RequestBatcher {
  * One error for all requests: capturing a stack trace is expensive, and the peer sees only the error kind.
  */
 const notLeading = new NotLeaderError(
-  'This server is not the leader. Ask the leader, or any server that knows it.',
+  'This server is not the leader. Send the request to the leader, or to a server that knows it.',
 );
 
 function tooMuchUncommitted(): QueueFullError {

@@ -130,7 +130,8 @@ export class FrameHandler implements StreamOwner {
 
   /**
    * After an early response, the rest of the request is not needed (§8.1). RST_STREAM is deferred, because
-   * the rest has often arrived already. It then closes the stream, and a closed stream must not be reset.
+   * the rest has often been received already. In that case it closes the stream normally, and a closed stream
+   * must not be reset.
    */
   #stopRequest(streamId: number): void {
     this.streams.cutOff(streamId);
@@ -207,9 +208,9 @@ export class FrameHandler implements StreamOwner {
   }
 
   #beginRequest(streamId: number, endsStream: boolean, block: Buffer): void {
-    const head = this.#headIn(block);
+    const head = this.#decodeHead(block);
     this.streams.begin(streamId);
-    this.#otherFrames.give(FRAMES_PER_REQUEST);
+    this.#otherFrames.refill(FRAMES_PER_REQUEST);
     if (this.isClosing || this.streams.openCount >= this.#options.limits.openStreams)
       return this.#reject(streamId, ErrorCode.refusedStream);
     if (typeof head === 'number') return this.#reject(streamId, head);
@@ -225,7 +226,7 @@ export class FrameHandler implements StreamOwner {
    * Returns an error code if the header is invalid or too large. The headers of refused requests are decoded,
    * too, because they change the dynamic table.
    */
-  #headIn(block: Buffer): RequestHead | number {
+  #decodeHead(block: Buffer): RequestHead | number {
     const repeated = this.#repeatedHead.find(block);
     if (repeated !== undefined) return repeated;
     const { tableChanges } = this.#decoder;
@@ -268,7 +269,8 @@ export class FrameHandler implements StreamOwner {
     this.#delay(this.#otherFrames.count(SETTINGS_COST));
     const { initialWindow, headerTableBytes = DEFAULT_TABLE_BYTES } = clientSettingsIn(payload);
     if (headerTableBytes < DEFAULT_TABLE_BYTES) this.sender.emptyTable();
-    // Acknowledge first: the client applies a larger window only after that.
+    // Send the acknowledgement before any data: the client applies a larger window only once it has received
+    // it.
     this.#output.send(frame({ type: FrameType.settings, flags: Flag.acknowledgement }, Buffer.alloc(0)));
     if (initialWindow === undefined) return;
     const increment = initialWindow - this.#initialSendWindow;

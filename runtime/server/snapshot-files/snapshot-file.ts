@@ -52,7 +52,7 @@ export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile, sink: S
     sink.finish();
     return { fileBytes, digest };
   } catch (thrown) {
-    if (thrown instanceof DamagedSnapshotError) throw damaged(path, findingOf(thrown), thrown);
+    if (thrown instanceof DamagedSnapshotError) throw damaged(path, damageOf(thrown), thrown);
     if (thrown instanceof CommandRefusedError) throw thrown;
     throw unreadable(path, thrown);
   } finally {
@@ -124,13 +124,13 @@ function checkFileType(path: string, start: Buffer): void {
   if (start.toString('latin1', 0, PREFACE.length) === PREFACE) return;
   if (start.length >= BOLT_MAGIC_AT + 4 && start.readUInt32LE(BOLT_MAGIC_AT) === BOLT_MAGIC) {
     throw new CommandRefusedError(
-      `Cannot read ${path}: it is a snapshot of etcd (a bbolt database), which raftchart cannot read.\n` +
+      `Cannot read ${path}: it is an etcd snapshot (a bbolt database), which raftchart cannot read.\n` +
         'To move the data, restore the file with etcdctl, start etcd with it, and copy its keys to a ' +
         'running raftchart server: etcdctl make-mirror --endpoints=ETCD RAFTCHART',
     );
   }
   throw new CommandRefusedError(
-    `Cannot read ${path}: it is not a snapshot of raftchart. ` +
+    `Cannot read ${path}: it is not a raftchart snapshot. ` +
       'Use a file that etcdctl snapshot save has taken from a raftchart server.',
   );
 }
@@ -150,7 +150,7 @@ function damaged(path: string, reason: string, cause?: unknown): CommandRefusedE
 }
 
 /** Extracts the description of the damage. The rest of the message is advice for a running server. */
-function findingOf({ message }: DamagedSnapshotError): string {
+function damageOf({ message }: DamagedSnapshotError): string {
   return /at byte \d+.*?(?=\. The state)/.exec(message)?.[0] ?? message;
 }
 

@@ -4,14 +4,10 @@ import { basename } from 'node:path';
 import type { SnapshotMetadata } from '../../../../generated/vocabulary.ts';
 import { BrokenInvariantError } from '../../../raft/errors.ts';
 import { MAX_SNAPSHOT_READ_BYTES } from '../../../raft/storage/storage.ts';
-import {
-  DamagedStorageError,
-  ForeignStorageError,
-  StorageFailedError,
-} from '../../../raft/storage/storage-errors.ts';
+import { DamagedStorageError, StorageFailedError } from '../../../raft/storage/storage-errors.ts';
 import { messageOf } from '../../../raft/value-kinds.ts';
 import { type FileSystem, readFullySync } from '../file-system.ts';
-import { describeIdentity, type StorageIdentity } from '../log/segment-header.ts';
+import { checkOwner, type StorageIdentity } from '../log/segment-header.ts';
 import {
   BLOCK_BYTES,
   blockChecksum,
@@ -57,13 +53,10 @@ export class SnapshotReader {
   verify(identity: StorageIdentity): void {
     const { path } = this;
     const header = this.#header;
-    if (header.clusterId !== identity.clusterId || header.nodeId !== identity.nodeId) {
-      const actual = describeIdentity(header);
-      throw new ForeignStorageError({ path, expected: describeIdentity(identity), actual });
-    }
-    const wanted = snapshotName(header.metadata);
-    if (basename(path) !== wanted)
-      throw new DamagedStorageError({ path, offset: 0, expected: basename(path), actual: wanted });
+    checkOwner(path, header, identity);
+    const expectedName = snapshotName(header.metadata);
+    if (basename(path) !== expectedName)
+      throw new DamagedStorageError({ path, offset: 0, expected: basename(path), actual: expectedName });
     const fileBytes = this.#files.sizeOf(this.#file);
     if (fileBytes > fileBytesOf(header)) {
       const offset = fileBytesOf(header);
@@ -92,9 +85,9 @@ export class SnapshotReader {
       const block = Math.floor(at / BLOCK_BYTES);
       const start = block * BLOCK_BYTES;
       const data = this.#block(block);
-      const part = data.subarray(at - start, end - start);
-      result.set(part, at - offset);
-      at += part.length;
+      const slice = data.subarray(at - start, end - start);
+      result.set(slice, at - offset);
+      at += slice.length;
     }
     return result;
   }
@@ -122,12 +115,12 @@ export class SnapshotReader {
     }
     const data = bytes.subarray(0, dataBytes);
     const actual = blockChecksum(metadata, block, data);
-    const wanted = bytes.readUInt32LE(dataBytes);
-    if (actual === wanted) return data;
+    const expectedName = bytes.readUInt32LE(dataBytes);
+    if (actual === expectedName) return data;
     throw new DamagedStorageError({
       path,
       offset,
-      expected: `${whole} with the checksum ${wanted}`,
+      expected: `${whole} with the checksum ${expectedName}`,
       actual: `bytes with the checksum ${actual}`,
     });
   }

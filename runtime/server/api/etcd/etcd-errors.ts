@@ -102,7 +102,7 @@ const ETCD_ERRORS = {
    * Like `corrupt`, for a call that no other server can serve. The code is not Unavailable, on which the Go
    * client would retry forever.
    */
-  corruptForGood: [
+  corruptPermanently: [
     Code.DataLoss,
     'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one, ' +
       'and replace this member',
@@ -144,7 +144,7 @@ export function isTemporary(thrown: unknown): boolean {
   return code === Code.Unavailable && rawMessage !== etcdError('stopped').rawMessage;
 }
 
-/** Each refusal of the store has an etcd error with the same name. */
+/** Each reason for which the store rejects a request has an etcd error of the same name. */
 export function toGrpcError(rejection: Refusal): ConnectError {
   return etcdError(rejection);
 }

@@ -21,9 +21,9 @@ export function tlsSettings(
 ) {
   checkPeerSchemes(listenPeers, new Map([...cluster, [parsed.name, ownAddress]]));
   return {
-    /** For the ports with an https:// URL. Null: there is none. */
+    /** The TLS options of the client ports with an https:// URL, or null if there is no such port. */
     clientTls: tlsOf('', gathered, parsed, [...listenClients, ...listenMetrics]),
-    /** Null: the servers connect to each other without TLS. */
+    /** Null if the servers connect to each other without TLS. */
     peerTls: tlsOf('peer-', gathered, parsed, [listenPeers]),
   };
 }
@@ -58,7 +58,7 @@ function tlsOf(
   }
   if (needsCertificates && trustedCaFile === undefined)
     throw new CommandRefusedError(
-      `Cannot check certificates, as --${side}client-cert-auth asks: no CA is configured. ` +
+      `Cannot use --${side}client-cert-auth: it requires a CA, but none is configured. ` +
         `Give the CA certificate with --${side}trusted-ca-file.`,
     );
   if (certFile !== undefined && keyFile !== undefined) return { certFile, keyFile, trustedCaFile };

@@ -15,8 +15,8 @@ import type { Identity } from './client.ts';
  * - `ordered`: only before rejecting. The request is a command or a linearizable read, so the state machine
  *   checks it in log order.
  * - `confirmed`: always. The call fails without a quorum.
- * - `local`: for responses from the applied state. Like `confirmed` while authentication is enabled,
- *   otherwise like `diagnostic`.
+ * - `local`: for responses from the applied state. It behaves like `confirmed` while authentication is
+ *   enabled, and like `diagnostic` otherwise.
  * - `patient`: like `local`, but attempts ReadIndex even if there are no users. For rare calls.
  * - `diagnostic`: best effort, if users exist. Without a quorum, the applied auth state decides.
  */
@@ -94,12 +94,12 @@ export class Gate {
     subject: Subject,
   ): Promise<void> {
     const { freshness } = rule;
-    // Only an admission may skip ReadIndex. A rejection needs it, because a lagging server may not have
-    // applied a new token or grant yet.
+    // ReadIndex may be skipped only if the call is admitted. A rejection needs it, because a lagging server
+    // may not have applied a new token or grant yet.
     if (freshness === 'ordered' && this.authorize(client, rule, subject) === undefined) return;
     const mustConfirm = this.#mustConfirm(rule);
     if (mustConfirm) await this.#confirm(signal);
-    const isConfirmed = mustConfirm || (this.#triesToConfirm(freshness) && (await this.#attempt()));
+    const isConfirmed = mustConfirm || (this.#shouldTryReadIndex(freshness) && (await this.#attempt()));
     if (signal?.aborted === true) throw connectErrorOf(signal.reason);
     const rejection = this.authorize(client, rule, subject);
     if (rejection === undefined) return;
@@ -143,7 +143,7 @@ export class Gate {
    * Whether to attempt a best-effort ReadIndex. A running server without users normally skips it, because
    * authentication cannot be enabled before a user exists.
    */
-  #triesToConfirm(freshness: Freshness): boolean {
+  #shouldTryReadIndex(freshness: Freshness): boolean {
     const isInDoubt = freshness === 'patient' || this.auth.users.size > 0 || this.isStarting;
     return isInDoubt && this.#hasLeader();
   }
@@ -181,6 +181,6 @@ export class Gate {
   #corruptError(data: Rule['data']): ConnectError {
     const { members, memberId } = this.#node.status();
     const hasOthers = members.some(({ id, isReachable }) => id !== memberId && isReachable);
-    return etcdError(data === 'shared' && hasOthers ? 'corrupt' : 'corruptForGood');
+    return etcdError(data === 'shared' && hasOthers ? 'corrupt' : 'corruptPermanently');
   }
 }

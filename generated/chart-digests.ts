@@ -7,5 +7,6 @@
  */
 export const chartDigests = {
   lockRequest: '311a15d1',
+  migration: '361978a7',
   server: '4cc205b2',
 };

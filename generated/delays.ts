@@ -5,5 +5,6 @@
 export const delays = {
   followerProgress: { probeRetry: 3, snapshotPatience: 10 },
   lockRequest: { leaderTimeout: 1 },
+  migration: {},
   server: { electionTimeout: 10, minimumElectionTimeout: 5, heartbeatInterval: 1 },
 } as const;

@@ -23,7 +23,16 @@ export { TcpTransport } from '../node/transport/tcp-transport.ts';
 export type { TcpTransportOptions } from '../node/transport/tcp-transport-options.ts';
 export type { TransportProblem } from '../node/transport/transport-problem.ts';
 export { UnsupportedVersionError } from '../node/version-messages.ts';
+export { dropTable, TableDroppedError } from '../tables/drop-table.ts';
+export {
+  HostChangeRefusedError,
+  type RemoveHostOptions,
+  removeHost,
+  retireHost,
+} from '../tables/host-operations.ts';
+export { HostRemovedError } from '../tables/host-record.ts';
 export { NoSpaceError } from '../tables/host-space.ts';
+export { type AbortOptions, MigrationCancelledError } from '../tables/manual-migration.ts';
 export {
   DifferentPartsError,
   type EntriesOptions,
@@ -32,6 +41,13 @@ export {
   type TableChange,
   type TableOptions,
 } from '../tables/table.ts';
+export {
+  type HostStatus,
+  type ShardStatus,
+  type TableStatus,
+  type TablesStatus,
+  tablesStatus,
+} from '../tables/tables-status.ts';
 export { ApiServer, type ApiServerOptions } from './api/api-server.ts';
 export type { EtcdBackend, ServedFollower, ServedMember, ServedNodeStatus } from './api/etcd/etcd-backend.ts';
 export type { ServedTrace } from './api/pages/trace-page.ts';

@@ -1,11 +1,13 @@
 /** Creates the record of a table, and its first shards. */
 
 import type { ByteString } from '../store/byte-string.ts';
+import { waitForDrop } from './drop-table.ts';
 import type { HostTables } from './host-tables.ts';
+import { Placement } from './planner/placement.ts';
 import { minShards, withEqualRanges } from './shard-keys.ts';
 import { readState } from './shard-state.ts';
 import type { TableOptions } from './table.ts';
-import type { TableRecord } from './table-record.ts';
+import type { NewShard, TableRecord } from './table-record.ts';
 
 const DEFAULT_REPLICAS = 3;
 const DEFAULT_SHARD_BYTES = 64 * 1024 * 1024;
@@ -31,22 +33,68 @@ export async function createTable(
   const {
     splitBy,
     keepTogether = null,
-    copies: replicas = DEFAULT_REPLICAS,
+    copies = DEFAULT_REPLICAS,
     partBytes = DEFAULT_SHARD_BYTES,
   } = options;
-  const count = layout?.starts.length ?? minShards(options, tables.hosts.length);
-  await tables.waitForHosts(STARTUP_WAIT_MS);
-  const shards = withEqualRanges(await tables.newShards(count, replicas)).map((shard, at) => ({
-    ...shard,
-    start: layout?.starts[at] ?? shard.start,
-  }));
-  const first = { version: 1, splitBy, keepTogether, partBytes, parts: shards, handovers: 0, underWay: [] };
-  const created = layout === undefined ? first : { ...first, restoring: layout.restoring };
-  // Several hosts may create the table at once. The first record wins, and the other shard ids stay unused.
-  const record = (await tables.change(name, (known) => known ?? created)) as TableRecord;
+  await tables.waitForHosts(STARTUP_WAIT_MS, (view) => view.activeHosts.every((host) => view.isLive(host)));
+  const count = layout?.starts.length ?? minShards(options, tables.view().activeHosts.length);
+  const ids = await tables.directory.newShardIds(count);
+  const settings = {
+    splitBy,
+    keepTogether,
+    partBytes,
+    copies,
+    ...(layout && { restoring: layout.restoring }),
+  };
+  let record: TableRecord;
+  do {
+    await waitForDrop(tables, name);
+    // Several hosts may create the table at once. The first record wins, and the other shard ids stay unused.
+    record = (await tables.change(name, (known) => {
+      if (known !== undefined && known.parts.length > 0) return known;
+      const parts = withEqualRanges(placed(tables, ids, copies)).map((shard, at) => ({
+        ...shard,
+        start: layout?.starts[at] ?? shard.start,
+      }));
+      return { ...countersAfter(known), ...settings, parts, underWay: [] };
+    })) as TableRecord;
+  } while (record.isDropped);
   // Wait until the new shards have elected leaders. Failures are ignored: some hosts may not be up yet.
   await Promise.allSettled(
     record.parts.map(async ({ id }) => (await tables.shard(id)).store.read(readState)),
   );
   return record;
+}
+
+function placed(tables: HostTables, ids: readonly number[], copies: number): readonly NewShard[] {
+  const placement = new Placement(tables.view());
+  return ids.map((id) => {
+    const members = placement.allocate(copies);
+    placement.add(members);
+    return { id, members };
+  });
+}
+
+/**
+ * A table continues the counters of a dropped one of the same name. Otherwise hosts would take its record for
+ * an older one, and a deposed leader could record the outcome of a migration that has the same number.
+ */
+function countersAfter(dropped: TableRecord | undefined) {
+  if (dropped === undefined) return { version: 1, handovers: 0 };
+  return { version: dropped.version + 1, firstVersion: dropped.version + 1, handovers: dropped.handovers };
+}
+
+/**
+ * Raises the table's `copies` to those that `openTable` was called with. It never lowers them, so hosts with
+ * different options cannot undo each other's change.
+ */
+export async function raiseCopies(tables: HostTables, name: string, options: TableOptions): Promise<void> {
+  const raised = (known: TableRecord | undefined) => {
+    if (known === undefined || known.isDropped) return known;
+    // The previous release did not store the option, and capped it at the number of hosts for good.
+    const current = known.copies ?? Math.max(...known.parts.map(({ members }) => members.length));
+    const copies = Math.max(current, options.copies ?? known.copies ?? DEFAULT_REPLICAS);
+    return copies === known.copies ? known : { ...known, version: known.version + 1, copies };
+  };
+  if (raised(tables.record(name)) !== tables.record(name)) await tables.change(name, raised);
 }

@@ -1,40 +1,157 @@
-/** The directory of tables, as the leaders of shards use it. `HostTables` implements it. */
+/** The directory: a Raft group that stores the records of all tables and hosts. Every host follows it. */
 
-import type { SharedStore } from '../shared/shared-store.ts';
-import type { HostLoad } from './host-load.ts';
-import type { ShardClient } from './shard-client.ts';
-import type { NewShard, TableRecord } from './table-record.ts';
+import { membersOf } from '../../generated/vocabulary.ts';
+import { decode, encode } from '../shared/maps/map-values.ts';
+import { openMap } from '../shared/maps/shared-map.ts';
+import type { RaftNode } from '../shared/raft-node.ts';
+import { throwIfRejected } from '../shared/shared-store.ts';
+import { keyOfText, keysWith, prefixOf, textOfKey } from '../shared/store-keys.ts';
+import type { RangeAnswer, TxnAnswer } from '../store/answers.ts';
+import { put, range } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
+import type { Comparison, KeyRange, PutRequest } from '../store/requests.ts';
+import { type HostRecord, HostRemovedError, type HostsRecord } from './host-record.ts';
+import type { Desired, DirectoryMember } from './planner/cluster-view.ts';
+import { changeIf, singleKeyRange } from './shard-state.ts';
+import { activeShards, type TableRecord } from './table-record.ts';
 
-export interface OpenShard {
-  readonly store: SharedStore;
-  readonly client: ShardClient;
+/** The prefix of the map that has a record for each table. */
+const TABLES = prefixOf('map', 'tables');
+/** The only key of the map 'hosts'. */
+const HOSTS = `${prefixOf('map', 'hosts')}all` as ByteString;
+
+export interface DirectoryListener {
+  onTable(name: string, record: TableRecord): void;
+  onHosts(): void;
 }
 
-export interface Directory {
-  /** True once the host is closed. */
-  readonly isClosed: boolean;
-  /** The current time on the host's clock. */
-  nowMs(): number;
-  /** The latest record of the table that this host has seen. It may be stale. */
-  record(name: string): TableRecord | undefined;
+/** Has the latest records that this host has seen. They may be stale, except inside a change. */
+export class Directory implements Desired {
+  readonly node: RaftNode;
+  readonly tables = new Map<string, TableRecord>();
+  #hosts: HostsRecord = { version: 0, hosts: [] };
+  readonly #listener: DirectoryListener;
+
+  constructor(node: RaftNode, listener: DirectoryListener) {
+    this.node = node;
+    this.#listener = listener;
+    void this.#watch<TableRecord>('tables', (name, record) => this.#applyTable(name, record));
+    void this.#watch<HostsRecord>('hosts', (_, record) => this.#applyHosts(record));
+  }
+
+  get hosts(): readonly HostRecord[] {
+    return this.#hosts.hosts;
+  }
+
+  /** The members of the directory's group. Throws NodeStoppedError once it has stopped. */
+  get members(): readonly DirectoryMember[] {
+    const { configuration, committedConfiguration } = this.node.status();
+    const voters = [configuration, committedConfiguration].flatMap((each) => [
+      ...each.voters,
+      ...each.oldVoters,
+    ]);
+    return membersOf(configuration).map((name) => ({
+      name,
+      address: configuration.addresses.find(({ id }) => id === name)?.address ?? '',
+      isVoter: voters.includes(name),
+    }));
+  }
+
+  /** A linearizable read of all records, or of those of one table and the hosts. */
+  async refresh(table?: string): Promise<void> {
+    await this.#read(table === undefined ? keysWith(TABLES) : singleKeyRange(keyOfTable(table)));
+  }
+
   /**
-   * Updates the record atomically; `next` may be called more than once. Resolves with the new record, which
-   * `record` reflects from then on.
+   * Updates a table's record atomically; `next` may be called more than once. Resolves with the new record.
+   * Rejects with HostRemovedError if it has a new shard on a removed host.
    */
-  change(
+  async change(
     name: string,
     next: (record: TableRecord | undefined) => TableRecord | undefined,
-  ): Promise<TableRecord | undefined>;
-  /** The ids of all hosts in the cluster, sorted. */
-  readonly hosts: readonly string[];
-  /** The current distribution of replicas and leaders over the hosts, for all tables. */
-  readonly load: HostLoad;
-  /** By shard id: the number of writes in the last full minute, or 0 if this host is not the leader. */
-  readonly writes: Map<number, number>;
-  /** Allocates unused shard ids, and chooses `replicas` hosts for each of the new shards. */
-  newShards(count: number, replicas: number): Promise<readonly NewShard[]>;
-  /** The local replica of a shard, or a proxy for the remote ones. The shard must be in a known record. */
-  shard(id: number): Promise<OpenShard>;
-  /** Resolves at the next change of a table record or of a local shard's state, or after `ms`. */
-  changed(ms: number, signal?: AbortSignal): Promise<void>;
+  ): Promise<TableRecord | undefined> {
+    const key = keyOfTable(name);
+    for (;;) {
+      const revision = await this.#read(singleKeyRange(key));
+      const before = this.tables.get(name);
+      const record = next(before);
+      if (record === undefined || record === before) return before;
+      this.#checkNewShards(before, record);
+      if (!(await this.#write(singleKeyRange(key), revision, put(key, encode(record))))) continue;
+      this.#applyTable(name, record);
+      return record;
+    }
+  }
+
+  /** Updates the hosts atomically. `next` may be called more than once, and may rely on `tables`. */
+  async changeHosts(next: (hosts: readonly HostRecord[]) => readonly HostRecord[]): Promise<void> {
+    for (;;) {
+      const revision = await this.#read(keysWith(TABLES));
+      const record = { version: this.#hosts.version + 1, hosts: next(this.hosts) };
+      if (record.hosts === this.hosts) return;
+      if (await this.#write(keysWith(TABLES), revision, put(HOSTS, encode(record))))
+        return this.#applyHosts(record);
+    }
+  }
+
+  /** Allocates ids that no shard has had. */
+  async newShardIds(count: number): Promise<number[]> {
+    if (count === 0) return [];
+    const lastIds = openMap<number>(this.node, 'last ids');
+    const last = (await lastIds.update('part', (before = 0) => before + count)) as number;
+    return Array.from({ length: count }, (_, at) => last - count + 1 + at);
+  }
+
+  /** Reads these tables and the hosts. Resolves with the revision of the read. */
+  async #read(tables: KeyRange): Promise<number> {
+    const success = [range(singleKeyRange(HOSTS)), range(tables)];
+    const response = await this.node.sharedStore.read({ kind: 'txn', comparisons: [], success, failure: [] });
+    throwIfRejected(response);
+    const [hosts, records] = (response as TxnAnswer).answers as [RangeAnswer, RangeAnswer];
+    for (const { value } of hosts.kvs) this.#applyHosts(decode(value));
+    for (const { key, value } of records.kvs)
+      this.#applyTable(textOfKey(key.slice(TABLES.length) as ByteString), decode(value));
+    return response.revision;
+  }
+
+  /**
+   * Writes unless these tables or the hosts have changed since `revision`. Both are compared, or a drained
+   * host could be removed while a delayed `move` gives it the only replica of a shard.
+   */
+  async #write(tables: KeyRange, revision: number, record: PutRequest): Promise<boolean> {
+    const comparisons = [tables, singleKeyRange(HOSTS)].map(
+      (keys): Comparison => ({ ...keys, target: 'mod', result: 'less', value: revision + 1 }),
+    );
+    return (await changeIf(this.node.sharedStore, comparisons, [record])).succeeded;
+  }
+
+  #checkNewShards(before: TableRecord | undefined, record: TableRecord): void {
+    const known = new Set(before && activeShards(before).map(({ id }) => id));
+    const members = activeShards(record).flatMap(({ id, members }) => (known.has(id) ? [] : members));
+    const removed = this.hosts.find(({ name, state }) => state === 'removed' && members.includes(name));
+    if (removed !== undefined) throw new HostRemovedError(removed.name);
+  }
+
+  /** Runs until the node is stopped. */
+  async #watch<Value>(map: string, apply: (key: string, value: Value) => void): Promise<void> {
+    for await (const { key, value } of openMap<Value>(this.node, map).watch())
+      if (value !== undefined) apply(key, value);
+  }
+
+  #applyTable(name: string, record: TableRecord): void {
+    // Records arrive from the watch, from reads and from updates, so an older one may follow a newer one.
+    if ((this.tables.get(name)?.version ?? 0) >= record.version) return;
+    this.tables.set(name, record);
+    this.#listener.onTable(name, record);
+  }
+
+  #applyHosts(record: HostsRecord): void {
+    if (this.#hosts.version >= record.version) return;
+    this.#hosts = record;
+    this.#listener.onHosts();
+  }
+}
+
+function keyOfTable(name: string): ByteString {
+  return (TABLES + keyOfText(name)) as ByteString;
 }

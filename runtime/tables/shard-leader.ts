@@ -1,13 +1,13 @@
-/** The background loop of a replica. On the leader it plans splits, merges and moves, and runs migrations. */
+/** The background loop of a replica. On the leader it runs migrations, and advises the planner. */
 
 import { NodeStoppedError } from '../raft/errors.ts';
 import type { RaftNode } from '../shared/raft-node.ts';
-import type { Directory } from './directory.ts';
+import type { HostTables } from './host-tables.ts';
 import { migrate } from './migration.ts';
-import { rebalance } from './rebalance.ts';
-import { ShardPlanner } from './shard-planner.ts';
+import { deleteStrayRows } from './migration-commands.ts';
+import type { ShardAdvisor } from './shard-advice.ts';
 import { initializeShard } from './shard-state.ts';
-import { completeMigration, keyRangeOf, type Migration } from './table-record.ts';
+import { endMigration, isBusy, keyRangeOf, type Migration, type TableRecord } from './table-record.ts';
 
 /** How often the loop runs if no table record changes. */
 const POLL_INTERVAL_MS = 1000;
@@ -19,33 +19,34 @@ export interface LocalShard {
   readonly name: string;
   readonly id: number;
   readonly node: RaftNode;
-  readonly tables: Directory;
+  readonly advisor: ShardAdvisor;
+  readonly tables: HostTables;
 }
 
 /** Runs until the node is stopped. */
 export async function runShard(shard: LocalShard): Promise<void> {
-  const { id, node, tables } = shard;
-  const planner = new ShardPlanner();
+  const { id, node, advisor, tables } = shard;
   for (let isInitialized = false; !node.isStopped; ) {
     const isLeading = leads(node);
     try {
-      if (isLeading && !isInitialized) await initialize(shard);
+      // The new target of a migration starts without a key range.
+      if (isLeading && !isInitialized)
+        await initializeShard(node.sharedStore, keyRangeOf(recordOf(shard), id));
       isInitialized ||= isLeading;
-      if (isLeading && migrationOf(shard) !== undefined) await runMigration(shard);
-      else await rebalance({ ...shard, store: node.sharedStore, planner }, isLeading, tables.nowMs());
+      await advisor.observe(recordOf(shard), isLeading, tables.nowMs());
+      const migration = migrationOf(shard);
+      if (isLeading) await (migration === undefined ? cleanUpTarget(shard) : runMigration(shard, migration));
     } catch (cause) {
       // Unless the node has stopped, the next iteration retries, for example after a timeout.
       if (cause instanceof NodeStoppedError) break;
     }
     await tables.changed(mayTakeOver(shard) ? RETRY_MS : POLL_INTERVAL_MS);
   }
-  tables.writes.delete(id);
 }
 
-/** Stores the shard's initial state. The new target of a migration starts without a key range. */
-async function initialize({ name, id, node, tables }: LocalShard): Promise<void> {
-  const record = tables.record(name);
-  if (record !== undefined) await initializeShard(node.sharedStore, keyRangeOf(record, id));
+/** A replica is opened because a record lists it, and records are never deleted. */
+function recordOf({ name, tables }: LocalShard): TableRecord {
+  return tables.record(name) as TableRecord;
 }
 
 function leads(node: RaftNode): boolean {
@@ -59,23 +60,47 @@ function mayTakeOver(shard: LocalShard): boolean {
 }
 
 /** The migration in progress whose source is this shard. */
-function migrationOf({ name, id, tables }: LocalShard): Migration | undefined {
-  return tables.record(name)?.underWay.find(({ from }) => from === id);
+function migrationOf(shard: LocalShard): Migration | undefined {
+  const { underWay, isDropped } = recordOf(shard);
+  return isDropped ? undefined : underWay.find(({ from }) => from === shard.id);
 }
 
-/** Runs the migration and records its completion in the directory, unless another leader takes over. */
-async function runMigration(shard: LocalShard): Promise<void> {
+async function runMigration(shard: LocalShard, migration: Migration): Promise<void> {
   const { name, node, tables } = shard;
-  const migration = migrationOf(shard);
-  if (migration === undefined) return;
-  const target = (await tables.shard(migration.to)).store;
-  const pause = (ms: number) => tables.changed(ms);
-  const hasLostLeadership = () => !leads(node);
-  if (!(await migrate({ migration, source: node.sharedStore, target, hasLostLeadership, pause }))) return;
-  // A former leader may have recorded the completion already. It must not be applied twice.
-  await tables.change(name, (record) =>
-    record?.underWay.some(({ number }) => number === migration.number)
-      ? completeMigration(record, migration)
-      : record,
-  );
+  const { store: target } = await tables.shard(migration.to);
+  let isRunning = true;
+  const awaitRequest = async () => {
+    while (isRunning && !migrationOf(shard)?.isCancelRequested) await tables.changed(POLL_INTERVAL_MS);
+  };
+  const isObsolete = () => migrationOf(shard)?.number !== migration.number;
+  try {
+    await migrate({
+      migration,
+      source: node.sharedStore,
+      target,
+      hasLostLeadership: () => !leads(node) || isObsolete(),
+      pause: (ms) => tables.changed(ms),
+      cancellation: awaitRequest(),
+      record: (outcome) =>
+        tables.change(name, (record) => record && endMigration(record, migration.number, outcome)),
+    });
+  } finally {
+    isRunning = false;
+  }
+}
+
+/** The source of a cancelled merge cannot do this, because the target may have been without a quorum. */
+async function cleanUpTarget(shard: LocalShard): Promise<void> {
+  const { name, id, node, tables } = shard;
+  const record = recordOf(shard);
+  const number = record.parts.find((each) => each.id === id)?.strayRowsOf;
+  if (number === undefined || isBusy(record, id) || record.isDropped) return;
+  if (!(await deleteStrayRows(node.sharedStore, record.handovers))) return;
+  await tables.change(name, (known) => {
+    const before = known?.parts.find((each) => each.id === id && each.strayRowsOf === number);
+    if (known === undefined || before === undefined) return known;
+    const { strayRowsOf: _, ...clean } = before;
+    const parts = known.parts.map((each) => (each === before ? clean : each));
+    return { ...known, version: known.version + 1, parts };
+  });
 }

@@ -1,9 +1,10 @@
 /** A sharded key-value table. Each shard is a Raft group. Keys are strings, and values are stored as JSON. */
 
 import type { RaftHost } from '../groups/raft-host.ts';
-import { RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
+import { NoLeaderError, RaftError, RequestTimeoutError, RequestTooLargeError } from '../raft/errors.ts';
 import { formatValue } from '../raft/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../raft/option-checks.ts';
+import { definedOptions } from '../raft/passed-options.ts';
 import { defaultRequestLimits } from '../raft/raft-node-options.ts';
 import { decode, encode } from '../shared/maps/map-values.ts';
 import { isName, keyOfText, MAX_NAME_BYTES } from '../shared/store-keys.ts';
@@ -12,17 +13,18 @@ import { deletion, onlyKey, put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { MAX_OPERATIONS } from '../store/request-checks.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
-import { createTable } from './create-table.ts';
-import { HostTables } from './host-tables.ts';
+import { createTable, raiseCopies } from './create-table.ts';
+import { checkTableName, TableDroppedError } from './drop-table.ts';
+import { CONNECT_WAIT_MS, HostTables } from './host-tables.ts';
+import { type AbortOptions, checkDestination, migrateManually, signalOf } from './manual-migration.ts';
+import { haveSameHosts, Placement } from './planner/placement.ts';
 import { SeparatedKeys, type ShardClient, type ShardResponse } from './shard-client.ts';
 import { keyAt, keyPrefix, shardKeyOf, splitKeyFor } from './shard-keys.ts';
 import { rowKey, shardKeyOfRow } from './shard-state.ts';
 import {
-  addMigration,
+  copiesOf,
   includes,
-  isBusy,
   type MigrationPlan,
-  type NewShard,
   planMerge,
   planMove,
   planSplit,
@@ -43,7 +45,7 @@ export interface TableOptions {
    * contain the delimiter: use 'ann/' instead of 'ann'. Default: none, so any two keys may be separated.
    */
   readonly keepTogether?: string;
-  /** The number of replicas of each shard, from 1 to 7, capped at the number of hosts. Default: 3. */
+  /** The number of replicas of each shard, from 1 to 7, as far as there are hosts for them. Default: 3. */
   readonly copies?: number;
   /** The size in bytes above which a shard is split: an integer from 4,096 to 2^40. Default: 64 MiB. */
   readonly partBytes?: number;
@@ -95,7 +97,8 @@ const RETRY_MS = 5;
 
 /**
  * Opens a table, and creates it if it does not exist. Call it on every host of the cluster, because each may
- * hold replicas. `name` has 1 to 1,024 bytes of UTF-8. `copies` and `partBytes` apply only on creation.
+ * hold replicas. `name` has 1 to 1,024 bytes of UTF-8. `partBytes` applies only on creation, and
+ * `copies` can only raise the number of replicas of an existing table: see `configure`.
  *
  * Rejects with InvalidOptionsError if an argument is invalid, or if the table exists with a different
  * `splitBy` or `keepTogether`. See docs/library/tables.md.
@@ -107,7 +110,7 @@ export async function openTable<Value>(
 ): Promise<Table<Value>> {
   validateOptions('openTable', options, tableOptions);
   const { splitBy, keepTogether = null } = options;
-  if (!isName(name)) throw invalidArgument(`Cannot use ${formatValue(name)} as the name of a table.`);
+  checkTableName(name);
   if (splitBy !== 'range' && splitBy !== 'hash')
     throw invalidArgument(`Cannot split a table by ${formatValue(splitBy)}. Choose 'range' or 'hash'.`);
   if (keepTogether === '')
@@ -115,7 +118,12 @@ export async function openTable<Value>(
       'Cannot use an empty string as keepTogether. Pass a delimiter, or omit the option.',
     );
   const tables = await HostTables.of(host);
-  const record = tables.record(name) ?? (await createTable(tables, name, options));
+  // The known record may be that of a table that was dropped since. But shards can serve without the directory.
+  await tables.directory.refresh(name).catch((cause: unknown) => {
+    if (tables.record(name) === undefined) throw cause;
+  });
+  const known = tables.record(name);
+  const record = known === undefined || known.isDropped ? await createTable(tables, name, options) : known;
   if (record.restoring !== undefined)
     throw invalidArgument(
       `Cannot open the table "${name}": it is being restored, or its restore was interrupted. Wait for ` +
@@ -127,6 +135,7 @@ export async function openTable<Value>(
       `Cannot open the table "${name}" with these options: it has ${found}. Use the same options on every host.`,
     );
   }
+  await raiseCopies(tables, name, options);
   return new Table(tables, name);
 }
 
@@ -139,11 +148,13 @@ export async function openTable<Value>(
 export class Table<Value> {
   readonly name: string;
   readonly #tables: HostTables;
+  readonly #firstVersion: number | undefined;
 
   /** @internal Use `openTable`. */
   constructor(tables: HostTables, name: string) {
     this.#tables = tables;
     this.name = name;
+    this.#firstVersion = tables.record(name)?.firstVersion;
   }
 
   /** Resolves with the key's value, or undefined. Reflects every change acknowledged before this call. */
@@ -246,15 +257,37 @@ export class Table<Value> {
   }
 
   /**
+   * Changes the options for all hosts, and resolves when they are stored. The planner then adds or removes
+   * replicas, and splits shards; `tablesStatus` shows the progress.
+   */
+  async configure(options: Pick<TableOptions, 'copies' | 'partBytes'>): Promise<void> {
+    const { copies, partBytes } = tableOptions;
+    validateOptions<typeof options>('configure', options, { copies, partBytes });
+    const changes = definedOptions(options, ['copies', 'partBytes']);
+    await this.#tables.change(this.name, () => ({
+      ...this.#record,
+      ...changes,
+      version: this.#record.version + 1,
+    }));
+  }
+
+  /**
    * Splits the shard that contains `key`, so that a new shard starts at the key. With `keepTogether` it
    * starts at the key's prefix instead, and in a hash-sharded table at the key's hash slot. Resolves with
    * true when the split is complete, or with false if a shard already starts there. Clients can read and
-   * write meanwhile.
+   * write meanwhile. Like `merge` and `move`, it rejects with MigrationCancelledError if the shard that is to
+   * receive the keys loses its quorum.
    */
   async split(key: string): Promise<boolean> {
     const shardKey = splitKeyFor(this.#record, this.#shardKeyOf(key));
-    const added = await this.#newShard();
-    return await this.#migrate((record) => planSplit(record, shardKey, added));
+    const id = await this.#newShardId();
+    return await this.#migrate((record) => {
+      const copies = copiesOf(record, shardAt(record, shardKey));
+      return planSplit(record, shardKey, {
+        id,
+        members: new Placement(this.#tables.view()).allocate(copies),
+      });
+    });
   }
 
   /**
@@ -268,51 +301,48 @@ export class Table<Value> {
 
   /**
    * Moves the shard that contains `key` to `hosts`. Resolves with true when the move is complete, or with
-   * false if the shard is already there. Waits without a deadline for a majority of the new hosts. Rejects
-   * with InvalidOptionsError unless `hosts` lists one or more distinct hosts of the cluster.
+   * false if the shard is already there. After a minute, the planner may move it again. An abort cancels the
+   * move and rejects with MigrationCancelledError, unless the switchover has begun. Rejects with
+   * InvalidOptionsError unless `hosts` lists distinct active hosts, of which a majority is reachable.
    */
-  async move(key: string, hosts: readonly string[]): Promise<boolean> {
+  async move(key: string, hosts: readonly string[], options: AbortOptions = {}): Promise<boolean> {
+    const signal = signalOf('move', options);
     const shardKey = this.#shardKeyOf(key);
-    const { id } = await this.#newShard();
-    this.#tables.checkHosts(hosts);
-    const added = { id, members: this.#tables.load.withLeader(hosts) };
+    const id = await this.#newShardId();
+    await this.#tables.waitForHosts(
+      CONNECT_WAIT_MS,
+      (view) => !Array.isArray(hosts) || view.canFormQuorum(hosts),
+    );
     return await this.#migrate((record) => {
-      const { members } = shardAt(record, shardKey);
-      const isAlreadyThere = members.length === hosts.length && members.every((host) => hosts.includes(host));
-      return isAlreadyThere ? null : planMove(record, shardKey, added);
-    });
+      const view = this.#tables.view();
+      checkDestination(view, hosts);
+      const source = shardAt(record, shardKey);
+      if (haveSameHosts(source.members, hosts)) return null;
+      const plan = planMove(record, shardKey, { id, members: new Placement(view).withLeader(hosts, source) });
+      return plan && { ...plan, isPinned: true };
+    }, signal);
   }
 
-  async #newShard(): Promise<NewShard> {
-    const replicas = this.#record.parts[0]?.members.length ?? 1;
-    return (await this.#tables.newShards(1, replicas))[0] as NewShard;
+  async #newShardId(): Promise<number> {
+    return (await this.#tables.directory.newShardIds(1))[0] as number;
   }
 
+  /** Throws TableDroppedError, even if there is a new table of the same name. */
   get #record(): TableRecord {
-    return this.#tables.record(this.name) as TableRecord;
+    const record = this.#tables.record(this.name) as TableRecord;
+    if (record.isDropped || record.firstVersion !== this.#firstVersion)
+      throw new TableDroppedError(this.name);
+    return record;
   }
 
-  /** Starts a migration once no other one involves its source or target shard, and waits for it to end. */
-  async #migrate(planFor: (record: TableRecord) => MigrationPlan | null): Promise<boolean> {
-    for (;;) {
-      let plan = null as MigrationPlan | null;
-      let startedNumber = 0;
-      await this.#tables.change(this.name, (known) => {
-        const record = known as TableRecord;
-        plan = planFor(record);
-        const isFree = plan !== null && !isBusy(record, plan.from, plan.to);
-        startedNumber = isFree ? record.handovers + 1 : 0;
-        return plan !== null && isFree ? addMigration(record, plan) : record;
-      });
-      if (plan === null) return false;
-      const { from, to } = plan;
-      const isInProgress = () =>
-        startedNumber === 0
-          ? isBusy(this.#record, from, to)
-          : this.#record.underWay.some(({ number }) => number === startedNumber);
-      while (isInProgress()) await this.#tables.changed(RETRY_MS);
-      if (startedNumber !== 0) return true;
-    }
+  #migrate(plan: (record: TableRecord) => MigrationPlan | null, signal?: AbortSignal): Promise<boolean> {
+    return migrateManually({
+      tables: this.#tables,
+      name: this.name,
+      record: () => this.#record,
+      plan,
+      signal,
+    });
   }
 
   #change(shardKey: ByteString, operation: Operation): Promise<ShardResponse> {
@@ -325,10 +355,13 @@ export class Table<Value> {
     send: (shard: ShardClient) => Promise<Result | undefined>,
   ): Promise<Result> {
     const { requestTimeoutMs } = defaultRequestLimits;
+    const startMs = this.#tables.nowMs();
     let deadlineMs: number | undefined;
     for (;;) {
       for (const shard of await this.#candidateShards(shardKey)) {
-        const response = await send(shard);
+        const response = await send(shard).catch((cause: unknown) =>
+          this.#ignoreIfTransient(shard, cause, startMs),
+        );
         if (response !== undefined) return response;
       }
       // The deadline starts at the first miss, so time spent queued by flow control does not count.
@@ -336,6 +369,17 @@ export class Table<Value> {
       if (this.#tables.nowMs() > deadlineMs) throw noOwner(this.name, requestTimeoutMs);
       await this.#tables.changed(RETRY_MS);
     }
+  }
+
+  /**
+   * Throws the error, unless the request should be routed again. The connections to a remote shard may just be
+   * coming up. And a shard that has given up its keys may be gone, with its host or its table.
+   */
+  #ignoreIfTransient({ id }: ShardClient, cause: unknown, startMs: number): undefined {
+    if (!(cause instanceof RaftError) || cause.outcome !== 'refused') throw cause;
+    const mayConnect = cause instanceof NoLeaderError && this.#tables.nowMs() - startMs < CONNECT_WAIT_MS;
+    if (mayConnect || this.#tables.activeShard(id) === undefined) return undefined;
+    throw cause;
   }
 
   /** The shards that may own the key now, in the order in which to try them. */

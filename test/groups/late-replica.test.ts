@@ -10,7 +10,7 @@ import { ShardClient } from '../../runtime/tables/shard-client.ts';
 import { initializeShard, rowKey } from '../../runtime/tables/shard-state.ts';
 import { eventually } from '../process/eventually.ts';
 import { Journal } from '../process/opened-nodes.ts';
-import { hasLostLeadership, migrationOf, pause, places, rowsIn, write } from './migrated-shards.ts';
+import { leading, migrationOf, places, rowsIn, write } from './migrated-shards.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 /** A replica with this machine applies nothing after the command 'wait' until it is released. */
@@ -49,7 +49,7 @@ it('a replica that applies the seal late serves no key', async () => {
   expect(await client.read('row', () => range(onlyKey(row)))).toMatchObject({ owned: places });
   await leader.propose(bytesOfText('wait'));
 
-  expect(await migrate({ migration: migrationOf(1), source, target, hasLostLeadership, pause })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), source, target, ...leading })).toBe(true);
 
   const answers = [client.read('row', () => range(onlyKey(row))), client.change('row', deletion(row))];
   late.isReleased = true;

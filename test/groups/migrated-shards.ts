@@ -17,8 +17,13 @@ import {
 import { includes, type Migration, type ShardRange } from '../../runtime/tables/table-record.ts';
 
 export const places: ShardRange = { start: 'a' as ByteString, end: null };
-export const hasLostLeadership = () => false;
-export const pause = () => new Promise<void>((resolve) => setImmediate(resolve));
+/** A leader that is never deposed or asked to cancel, and has no directory. */
+export const leading = {
+  hasLostLeadership: () => false,
+  pause: () => new Promise<void>((resolve) => setImmediate(resolve)),
+  cancellation: new Promise<never>(() => undefined),
+  record: async () => undefined,
+};
 
 export async function stateOf(store: SharedStore): Promise<StoredState> {
   return stateIn(await store.read(readState)) as StoredState;

@@ -1,18 +1,19 @@
 /** A migration between two shards survives a crash of its leader at any point. */
 
 import { EventEmitter, once } from 'node:events';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RaftNode } from '../../runtime/shared/raft-node.ts';
 import type { SharedStore } from '../../runtime/shared/shared-store.ts';
 import { textOfBytes } from '../../runtime/shared/store-keys.ts';
 import { deletion, put } from '../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../runtime/store/byte-string.ts';
 import { migrate } from '../../runtime/tables/migration.ts';
+import { cancel, deleteStrayRows } from '../../runtime/tables/migration-commands.ts';
 import { ShardClient } from '../../runtime/tables/shard-client.ts';
 import { changeIf, initializeShard, rowKey, watchState } from '../../runtime/tables/shard-state.ts';
 import { includes } from '../../runtime/tables/table-record.ts';
 import { eventually } from '../process/eventually.ts';
-import { hasLostLeadership, migrationOf, pause, places, rowsIn, stateOf, write } from './migrated-shards.ts';
+import { leading, migrationOf, places, rowsIn, stateOf, write } from './migrated-shards.ts';
 import { OpenedHosts } from './opened-hosts.ts';
 
 function replacingChange(real: SharedStore, change: SharedStore['change']): SharedStore {
@@ -84,8 +85,7 @@ it.each([
       migration,
       source: ending.store(from),
       target: ending.store(to),
-      hasLostLeadership,
-      pause,
+      ...leading,
     };
     wasEnded = await migrate(first).then(
       () => false,
@@ -96,7 +96,7 @@ it.each([
     if (answering === 1 && !written.includes(place)) written.push(place);
 
     expect(answering).toBeLessThanOrEqual(1);
-    expect(await migrate({ migration, source: from, target: to, hasLostLeadership, pause })).toBe(true);
+    expect(await migrate({ migration, source: from, target: to, ...leading })).toBe(true);
     const after = isBack ? [places, null] : [kept, moved];
     expect([(await stateOf(parts[0])).places, (await stateOf(parts[1])).places]).toEqual(after);
     const isIn = (part: number) => (row: string) => includes(after[part] ?? null, row);
@@ -116,7 +116,7 @@ it('succeeds if two leaders run it at the same time, while clients write', async
   // Each attempt fences the other leader's, until the former leader learns that it was deposed.
   const until = async (source: SharedStore, target: SharedStore, attempts = Number.POSITIVE_INFINITY) => {
     for (let left = attempts; left > 0; left -= 1)
-      if (await migrate({ migration: migrationOf(number), source, target, hasLostLeadership, pause })) return;
+      if (await migrate({ migration: migrationOf(number), source, target, ...leading })) return;
   };
 
   for (; number <= 6; number += 1) {
@@ -159,12 +159,11 @@ it('is not disturbed by a former leader that was paused while copying', async ()
     migration: migrationOf(1),
     source,
     target: slowTarget,
-    hasLostLeadership,
-    pause,
+    ...leading,
   });
   await paused;
 
-  expect(await migrate({ migration: migrationOf(1), source, target, hasLostLeadership, pause })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), source, target, ...leading })).toBe(true);
   await changeIf(target, [], [deletion(rowKey('row 299' as ByteString))]);
   events.emit('resumed');
   await earlier;
@@ -203,7 +202,7 @@ it('blocks writers for only one command on each shard', async () => {
       if (result?.kind === 'deleteRange' && name === 'source') deleted.push(result.deleted);
       return answer;
     });
-  const run = { migration: migrationOf(1), hasLostLeadership, pause };
+  const run = { migration: migrationOf(1), ...leading };
 
   expect(await migrate({ ...run, source: noting('source', source), target: noting('target', target) })).toBe(
     true,
@@ -238,9 +237,7 @@ it.each([
       return await target.change(command).finally(() => writes.open--);
     });
 
-    expect(await migrate({ migration: migrationOf(1), hasLostLeadership, pause, source, target: busy })).toBe(
-      true,
-    );
+    expect(await migrate({ migration: migrationOf(1), ...leading, source, target: busy })).toBe(true);
 
     expect(writes.most).toBe(most);
     expect(await rowsIn(target)).toHaveLength(rows.length);
@@ -255,7 +252,7 @@ it('copies values that together exceed the size of one command', async () => {
   ] as const;
   for (const row of rows) await writeRows(source, [row]);
 
-  expect(await migrate({ migration: migrationOf(1), source, target, hasLostLeadership, pause })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), source, target, ...leading })).toBe(true);
 
   expect([await rowsIn(source), await rowsIn(target)]).toEqual([[], rows.map(([place]) => place)]);
 });
@@ -271,7 +268,85 @@ it('needs no extra read if the local replica knows that the target owns the rang
   await eventually('the host knows the first state', () => known === 1);
   const answer = client.change('row', put(rowKey('row' as ByteString), new Uint8Array(1)));
 
-  expect(await migrate({ migration: migrationOf(1), source, target, hasLostLeadership, pause })).toBe(true);
+  expect(await migrate({ migration: migrationOf(1), source, target, ...leading })).toBe(true);
 
   expect(await answer).toMatchObject({ response: { kind: 'put' }, owned: places });
+});
+
+describe('a migration that is to be cancelled', () => {
+  const rows = ['row 1', 'row 2'];
+
+  async function openFilledShards() {
+    const parts = await openParts();
+    for (const row of rows) expect(await write(parts, row)).toBe(1);
+    const outcomes: string[] = [];
+    const record = async (outcome: string) => outcomes.push(outcome);
+    const [source, target] = parts;
+    return {
+      source,
+      target,
+      outcomes,
+      run: { ...leading, migration: migrationOf(1), source, target, record },
+    };
+  }
+
+  it('does not wait for a target that never responds', async () => {
+    const { source, target, outcomes, run } = await openFilledShards();
+    const silent = replacingChange(target, () => new Promise(() => undefined));
+
+    expect(await migrate({ ...run, target: silent, cancellation: Promise.resolve() })).toBe(true);
+
+    expect(outcomes).toEqual(['cancelled']);
+    expect(await stateOf(source)).toMatchObject({ places, handover: 0 });
+  });
+
+  it('is cancelled or completed, depending on how far a crashed leader got, and loses no row', async () => {
+    const seen = new Set<string>();
+
+    for (let changes = 1; !seen.has('completed'); changes += 1) {
+      const { source, target, outcomes, run } = await openFilledShards();
+      const ending = new EndingLeader(changes);
+      await expect(
+        migrate({ ...run, source: ending.store(source), target: ending.store(target) }),
+      ).rejects.toThrow();
+      const isSealed = (await stateOf(source)).handover === 1;
+      expect(await migrate({ ...run, cancellation: Promise.resolve() })).toBe(true);
+
+      const [owner, other] = isSealed ? [target, source] : [source, target];
+      expect(outcomes).toEqual([isSealed ? 'completed' : 'cancelled']);
+      expect([(await stateOf(owner)).places, (await stateOf(other)).places]).toEqual([places, null]);
+      expect(await rowsIn(owner)).toEqual(rows);
+      seen.add(outcomes[0] as string);
+    }
+
+    expect([...seen]).toEqual(['cancelled', 'completed']);
+  });
+
+  it('cannot be completed by a deposed leader, even after a later migration has raised the epoch', async () => {
+    const { source, target, outcomes, run } = await openFilledShards();
+    const [, third] = await openParts();
+    await migrate({ ...run, cancellation: Promise.resolve() });
+    const later = { ...migrationOf(2), places: { start: 'row 2' as ByteString, end: null } };
+    await migrate({ ...run, migration: later, target: third });
+
+    expect(await migrate(run)).toBe(true);
+
+    expect(outcomes).toEqual(['cancelled', 'completed', 'cancelled']);
+    expect([(await stateOf(target)).places, await rowsIn(source)]).toEqual([null, ['row 1']]);
+  });
+
+  it('leaves rows in the target of a merge, which deletes them unless a later merge has begun', async () => {
+    const { source, target, run } = await openFilledShards();
+    const tail = { start: 'row 2' as ByteString, end: null };
+    await migrate({ ...run, migration: { ...migrationOf(1), places: tail } });
+    const merge = { ...run, migration: { ...migrationOf(2), places: tail }, source: target, target: source };
+    await cancel(target, merge.migration);
+    await migrate(merge);
+    expect(await rowsIn(source)).toEqual(rows);
+
+    expect([await deleteStrayRows(source, 1), await rowsIn(source)]).toEqual([false, rows]);
+    expect([await deleteStrayRows(source, 2), await rowsIn(source)]).toEqual([true, ['row 1']]);
+
+    expect([await migrate(merge), await rowsIn(source)]).toEqual([false, ['row 1']]);
+  });
 });

@@ -144,19 +144,19 @@ describe('a table', () => {
     expect(await three.get('pear')).toBe(1);
   });
 
-  it('is split while another shard waits for a host that is down', async () => {
+  it('is split while a host is down, and refuses a move that would need that host', async () => {
     const hosts = await OpenedHosts.open();
     const [one, two] = await hosts.table<number>('orders', { splitBy: 'range' });
     await Promise.all(keys.map((key, at) => one.set(key, at)));
     expect(await one.split('order 020')).toBe(true);
     await hosts.stop('h3');
 
-    const moved = one.move('order 000', ['h3']);
+    await expect(one.move('order 000', ['h3'])).rejects.toThrow('it would have no quorum there. Start h3');
     expect(await two.split('order 030')).toBe(true);
     expect(await two.get('order 000')).toBe(0);
     await openTable(await hosts.start('h3'), 'orders', { splitBy: 'range' });
 
-    expect(await moved).toBe(true);
+    expect(await one.move('order 000', ['h3'])).toBe(true);
     expect((await all(two.entries())).map(({ key }) => key)).toEqual(keys);
   });
 

@@ -12,6 +12,7 @@ import { type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { definedOptions } from '../../raft/passed-options.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
+import { HostRemovedError } from '../../tables/host-record.ts';
 import { clusterIdOf } from '../cluster-id.ts';
 import { ClusterVersion, LATEST_CLUSTER_VERSION } from '../cluster-version.ts';
 import { DiskRegister, type RegisteredProgress } from '../disks/disk-register.ts';
@@ -30,6 +31,7 @@ import { labelOf } from './group-label.ts';
 import { HostFiles } from './host-files.ts';
 import { hostQuota } from './host-quota.ts';
 import { NegotiatedVersions } from './negotiated-versions.ts';
+import { refusingRemovedHosts } from './removed-hosts.ts';
 
 export interface OpenHostOptions
   extends Pick<
@@ -102,7 +104,8 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
   const common = { clock, random: Math.random, onProblem };
   const register = new DiskRegister({ id: id as NodeId, dataDir, onProblem });
   const clusterVersion = new ClusterVersion(LATEST_CLUSTER_VERSION);
-  const transport = createTransport(options, { common, clusterId, register, clusterVersion });
+  const onRemoved = () => host.stopWith(new HostRemovedError(id));
+  const transport = createTransport(options, { common, clusterId, register, clusterVersion, onRemoved });
   const identity = { clusterId, nodeId: id };
   const location = { directory: dataDir, files: timedFileSystem(nodeFileSystem) };
   const log = new SharedLog({
@@ -118,7 +121,7 @@ export async function openHost(options: OpenHostOptions): Promise<RaftHost> {
     clock: backgroundClock,
     file: new VersionFile(dataDir),
   });
-  const host = new RaftHost({
+  const host: RaftHost = new RaftHost({
     ...common,
     ...definedOptions(options, ['lostAfterMs']),
     id,
@@ -141,10 +144,12 @@ interface TransportDependencies extends Pick<HostDisk, 'register' | 'clusterVers
     readonly onProblem: NonNullable<OpenHostOptions['onProblem']>;
   };
   readonly clusterId: string;
+  /** Called if another host says that this one was removed. */
+  readonly onRemoved: () => void;
 }
 
 function createTransport(options: OpenHostOptions, dependencies: TransportDependencies): HostTransport {
-  const { common, clusterId, register, clusterVersion } = dependencies;
+  const { common, clusterId, register, clusterVersion, onRemoved } = dependencies;
   const id = options.id as NodeId;
   const peers = peersOf(options);
   const onReachable = guardedCallback('onReachable', options.onReachable, common.onProblem);
@@ -157,9 +162,8 @@ function createTransport(options: OpenHostOptions, dependencies: TransportDepend
     nodeId: id,
     listen: addressOf(`host "${id}"`, options.listen ?? options.peers[id] ?? ''),
     peers,
-    screening: register,
+    screening: refusingRemovedHosts(register, refusedPeers, onRemoved),
     clusterVersion,
-    refusedPeers,
     wrapCodec: (plain) => labels.wrap(plain),
   });
   return new HostTransport({

@@ -5,7 +5,7 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { RaftHost } from '../../groups/raft-host.ts';
 import { invalidArgument } from '../../raft/option-checks.ts';
 import { textOfKey } from '../../shared/store-keys.ts';
-import { recordsOfHosts, SHARD_GROUP_PREFIX } from '../../tables/host-tables.ts';
+import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../tables/host-tables.ts';
 import type { ShardRange, TableRecord } from '../../tables/table-record.ts';
 import { optionsOfHosts } from '../hosts/open-host.ts';
 import { counter, type Metric, metricsText } from './metric-text.ts';
@@ -18,8 +18,10 @@ export interface HostHealth {
   readonly version: typeof HOST_HEALTH.version;
   readonly id: string;
   readonly cluster: string;
-  /** The other hosts: those of `peers`, and the voters of all groups. */
+  /** The other hosts: those of `peers` and of the tables, and the voters of all groups. */
   readonly hosts: readonly { readonly id: string; readonly isReachable: boolean }[];
+  /** The hosts that were retired or removed. Absent in the previous release. */
+  readonly removed?: readonly string[];
   /** The groups that run on this host. */
   readonly groups: readonly GroupHealth[];
   /** The shards of all tables, including those without a replica on this host. */
@@ -44,6 +46,8 @@ export interface ShardKeys {
   readonly group: string;
   readonly table: string;
   readonly members: readonly string[];
+  /** The desired number of replicas. Absent for a shard that is being filled, and in the previous release. */
+  readonly copies?: number;
   /** For a hash-sharded table, the shard's fraction of all keys. Otherwise [from, to); null is unbounded. */
   readonly keys: number | { readonly from: string; readonly to: string | null };
 }
@@ -75,17 +79,31 @@ export async function hostHealth(host: RaftHost): Promise<string> {
     for (const voter of voters.flat()) others.add(voter);
     isDiskFull ||= status.diskIsFull;
   }
-  others.delete(host.id);
+  const directory = tablesOfHosts.get(host)?.directory;
+  const parts = [...(directory?.tables ?? [])].flatMap(([table, record]) => shardsOf(table, record));
+  const registered = directory?.hosts ?? [];
+  const removed = registered.filter(({ state }) => state === 'removed').map(({ name }) => name);
+  for (const { name } of registered) others.add(name);
+  for (const name of [host.id, ...removed]) others.delete(name);
   const hosts = [...others].map((id) => ({ id, isReachable: host.links.isReachable(id as NodeId) }));
-  const parts = [...(recordsOfHosts.get(host) ?? [])].flatMap(([table, record]) => shardsOf(table, record));
   const metrics = metricsText([cpuMetric(), diskMetrics(), ...(await diskSpaceMetrics(dataDir))]);
   const { id } = host;
-  const health: HostHealth = { ...HOST_HEALTH, id, cluster, hosts, groups, parts, isDiskFull, metrics };
+  const health: HostHealth = {
+    ...HOST_HEALTH,
+    id,
+    cluster,
+    hosts,
+    removed,
+    groups,
+    parts,
+    isDiskFull,
+    metrics,
+  };
   return JSON.stringify(health);
 }
 
 /** Includes new shards that a migration is still filling. */
-function shardsOf(table: string, { splitBy, parts, underWay }: TableRecord): readonly ShardKeys[] {
+function shardsOf(table: string, { splitBy, copies, parts, underWay }: TableRecord): readonly ShardKeys[] {
   const keysOf = (places: ShardRange): ShardKeys['keys'] =>
     splitBy === 'hash'
       ? shareOf(places)
@@ -100,10 +118,11 @@ function shardsOf(table: string, { splitBy, parts, underWay }: TableRecord): rea
       .filter(({ to }) => !parts.some(({ id }) => id === to))
       .map(({ to: id, members, places }) => ({ id, members, places })),
   ];
-  return all.map(({ id, members, places }) => ({
+  return all.map(({ id, members, places }, at) => ({
     group: SHARD_GROUP_PREFIX + id,
     table,
     members,
+    ...(copies !== undefined && at < parts.length && { copies }),
     keys: keysOf(places),
   }));
 }

@@ -3,6 +3,9 @@
 import type { RaftHost } from '../../groups/raft-host.ts';
 import { atLeast, type TypesOf, validateOptions } from '../../raft/option-checks.ts';
 import type { RaftNode } from '../../shared/raft-node.ts';
+import { tablesOfHosts } from '../../tables/host-tables.ts';
+import { isUnderReplicated } from '../../tables/planner/problems.ts';
+import type { TableRecord } from '../../tables/table-record.ts';
 import { type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, metricsOf } from './node-metrics.ts';
 
@@ -18,6 +21,7 @@ export interface HostMetricsOptions {
 const hostMetricsOptions: TypesOf<HostMetricsOptions> = { maxGroups: atLeast(0) };
 
 const STATES = ['without leader', 'in use', 'resting', 'stopped'] as const;
+const HEALTHS = ['live', 'unreachable', 'lost'] as const;
 type GroupState = (typeof STATES)[number];
 
 /**
@@ -46,7 +50,43 @@ export async function hostMetrics(host: RaftHost, options: HostMetricsOptions = 
   const metrics = await Promise.all(
     shown.map(async ({ name, node }) => labelled(name, await metricsOf(node))),
   );
-  return metricsText([count, diskMetrics(), ...joined(metrics.flat())]);
+  return metricsText([count, ...tableMetrics(host), diskMetrics(), ...joined(metrics.flat())]);
+}
+
+/** The whole cluster as this host sees it. It sends no request, so it works during an outage. */
+function tableMetrics(host: RaftHost): readonly Metric[] {
+  const tables = tablesOfHosts.get(host);
+  if (tables === undefined || tables.isClosed) return [];
+  const view = tables.view();
+  const records = [...view.desired.tables].filter(([, { isDropped }]) => !isDropped);
+  const perTable = (name: string, help: string, count: (record: TableRecord) => number): Metric => ({
+    name: `raftchart_table_${name}`,
+    help,
+    samples: records.map(([table, record]) => [{ table }, count(record)]),
+  });
+  const hosts = view.hosts.filter((name) => view.stateOf(name) !== 'removed');
+  return [
+    perTable('shards', 'The shards of the table.', ({ parts }) => parts.length),
+    perTable(
+      'under_replicated_shards',
+      'The shards with fewer running replicas than the table has copies.',
+      (record) => record.parts.filter((shard) => isUnderReplicated(view, record, shard)).length,
+    ),
+    perTable(
+      'unavailable_shards',
+      'The shards without a quorum.',
+      ({ parts }) => parts.filter((shard) => !view.hasQuorum(shard)).length,
+    ),
+    perTable('migrations', 'The splits, merges and moves in progress.', ({ underWay }) => underWay.length),
+    {
+      name: 'raftchart_table_hosts',
+      help: 'The hosts that have not been removed, by health.',
+      samples: HEALTHS.map((health) => [
+        { health },
+        hosts.filter((name) => view.healthOf(name) === health).length,
+      ]),
+    },
+  ];
 }
 
 function stateOf(host: RaftHost, name: string, node: RaftNode): GroupState {

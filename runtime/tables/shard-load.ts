@@ -25,7 +25,7 @@ const HOT_WRITES = 60_000;
 /** A hot shard is split only if each half would get at least this share of the writes. */
 const MIN_SHARE = 1 / 4;
 
-export class ShardPlanner {
+export class ShardLoad {
   /** The number of writes in the last full minute. */
   writes = 0;
   /** Whether the shard should be split because of its size. */
@@ -77,10 +77,4 @@ export class ShardPlanner {
     const share = shardKeys.filter((shardKey) => shardKey < before).length / shardKeys.length;
     return share >= MIN_SHARE && share <= 1 - MIN_SHARE ? before : undefined;
   }
-}
-
-/** Whether the shard and its left neighbour are both small, and the table has more than `minShards`. */
-export function canMerge({ parts: shards }: TableRecord, id: number, minShards: number): boolean {
-  const at = shards.findIndex((shard) => shard.id === id);
-  return shards.length > minShards && shards[at]?.isSmall === true && shards[at - 1]?.isSmall === true;
 }

@@ -1,0 +1,73 @@
+// Generated from spec/machines/migration.machine.ts by tools/generate.
+// Do not edit: change the source and run `npm run generate`.
+
+import type { Branch } from '../branch.ts';
+
+export const preparingBranches: readonly Omit<Branch, 'number'>[] = [
+  {
+    state: 'preparing',
+    on: 'CancelRequested',
+    guard: null,
+    target: 'cancelling',
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'The leader does not wait for the target, which may never respond.',
+    citation: '',
+  },
+  {
+    state: 'preparing',
+    on: 'StepFailed',
+    guard: null,
+    target: 'failed',
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'The next attempt deletes the rows that this one has copied.',
+    citation: '',
+  },
+  {
+    state: 'preparing.starting',
+    on: 'AttemptStarted',
+    guard: 'targetIsActive',
+    target: 'cleaningUp',
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'Copying again would overwrite what clients have written to the target since.',
+    citation: '',
+  },
+  {
+    state: 'preparing.starting',
+    on: 'AttemptStarted',
+    guard: null,
+    target: 'preparing.fencing',
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'The target may have rows of earlier attempts, which clients have deleted since.',
+    citation: '',
+  },
+  {
+    state: 'preparing.fencing',
+    on: 'TargetFenced',
+    guard: null,
+    target: 'preparing.copying',
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'Only this attempt can write to the target, until a later one fences it.',
+    citation: '',
+  },
+  {
+    state: 'preparing.copying',
+    on: 'RowsCopied',
+    guard: null,
+    target: 'sealing',
+    reenter: false,
+    actions: [],
+    looksAgain: false,
+    why: 'Clients wait from now on, until the target is active.',
+    citation: '',
+  },
+];

@@ -1,0 +1,42 @@
+/** The directory's record of the hosts. It is stored as JSON, so its field names are fixed. */
+
+import { RaftError } from '../raft/errors.ts';
+
+/** A retiring host is drained, and then becomes removed. A removed name is never used again. */
+export type HostState = 'active' | 'retiring' | 'removed';
+
+export interface HostRecord {
+  readonly name: string;
+  /** Lets the planner add a former voter to the directory again, as a learner. */
+  readonly address: string;
+  readonly state: HostState;
+}
+
+export interface HostsRecord {
+  /** Incremented by every update of the record. */
+  readonly version: number;
+  readonly hosts: readonly HostRecord[];
+}
+
+/** The hosts, with one of them added or updated. A new host is active. */
+export function withHost(
+  hosts: readonly HostRecord[],
+  change: Pick<HostRecord, 'name'> & Partial<HostRecord>,
+): readonly HostRecord[] {
+  const before = hosts.find(({ name }) => name === change.name);
+  const others = hosts.filter((host) => host !== before);
+  return [...others, { address: '', state: 'active', ...before, ...change }];
+}
+
+/** The host was retired or removed, and the other hosts no longer accept it. */
+export class HostRemovedError extends RaftError {
+  override readonly name = 'HostRemovedError';
+  override readonly outcome = 'refused';
+
+  constructor(host: string) {
+    super(
+      `The host ${host} was removed from the cluster, and its name cannot be used again. To add the machine, ` +
+        'open it with a new id, an empty dataDir and joinExisting: true.',
+    );
+  }
+}

@@ -1,0 +1,160 @@
+/** Opens a replica of each shard of which this host is a member, and deletes those that are no longer used. */
+
+import { OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
+import { InvalidOptionsError, type NodeStoppedError } from '../raft/errors.ts';
+import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
+import type { RaftNode } from '../shared/raft-node.ts';
+import { HostRemovedError } from './host-record.ts';
+import type { HostTables, OpenShard } from './host-tables.ts';
+import type { ReplicaReport } from './planner/cluster-view.ts';
+import { shardCompactionLimits } from './replica-space.ts';
+import { ShardAdvisor } from './shard-advice.ts';
+import { runShard } from './shard-leader.ts';
+import { watchState } from './shard-state.ts';
+import { activeShards, type NewShard, type TableRecord } from './table-record.ts';
+
+/** The name of a shard's group is this prefix followed by the shard id. */
+export const SHARD_GROUP_PREFIX = `${OWN_GROUPS}part/`;
+/** How long a shard is kept after its whole range has migrated, for hosts with a stale table record. */
+const RETENTION_MS = 60_000;
+
+interface Replica extends NewShard {
+  /** The name of the table. */
+  readonly name: string;
+  state: ReplicaReport['state'];
+  /** Resolves with null unless the state is 'running'. */
+  shard: Promise<OpenShard | null>;
+  running?: { readonly node: RaftNode; readonly advisor: ShardAdvisor };
+  /** True once no table uses the shard. Its id is never used again. */
+  isRetired: boolean;
+}
+
+export class LocalReplicas {
+  readonly #host: RaftHost;
+  readonly #tables: HostTables;
+  /** By shard id. */
+  readonly #replicas = new Map<number, Replica>();
+  /** By shard id: the number of writes in the last full minute, or 0 if this host is not the leader. */
+  readonly #writes = new Map<number, number>();
+
+  constructor(host: RaftHost, tables: HostTables) {
+    this.#host = host;
+    this.#tables = tables;
+    // Shards may have been retired while this host was down. `#remove` keeps those that are still in use.
+    for (const name of host.groupNames)
+      if (name.startsWith(SHARD_GROUP_PREFIX)) this.#retire(Number(name.slice(SHARD_GROUP_PREFIX.length)));
+  }
+
+  /** Null if this host has no usable replica of the shard. */
+  async get(id: number): Promise<OpenShard | null> {
+    return (await this.#replicas.get(id)?.shard) ?? null;
+  }
+
+  /** Call with each new record of a table. */
+  follow(name: string, record: TableRecord): void {
+    const own = activeShards(record).filter(({ members }) => members.includes(this.#host.id));
+    for (const shard of own) if (!this.#replicas.has(shard.id)) this.#add(name, shard);
+    const used = new Set(own.map(({ id }) => id));
+    for (const replica of this.#replicas.values()) {
+      if (replica.name !== name || replica.isRetired || used.has(replica.id)) continue;
+      replica.isRetired = true;
+      // A dropped table should free its memory at once, and a damaged replica serves no stale host either.
+      this.#retire(replica.id, record.isDropped || replica.state === 'damaged' ? 0 : RETENTION_MS);
+    }
+  }
+
+  report(): readonly ReplicaReport[] {
+    const used = [...this.#replicas.values()].filter(({ isRetired }) => !isRetired);
+    return used.map(({ id, state, running }) => {
+      const advice = running?.advisor.advice;
+      return { id, state, bytes: running?.node.sharedStore.liveBytes ?? 0, ...(advice && { advice }) };
+    });
+  }
+
+  #add(name: string, { id, members }: NewShard): void {
+    const shard = Promise.resolve(null);
+    const replica: Replica = { name, id, members, state: 'running', shard, isRetired: false };
+    this.#replicas.set(id, replica);
+    replica.shard = this.#open(replica).catch((cause: unknown) => this.#onOpeningFailed(replica, cause));
+  }
+
+  async #open(replica: Replica): Promise<OpenShard> {
+    const { name, id, members } = replica;
+    const tables = this.#tables;
+    const node = await this.#host.openOwnGroup(`${SHARD_GROUP_PREFIX}${id}`, {
+      members,
+      priorities: { [members[0] as string]: 1 },
+      onFailure: (error: NodeStoppedError) => this.#onFailure(replica, error.cause, error.message),
+      compactionLimits: shardCompactionLimits,
+    });
+    // The preferred leader of a new shard campaigns at once instead of waiting for an election timeout.
+    if (members[0] === this.#host.id && node.status().currentTerm === 0)
+      node.trigger({ type: 'ElectionRequested' });
+    const store = node.sharedStore;
+    const advisor = new ShardAdvisor(id, store, this.#writes);
+    replica.running = { node, advisor };
+    void runShard({ name, id, node, advisor, tables }).then(() => this.#writes.delete(id));
+    tables.space.track(id, node);
+    const client = tables.clientOf(store, replica);
+    watchState(store, (state) => {
+      client.updateState(state);
+      tables.wake();
+    });
+    return { store, client };
+  }
+
+  async #onOpeningFailed(replica: Replica, cause: unknown): Promise<null> {
+    if (cause instanceof InvalidOptionsError) {
+      // This host has already removed the shard. After a restart it replays old records, which still list the
+      // shard, so fetch the current ones. If these list it too, the planner rebuilds the replica.
+      replica.state = 'damaged';
+      await this.#tables.directory.refresh(replica.name).catch(() => undefined);
+    } else if (!this.#tables.isClosed) this.#onFailure(replica, cause, String(cause));
+    return null;
+  }
+
+  #onFailure(replica: Replica, cause: unknown, message: string): void {
+    replica.state = cause instanceof DamagedStorageError ? 'damaged' : 'stopped';
+    replica.shard = Promise.resolve(null);
+    delete replica.running;
+    if (cause instanceof HostRemovedError) return;
+    const detail =
+      cause instanceof DamagedStorageError
+        ? this.#describeDamage(replica, cause)
+        : `A replica of the table "${replica.name}" has stopped, until the host is opened again. ${message}`;
+    this.#host.onProblem({ kind: 'damagedPart', peer: null, detail });
+  }
+
+  #describeDamage({ name, members }: Replica, { path, expected, actual }: DamagedStorageError): string {
+    const advice =
+      members.length - 1 > members.length / 2
+        ? `The replica is out of service, and will be replaced once a majority of ${members.join(', ')} is reachable. Make sure that the other hosts are running.`
+        : 'The other replicas are not a majority, so the keys of this shard stay unavailable. Create tables with at least three replicas (the option copies).';
+    return (
+      `${this.#host.id} has a damaged replica of a shard of the table "${name}": ${path} should hold ${expected}, but it holds ` +
+      `${actual}. ${advice}`
+    );
+  }
+
+  /** Schedules the removal of a shard, and retries if the directory is unavailable. */
+  #retire(id: number, delayMs = RETENTION_MS): void {
+    const retry = () => this.#tables.isClosed || this.#retire(id);
+    this.#host.backgroundClock.startTimer(delayMs, () => void this.#remove(id).catch(retry));
+  }
+
+  /** Deletes the local replica unless a table still uses the shard. */
+  async #remove(id: number): Promise<void> {
+    const name = `${SHARD_GROUP_PREFIX}${id}`;
+    const tables = this.#tables;
+    // The group may still be opening, and would then be left behind.
+    await this.get(id);
+    if (!this.#host.groupNames.includes(name)) return;
+    // After a restart the local records may be stale or missing, for example while this is the only host that
+    // is up. Without a linearizable read of the directory, the host could delete replicas that are in use.
+    await tables.directory.refresh();
+    if (tables.activeShard(id) !== undefined) return;
+    if (tables.space.isScanned(id)) return this.#retire(id);
+    this.#replicas.delete(id);
+    await this.#host.removeGroup(name);
+  }
+}

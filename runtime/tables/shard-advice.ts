@@ -1,0 +1,112 @@
+/** Tells the planner where to split a shard, and whether to merge it. Only a replica has the keys for that. */
+
+import type { SharedStore } from '../shared/shared-store.ts';
+import { range } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
+import type { ShardAdvice } from './planner/cluster-view.ts';
+import { keyAfterPrefix, splitKeyFor } from './shard-keys.ts';
+import { ShardLoad } from './shard-load.ts';
+import { rowsOf, shardKeyOfRow } from './shard-state.ts';
+import { isBusy, keyRangeOf, type ShardRange, type TableRecord } from './table-record.ts';
+
+/** The page size of the scan for the median key. */
+const KEYS_PER_PAGE = 2000;
+/**
+ * How many of the latest writes are sampled to split a hot shard. At most KEPT_CHANGES of the
+ * HistoryCompactor, so that the history normally still has them.
+ */
+const SAMPLED_WRITES = 1000;
+
+export class ShardAdvisor {
+  /** Undefined unless this replica leads a shard that is not being migrated. */
+  advice: ShardAdvice | undefined;
+  readonly #id: number;
+  readonly #store: SharedStore;
+  readonly #writes: Map<number, number>;
+  readonly #load = new ShardLoad();
+
+  /** `writes` is shared by the host's shards: by id, the writes in the last minute, or 0 on a follower. */
+  constructor(id: number, store: SharedStore, writes: Map<number, number>) {
+    this.#id = id;
+    this.#store = store;
+    this.#writes = writes;
+  }
+
+  /** Call about once a second on every replica. All collect statistics, but only the leader gives advice. */
+  async observe(record: TableRecord, isLeading: boolean, atMs: number): Promise<void> {
+    const load = this.#load;
+    const { liveBytes: bytes, revision } = this.#store;
+    const hasMinuteEnded = load.observe({ atMs, bytes, revision }, record);
+    this.#writes.set(this.#id, isLeading ? load.writes : 0);
+    const keyRange = keyRangeOf(record, this.#id);
+    if (!isLeading || keyRange === null || isBusy(record, this.#id)) {
+      this.advice = undefined;
+      return;
+    }
+    const { end } = keyRange;
+    // The search for a split key reads half of the keys, so its result is kept while the split has to wait.
+    const kept = hasMinuteEnded || this.advice?.end !== end ? undefined : this.advice.splitKey;
+    const splitKey = kept ?? (await this.#splitKey(record, keyRange, hasMinuteEnded));
+    if (load.isLarge && splitKey === undefined) load.postponeSplit(atMs);
+    this.advice = { end, isSmall: load.isSmall(atMs), ...(splitKey !== undefined && { splitKey }) };
+  }
+
+  /** Undefined if no split is needed, or none is possible. */
+  async #splitKey(
+    record: TableRecord,
+    keyRange: ShardRange,
+    hasMinuteEnded: boolean,
+  ): Promise<ByteString | undefined> {
+    const store = this.#store;
+    const hostWrites = () => [...this.#writes.values()].reduce((sum, writes) => sum + writes, 0);
+    let shardKey: ByteString | undefined;
+    if (this.#load.isLarge) shardKey = await splitKeyBySize(store, record, keyRange);
+    else if (hasMinuteEnded)
+      shardKey = this.#load.hotSplitKey(hostWrites(), () => latestWrites(store, keyRange));
+    const nearest = shardKey && splitKeyFor(record, shardKey);
+    return nearest !== undefined && nearest > keyRange.start ? nearest : undefined;
+  }
+}
+
+/**
+ * Returns the key at which to split a large shard, normally the median. If all rows before the median share
+ * its prefix, a split there is impossible, so this returns the first key with the next prefix.
+ */
+async function splitKeyBySize(
+  store: SharedStore,
+  record: TableRecord,
+  keyRange: ShardRange,
+): Promise<ByteString | undefined> {
+  const median = await medianKey(store, keyRange);
+  if (median === undefined || splitKeyFor(record, median) > keyRange.start) return median;
+  return await firstKey(store, { start: keyAfterPrefix(record, median), end: keyRange.end });
+}
+
+/** The shard key of the median row. Undefined if there are fewer than two rows. */
+async function medianKey(store: SharedStore, keyRange: ShardRange): Promise<ByteString | undefined> {
+  const rows = rowsOf(keyRange);
+  const counted = await store.read(range(rows, { countOnly: true }));
+  let left = counted.kind === 'range' ? Math.floor(counted.count / 2) : 0;
+  for (let key = rows.key; left > 0; ) {
+    const limit = Math.min(left, KEYS_PER_PAGE) + 1;
+    const response = await store.read(range({ ...rows, key }, { limit, keysOnly: true }));
+    const last = response.kind === 'range' ? response.kvs.at(-1)?.key : undefined;
+    if (last === undefined) return undefined;
+    left -= limit - 1;
+    key = last;
+    if (left === 0) return shardKeyOfRow(key);
+  }
+  return undefined;
+}
+
+/** The shard key of the first row in the range. Undefined if there is none. */
+async function firstKey(store: SharedStore, keyRange: ShardRange): Promise<ByteString | undefined> {
+  const response = await store.read(range(rowsOf(keyRange), { limit: 1, keysOnly: true }));
+  const key = response.kind === 'range' ? response.kvs[0]?.key : undefined;
+  return key && shardKeyOfRow(key);
+}
+
+/** The shard keys of the latest writes, with one element per write. */
+function latestWrites(store: SharedStore, keyRange: ShardRange): readonly ByteString[] {
+  return store.latestKeys(rowsOf(keyRange), SAMPLED_WRITES).map(shardKeyOfRow);
+}
